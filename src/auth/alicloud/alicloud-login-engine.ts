@@ -1,4 +1,4 @@
-// alicloud: RAM roles of Alibaba Cloud log in with a question that they have signed, which STS answers.
+// The alicloud auth method: RAM roles log in with a signed GetCallerIdentity request.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";

@@ -41,7 +41,7 @@ export function readRole(storage: ReadStorageView, name: string): Role | undefin
   return storage.read(roleRecord, ROLES + name.toLowerCase());
 }
 
-/** ARNs of roles have no capitals, whatever the names have. */
+/** Role ARNs are lowercase, even if the names are not. */
 export function isBound(
   { arn }: Role,
   { account, roleName }: Pick<Session, "account" | "roleName">,
@@ -76,6 +76,6 @@ function saveRole(_cloud: AliCloudLogin, { storage, fields, warn }: WriteCall<Ro
 
 export interface AliCloudLogin {
   readonly context: MountContext;
-  /** Answers of the cloud, for the runs of one request. */
+  /** Caches the cloud's responses across the attempts of one request. */
   readonly asked: OncePerRequest;
 }

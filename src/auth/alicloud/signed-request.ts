@@ -1,4 +1,4 @@
-// The proof of a login: a signed call of GetCallerIdentity, which is sent to Alibaba Cloud for the client.
+// Validates a client's signed GetCallerIdentity request, and sends it to Alibaba Cloud.
 
 import { aliCloudRejection } from "#integrations/clouds/alicloud/alicloud-request.ts";
 import { jsonObjectOf } from "#integrations/clouds/metadata-service.ts";
@@ -13,7 +13,7 @@ export interface Session {
   readonly account: string;
   readonly roleName: string;
   readonly principalId: string;
-  /** Further facts of the answer, for the token's metadata. */
+  /** Other fields of the response, for the token's metadata. */
   readonly facts: Readonly<Record<string, string>>;
 }
 

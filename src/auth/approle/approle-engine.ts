@@ -1,4 +1,4 @@
-// approle: programs log in with the id of a role and a secret id.
+// The approle auth method: applications log in with a role ID and a secret ID.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { inBoth, isWithin } from "#sdk/framework/bound-cidrs.ts";
@@ -31,7 +31,7 @@ import {
 } from "./secret-id-paths.ts";
 import { vaultImport } from "./vault-import.ts";
 
-// auth/<mount>/login. Neither the answer nor the work tells whether the role id or the secret id was wrong.
+// auth/<mount>/login. Neither the response nor its timing reveals which of the two IDs was wrong.
 const loginFields = {
   role_id: text("Role ID."),
   secret_id: secret("Secret ID of the role. Optional if bind_secret_id is false."),
@@ -51,7 +51,7 @@ const loginPath = definePath<Approle>()(loginFields, {
   operations: { update: writes(login, { summary: "Log in." }) },
 });
 
-/** A role that nobody has: a login with an unknown role id takes the same steps as any other. */
+/** A dummy role, so that a login with an unknown role ID takes the same steps as any other. */
 const NOBODY = { name: "", role: newRole() };
 
 function login(_approle: Approle, call: LoginCall): Response {
@@ -101,7 +101,7 @@ interface LoggedIn {
 }
 
 function grantOf({ name, role, secretId }: LoggedIn, address: string): AuthGrant {
-  // Those of the role may have become fewer since the secret id was made.
+  // The role's CIDRs may have been narrowed since the secret ID was issued.
   const boundCidrs =
     inBoth(secretId?.tokenBoundCidrs ?? [], role.settings.boundCidrs) ?? rejectAddress("role");
   const settings = { ...role.settings, boundCidrs };
@@ -116,7 +116,7 @@ function grantOf({ name, role, secretId }: LoggedIn, address: string): AuthGrant
   };
 }
 
-/** Renews only while the role exists, on its terms of today. */
+/** Renews only while the role exists, with its current settings. */
 function renewLogin(_approle: Approle, internal: JsonObject, call: ReadCall): AuthGrant {
   const { role_name: name } = internal as { role_name: string };
   const role =
@@ -159,8 +159,8 @@ function removeIfDead(views: MountViews, folder: string, key: string): void {
 }
 
 /**
- * Deletes secret ids that have expired, and those of roles that are gone. Both are refused at logins already.
- * It runs once a minute automatically; `tidy/secret-id` exists for clients that ask for it.
+ * Deletes expired secret IDs and those of deleted roles; logins already reject both. It runs every minute,
+ * and `tidy/secret-id` exists for compatibility.
  */
 const tidyPath = definePath<Approle>()({
   pattern: "tidy/secret-id",

@@ -1,4 +1,4 @@
-// auth/<mount>/role: roles, and each setting by a path of its own, so that a policy can give one away.
+// auth/<mount>/role: roles, with a separate path for each setting so that a policy can delegate it.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
@@ -157,7 +157,6 @@ function nameOf({ role_name = "" }: FieldValues<typeof roleFields>): string {
   return role_name;
 }
 
-/** The role with the given settings changed. */
 function withRoleFields(role: Role, given: RoleFieldValues): Role {
   const changed: Role = { ...roleSettings.after(role, given), ...tokensAfter(role, given) };
   if (changed.secretIdNumUses < 0) throwInvalidRequest("secret_id_num_uses cannot be negative");

@@ -26,7 +26,7 @@ export const ROLE_FIELDS = {
   period: OLD_TOKEN_FIELDS.period,
   role_id: setting("roleId", text("The role ID for logins. Default: randomly generated."), {
     take: goodRoleId,
-    // It has a path of its own.
+    // It has a separate path.
     show: () => undefined,
   }),
   bind_secret_id: setting(
@@ -53,7 +53,7 @@ export const ROLE_FIELDS = {
 export const roleSettings = settingsOf(ROLE_FIELDS);
 
 export interface Role extends SettingsOf<typeof ROLE_FIELDS>, RoleTokens {
-  /** Where its secret ids are. A role that is made again gets another one: old ids are never good for it. */
+  /** Storage prefix of its secret IDs. A recreated role gets a new one, so old IDs are never valid for it. */
   folder: string;
   /** Secret ids that came from a Vault are found by their HMAC under this key. */
   importedKey?: string;
@@ -65,7 +65,7 @@ const saltRecord = bytesRecord("approle-salt", 1);
 const ROLES = "role/";
 const ROLE_IDS = "role-id/";
 const SALT = "salt";
-/** Longer names and ids are refused before anything is computed from them. */
+/** Longer names and IDs are rejected before hashing. */
 export const MAX_ID_BYTES = 4096;
 
 export function newRole(): Role {
@@ -90,7 +90,7 @@ function goodRoleId(given: string): string {
   return roleId;
 }
 
-/** As they were given: answers show them so. */
+/** Kept as given, since responses show them that way. */
 function goodCidrs(given: readonly string[]): readonly string[] {
   parseCidrs("secret_id_bound_cidrs", given);
   return given;
@@ -149,7 +149,7 @@ export function findRole(
   return name === undefined || !role ? undefined : { name, role };
 }
 
-/** The name under which a secret id or accessor is stored: it cannot be turned back. */
+/** The irreversible name under which a secret ID or accessor is stored. */
 export function hashedId(cachedStorage: ReadStorageView, id: Uint8Array): string {
   // Without a salt there is no role, and any hash finds nothing.
   return encodeBase64Url(hmacSha256(cachedStorage.read(saltRecord, SALT) ?? new Uint8Array(32), id));
@@ -165,10 +165,9 @@ function newSalt(cachedStorage: StorageView): Uint8Array {
   return salt;
 }
 
-/** A mount of approle on one thread. */
 export interface Approle {
-  /** The mount's longest time to live. */
+  /** The mount's effective maximum TTL. */
   maxTtlSeconds: number;
-  /** Set at the mount: it holds for secret ids too. The server's is for tokens. */
+  /** The mount's tuned maximum TTL. It also limits secret IDs; the server's limits only tokens. */
   ownMaxTtlSeconds: number | undefined;
 }

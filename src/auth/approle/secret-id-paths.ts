@@ -1,4 +1,4 @@
-// auth/<mount>/role/<name>/secret-id, custom-secret-id, secret-id-accessor: makes, shows and destroys them.
+// auth/<mount>/role/<name>/secret-id, custom-secret-id, secret-id-accessor: creates, reads and destroys them.
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
@@ -22,7 +22,7 @@ import {
 } from "./secret-id.ts";
 
 const pairs = textMap("");
-/** JSON as text, as Vault's clients send it, or `name=value` with commas between them, or a map. */
+/** A JSON string, as Vault's clients send, comma-separated `name=value` pairs, or a map. */
 const metadataField: Field<Readonly<Record<string, string>>> = {
   ...pairs,
   description: "Metadata of tokens issued for the secret ID.",
@@ -212,7 +212,7 @@ function findGiven(call: ReadCall<typeof byIdFields>): FoundSecretId | undefined
   return findById(call, role, { id: utf8(id), nowMs: call.nowMs });
 }
 
-/** @throws VaultError not_found; internal without the role: so Terraform's provider knows that it is gone */
+/** @throws VaultError not_found; internal if the role is missing, as the Terraform provider expects */
 function requireByAccessor(call: ReadCall<ByAccessor>): FoundSecretId {
   const { role_name: name = "", secret_id_accessor: accessor = "" } = call.fields;
   if (accessor === "") throwInvalidRequest("missing secret_id_accessor");

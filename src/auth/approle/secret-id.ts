@@ -75,7 +75,7 @@ function readSecretId(storage: ReadStorageView, key: string, nowMs: number): Fou
   return secretId && !isExpired(secretId, nowMs) ? { key, secretId } : undefined;
 }
 
-/** Accessors of a role's secret ids, in no order that tells anything. @param range after: an accessor */
+/** A role's accessors, in an order that reveals nothing. @param range after: an accessor */
 export async function listAccessors(
   views: ReadViews,
   { folder }: Role,
@@ -137,7 +137,7 @@ function indexKey(folder: string, hash: string): string {
   return `secret-id-index/${folder}/${hash}`;
 }
 
-/** Takes one of its uses. The last one removes it, and of several logins at once one gets it. */
+/** Consumes one use. The last one deletes it, and only one of several concurrent logins gets that. */
 export function spendUse(views: Views, { key, secretId }: FoundSecretId, nowMs: number): void {
   if (secretId.numUses === 0) return;
   if (secretId.numUses === 1) removeSecretId(views, { key, secretId });

@@ -1,4 +1,4 @@
-// With what AWS is asked in a mount: the access key of config/client, and roles of other accounts.
+// The credentials with which a mount calls AWS: the key of config/client, and roles in other accounts.
 
 import { ROOT, rootKeyCredential } from "#integrations/clouds/access-keys/credentials.ts";
 import { type AccessKey, ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
@@ -20,9 +20,9 @@ export const AWS = "aws";
 
 export interface Access {
   readonly config: ClientConfig;
-  /** `undefined`: AWS is not asked. */
+  /** `undefined`: no key is configured. */
   readonly key: Pick<AccessKey, "id" | "secret"> | undefined;
-  /** By which another account is asked. */
+  /** The role for calls to another account. */
   readonly roleIn: (account: string) => StsRole | undefined;
 }
 
@@ -35,12 +35,12 @@ export function accessOf({ storage, credentials }: Views): Access {
   const config = readClientConfig(storage);
   const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
   const { accessKey: id, secretKey: secret } = config;
-  // AWS refuses half a key. The server's own identity is not for a mount that names another.
+  // AWS rejects an incomplete key, which must not fall back to the server's own identity.
   const given = id === "" && secret === "" ? undefined : { id, secret };
   return { config, key: current ?? given, roleIn: (account) => readStsRole(storage, account) };
 }
 
-/** A key that was given becomes one that can be replaced. */
+/** Turns a configured key into a rotatable credential. */
 export function adoptKey(
   { context }: AwsLogin,
   { storage, credentials }: { storage: ReadStorageView; credentials: Credentials },

@@ -1,4 +1,4 @@
-// As whom IAM and EC2 are asked: the mount itself, or a role of another account. Both keep their credentials.
+// The identities that call IAM and EC2: the mount's, or a role in another account. Both cache credentials.
 
 import { stsApi } from "#integrations/clouds/aws/aws-query.ts";
 import type { AwsCredentials } from "#integrations/clouds/aws/aws-request.ts";
@@ -40,7 +40,7 @@ export class Accounts {
     this.#context = context;
   }
 
-  /** @param id of the account that is asked. @throws VaultError when the server has no keys for mounts */
+  /** @param id the target account. @throws VaultError if the server has no credentials for mounts */
   find({ config, key, roleIn }: Settings, id: string): Account {
     const context = this.#context;
     const { identity, stsRegion, stsEndpoint } = config;

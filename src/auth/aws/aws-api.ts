@@ -1,4 +1,4 @@
-// Questions that AWS answers: who has signed a request, and what the ids and paths of users and roles are.
+// AWS lookups: the signer of a request, and the IDs and paths of users and roles.
 
 import { type AwsApi, iamApi, queryAws } from "#integrations/clouds/aws/aws-query.ts";
 import { awsRejection, endpointOf } from "#integrations/clouds/aws/aws-request.ts";
@@ -42,7 +42,7 @@ export async function callerOf(context: MountContext, request: SignedRequest): P
   return { principal, arn: identity.arn, uniqueId: identity.userId.split(":")[0] ?? "" };
 }
 
-/** As IAM knows a user or role. @throws VaultError when it does not, or may not be asked */
+/** Looks up a user or role in IAM. @throws VaultError if it is unknown or access is denied */
 export async function lookUp(
   aws: AwsLogin,
   access: Access,
@@ -60,7 +60,7 @@ export async function lookUp(
   throw new VaultError("upstream_failed", "the IAM response contains no ID");
 }
 
-/** @returns what EC2 tells of an instance. @throws VaultError */
+/** @throws VaultError */
 export function describeInstance(
   aws: AwsLogin,
   access: Access,
@@ -89,7 +89,7 @@ export async function roleOfProfile(aws: AwsLogin, access: Access, profile: stri
 }
 
 interface Question {
-  /** The one that is asked. */
+  /** The target account. */
   readonly account: string;
   readonly api: AwsApi;
   readonly action: string;

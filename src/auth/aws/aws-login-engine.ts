@@ -1,4 +1,4 @@
-// aws: users and roles of AWS log in with signed requests, instances with their documents.
+// The aws auth method: IAM principals log in with signed requests, EC2 instances with identity documents.
 
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -129,7 +129,7 @@ async function logInPrincipal(aws: AwsLogin, call: WriteCall<LoginFields>): Prom
   return grantOf({ role, roleName, caller, bound }, call);
 }
 
-/** Its bounds are all about the instance. */
+/** Whether the role has only instance constraints. */
 function isForAny({ arns, instance }: Role): boolean {
   return arns.length === 0 && instance !== undefined;
 }
@@ -145,7 +145,7 @@ async function requireInstanceOf(
   if (!/^i-[0-9a-f]{8,17}$/.test(id))
     throwInvalidRequest("the role is for instances, but the session name is not the ID of an instance");
   const found = instanceIn(await describeInstance(aws, access, { id, account, region: instance.region }), id);
-  // Whoever has an account of AWS can name a session like the instance of another one.
+  // Any AWS account can name a session after another account's instance.
   if (found.account !== account)
     throwInvalidRequest("the instance belongs to a different account than the session");
   await requireBounds(found, instance, () => roleOfProfile(aws, access, found.profile));

@@ -1,4 +1,4 @@
-// auth/<mount>/config/client: which STS confirms identities, and with which access key IAM is asked.
+// auth/<mount>/config/client: the STS endpoint that verifies identities, and the access key for IAM.
 
 import { NO_AUTOMATIC_ROTATION, ROOT } from "#integrations/clouds/access-keys/credentials.ts";
 import { ringOf } from "#integrations/clouds/access-keys/key-ring.ts";
@@ -61,7 +61,7 @@ type ConfigFields = typeof fields;
 export interface ClientConfig extends SettingsOf<ConfigFields> {
   accessKey: string;
   secretKey: string;
-  /** Further headers that clients may sign along, in any case. Absent: nobody has set any. */
+  /** Additional headers that clients may sign, case-insensitive. Absent: not set. */
   allowedHeaders?: readonly string[] | undefined;
   /** The role that trusts identity tokens. Absent: an access key, or the server's own keys. */
   identity?: RoleIdentity | undefined;
@@ -122,7 +122,7 @@ function saveClient(
   if ((config.accessKey === "") !== (config.secretKey === ""))
     warn("cannot call AWS: access_key and secret_key must be set together");
   storage.write(clientRecord, CLIENT, config);
-  // A key that rotate-root has made is in force until there is another one.
+  // A key from rotate-root stays in effect until another one is configured.
   const isSame = config.accessKey === before.accessKey && config.secretKey === before.secretKey;
   if (!isSame) credentials.delete(ROOT, ROOT);
 }

@@ -1,4 +1,4 @@
-// auth/<mount>/config/identity: what names the entity of whoever logs in.
+// auth/<mount>/config/identity: how entity aliases are named.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";

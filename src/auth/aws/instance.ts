@@ -3,16 +3,16 @@
 import { xmlText } from "#integrations/clouds/xml-text.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 
-/** What an instance has to be. Empty lists bound nothing. */
+/** Constraints on an instance. Empty lists constrain nothing. */
 export interface InstanceBounds {
-  /** Where it lies; "": where its identity document says. */
+  /** "": the region of its identity document. */
   readonly region: string;
   readonly accounts: readonly string[];
   readonly images: readonly string[];
   readonly instances: readonly string[];
   readonly subnets: readonly string[];
   readonly networks: readonly string[];
-  /** ARNs of instance profiles, and of their roles. One that ends in "*" is the beginning of an ARN. */
+  /** ARNs of instance profiles and their roles. A trailing "*" matches a prefix. */
   readonly profiles: readonly string[];
   readonly roles: readonly string[];
 }
@@ -28,7 +28,7 @@ export interface Instance {
   readonly tags: ReadonlyMap<string, string>;
 }
 
-/** @param xml the answer of DescribeInstances for one id. @throws VaultError unless the instance runs */
+/** @param xml the DescribeInstances response for one ID. @throws VaultError unless it is running */
 export function instanceIn(xml: string, id: string): Instance {
   const [item, another] = [...xml.matchAll(/<instanceId>([^<]*)<\/instanceId>/g)].map(([, found]) => found);
   if (item !== id || another !== undefined) throwInvalidRequest("the instance was not found in EC2");
@@ -46,7 +46,7 @@ export function instanceIn(xml: string, id: string): Instance {
 }
 
 function tagsIn(xml: string): Map<string, string> {
-  // Network interfaces have tags of their own.
+  // Network interfaces have separate tags.
   const own = xml.replaceAll(/<networkInterfaceSet>[\s\S]*?<\/networkInterfaceSet>/g, "");
   const set = /<tagSet>([\s\S]*?)<\/tagSet>/.exec(own)?.[1] ?? "";
   const items = set.matchAll(/<key>([^<]*)<\/key>\s*<value>([^<]*)<\/value>/g);
@@ -59,7 +59,7 @@ function plainText(xml: string): string {
   return xml.replaceAll(/&(amp|lt|gt|quot|apos);/g, (_, name: string) => ENTITIES[name] ?? "");
 }
 
-/** @param roleOf tells the role of the instance's profile, which IAM has to be asked for */
+/** @param roleOf looks up the role of the instance profile in IAM */
 export async function requireBounds(
   instance: Instance,
   bounds: InstanceBounds,

@@ -1,4 +1,4 @@
-// Users and roles of AWS by their ARNs, and whether a role's bounds hold for them
+// Parses the ARNs of IAM users and roles, and matches them against a role's constraints
 // (docs.aws.amazon.com/IAM/latest/UserGuide/reference_identifiers.html).
 import { matchesGlob } from "#lib/base/glob.ts";
 
@@ -12,11 +12,11 @@ export interface Principal {
   readonly session: string;
 }
 
-/** Who has made a call of STS. */
+/** The caller of an STS request. */
 export interface Caller {
   readonly principal: Principal;
   readonly arn: string;
-  /** Of the user or role. It never belongs to another one, even if that has the same name later. */
+  /** Never reused, even for a user or role with the same name. */
   readonly uniqueId: string;
 }
 
@@ -45,14 +45,11 @@ export function canonicalArn({ partition, account, kind, name }: Principal): str
 export interface Bounds {
   /** ARNs without paths; those that end in `*` are compared with paths. */
   readonly arns: readonly string[];
-  /** Of the ARNs without `*`: their names do not count then. `undefined`: they do. */
+  /** Unique IDs of the ARNs without `*`, matched instead of their names. `undefined`: names are matched. */
   readonly ids: readonly string[] | undefined;
 }
 
-/**
- * @param fullArn tells the ARN with its path, which IAM has to be asked for
- * @returns the bound that holds; `undefined`: none does
- */
+/** @param fullArn looks up the ARN with its path in IAM. @returns the matching constraint, if any */
 export async function boundThatHolds(
   { arns, ids }: Bounds,
   { principal, uniqueId }: Caller,
@@ -70,7 +67,7 @@ export async function boundThatHolds(
   return patterns.find((pattern) => matchesGlob(pattern, full));
 }
 
-/** Whether a bound that has held is still one. */
+/** Whether the role still has the constraint that matched. */
 export function isStillBound({ arns, ids }: Bounds, bound: string): boolean {
   return ids?.includes(bound) || (arns.includes(bound) && (bound.endsWith("*") || !ids));
 }

@@ -59,7 +59,7 @@ const BOUNDS = {
   bound_iam_role_arn: "roles",
 } as const;
 const BOUND_NAMES = Object.keys(BOUNDS) as (keyof typeof BOUNDS)[];
-/** Of EC2. */
+/** EC2's limit. */
 const MAX_TAG_KEY_LENGTH = 127;
 
 const roleFields = {
@@ -146,7 +146,7 @@ async function resolveIds(aws: AwsLogin, call: ReadCall<RoleFields>): Promise<re
     if (arn.endsWith("*") || !principal) continue;
     const found = await lookUp(aws, access, principal);
     const same = principalOf(found.arn);
-    // IAM only tells of the account whose key asks.
+    // IAM only knows the account of the calling key.
     if (!same || canonicalArn(same) !== canonicalArn(principal)) {
       throwInvalidRequest(
         "bound_iam_principal_arn: belongs to a different account than the access_key of config/client: " +

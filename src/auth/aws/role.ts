@@ -15,7 +15,7 @@ export interface Role extends RoleTokens {
   /** Of the ARNs without `*`, when the role was written. */
   uniqueIds: readonly string[];
   resolvesIds: boolean;
-  /** Absent: whoever has the principal logs in, instance or not. */
+  /** Absent: the principal need not be an instance. */
   instance?: InstanceBounds;
   /** Absent: users and roles of AWS log in, with a signed request (`auth_type` iam). */
   ec2?: Ec2Rules;
@@ -28,7 +28,7 @@ export interface Ec2Rules {
   readonly roleTag: string;
   /** Signs the values of such tags. */
   readonly tagSecret: string;
-  /** An instance that was started again may come without its nonce. */
+  /** A restarted instance may log in without its nonce. */
   readonly allowsMigration: boolean;
   /** Each instance logs in once. */
   readonly isOnce: boolean;
@@ -46,6 +46,6 @@ export function readRole(storage: ReadStorageView, name: string): Role | undefin
 export interface AwsLogin {
   readonly context: MountContext;
   readonly accounts: Accounts;
-  /** Answers of AWS, for the runs of one request. */
+  /** Caches AWS responses across the attempts of one request. */
   readonly asked: OncePerRequest;
 }

@@ -1,5 +1,5 @@
-// The proof of a login: a signed request for GetCallerIdentity, which is sent to STS for the client. Only
-// that request, and only to STS: the client chooses neither address nor method nor parameters.
+// Validates a client's signed GetCallerIdentity request for STS. The client cannot choose another address,
+// method or parameters.
 import { decodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { addressOf } from "#sdk/framework/web-address.ts";
@@ -78,7 +78,7 @@ function requireAction(body: string): void {
   throwInvalidRequest("iam_request_body: expected Action=GetCallerIdentity&Version=2011-06-15");
 }
 
-/** By names in lower case. Unknown ones are left out: what STS answers depends on some of them. */
+/** By lowercase name. Unknown headers are dropped, since some of them change the STS response. */
 function headersOf(sent: unknown, allowed: readonly string[]): Record<string, string> {
   let given = sent;
   if (typeof sent === "string") {
@@ -128,7 +128,7 @@ function requireServerId(sent: string | undefined, signed: readonly string[], ex
 const RESPONSE =
   /^\s*(?:<\?xml[^>]*\?>\s*)?<GetCallerIdentityResponse xmlns="https:\/\/sts\.amazonaws\.com\/doc\/2011-06-15\/">\s*<GetCallerIdentityResult>([\s\S]*?)<\/GetCallerIdentityResult>/;
 
-/** Anything but STS' own form is refused: others might repeat what a client has sent. */
+/** Only the exact STS format is accepted: other responses might echo client input. */
 export function identityIn(response: string): { arn: string; userId: string; account: string } | undefined {
   const result = RESPONSE.exec(response)?.[1];
   if (result === undefined) return undefined;

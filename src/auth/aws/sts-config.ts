@@ -1,4 +1,4 @@
-// auth/<mount>/config/sts/:account_id: the role as which IAM and EC2 of another account are asked.
+// auth/<mount>/config/sts/:account_id: the role to assume for IAM and EC2 calls to another account.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";

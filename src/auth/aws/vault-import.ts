@@ -1,4 +1,4 @@
-// Takes over a Vault's roles for logins of users and roles of AWS.
+// Imports the roles of Vault's aws auth method.
 import { decodeBase64, EMPTY_BYTES, utf8Text } from "#lib/base/bytes.ts";
 import { identityOfVault } from "#sdk/framework/identity-token-fields.ts";
 import { tokenParameters } from "#sdk/framework/token-settings.ts";
@@ -64,7 +64,7 @@ function metadataOf(handler: VaultRecord): readonly string[] {
   return handler?.auth_metadata ?? ["default"];
 }
 
-/** Without it, whoever has a copy of the instance's document could log in. */
+/** Without it, a copy of the instance's document would allow a login. */
 async function fillInstance(mount: ImportedMount, id: string, instance: VaultRecord): Promise<void> {
   await mount.change(({ storage }) =>
     writeInstance(storage, id, {
@@ -84,7 +84,7 @@ async function fillRole(mount: ImportedMount, name: string, role: VaultRecord): 
   const isEc2 = role.auth_type === "ec2";
   await mount.write(`role/${name}`, {
     bound_iam_principal_arn: listOf(role.bound_iam_principal_arn_list),
-    // The ids are known, so AWS need not be asked for them.
+    // The IDs are known, so no AWS lookup is needed.
     resolve_aws_unique_ids: false,
     ...(isEc2 && ec2Parameters(role)),
     ...instanceParameters(role),

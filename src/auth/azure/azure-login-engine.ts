@@ -1,4 +1,4 @@
-// azure: machines, services and applications of Azure with the tokens of their identities.
+// The azure auth method: machines, services and applications log in with tokens of their identities.
 
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";

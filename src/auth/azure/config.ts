@@ -1,4 +1,4 @@
-// auth/<mount>/config: whose tokens log in, and the application as which machines are looked up.
+// auth/<mount>/config: the accepted tokens, and the application that looks up machines.
 
 import {
   NO_AUTOMATIC_ROTATION,
@@ -42,9 +42,9 @@ export interface Config {
   clientSecret: string;
   /** Tokens that the application trusts in place of a secret. */
   identity?: IdentityTokenRequest | undefined;
-  /** How long a secret that rotate-root makes is valid at Azure. */
+  /** The lifetime in Azure of a secret from rotate-root. */
   secretLifeSeconds: number;
-  /** Shown again, without effect. */
+  /** Returned on read, but without effect. */
   retries: Retries;
 }
 
@@ -120,7 +120,7 @@ export const configPath = definePath<AzureLogin>()(fields, {
         const before = given && current ? { ...given, clientSecret: current.secret } : given;
         const config = changed(before, sent);
         cachedStorage.write(configRecord, KEY, config);
-        // A secret that rotate-root has made is in force until there is another application or secret.
+        // A secret from rotate-root stays in effect until the application or secret changes.
         const isSame = config.clientId === before?.clientId && config.clientSecret === before.clientSecret;
         if (!isSame) credentials.delete(ROOT, ROOT);
       },
@@ -180,8 +180,8 @@ interface Views {
 }
 
 /**
- * The application of `config`: its secret lies there as given, or in a credential after rotate-root. With the
- * secret that is in force. @throws VaultError invalid_request when there is none
+ * The configuration with the current secret: the configured one, or that from rotate-root.
+ * @throws VaultError invalid_request if there is none
  */
 export function currentConfig({ cachedStorage, credentials }: Views): Config {
   const config = requireConfig(cachedStorage);
@@ -189,7 +189,7 @@ export function currentConfig({ cachedStorage, credentials }: Views): Config {
   return current ? { ...config, clientSecret: current.secret } : config;
 }
 
-/** A secret that was given becomes one that can be replaced. */
+/** Turns a configured secret into a rotatable credential. */
 export function adoptSecret(
   { context }: AzureLogin,
   { cachedStorage, credentials }: { cachedStorage: ReadStorageView; credentials: Credentials },
@@ -215,8 +215,8 @@ export const rootCredential = rootKeyCredential<AzureLogin>(
 export interface AzureLogin {
   readonly context: MountContext;
   readonly issuer: PublishedIssuer;
-  /** It keeps a token with which machines are looked up. */
+  /** Caches the token for machine lookups. */
   readonly manager: CachedByKey<CloudAccount<string>>;
-  /** Answers of the cloud, for the runs of one request. */
+  /** Caches the cloud's responses across the attempts of one request. */
   readonly asked: OncePerRequest;
 }

@@ -1,5 +1,5 @@
-// Where the machine is whose identity logs in, as Azure Resource Manager knows it. The client names it, and
-// the answer must name the identity of his token: otherwise he could name any machine that the role admits.
+// Looks up the machine of a login in Azure Resource Manager. It must have the identity of the client's token;
+// otherwise the client could name any machine that the role admits.
 
 import { azureClient } from "#integrations/clouds/azure/azure-client.ts";
 import { mountAccount } from "#integrations/clouds/azure/mount-account.ts";
@@ -21,7 +21,7 @@ export interface NamedMachine {
   readonly resource: string;
 }
 
-/** With a letter or a digit, so that none leads to another folder. */
+/** Requires a letter or digit, which prevents path traversal. */
 const NAME = /^[\w().-]*[a-z0-9][\w().-]*$/i;
 const VERSION = "2024-07-01";
 
@@ -62,7 +62,7 @@ function machinePath({ subscription, group, machine, scaleSet }: NamedMachine): 
   return `${folder}/${type}/${scaleSet || machine}`;
 }
 
-/** It has to lie where the client says that it does: the role's bounds are about that place. */
+/** The resource must be where the client says, since the role's constraints apply to that location. */
 function resourcePath({ subscription, group, resource }: NamedMachine): string {
   if (resource === "") throwInvalidRequest("one of vm_name, vmss_name and resource_id must be provided");
   const [first, subscriptions, ofSubscription = "", groups, ofGroup = "", providers, ...rest] =
@@ -78,7 +78,7 @@ function resourcePath({ subscription, group, resource }: NamedMachine): string {
   return resource;
 }
 
-/** Each kind of resource has versions of its own. */
+/** Each resource type has different API versions. */
 async function newestVersion(ask: Manager, path: string): Promise<string> {
   const [, , subscription, , , , provider, ...names] = path.split("/");
   const type = names.filter((_, at) => at % 2 === 0).join("/");
@@ -100,7 +100,7 @@ function isSame(one: string, other: string): boolean {
   return one.toLowerCase() === other.toLowerCase();
 }
 
-/** Azure does not tell names apart by case. */
+/** Azure names are case-insensitive. */
 function requireOneOf(what: string, ids: readonly string[], id: string): void {
   const isBound = ids.length === 0 || ids.some((one) => isSame(one, id));
   if (!isBound || (ids.length > 0 && id === "")) throwInvalidRequest(`${what} not authorized`);

@@ -20,7 +20,7 @@ import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { AzureLogin } from "./config.ts";
 
-/** By the names of their parameters. Each list that has something must have what logs in. */
+/** By parameter name. The login must match every nonempty list. */
 const BOUND_FIELDS = {
   bound_service_principal_ids: narrowing(
     nameList("Object IDs of the identities that can log in, or `*` for all."),

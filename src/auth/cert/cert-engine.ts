@@ -1,4 +1,4 @@
-// cert: programs and people with TLS client certificates.
+// The cert auth method: logins with TLS client certificates.
 import type { Connection } from "#lib/base/connection.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
@@ -56,7 +56,7 @@ const vaultImport: VaultImport = {
     }
     for await (const [name, record] of mount.data.records("crls/")) await importList(mount, name, record);
   },
-  // A renewal asks for the certificate of the login, of which the old server has kept ids alone.
+  // Renewal needs the login's certificate, of which Vault stored only IDs.
 };
 
 export const certEngine = defineEngine<Cert>({

@@ -32,7 +32,7 @@ const MAX_REASONS = 10;
 
 interface Wanted {
   readonly presented: Presented;
-  /** Of the only role to try, in lower case; "": all, those with a certificate of their own first. */
+  /** The only role to try, lowercase; "": all, starting with those that pin a certificate. */
   readonly name: string;
 }
 
@@ -79,7 +79,7 @@ function rejectionOf(
   return unmet && `the certificate does not meet ${unmet}`;
 }
 
-/** The refusal of OCSP servers, where the role has them asked about the client's certificate. */
+/** Checks the client's certificate by OCSP, if the role enables it. */
 async function rejectionByServers(
   { statuses, wallMs }: Cert,
   { cachedStorage }: Call,
@@ -89,7 +89,7 @@ async function rejectionByServers(
   const { client: certificate, intermediates } = presented;
   const isOwnIssuer = certificate.native.verify(certificate.native.publicKey);
   if (isOwnIssuer) return undefined;
-  // A certificate that is trusted by itself proves its issuer by the signature.
+  // A directly trusted certificate identifies its issuer by its signature.
   const known = [...chains.flatMap(([, issuer]) => issuer ?? []), ...certificatesOf(role), ...intermediates];
   const issuer = known.find(({ native }) => {
     return certificate.native.checkIssued(native) && certificate.native.verify(native.publicKey);

@@ -1,4 +1,4 @@
-// Asks OCSP servers whether certificates are revoked (RFC 6960), and remembers their answers for a while.
+// Queries OCSP servers for the revocation status of certificates (RFC 6960), and caches the responses.
 import type { Logger } from "#lib/base/logger.ts";
 import { type Certificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 import {
@@ -11,9 +11,9 @@ import type { Egress } from "#sdk/logical/egress.ts";
 import type { OcspSettings } from "./role.ts";
 
 const HEADERS = { "Content-Type": "application/ocsp-request", Accept: "application/ocsp-response" };
-/** A revocation must count soon, though answers are often good for days. */
+/** A revocation must take effect soon, although responses are often valid for days. */
 const MAX_AGE_MS = 3_600_000;
-/** A login waits no longer for all tries together. */
+/** Total timeout of all attempts. */
 const TIMEOUT_MS = 20_000;
 
 export interface OcspQuery {
@@ -34,7 +34,7 @@ interface Kept {
 export class OcspStatuses {
   readonly #egress: Egress;
   readonly #logger: Logger;
-  /** The one that was used last is the last one. */
+  /** In order of last use. */
   readonly #kept = new Map<string, Kept>();
 
   constructor(egress: Egress, logger: Logger) {
@@ -42,7 +42,7 @@ export class OcspStatuses {
     this.#logger = logger;
   }
 
-  /** `unknown`: no server has given an answer that counts. The log says why. */
+  /** `unknown`: no server gave a valid response. The log says why. */
   async of(question: OcspQuery): Promise<OcspVerdict> {
     const { certificate, issuer, settings, nowMs } = question;
     const key = JSON.stringify([certificate.der.toBase64(), issuer.publicKey.toBase64(), settings]);
@@ -55,7 +55,7 @@ export class OcspStatuses {
     const statuses = await this.#askAll(question);
     const verdict = verdictOf(statuses);
     const ends = statuses.map((status) => status?.nextUpdateMs ?? 0);
-    // Without an end the server always has a newer answer.
+    // Without nextUpdate, newer information is always available.
     const untilMs = Math.min(...ends, nowMs + MAX_AGE_MS);
     if (verdict !== "unknown" && untilMs > nowMs) this.#keep(key, { verdict, untilMs }, question.cacheSize);
     return verdict;
@@ -69,7 +69,7 @@ export class OcspStatuses {
     }
   }
 
-  /** One status for each server that counts: all of them, or the first that answers. */
+  /** The statuses from all servers, or from the first that responds. */
   async #askAll(question: OcspQuery): Promise<(ProvenStatus | undefined)[]> {
     const { certificate, settings } = question;
     const configured = settings.ocsp_servers_override;
@@ -130,12 +130,12 @@ export class OcspStatuses {
   }
 }
 
-/** Answers are signed, so most servers use plain HTTP. */
+/** Responses are signed, so most servers use plain HTTP. */
 export function ocspAddress(server: string): string {
   return server.includes("://") ? server : `http://${server}`;
 }
 
-/** One server that says so revokes. Otherwise all that were asked must agree. */
+/** One "revoked" decides. Otherwise all queried servers must agree. */
 function verdictOf(statuses: readonly (ProvenStatus | undefined)[]): OcspVerdict {
   if (statuses.some((status) => status?.kind === "revoked")) return "revoked";
   return statuses.length > 0 && statuses.every((status) => status?.kind === "good") ? "good" : "unknown";

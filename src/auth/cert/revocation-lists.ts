@@ -1,4 +1,4 @@
-// Lists of revoked certificates: uploaded ones, and those that are fetched regularly from their issuers.
+// CRLs: uploaded ones, and those that are fetched periodically from their issuers.
 import { sameBytes, utf8Text } from "#lib/base/bytes.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
@@ -29,7 +29,7 @@ export interface StoredList {
 
 export interface ListSource {
   readonly url: string;
-  /** When the issuer publishes the next list at the latest. 0: it does not say. */
+  /** The CRL's nextUpdate. 0: it has none. */
   readonly validUntilMs: number;
   /** Log time. */
   readonly fetchedAtMs: number;
@@ -65,7 +65,6 @@ const LARGE = { maxResponseBytes: 128 * 1024 * 1024, timeoutMs: 50_000 };
 /** Lists are fetched again this often, also when their issuer needs to publish the next one much later. */
 const REFRESH_MS = 3_600_000;
 
-/** Tells whether a certificate is in one of the lists. */
 export async function revocationsIn({
   storage,
   cachedStorage,
@@ -166,7 +165,7 @@ export async function fetchList(
   return { split, source: { url, validUntilMs, fetchedAtMs: nowMs } };
 }
 
-/** Whether one of the authorities has signed it. Lists of unknown issuers are trusted for the address. */
+/** Whether one of the CAs has signed it. A CRL of an unknown issuer is trusted because of its URL. */
 function isAcceptable({ issuer, signature }: RevocationList, authorities: readonly Certificate[]): boolean {
   const issuers = authorities.filter(({ subject }) => sameBytes(subject, issuer));
   return (
@@ -188,7 +187,7 @@ async function authoritiesIn(cachedStorage: ReadStorageView): Promise<Certificat
   });
 }
 
-/** One list that is due. If that fails, the last one serves on. @param after name of the previous list */
+/** Refreshes one due CRL, and keeps the old one on failure. @param after name of the previous CRL */
 export async function refreshLists(
   cert: Cert,
   views: MountViews,

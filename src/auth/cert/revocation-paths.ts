@@ -1,4 +1,4 @@
-// auth/<mount>/crls: lists of revoked certificates, which every login is checked against.
+// auth/<mount>/crls: the CRLs that every login is checked against.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -19,7 +19,7 @@ import {
   splitLists,
 } from "./revocation-lists.ts";
 
-/** A longer list is stored whole, but would keep everybody waiting while it is written out. */
+/** A longer CRL is stored whole, but returning it would block the thread. */
 const MAX_SHOWN = 100_000;
 
 const nameFields = { name: text("Name of the CRL. Case-insensitive.") };

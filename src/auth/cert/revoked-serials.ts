@@ -1,5 +1,5 @@
-// The serial numbers of a revocation list. Public CAs revoke a million certificates, so they lie in parts,
-// named by their content: a login reads one, and a list that has grown stores anew only those that differ.
+// Stores a CRL's serial numbers. Public CAs revoke a million certificates, so they are split into
+// content-addressed parts: a login reads one part, and an update writes only those that changed.
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import { crc32c } from "#lib/base/crc32c.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -8,7 +8,7 @@ import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { bytesRecord } from "#sdk/logical/record.ts";
 import type { MountViews, ReadStorageView } from "#sdk/logical/storage-view.ts";
 
-/** Numbers of one length one after another, those that are shorter with zeros in front. */
+/** Concatenated numbers, zero-padded to the same length. */
 const partRecord = bytesRecord("cert-revoked-serials", 1);
 interface Serials {
   serials(): Iterable<Uint8Array>;
@@ -17,7 +17,7 @@ interface Serials {
 const PART_BYTES = 64 * 1024;
 /** Together in one log entry, which has a mebibyte at most unless it is configured otherwise. */
 const PARTS_AT_ONCE = 8;
-/** The thread serves others between so many numbers. */
+/** The thread yields after this many numbers. */
 const NUMBERS_AT_ONCE = 10_000;
 
 /** Where the numbers are. */
@@ -88,7 +88,7 @@ export async function storeParts(
   for (const { key, content } of last) storage.write(partRecord, key, content);
   const written = new Set(last.map(({ key }) => key));
   for (const part of parts) {
-    // Somebody else may store the same list.
+    // A concurrent request may store the same CRL.
     if (!written.has(folder + part) && !storage.has(folder + part))
       throw new VaultError("not_executed", "not executed: the list is changed by another request");
   }
@@ -121,7 +121,7 @@ export function* serialsIn(
   }
 }
 
-/** A list that has lost a part must not let anybody in. */
+/** Fails closed if a part is missing. */
 function readPart(storage: ReadStorageView, key: string): Buffer {
   const content = storage.read(partRecord, key);
   if (!content) throw new VaultError("internal", "part of a CRL is missing: write the CRL again");

@@ -1,4 +1,4 @@
-// Whether Google Cloud still knows who logs in and the role admits him. Asked at each login and renewal.
+// Checks at each login and renewal that the principal still exists and meets the role's constraints.
 
 import { GoogleApi, type GoogleCredentials } from "#integrations/clouds/gcp/google-api.ts";
 import { isCloudFailure } from "#integrations/clouds/rejected-call.ts";
@@ -17,7 +17,7 @@ export interface Account {
 
 export interface Admitted {
   readonly account: Account;
-  /** Of the project, its folders and organisation, if the role wants them. */
+  /** Aliases of the project, its folders and its organization, if the role enables them. */
   readonly groups: readonly string[];
 }
 
@@ -28,7 +28,7 @@ export interface Candidate {
 
 const COMPUTE = "https://compute.googleapis.com/compute/v1/projects";
 
-/** @throws VaultError invalid_request when he is not admitted, upstream_failed */
+/** @throws VaultError invalid_request if the principal is not admitted, upstream_failed */
 export async function admit(
   { context, google: known }: GcpLogin,
   { credentials, role }: { readonly credentials: GoogleCredentials; readonly role: Role },
@@ -68,7 +68,7 @@ function requireAccount({ accounts }: Role, { id, email }: Account): void {
   throwInvalidRequest(`service account ${email} (id: ${id}) is not authorized for role`);
 }
 
-/** A machine that was deleted and made anew has another id and another time. */
+/** A recreated machine has a different ID and creation time. */
 async function requireMachine(google: GoogleApi, role: Role, machine: Machine): Promise<void> {
   const { projectId, zone, instanceName, instanceId, createdAt } = machine;
   const place = `${COMPUTE}/${encodeURIComponent(projectId)}/zones/${encodeURIComponent(zone)}`;

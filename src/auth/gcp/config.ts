@@ -47,11 +47,11 @@ export const FACTS = { iam_metadata: OF_ACCOUNT, gce_metadata: OF_MACHINE } as c
 
 export interface GcpLogin {
   readonly context: MountContext;
-  /** With which Google signs tokens of machines. */
+  /** The keys that verify machine tokens. */
   readonly googleKeys: KeySet;
-  /** It keeps a token with which accounts and machines are looked up. */
+  /** Caches the token for account and machine lookups. */
   readonly google: CachedByKey<GoogleApi>;
-  /** Answers of the cloud, for the runs of one request. */
+  /** Caches the cloud's responses across the attempts of one request. */
   readonly asked: OncePerRequest;
 }
 
@@ -63,23 +63,19 @@ interface Views {
   readonly credentials: ReadCredentials;
 }
 
-/**
- * The service account of `config`: its key lies there as given, or in a credential after rotate-root. Its
- * JSON; "": there is none yet.
- */
+/** The current key file's JSON: the configured one, or that from rotate-root. "": there is none. */
 export function keyFileOf({ cachedStorage, credentials }: Views): string {
   return (
     ringOf(credentials.find(ROOT, ROOT)?.current).current?.secret ?? readConfig(cachedStorage).credentials
   );
 }
 
-/** With what accounts and machines are looked up. */
 export function credentialsOf(views: Views): GoogleCredentials {
   const { federated, endpoints } = readConfig(views.cachedStorage);
   return { keyFile: keyFileOf(views), federated, endpoints };
 }
 
-/** A key that was given becomes one that can be replaced. */
+/** Turns a configured key into a rotatable credential. */
 export function adoptKey(
   { context }: GcpLogin,
   { cachedStorage, credentials }: { cachedStorage: ReadStorageView; credentials: Credentials },
@@ -169,7 +165,7 @@ export const configPath = definePath<GcpLogin>()(fields, {
       (_gcp, { cachedStorage, credentials, fields: sent, warn }) => {
         if (sent.credentials) accountKeyFacts("credentials", sent.credentials, warn);
         cachedStorage.write(configRecord, KEY, changed(readConfig(cachedStorage), sent));
-        // A key that is given takes the place of one that rotate-root has made.
+        // A configured key replaces one from rotate-root.
         if (sent.credentials !== undefined || sent.identity_token_audience) credentials.delete(ROOT, ROOT);
       },
       { summary: "Update the configuration. Omitted settings are kept." },

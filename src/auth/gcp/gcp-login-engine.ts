@@ -1,4 +1,4 @@
-// gcp: service accounts and machines of Google Cloud with tokens that they or Google have signed.
+// The gcp auth method: service accounts and machines log in with self-signed or Google-signed tokens.
 
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { federationOfVault } from "#integrations/clouds/gcp/federation-fields.ts";
@@ -55,7 +55,7 @@ const vaultImport: VaultImport = {
   },
   login({ metadata }) {
     const { role, service_account_id: subject, instance_id: instanceId } = metadata;
-    // The old server can renew it no more either, if its settings leave these out.
+    // Vault cannot renew it either, if its settings omit these.
     if (!role || !subject) return undefined;
     const machine = instanceId && {
       instanceId,

@@ -40,7 +40,7 @@ export function requireConsistent(role: Role): void {
     throwInvalidRequest("region or zone information must be specified if an instance group is given");
 }
 
-/** Tokens of accounts may be valid for so long. */
+/** Limits the lifetime of service account tokens. */
 const ACCOUNT_FIELDS = {
   max_jwt_exp: setting(
     "maxTokenSeconds",

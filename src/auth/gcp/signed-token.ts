@@ -24,7 +24,7 @@ export interface SignedToken {
   /** Email address or unique id of the account. */
   readonly subject: string;
   readonly secondsLeft: number;
-  /** Only of a token that Google has signed: an account writes into its own what it likes. */
+  /** Only from Google-signed tokens: an account can put any claim in its own. */
   readonly machine: Machine | undefined;
 }
 
@@ -76,7 +76,7 @@ async function byGoogle(
   return claims && ISSUERS.includes(claims.iss) ? claims : undefined;
 }
 
-/** Who asks for the keys has named the account, and the signature is over that name. */
+/** The keys are fetched for the account that the token names, and the signature covers that name. */
 async function byAccount(
   { context }: GcpLogin,
   subject: string,

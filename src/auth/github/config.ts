@@ -22,7 +22,7 @@ import { GithubApi } from "./github-api.ts";
 
 const fields = {
   organization: setting("organization", narrowing(text("The organization whose members may log in."))),
-  // It identifies the organization, since others can take its name over.
+  // Identifies the organization, since its name can be reused.
   organization_id: setting(
     "organizationId",
     integer("ID of the organization. Default: looked up at GitHub."),
@@ -89,7 +89,6 @@ async function idOf(
   );
 }
 
-/** A mount of github on one thread. */
 export interface Github {
   readonly egress: Egress;
   /** Requests to GitHub. Each is sent once, even if the handler runs again. */

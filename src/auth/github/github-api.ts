@@ -8,7 +8,7 @@ import { EgressError, type EgressExchange, type EgressExchangeResponse } from "#
 
 const PUBLIC = "https://api.github.com";
 const PER_PAGE = 100;
-/** The least that GitHub asks for where it names no time. */
+/** GitHub's minimum wait if it specifies none. */
 const DEFAULT_WAIT_SECONDS = 60;
 
 export interface Organization {
@@ -29,7 +29,6 @@ export interface Member {
   readonly teams: readonly string[];
 }
 
-/** GitHub refuses the request. */
 class GithubRejection extends Error {
   readonly status: number;
 
@@ -44,7 +43,7 @@ export class GithubApi {
   readonly #url: URL;
   readonly #token: string | undefined;
 
-  /** @param baseUrl "": GitHub's own. @param token of somebody who logs in */
+  /** @param baseUrl "": github.com. @param token the user's */
   constructor(egress: EgressExchange, baseUrl: string, token?: string) {
     this.#egress = egress;
     this.#url = new URL(baseUrl || PUBLIC);
@@ -112,7 +111,7 @@ export class GithubApi {
 }
 
 /**
- * How long GitHub refuses because of too many requests; `undefined`: it has another reason
+ * How long GitHub's rate limit lasts; `undefined`: the error has another cause
  * (docs.github.com/rest/using-the-rest-api).
  */
 function rateLimitSeconds({ status, headers }: EgressExchangeResponse, message: string): number | undefined {

@@ -1,4 +1,4 @@
-// github: members of an organization at GitHub, with their teams.
+// The github auth method: members of an organization log in, and get the policies of their teams.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

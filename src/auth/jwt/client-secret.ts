@@ -1,4 +1,4 @@
-// How a client shows its secret to a provider: in a header or in the form of the request (RFC 6749 §2.3.1).
+// How the client sends its secret to a provider: in a header or in the form (RFC 6749 §2.3.1).
 import type { ClientAuth, ServerMetadata } from "openid-client";
 
 type Library = typeof import("openid-client");
@@ -24,7 +24,7 @@ export function secretMethods(oidc: Library, server: ServerMetadata, secret: str
   }));
 }
 
-/** Refusals of what the user has brought: the client itself was let in. */
+/** Errors about the user's grant: the client itself was authenticated. */
 const OF_GRANT: readonly string[] = ["invalid_grant", "authorization_pending", "slow_down", "expired_token"];
 
 /** @param code of RFC 6749 §5.2 or RFC 8628 §3.5: not only `invalid_client` */

@@ -1,4 +1,4 @@
-// Finds the user of a login in the claims of the provider, and judges whether the role admits that user.
+// Extracts the user from the provider's claims, and checks them against the role.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { untimely } from "#sdk/framework/jwt/token-time.ts";
@@ -14,7 +14,7 @@ export interface Expected {
   readonly nowSeconds: number;
 }
 
-/** Why the claims do not do for the role; `undefined`: they do. */
+/** Why the claims do not satisfy the role; `undefined`: they do. */
 export function faultOf(claims: JsonObject, { config, role, nowSeconds }: Expected): string | undefined {
   const invalid = (reason: string) => `error validating token: ${reason}`;
   if (config.boundIssuer !== "" && claims.iss !== config.boundIssuer)
@@ -23,7 +23,7 @@ export function faultOf(claims: JsonObject, { config, role, nowSeconds }: Expect
     return invalid("invalid subject (sub) claim");
   const audiences = claims.aud === undefined ? [] : (scalarsOf(claims.aud) ?? []);
   if (role.boundAudiences.length === 0) {
-    // A login by browser got a token that was made for this server.
+    // A browser login's token was issued for this server.
     if (audiences.length > 0 && role.type === "jwt")
       return "audience claim found in JWT but no audiences bound to the role";
   } else if (new Set(role.boundAudiences).isDisjointFrom(new Set(audiences))) {

@@ -1,4 +1,4 @@
-// auth/<mount>/config: whose tokens are taken. A write replaces all of it, as in Vault.
+// auth/<mount>/config: the trusted provider. A write replaces all of it, as in Vault.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { type KeySetPlace, parsePublicKeys, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
@@ -186,7 +186,7 @@ function requireAuthorities(field: string, pem: string): void {
     throwInvalidRequest(`error checking ${field}: expected certificates in PEM form`);
 }
 
-/** Whether the provider can be asked now. The log gets the reason why it cannot. */
+/** Checks that the provider is reachable, and logs the reason if not. */
 async function faultOfProvider({ keys, provider }: Jwt, config: JwtConfig): Promise<string | undefined> {
   const { discoveryUrl, jwksUrl, jwksCaPem, jwksPairs = [] } = config;
   const failed = () => true;

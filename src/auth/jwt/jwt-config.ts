@@ -16,7 +16,7 @@ export interface JwtConfig {
   algorithms: readonly string[];
   boundIssuer: string;
   defaultRole: string;
-  /** Below it lies `.well-known/openid-configuration`. "": the mount has no provider that can be asked. */
+  /** The base of `.well-known/openid-configuration`. "": no discovery. */
   discoveryUrl: string;
   discoveryCaPem: string;
   /** "": logins by browser are off. */

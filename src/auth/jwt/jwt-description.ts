@@ -1,4 +1,4 @@
-// The method has two names: "jwt" for programs with a signed token, "oidc" for people at a provider.
+// The auth method has two names: "jwt" for signed tokens, "oidc" for browser logins.
 import { type Description, type LoginField, rolesIn } from "#sdk/logical/description.ts";
 
 const role: LoginField = {

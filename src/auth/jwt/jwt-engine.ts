@@ -1,5 +1,4 @@
-// jwt, which is also called oidc: logins with tokens that a provider has signed, such as those of CI systems,
-// and logins of people by browser at their provider.
+// The jwt/oidc auth method: logins with provider-signed tokens, such as those of CI, and browser logins.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { KeySet } from "#sdk/framework/jwt/key-set.ts";

@@ -1,4 +1,4 @@
-// auth/<mount>/login: somebody logs in with a token that a provider has signed.
+// auth/<mount>/login: logs in with a token that a provider has signed.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -50,7 +50,7 @@ async function login(
   return { auth: grantOf(identityOf(claims, roleName, role), role, request.connection.remoteAddress) };
 }
 
-/** Renews only while the role exists, by its settings of now. */
+/** Renews only while the role exists, with its current settings. */
 export function renewLogin(_jwt: Jwt, internal: JsonObject, call: ReadCall): AuthGrant {
   const identity = internal as unknown as Identity;
   if (isProgramLogin(internal)) return renewProgramLogin(internal, call);

@@ -1,5 +1,4 @@
-// Conversations with an OpenID provider: discovery, and tokens for what a login has brought. openid-client
-// builds and reads the messages; they travel through the mount's way out.
+// The OpenID provider client: discovery and token exchange, by openid-client over the mount's egress.
 import type { Configuration, CustomFetch } from "openid-client";
 import { assert } from "#lib/base/assert.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -17,11 +16,11 @@ const library = (): Promise<Library> => import("openid-client");
 
 const MAX_AGE_MS = 600_000;
 const RETRY_MS = 30_000;
-/** Keeps the library from judging an id token: that is done here, by the server's clock and keys. */
+/** Hides the ID token from the library: Coffer validates it with its own clock and keys. */
 const ID_TOKEN = "unread_id_token";
 const DEVICE_GRANT = "urn:ietf:params:oauth:grant-type:device_code";
 
-/** The provider has refused: a wrong or used code, or a login by device that is not finished. */
+/** The provider rejected a wrong or used code, or a device login is still pending. */
 export class ProviderRejection extends Error {
   /** One of RFC 6749 §5.2 or RFC 8628 §3.5, such as `invalid_grant`. */
   readonly code: string;
@@ -50,7 +49,7 @@ export interface DeviceLogin {
 interface Known {
   readonly place: string;
   readonly askedAtMs: number;
-  /** One for each way to show the client's secret. The one that has worked last comes first. */
+  /** One per client authentication method. The last successful one comes first. */
   readonly ways: readonly [Way, ...Way[]];
 }
 
@@ -64,7 +63,7 @@ export class Provider {
   readonly #egress: Egress;
   readonly #logger: Logger;
   #known: Known | undefined;
-  /** All who need the provider's document now wait for the same answer. */
+  /** Concurrent callers share one discovery request. */
   #asking: { readonly place: string; readonly known: Promise<Known> } | undefined;
 
   constructor(egress: Egress, logger: Logger) {
@@ -80,7 +79,7 @@ export class Provider {
     return { url, caPem: config.discoveryCaPem, namedBy: config.discoveryUrl };
   }
 
-  /** The issuer that tokens name. Entra's document for all tenants has a gap for the tenant of the token. */
+  /** The expected issuer. Entra's multi-tenant document has a placeholder for the token's tenant. */
   async issuerOf(config: JwtConfig, { tid }: JsonObject): Promise<string> {
     const { issuer } = (await this.#configuration(config)).serverMetadata();
     return issuer.replace("{tenantid}", String(tid));
@@ -136,7 +135,7 @@ export class Provider {
     }
   }
 
-  /** Groups of a user, from an address that his token names. @throws VaultError upstream_failed */
+  /** Fetches a user's groups from a URL in the token. @throws VaultError upstream_failed */
   async groupsAt(config: JwtConfig, url: string, accessToken: string): Promise<string[]> {
     try {
       const { status, text } = await this.#egress.request({
@@ -171,8 +170,8 @@ export class Provider {
   }
 
   /**
-   * The provider's document says how it takes secrets, and not how this client is registered (RFC 7591 §2):
-   * where it refuses the client, the other way is tried.
+   * Discovery lists the supported authentication methods, but not the one that this client is registered with
+   * (RFC 7591 §2). If the provider rejects the client, the other method is tried.
    */
   async #ask<T>(config: JwtConfig, what: string, ask: (by: Configuration) => Promise<T>): Promise<T> {
     const { ResponseBodyError } = await library();
@@ -213,7 +212,7 @@ export class Provider {
     return (await this.#currentFor(config)).ways[0].configuration;
   }
 
-  /** An old document serves on while the provider is unreachable. */
+  /** The old document stays in use while the provider is unreachable. */
   async #currentFor(config: JwtConfig): Promise<Known> {
     const { discoveryUrl, discoveryCaPem, clientId, clientSecret } = config;
     const place = JSON.stringify([discoveryUrl, discoveryCaPem, clientId, clientSecret]);
@@ -293,7 +292,7 @@ function withKnownNames(text: string): string {
     : named.replace('"verification_url"', '"verification_uri"');
 }
 
-/** Messages of the library and of the way out. The provider's own text is left out: it may hold tokens. */
+/** Messages of the library and of egress. The provider's text is omitted: it may contain tokens. */
 function reasonOf(error: unknown): string {
   const messages: string[] = [];
   for (let at = error; at instanceof Error && messages.length < 4; at = at.cause) messages.push(at.message);

@@ -49,7 +49,7 @@ export const leewayFields = {
 };
 export const leewaySettings = settingsOf(leewayFields);
 
-/** How people log in at the provider. */
+/** Settings of browser logins. */
 const browserFields = {
   allowed_redirect_uris: setting(
     "allowedRedirectUris",
@@ -149,7 +149,7 @@ export function readRole(storage: ReadStorageView, name: string): Role | undefin
   return storage.read(roleRecord, ROLES + name.toLowerCase());
 }
 
-/** A blank leaves what there is. */
+/** An empty value keeps the current one. */
 function oneOf<const Name extends string>(field: string, names: readonly Name[]) {
   const quoted = names.map((name) => JSON.stringify(name));
   const known = `${quoted.slice(0, -1).join(", ")} or ${quoted.at(-1)}`;
@@ -236,7 +236,6 @@ function browserAfter(before: Role["browser"], fields: Given): Role["browser"] {
   return browser;
 }
 
-/** A mount of jwt, or oidc, on one thread. */
 export interface Jwt {
   /** The published keys of the provider, if the mount names where they are. */
   readonly keys: KeySet;

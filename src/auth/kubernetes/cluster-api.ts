@@ -64,7 +64,7 @@ export class ClusterApi {
     const json = jsonOf(response);
     const rejection = rejectionIn(response.status, json, source);
     if (rejection) {
-      // Who logs in has done nothing wrong, unless his own token is the one that reviews.
+      // This is not the client's fault, unless its own token is the reviewer's.
       if (source === "login") throw rejections.errorFor({ role, ...rejection });
       throw this.#failed(rejection.reason, rejection.remedy);
     }
@@ -133,7 +133,7 @@ function messageIn(json: unknown): string {
   return typeof message === "string" ? message.slice(0, SHOWN_CHARACTERS) : "no reason given";
 }
 
-// Asks the cluster whose a token is: it alone knows whether it was revoked with its account, pod or Secret.
+// TokenReview: only the cluster knows whether a token was revoked with its account, pod or Secret.
 interface ReviewStatus {
   readonly authenticated?: unknown;
   readonly error?: unknown;
@@ -146,7 +146,7 @@ const NOT_VALID =
   "the token has expired, its account or pod was deleted, or it is from another cluster: log in with a " +
   "fresh one, or check kubernetes_host";
 
-/** @param audiences the token must be made for one of them; none: for the API itself. @throws VaultError */
+/** @param audiences the token must have one of them; none: the API server's. @throws VaultError */
 export async function reviewToken(
   api: ClusterApi,
   token: string,

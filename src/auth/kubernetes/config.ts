@@ -93,7 +93,7 @@ function saveConfig(
   const fault = caCert === "" ? undefined : pemFault(caCert);
   if (fault && !caCert.includes(END_LINE))
     throwInvalidRequest(`kubernetes_ca_cert ${fault}: pass the contents of the file, as in @ca.crt`);
-  // Vault takes any block, and programs that set it up for a test, as hvac's, send made-up ones.
+  // Vault accepts any PEM block, and test suites such as hvac's send fake ones.
   if (caCert !== "" && !holdsCertificates(caCert))
     warn("kubernetes_ca_cert contains no readable certificate: no login will succeed");
   parsePublicKeys("pem_keys", pemKeys);
@@ -101,7 +101,6 @@ function saveConfig(
   storage.write(configRecord, CONFIG_KEY, config);
 }
 
-/** A mount of kubernetes on one thread. */
 export interface Kubernetes {
   readonly egress: Egress;
   readonly rejections: RejectionLog;

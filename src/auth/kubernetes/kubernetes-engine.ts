@@ -89,8 +89,8 @@ export const kubernetesEngine = defineEngine<Kubernetes>({
 });
 
 /**
- * auth/<mount>/login: a pod logs in with its service account's token. The cluster reviews the token before
- * the role's bindings are looked at, so nobody learns them by a token that he made himself.
+ * auth/<mount>/login. The cluster reviews the token before the role's bindings are checked, so that a forged
+ * token cannot probe them.
  */
 async function login(kubernetes: Kubernetes, call: WriteCall<typeof loginFields>): Promise<Response> {
   const { storage, request } = call;
@@ -232,7 +232,7 @@ function grantOf({ roleName, role, account, annotations }: GrantInput, address: 
   };
 }
 
-/** Renews only while the role exists, by its settings of now. */
+/** Renews only while the role exists, with its current settings. */
 function renewLogin(_kubernetes: Kubernetes, internal: JsonObject, call: ReadCall): AuthGrant {
   const {
     role: roleName,

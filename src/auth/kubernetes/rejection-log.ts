@@ -1,9 +1,9 @@
-// Tells operators which check refused a login and how to mend it. The client only learns what Vault tells it.
+// Logs which check rejected a login and how to fix it. The client gets only Vault's message.
 import type { Logger } from "#lib/base/logger.ts";
 import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 
-/** Pods try again for as long as they are refused: the same is said once in this time. */
+/** Rejected pods retry indefinitely, so each message is logged once in this time. */
 const QUIET_MS = 10_000;
 const MAX_REMEMBERED = 1000;
 

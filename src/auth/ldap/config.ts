@@ -117,7 +117,6 @@ export interface FoundUser {
   readonly groups: readonly string[];
 }
 
-/** A mount of ldap on one thread. */
 export interface Ldap {
   readonly egress: Egress;
   readonly makePassword: MountContext["makePassword"];

@@ -1,4 +1,4 @@
-// Asks the directory whether a password is right, and for the groups of its user.
+// Verifies a password against the directory, and finds the user's groups.
 
 import {
   comparable,
@@ -18,14 +18,14 @@ import { type Directory, type DirectoryEntry, type Egress, EgressError } from "#
 import type { FoundUser } from "./config.ts";
 
 export interface Credentials {
-  /** As it counts here. */
+  /** Normalized. */
   readonly username: string;
   /** As the user has written it: some attributes, such as memberUid, differ by case. */
   readonly written: string;
   readonly password: string;
 }
 
-/** `undefined`: name or password is wrong. @throws EgressError when no server answers */
+/** `undefined`: name or password is wrong. @throws EgressError if no server responds */
 export function findUser(
   egress: Egress,
   config: SearchedDirectory,
@@ -46,14 +46,14 @@ async function authenticate(
   const direct = `${userattr}=${escapeNameValue(username)},${userdn}`;
   const entry = isSearched ? await searchUser(directory, config, username) : undefined;
   const bindName = entry?.dn ?? (upndomain !== "" && !isSearched ? principal : direct);
-  // For a user who is not there a bind is tried all the same, so that the answer takes as long.
+  // An unknown user causes a bind too, so that the response takes as long.
   const isRight = await directory.bind(bindName, password);
   if (!isRight || (isSearched && !entry)) return undefined;
   if (hasAccount) await bindAccount(directory, config);
   const dn = isSearched || upndomain === "" ? bindName : await nameOfPrincipal(directory, config, principal);
   const values = entry?.attributes.get(userattr.toLowerCase()) ?? [];
   const alias = config.username_as_alias ? username : (values[0] ?? bindName);
-  // The directory knows best how the name is written.
+  // The directory's spelling of the name is authoritative.
   const own = values.find((value) => comparable(value, false) === comparable(username, false)) ?? written;
   if (config.anonymous_group_search) await directory.bind("", "");
   return { alias, groups: await groupsOf(directory, config, { dn, username: own }) };

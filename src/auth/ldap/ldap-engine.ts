@@ -1,4 +1,4 @@
-// ldap: people with the names, passwords and groups of a directory.
+// The ldap auth method: users log in with the passwords and groups of a directory.
 import { withoutAccents } from "#lib/base/accents.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -26,8 +26,8 @@ const rotateRootPath = rotateBindPath(bind, readConfig, {
   missing: "auth is not using authenticated search, no root to rotate",
 });
 
-// auth/<mount>/login/:username. A wrong name, a wrong password and a locked account of the directory get one
-// answer (CVE-2020-35177, CVE-2023-3462).
+// auth/<mount>/login/:username. A wrong name, a wrong password and a locked account get the same response
+// (CVE-2020-35177, CVE-2023-3462).
 const MAX_BYTES = 1024;
 
 const loginFields = { username: text("Name of the user."), password: secret("The password.") };
@@ -58,13 +58,13 @@ async function login(ldap: Ldap, call: WriteCall<typeof loginFields>): Promise<R
   return { auth: await grantFor(ldap, call, { username, written, password: given }) };
 }
 
-/** @throws VaultError invalid_credentials, or upstream_failed when the directory does not answer */
+/** @throws VaultError invalid_credentials, or upstream_failed if the directory does not respond */
 async function grantFor(ldap: Ldap, call: ReadCall, credentials: Credentials): Promise<AuthGrant> {
   const { cachedStorage, request } = call;
   const { username, written, password } = credentials;
   const config = readConfig(cachedStorage);
   if (!config) throwInvalidRequest("ldap backend not configured");
-  // Servers accept a bind without a password as anonymous (CVE-2025-13357). Some end it at a NUL.
+  // Servers treat a bind without a password as anonymous (CVE-2025-13357). Some truncate it at a NUL.
   if (password === "") throwInvalidRequest("password cannot be of zero length");
   if (password.includes("\0") || Math.max(username.length, password.length) > MAX_BYTES) throw wrong();
   const { token } = config;
@@ -98,11 +98,11 @@ function wrong(): VaultError {
   return new VaultError("invalid_credentials", WRONG);
 }
 
-/** The reason names servers and settings, which are nothing for somebody who is not logged in. */
+/** The reason names servers and settings, which an unauthenticated caller must not see. */
 function rejectUnanswered({ logger }: Ldap, error: unknown): never {
   if (!(error instanceof EgressError)) throw error;
   logger.warn("the directory cannot be used", { reason: error.message });
-  // The answer to a wrong password, since it may be about this account alone. It is no guess: not counted.
+  // It may concern only this account, so it looks like a wrong password, but does not count for lockout.
   if (error.failure === "refused") throwInvalidRequest(WRONG);
   throw new VaultError(
     "upstream_failed",

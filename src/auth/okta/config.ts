@@ -35,7 +35,7 @@ const fields = {
   base_url: setting(
     "baseUrl",
     text("The domain, okta.com by default, or the whole address with https://."),
-    // Programs that keep settings in step would want to remove a value that nobody has set.
+    // Configuration management tools would try to remove a value that was never set.
     { show: unlessEmpty },
   ),
   production: boolean("Deprecated. Selects okta.com (true) or oktapreview.com (false)."),
@@ -97,7 +97,6 @@ function changed(before: Config | undefined, sent: FieldValues<ConfigFields>): C
   return { ...config, apiToken, tokens: tokensAfter(config.tokens, sent) };
 }
 
-/** A mount of okta on one thread. */
 export interface Okta {
   readonly context: MountContext;
   /** Requests to Okta. Each is sent once, even if the handler runs again. */

@@ -1,4 +1,4 @@
-// Okta's API for log-ins (developer.okta.com/docs/reference/api/authn): password, second factor, groups.
+// Okta's Authentication API (developer.okta.com/docs/reference/api/authn): password, MFA, groups.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -8,7 +8,7 @@ import { plainReason } from "#sdk/framework/plain-reason.ts";
 import { EgressError, type EgressExchange } from "#sdk/logical/egress.ts";
 import type { Config } from "./config.ts";
 
-/** Okta refuses the login. The message is for the user. */
+/** Okta rejected the login. The message is for the user. */
 export class OktaRejection extends Error {}
 
 export interface OktaCredentials {
@@ -18,9 +18,9 @@ export interface OktaCredentials {
   readonly passcode: string;
   /** "": any. */
   readonly provider: string;
-  /** A renewal needs no second factor, since the login already had one. */
+  /** A renewal skips MFA, which the login has already passed. */
   readonly isRenewal: boolean;
-  /** Called when the phone shows several numbers. @param answer the one to tap */
+  /** Called with the number to tap when the phone shows several. */
   onNumber(response: number): Promise<void>;
 }
 
@@ -55,7 +55,7 @@ const CODES = "token:software:totp";
 /** The password was right, but Okta requires more. */
 const WANTS_MORE = new Set(["MFA_REQUIRED", "MFA_ENROLL", "MFA_ENROLL_ACTIVATE"]);
 
-/** @returns names of the person's groups at Okta. @throws OktaRejection, EgressError */
+/** @returns the user's Okta groups. @throws OktaRejection, EgressError */
 export async function logInAtOkta(
   waiting: OktaWaiting,
   config: Config,
@@ -139,7 +139,7 @@ class OktaApi {
     this.#token = config.apiToken;
   }
 
-  /** Without the organization's token: it would let people in by less than their password. */
+  /** Omits the organization's API token, which would allow a login without the password. */
   async post(path: string, body: JsonObject): Promise<Transaction> {
     const sent = utf8(JSON.stringify(body));
     const headers = { Accept: "application/json", "Content-Type": "application/json" };
@@ -164,7 +164,7 @@ class OktaApi {
   }
 }
 
-/** @throws OktaRejection for what concerns the person, EgressError for the rest */
+/** @throws OktaRejection for errors about the user, EgressError for the rest */
 function jsonOf(status: number, bytes: Uint8Array): unknown {
   const json = parsed(utf8Text(bytes));
   if (status < 300 && json) return json;

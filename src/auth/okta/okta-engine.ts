@@ -189,7 +189,7 @@ function rejectLogin(error: unknown): never {
   throw error;
 }
 
-/** The phone stays silent. @throws VaultError when password or policies are not the same any more */
+/** Sends no push notification. @throws VaultError if the password or the policies have changed */
 async function renewLogin(okta: Okta, internal: JsonObject, call: ReadCall): Promise<AuthGrant> {
   const { username, password, policies } = internal as unknown as {
     readonly username: string;

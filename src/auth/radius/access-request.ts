@@ -34,7 +34,7 @@ export class AccessRequest {
     const port = new Uint8Array(4);
     new DataView(port.buffer).setUint32(0, client.nasPort);
     const attributes = concatBytes(
-      // First, so that a forged answer cannot be calculated in time (CVE-2024-3596).
+      // First, so that a forged response cannot be computed in time (CVE-2024-3596).
       attribute(ATTRIBUTES.messageAuthenticator, new Uint8Array(BLOCK_BYTES)),
       attribute(ATTRIBUTES.name, utf8(username)),
       attribute(ATTRIBUTES.password, hidden(utf8(password), this.#secret, authenticator)),
@@ -69,7 +69,7 @@ export class AccessRequest {
     return equalSecrets(hmacMd5Of(this.#secret, signed), proof);
   }
 
-  /** @param answer one that `isResponse` has accepted */
+  /** @param response one that `isResponse` has accepted */
   isAccepted(response: Uint8Array): boolean {
     return response[0] === ACCESS_ACCEPT;
   }

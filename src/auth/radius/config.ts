@@ -104,7 +104,6 @@ function changed(before: Config = NEW_CONFIG, sent: FieldValues<ConfigFields>): 
   return { ...config, secret, tokens: tokensAfter(before.tokens, sent) };
 }
 
-/** A mount of radius on one thread. */
 export interface Radius {
   readonly egress: Egress;
   /** Requests to the server. Each is sent once, even if the handler runs again. */

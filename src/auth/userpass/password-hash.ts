@@ -1,4 +1,4 @@
-// Makes the stored hash from the password or hash of a request.
+// Derives the stored hash from the password or hash of a request.
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

@@ -1,6 +1,6 @@
-// Delays refused logins. Imported bcrypt hashes take from milliseconds to seconds to check. On mounts that
-// have any, a refusal therefore waits for the end of a fixed time step since the start of the login, so that
-// its time tells neither how a password is hashed nor whether the user exists (CVE-2025-6011).
+// Delays rejected logins. Imported bcrypt hashes take from milliseconds to seconds to check. On mounts that
+// have any, a rejection therefore waits for the end of a fixed time step since the start of the login, so
+// that its timing reveals neither the hash type nor whether the user exists (CVE-2025-6011).
 import { setTimeout as delay } from "node:timers/promises";
 import { bcryptCostOf } from "#lib/crypto/bcrypt-form.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -12,10 +12,7 @@ const STANDARD_MS_BY_ROUND = 0.1;
 const MARGIN = 1.5;
 /** Longer than a check of our own hashes takes. */
 const LEAST_STEP_MS = 250;
-/**
- * When hashes take longer than this on a busy machine, the refusal waits for a further step instead of making
- * every step longer.
- */
+/** If hashes take longer on a busy machine, the rejection waits one more step instead of longer steps. */
 const MAX_STEP_MS = 5000;
 
 /** The highest bcrypt cost that was ever imported into a mount. */
@@ -47,7 +44,7 @@ export class RejectionDelay {
     if (cost >= this.#highestMet) this.#msByRound = Math.max(STANDARD_MS_BY_ROUND, elapsedMs / 2 ** cost);
   }
 
-  /** 0: all hashes take the same time, so refusals need no delay. */
+  /** 0: all hashes take the same time, so rejections need no delay. */
   stepMs(cachedStorage: ReadStorageView): number {
     const cost = Math.max(this.#highestMet, highestImported(cachedStorage));
     if (cost === 0) return 0;

@@ -159,7 +159,6 @@ function requireUser(user: User | undefined): User {
   throwInvalidRequest("username does not exist");
 }
 
-/** A mount of userpass on one thread. */
 export interface Userpass {
   passwords: PasswordHasher;
   rejections: RejectionDelay;

@@ -28,8 +28,8 @@ import {
   writeUser,
 } from "./user.ts";
 
-// auth/<mount>/login/:username. Neither the answer nor its time tells whether the name or the password was
-// wrong (CVE-2025-6011), and the lockout counts both alike (CVE-2025-6010).
+// auth/<mount>/login/:username. Neither the response nor its timing reveals whether the name or the password
+// was wrong (CVE-2025-6011), and the lockout counts both alike (CVE-2025-6010).
 const loginFields = { username: userNameField, password: secret("The password.") };
 
 const loginPath = definePath<Userpass>()(loginFields, {

@@ -32,7 +32,7 @@ export function readGcpCredentials(stanza: Stanza<Key>): GcpCredentialSettings {
   };
 }
 
-/** The variable of Google's tools names a host, which is asked without TLS. */
+/** The variable of Google's tools names a host, which is called without TLS. */
 function readMetadataAddress(stanza: Stanza<Key>): string | undefined {
   const given = stanza.word("metadata_endpoint");
   if (given?.toLowerCase() === "off") return undefined;

@@ -48,7 +48,7 @@ export async function createKey(
   return { id, secret };
 }
 
-/** A new key works after some seconds. The call needs no rights. @throws EgressError, ServiceRejection */
+/** A new key works after a few seconds. It needs no permissions. @throws EgressError, ServiceRejection */
 export async function keyWorks({ stsWith }: Pick<KeyClients, "stsWith">, key: AccessKey): Promise<boolean> {
   try {
     await stsWith(key)({ action: "GetCallerIdentity", isRepeatable: true });
@@ -67,7 +67,7 @@ function listedKey(member: string): ListedKey {
   };
 }
 
-/** Such as a user who was deleted by hand. */
+/** Such as a user that was deleted manually. */
 export function isAbsent(error: unknown): boolean {
   return error instanceof ServiceRejection && error.code === "NoSuchEntity";
 }

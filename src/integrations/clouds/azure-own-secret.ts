@@ -1,4 +1,4 @@
-// The secret of the application as which a mount works, as an access key that can be replaced.
+// The secret of a mount's Azure application, as a rotatable access key.
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { AccessKey } from "./access-keys/key-ring.ts";
 import type { UserKeys } from "./access-keys/key-rotation.ts";
@@ -7,7 +7,7 @@ import { type Application, type AzureClient, applicationAccount, valuesOf } from
 import { explained } from "./rejected-call.ts";
 import { type CloudContext, ServiceRejection } from "./service-call.ts";
 
-/** Of a secret that an operator gave: only Azure knows its id, and shows these letters of each. */
+/** Prefix for a configured secret: only Azure knows its ID, and shows the first characters of each. */
 const GIVEN = "begins with ";
 const HINT_LENGTH = 3;
 
@@ -32,7 +32,7 @@ export async function ownSecrets(
   const id = String(found.id);
   const endsAtMs = context.wallMs() + lifeSeconds * 1000;
   return {
-    // Programs of others may use further secrets of it, so none but Coffer's own is deleted.
+    // Others may use the application's other secrets, so Coffer deletes only its own.
     list: async () => undefined,
     create: () =>
       explained(

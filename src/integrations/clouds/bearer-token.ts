@@ -9,7 +9,7 @@ import { type ServiceCall, ServiceRejection } from "./service-call.ts";
 export interface BearerRequest extends Omit<EgressExchangeRequest, "body"> {
   /** Of the service, for messages. */
   readonly service: string;
-  /** Makes the JSON of one attempt. */
+  /** Builds the JSON of one attempt. */
   readonly body?: () => Uint8Array;
   readonly isRepeatable: boolean;
 }
@@ -54,13 +54,13 @@ export function jsonRejection(place: string, response: EgressExchangeResponse): 
   });
 }
 
-/** The answer of a token endpoint (RFC 6749 §5.1), which is wiped. @throws CredentialError */
+/** Parses and wipes the response of a token endpoint (RFC 6749 §5.1). @throws CredentialError */
 export function grantedToken(source: string, response: Uint8Array, nowMs: number): Granted<string> {
   const { access_token: token, expires_in: seconds, expires_on: end } = jsonObjectOf(utf8Text(response));
   response.fill(0);
   if (typeof token !== "string" || token === "") throw new CredentialError(`${source} returns no token`);
   const lifeMs = Number(seconds) * 1000;
   if (lifeMs > 0) return { value: token, endsAtMs: nowMs + lifeMs };
-  // Some of Azure's services only tell the end, in seconds since 1970.
+  // Some Azure services only return the expiry, in seconds since 1970.
   return { value: token, endsAtMs: Number(end) > 0 ? Number(end) * 1000 : undefined };
 }

@@ -1,5 +1,5 @@
-// The credentials for a cloud, and calls of its services with them. They are fetched once for all calls,
-// renewed before their end, read again when one of their files changes, and replaced when refused.
+// Calls a cloud's services with cached credentials. They are renewed before they expire, when one of their
+// files changes, and when the cloud rejects them.
 import { fileFingerprint } from "#lib/client/file-fingerprints.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
 import { EgressError, type EgressExchangeResponse } from "#sdk/logical/egress.ts";
@@ -13,7 +13,7 @@ import {
 
 export interface Granted<C> {
   readonly value: C;
-  /** In wall-clock time; `undefined`: it does not end. */
+  /** Wall-clock time; `undefined`: it never expires. */
   readonly endsAtMs: number | undefined;
 }
 
@@ -21,11 +21,11 @@ export interface CredentialSource<C> {
   obtain(): Promise<Granted<C>>;
   /** Files that the credentials come from. */
   readonly files: readonly string[];
-  /** Whether other credentials may help against a refusal. */
+  /** Whether new credentials may resolve the error. */
   isAboutCredentials(rejection: ServiceRejection): boolean;
 }
 
-/** Credentials are renewed this long before their end, or after three quarters of a short life. */
+/** Credentials are renewed this long before they expire, or after 75% of a short lifetime. */
 const EARLY_MS = 5 * 60_000;
 /** After a renewal failed, the old ones are used for this long before the next attempt. */
 const RETRY_MS = 10_000;
@@ -48,12 +48,12 @@ export class CloudAccount<C> {
     this.#context = context;
   }
 
-  /** @returns the answer; the caller wipes its secrets. @throws as `callService`, and CredentialError */
+  /** @returns the response; the caller wipes its secrets. @throws as `callService`, and CredentialError */
   call(callWith: (credentials: C) => ServiceCall): Promise<EgressExchangeResponse> {
     return this.use((credentials) => callService(callWith(credentials), this.#context, this.#clock));
   }
 
-  /** Repeats refused work once with new credentials. @throws as `work`; CredentialError, EgressError */
+  /** Retries rejected work once with new credentials. @throws as `work`; CredentialError, EgressError */
   async use<T>(work: (credentials: C) => Promise<T>): Promise<T> {
     const credentials = await this.#credentialsForUse();
     try {

@@ -1,20 +1,20 @@
-// The parts of a cloud hear of something new one after the other, and refuse until then what names it.
+// Retries around eventual consistency: a cloud rejects references to a new object until it has propagated.
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { ServiceRejection } from "./service-call.ts";
 
 const WAIT_MS = 2000;
-/** What an act keeps for its last calls. */
+/** Time that an external call reserves for its last requests. */
 const SPARE_MS = 5000;
 
 export interface Eventually {
   readonly context: Pick<MountContext, "pause">;
   readonly externalCall: Pick<ExternalCall, "signal" | "remainingMs">;
-  /** Whether a refusal passes. */
+  /** Whether the error is transient. */
   readonly isEarly: (rejection: ServiceRejection) => boolean;
 }
 
-/** Asks again until the answer is another, or the act's time runs out. @throws as `ask` */
+/** Retries until the result changes or the external call runs out of time. @throws as `ask` */
 export async function eventually<T>(
   { context, externalCall, isEarly }: Eventually,
   ask: () => Promise<T>,

@@ -1,4 +1,4 @@
-// The key of the service account as which a mount works, as an access key that can be replaced.
+// The key of a mount's service account, as a rotatable access key.
 import { Secret } from "#lib/base/secret.ts";
 import type { AccessKey } from "./access-keys/key-ring.ts";
 import type { UserKeys } from "./access-keys/key-rotation.ts";
@@ -23,7 +23,7 @@ export function ownKeys(
 ): UserKeys {
   const { client_email: account } = accountKeyFacts("credentials", keyFile);
   return {
-    // Programs of others may use further keys of it, so none but Coffer's own is deleted.
+    // Others may use the account's other keys, so Coffer deletes only its own.
     list: async () => undefined,
     async create() {
       const { id, data } = await explained("creating a key", createKey(google, account, { signal }));
@@ -37,7 +37,7 @@ export function ownKeys(
   };
 }
 
-/** A token is all that is asked for: the account may have no rights on itself. */
+/** Only requests a token: the account may have no permissions on itself. */
 async function isAccepted(keyFile: string, context: CloudContext): Promise<boolean> {
   const accountKey = { kind: "value", secret: Secret.ofText(keyFile) } as const;
   try {

@@ -1,4 +1,4 @@
-// How a program shows a server who it is at its cloud: with a question that it has signed.
+// Builds the signed identity request with which a client logs in by its cloud identity.
 
 import { encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { aliCloudCredentialSource } from "./alicloud/alicloud-credentials.ts";
@@ -16,7 +16,7 @@ export type CloudCredentials =
 export interface ProofOptions {
   /** Of the token service; "": that for all regions. */
   readonly region: string;
-  /** What the server wants to be signed along; "": nothing. Only AWS has it. */
+  /** The server ID to sign; "": none. AWS only. */
   readonly serverId: string;
 }
 

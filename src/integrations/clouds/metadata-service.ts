@@ -1,5 +1,4 @@
-// The metadata service of a cloud's machine: it gives the machine's role to whoever asks from there, after a
-// session was opened where the cloud knows sessions.
+// Reads a cloud's instance metadata service, in a session if the cloud supports them.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { isJsonObject, parseJson } from "#lib/client/json-text.ts";
 import { EgressError, type EgressExchange, type EgressExchangeRequest } from "#sdk/logical/egress.ts";
@@ -25,12 +24,12 @@ export async function openMetadata(
     isNearby: true,
     headers: { [`${header}-ttl-seconds`]: "300" },
   });
-  // The answer may not reach a container, since it is not forwarded beyond the machine by default.
+  // The response may not reach a container, because of its default hop limit.
   const session = await asked.catch((error: unknown) => {
     if (error instanceof EgressError && error.failure === "timed out") return undefined;
     throw error;
   });
-  // Machines that were not told to demand sessions may not know them.
+  // Machines that do not require sessions may not support them.
   const headers = session?.status === 200 ? { [header]: utf8Text(session.bytes).trim() } : {};
   return (path) => fetchLocal(egress, { method: "GET", url: `${base}/${path}`, headers });
 }
@@ -57,7 +56,7 @@ export function jsonObjectOf(text: string | undefined): Record<string, unknown> 
 }
 
 /**
- * The JSON of a service's answer, whose bytes are wiped. Some answers are empty.
+ * Parses and wipes a service's JSON response, which may be empty.
  * @throws EgressError for anything else, such as a proxy's page: it says nothing about what the service did
  */
 export function responseObject(service: string, bytes: Uint8Array): Record<string, unknown> {
@@ -66,7 +65,7 @@ export function responseObject(service: string, bytes: Uint8Array): Record<strin
     const value = parseJson(utf8Text(bytes));
     if (isJsonObject(value)) return value;
   } catch {
-    // Refused below.
+    // Rejected below.
   } finally {
     bytes.fill(0);
   }

@@ -1,4 +1,4 @@
-// A cloud's refusals, as the core and clients are to understand them.
+// Translates a cloud's errors for the core and for clients.
 import { VaultError } from "#lib/base/vault-error.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
@@ -11,9 +11,9 @@ export function isCloudFailure(error: unknown): error is ServiceRejection | Egre
 }
 
 /**
- * The cloud refuses what it was asked, or there are no credentials for it: nothing changes. A cloud that is
- * overloaded or out of order has decided nothing: it is asked again later. Anything else passes as it is.
- * @param what was tried
+ * A rejection or missing credentials mean that nothing changed. An overloaded or failing cloud has decided
+ * nothing, so the call is retried later. Other errors pass through.
+ * @param what was attempted
  */
 export async function explained<T>(what: string, work: Promise<T>): Promise<T> {
   try {
@@ -27,7 +27,7 @@ export async function explained<T>(what: string, work: Promise<T>): Promise<T> {
   }
 }
 
-/** The same where the request itself is wrong when the cloud refuses. */
+/** The same, for calls whose rejection means that the client's request is invalid. */
 export async function explainedToSender<T>(what: string, work: Promise<T>): Promise<T> {
   try {
     return await explained(what, work);
@@ -36,7 +36,7 @@ export async function explainedToSender<T>(what: string, work: Promise<T>): Prom
   }
 }
 
-/** The request itself is wrong, as its message tells the sender: status 400, and nobody sends it again. */
+/** Reports the error as status 400, which is not retried. */
 export function asInvalid(error: unknown): unknown {
   const { cause } = error as Error;
   const isFinal = error instanceof RejectedCallError && cause instanceof ServiceRejection && cause.isFinal;

@@ -21,7 +21,7 @@ export function serverIdentity<C>(
   };
 }
 
-/** What may pass stays an error that is tried again. */
+/** Transient errors stay retryable. */
 function explained(missing: string, error: unknown): unknown {
   if (!isCloudFailure(error)) return error;
   const reason = `${missing}, and the server has no cloud identity: ${error.message}`;

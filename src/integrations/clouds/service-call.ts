@@ -1,6 +1,5 @@
-// One call of a cloud's service: each attempt is signed anew, and what may pass is tried again, as the
-// vendors' own clients do it: three attempts, with a random wait that doubles, longer when the service asks
-// to slow down or says how long.
+// Calls a cloud service, and retries transient failures as the vendors' clients do: three attempts, each
+// signed again, with randomized exponential backoff that honors throttling and Retry-After.
 import type { Pause } from "#lib/base/clock.ts";
 import { plainReason } from "#sdk/framework/plain-reason.ts";
 import {
@@ -18,10 +17,10 @@ export interface CloudContext {
   readonly wallMs: () => number;
 }
 
-/** The service has answered, and refused. */
+/** An error response of the service. */
 export class ServiceRejection extends Error {
   readonly status: number;
-  /** The service's own word for the reason, such as `ThrottlingException`. */
+  /** The service's error code, such as `ThrottlingException`. */
   readonly code: string;
 
   constructor(service: string, { status, code, said }: { status: number; code: string; said: string }) {
@@ -36,7 +35,7 @@ export class ServiceRejection extends Error {
     return this.status === 429 || THROTTLED.test(this.code);
   }
 
-  /** Sent again, the same request would be refused again. */
+  /** A retry would be rejected too. */
   get isFinal(): boolean {
     return this.status < 500 && !this.isThrottled;
   }
@@ -59,20 +58,19 @@ export async function unlessAbsent(work: Promise<unknown>): Promise<boolean> {
 }
 
 export interface ServiceCall {
-  /** Makes one attempt's request, as of this time by the service's clock. Its body is wiped after sending. */
+  /** Builds one attempt's request for this time on the service's clock. Its body is wiped after sending. */
   readonly request: (nowMs: number) => Promise<EgressExchangeRequest>;
-  /** `undefined` for an answer that is none. */
+  /** `undefined` if the response is not an error. */
   readonly rejectionOf: (response: EgressExchangeResponse) => ServiceRejection | undefined;
   /**
-   * Sent twice, the call changes nothing more than once. Others are tried again only when the service has
-   * surely not executed them.
+   * Whether the call is idempotent. Others are retried only if the service has certainly not executed them.
    */
   readonly isRepeatable: boolean;
-  /** Whether a refusal passes automatically, though its status does not say so. */
+  /** Whether an error is transient although its status does not say so. */
   readonly mayPass?: (rejection: ServiceRejection) => boolean;
 }
 
-/** How far the clock of a cloud is ahead of this machine's, as refusals have shown it. Calls adjust it. */
+/** How far the cloud's clock is ahead of this machine's, as learned from error responses. */
 export interface ServiceClock {
   skewMs: number;
 }
@@ -80,14 +78,14 @@ export interface ServiceClock {
 const ATTEMPTS = 3;
 const FIRST_WAIT_MS = 100;
 const FIRST_THROTTLED_WAIT_MS = 500;
-/** Services that want more time would refuse until then, and count each attempt. */
+/** A service that demands a longer wait would reject, and count, every attempt until then. */
 const LONGEST_WAIT_MS = 10_000;
 const THROTTLED =
   /throttl|throughputexceeded|toomanyrequests|requestlimitexceeded|slowdown|serverbusy|resource_exhausted|conditionalrequestconflict|operationaborted/i;
 /** Signatures are valid for 15 minutes on either side; clocks that differ by less are left alone. */
 const NOTABLE_SKEW_MS = 4 * 60_000;
 
-/** @returns the answer; the caller wipes secrets. @throws ServiceRejection, EgressError, and as `request` */
+/** @returns the response; the caller wipes secrets. @throws ServiceRejection, EgressError, as `request` */
 export async function callService(
   { request, rejectionOf, isRepeatable, mayPass = () => false }: ServiceCall,
   { egress, pause, wallMs }: CloudContext,
@@ -103,7 +101,7 @@ export async function callService(
       if (!rejection) return response;
       failure = rejection;
       askedMs = wantedWaitMs(response, wallMs());
-      // Of a service that is out of order, nobody knows what it has done.
+      // After a server error, it is unknown whether the call was executed.
       if (adoptClock(clock, response, wallMs()) && rejection.isFinal && attempt < ATTEMPTS) continue;
     } catch (error) {
       if (!(error instanceof EgressError)) throw error;
@@ -117,14 +115,14 @@ export async function callService(
   }
 }
 
-/** What a service asks for with its refusal (RFC 9110 §10.2.3). */
+/** The response's Retry-After (RFC 9110 §10.2.3). */
 function wantedWaitMs({ headers }: EgressExchangeResponse, nowMs: number): number {
   const wanted = String(headers["retry-after"] ?? "");
   const waitMs = /^\d+$/.test(wanted) ? Number(wanted) * 1000 : Date.parse(wanted) - nowMs;
   return Math.max(0, waitMs || 0);
 }
 
-/** A refusal may come from a clock that is wrong. @returns whether the service's clock was news */
+/** Clock skew can cause a rejection. @returns whether the offset was adjusted */
 function adoptClock(clock: ServiceClock, { headers }: EgressExchangeResponse, nowMs: number): boolean {
   const serviceMs = Date.parse(String(headers.date ?? ""));
   if (Number.isNaN(serviceMs) || Math.abs(serviceMs - nowMs - clock.skewMs) < NOTABLE_SKEW_MS) return false;

@@ -1,5 +1,4 @@
-// Repeats a request while a cloud has too much to do. It has not executed it then. The waits grow, as in the
-// clouds' own clients.
+// Retries a throttled, and therefore unexecuted, request with growing waits, as the clouds' clients do.
 import type { Pause } from "#lib/base/clock.ts";
 import { ServiceRejection } from "./service-call.ts";
 

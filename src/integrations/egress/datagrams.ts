@@ -1,4 +1,4 @@
-// One question and its answer by UDP. Either may be lost, so the question is repeated until an answer.
+// One request and response over UDP. Either may be lost, so the request is repeated.
 import { createSocket } from "node:dgram";
 import type { LookupAddress } from "node:dns";
 import { lookup } from "node:dns/promises";
@@ -10,10 +10,7 @@ const AGAIN_MS = 1000;
 
 type FindAddresses = (host: string) => Promise<readonly LookupAddress[]>;
 
-/**
- * Asks the addresses of the name one after the other, until one answers. Silent ones share the time.
- * @throws EgressError
- */
+/** Tries the name's addresses in order until one responds; they share the timeout. @throws EgressError */
 export async function exchangeDatagrams(
   exchange: DatagramExchange,
   findAddresses: FindAddresses = (host) => lookup(host, { all: true }),

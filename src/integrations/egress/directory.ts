@@ -1,4 +1,4 @@
-// Conversations with LDAP servers, each over a connection of its own: a bind changes whose connection it is.
+// LDAP sessions. Each has a dedicated connection, since a bind changes the connection's identity.
 import { connect, isIP, type Socket } from "node:net";
 import { type ConnectionOptions, connect as connectTls } from "node:tls";
 import { Attribute, BerWriter, Change, Client, ProtocolError, ResultCodeError } from "ldapts";
@@ -23,7 +23,7 @@ import {
 const WRONG: readonly number[] = [19, 32, 34, 48, 49];
 /** insufficientAccessRights, unwillingToPerform: said of accounts that are disabled or have expired. */
 const NOT_ADMITTED: readonly number[] = [50, 53];
-/** busy, unavailable: another server may answer. */
+/** busy, unavailable: another server may respond. */
 const NOT_NOW: readonly number[] = [51, 52];
 
 /** noSuchAttribute, of a value too. */
@@ -86,7 +86,7 @@ class DirectoryConnection implements Directory {
   async secure(): Promise<void> {
     if (!this.#server.startTls || this.#server.url.startsWith("ldaps:")) return;
     const { requestTimeoutMs } = this.#server;
-    // The library waits for ever for the end of the handshake.
+    // The library has no handshake timeout.
     const timer = setTimeout(() => this.#socket?.destroy(new Error("timed out")), requestTimeoutMs);
     try {
       await this.#ask(() => this.#client.startTLS(tlsOptionsOf(this.#server)));
@@ -229,12 +229,12 @@ function isRemoval(change: DirectoryChange): boolean {
   return change.kind === "modify" && change.steps.every(({ operation }) => operation === "delete");
 }
 
-/** An answer about the change itself, and not about the server's state. */
+/** Whether the error concerns the change itself, and not the server's state. */
 function isRejection(error: unknown): boolean {
   return error instanceof ResultCodeError && !NOT_NOW.includes(error.code);
 }
 
-/** Without an answer a change may have been made: it must not go to another server like a new one. */
+/** Without a response the change may have been applied, so it must not be retried on another server. */
 function failureOfChange(error: unknown): EgressFailure {
   if (!(error instanceof ResultCodeError)) return "unusable answer";
   return isRejection(error) ? "refused" : "unreachable";

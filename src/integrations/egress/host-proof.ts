@@ -1,6 +1,5 @@
-// Reads what proves that a client holds a name: the challenges of ACME (RFC 8555 §8, RFC 8737). The client
-// has chosen the host, so its addresses are judged first, and the connection goes to an address that was
-// judged: a second look-up could tell another.
+// Fetches ACME challenge responses (RFC 8555 §8, RFC 8737). The client chooses the host, so its addresses are
+// checked first and the connection goes to a checked one: a second lookup could differ.
 import { lookup, Resolver } from "node:dns/promises";
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
@@ -94,7 +93,7 @@ async function resolve(host: string, rules: ProofRules): Promise<readonly string
   throw new EgressError("unreachable", `${host} has no address`);
 }
 
-/** The first address that answers. */
+/** The first address that responds. */
 async function firstOf<T>(addresses: readonly string[], read: (address: string) => Promise<T>): Promise<T> {
   let failure: unknown;
   for (const address of addresses) {
@@ -107,7 +106,7 @@ async function firstOf<T>(addresses: readonly string[], read: (address: string) 
   throw failure;
 }
 
-/** Redirects lead to any host, each judged like the first one, but to no other port (RFC 8555 §8.3). */
+/** Redirects may lead to any host, which is checked too, but to no other port (RFC 8555 §8.3). */
 async function readFile(first: URL, reading: Reading): Promise<Uint8Array> {
   let url = first;
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
@@ -140,7 +139,7 @@ function get(url: URL, address: string, { ports, signal }: Reading): Promise<Inc
     signal,
   };
   return new Promise((resolve, reject) => {
-    // A host that asks for a certificate may have none yet, so that of a redirect's target is not judged.
+    // The host may have no certificate yet, so that of a redirect's target is not verified.
     const tls = { rejectUnauthorized: false, ...(isIP(url.hostname) === 0 && { servername: url.hostname }) };
     const sent = isTls ? httpsRequest({ ...options, ...tls }) : httpRequest(options);
     sent.once("response", resolve).once("error", reject).end();

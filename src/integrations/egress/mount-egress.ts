@@ -1,4 +1,4 @@
-// The way out of one mount: HTTP with pooled connections, a time limit, and limits of waiting and reading.
+// The outbound connections of one mount: pooled HTTP with limits on time, queueing and response size.
 import { readFile } from "node:fs/promises";
 import { isIP, Socket } from "node:net";
 import { join } from "node:path";
@@ -72,7 +72,7 @@ class PlacedSocket extends Socket {
 /** The directory at which Kubernetes mounts a pod's service account. */
 const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 const TIMEOUT_MS = 10_000;
-/** Services of the machine itself answer at once, or are not there. */
+/** Local services respond immediately, or do not exist. */
 const NEARBY_TIMEOUT_MS = 1000;
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 /** To one server. Further requests wait for their turn. */
@@ -80,7 +80,7 @@ const MAX_CONNECTIONS = 64;
 const MAX_WAITING = 2048;
 const IDLE_MS = 30_000;
 const MAX_REDIRECTS = 3;
-/** Some providers have a guard in front that takes a request without this for an attack. */
+/** Some providers' firewalls block requests without it. */
 const USER_AGENT = `Coffer/${COFFER_VERSION}`;
 /** Certificates of a mount change rarely: older pools are given up. */
 const MAX_POOLS = 4;
@@ -89,7 +89,7 @@ const NO_PROXY: ProxySettings = {};
 export interface MountEgressOptions {
   readonly proxy?: ProxySettings;
   readonly timeoutMs?: number;
-  /** Where hosts show what proves their names; default 80 and 443. */
+  /** Ports of ACME challenges; default 80 and 443. */
   readonly proofPorts?: ProofPorts;
   /** The directory of `token` and `ca.crt`. */
   readonly serviceAccountDirectory?: string;
@@ -101,7 +101,7 @@ interface PoolOptions {
   readonly certifiedName: string;
   readonly isUnverified: boolean;
   readonly proxy: ProxySettings;
-  /** Connections to internal addresses are refused. */
+  /** Connections to internal addresses are denied. */
   readonly isForPublicHosts: boolean;
 }
 
@@ -143,7 +143,7 @@ export class MountEgress implements Egress {
 
   withDirectory<T>(server: DirectoryServer, work: (directory: Directory) => Promise<T>): Promise<T> {
     return this.#counted(async () => {
-      // Few servers have a directory: the package for it is loaded by the first login that needs it.
+      // Loaded on first use, since few servers need LDAP.
       const { withDirectory } = await import("./directory.ts");
       return await withDirectory(server, work);
     });
@@ -252,7 +252,7 @@ export class MountEgress implements Egress {
       connections: { limit: MAX_CONNECTIONS, idleMs: IDLE_MS },
       ...(isForPublicHosts && { lookup: publicLookup }),
     });
-    // A request that began before its mount was closed still ends; its connection is not kept for long.
+    // A request that began before its mount was closed still completes; its connection is not kept long.
     if (this.#isClosed) return pool;
     this.#pools.set(key, pool);
     const [oldest] = this.#pools;
@@ -268,7 +268,9 @@ function isOnAnotherHost(hostname: string, namedBy: string | undefined): boolean
   return namedBy !== undefined && (namedBy === "" || new URL(namedBy).hostname !== hostname);
 }
 
-/** An answer may not choose a server: it could name one that only this node reaches. @throws EgressError */
+/**
+ * A response must not choose the server: it could name one that only this node reaches. @throws EgressError
+ */
 function redirectTarget({ method }: EgressExchangeRequest, from: string, location: string): string {
   const { origin } = new URL(from);
   const target = URL.canParse(location, from) ? new URL(location, from) : undefined;

@@ -1,6 +1,6 @@
-// Which hosts are called although no configuration names them. Discovery documents name further hosts: the
-// keys of Google lie on another host than its issuer. Whoever can write such a document must not reach this
-// machine, its link or the metadata service of its cloud through it (docs/decisions/outside.md).
+// Restricts hosts that responses name. Discovery documents do so: Google's keys are on another host than its
+// issuer. Such a document must not lead to this machine, its link or its cloud's metadata service
+// (docs/decisions/outside.md).
 import { lookup as systemLookup } from "node:dns";
 import { type BlockList, isIP, type LookupFunction } from "node:net";
 import { addressList } from "#lib/address/cidr.ts";
@@ -36,7 +36,7 @@ export function isInternalAddress(address: string): boolean {
   return isIn(INTERNAL_LIST, address);
 }
 
-/** The same with the private networks of organisations. */
+/** The same, including private networks. */
 export function isPrivateAddress(address: string): boolean {
   return isIn(PRIVATE_LIST, address);
 }
@@ -60,9 +60,8 @@ function isIn(list: BlockList, address: string): boolean {
 const INTERNAL_NAME = /^((.+\.)?localhost|metadata|metadata\.google\.internal)\.?$/i;
 
 /**
- * By name alone. Its addresses are judged when the name is resolved.
- * @param namedBy the configured address whose answer names `url`; "": there is none
- * @throws EgressError
+ * Checks only the name; its addresses are checked when it is resolved.
+ * @param namedBy the configured address whose response names `url`; "": none. @throws EgressError
  */
 export function requirePublicName(url: string, namedBy = ""): void {
   const { protocol, hostname } = new URL(url);
@@ -74,10 +73,10 @@ export function requirePublicName(url: string, namedBy = ""): void {
   }
 }
 
-/** Resolves names as the system does, and refuses those that lead to an internal address. */
+/** Resolves names as the system does, and rejects those with an internal address. */
 export const publicLookup = checkedLookup((address) => !isInternalAddress(address), forbidden);
 
-/** Resolves a name once and checks all its addresses, so that none can be dialled that was not checked. */
+/** Resolves a name once and checks all its addresses, so that no unchecked one can be dialed. */
 export function checkedLookup(
   mayReach: (address: string) => boolean,
   rejection: (hostname: string) => Error,

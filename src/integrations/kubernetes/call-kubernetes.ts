@@ -77,7 +77,7 @@ export async function callKubernetes(
   }
 }
 
-/** The answer as it arrives. The caller must read it to its end or destroy it. @throws as `callKubernetes` */
+/** Streams the response, which the caller must read to its end or destroy. @throws as `callKubernetes` */
 export async function openKubernetes(
   endpoint: KubernetesEndpoint,
   call: KubernetesCall,
@@ -131,7 +131,7 @@ async function textOf(incoming: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString("utf8");
 }
 
-/** The message of a Kubernetes `Status`, or the start of another answer. */
+/** The message of a Kubernetes `Status`, or the start of another response. */
 function reasonIn(text: string): string {
   try {
     const { message } = JSON.parse(text) as { message?: unknown };

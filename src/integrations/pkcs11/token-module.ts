@@ -1,5 +1,4 @@
-// A PKCS#11 module in a process of its own, which begins with the next question and ends when none comes. A
-// library that hangs is killed.
+// Runs a PKCS#11 module in a child process that starts on demand, exits when idle, and is killed if it hangs.
 import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import {
@@ -15,14 +14,14 @@ export interface TokenModuleOptions {
   /** What `serve-module.ts` serves; its only argument is the library. */
   readonly program: URL;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Time for one question. Default: 20 s. */
+  /** Timeout of one request. Default: 20 s. */
   readonly responseMs?: number;
   /** Default: 5 minutes. */
   readonly idleMs?: number;
 }
 
 const RESPONSE_MS = 20_000;
-/** Of devices that make the primes of an RSA key of 4096 bits themselves. */
+/** For devices that generate a 4096-bit RSA key. */
 const MAKE_MS = 120_000;
 /** The process loads Node and the library, which may have to find its device in the network. */
 const START_MS = 20_000;
@@ -43,7 +42,7 @@ interface Waiting {
 export class TokenModule {
   readonly #library: string;
   readonly #options: TokenModuleOptions;
-  /** In the order of their questions, which the process answers one by one. */
+  /** In request order, in which the process responds. */
   readonly #waiting = new Map<number, Waiting>();
   readonly #rejectedPins = new Set<string>();
   #child: ChildProcess | undefined;
@@ -70,7 +69,7 @@ export class TokenModule {
     return new Promise((resolve, reject) => {
       this.#waiting.set(id, { limitMs, resolve: resolve as Waiting["resolve"], reject });
       const message: RequestMessage = { ...question, id, rejectedPins: [...this.#rejectedPins] };
-      // A process that has just ended is reported by its exit.
+      // A process that has just exited is reported by its exit event.
       child.send(message, () => {});
       if (this.#waiting.size === 1) this.#watch();
     });
@@ -97,7 +96,7 @@ export class TokenModule {
     child.on("message", (response: ResponseMessage) => this.#settle(response));
     child.on("error", (error) => this.#ended(child, `cannot run: ${error.message}`));
     child.on("exit", (code, signal) => this.#ended(child, `exited with ${signal ?? `code ${code}`}`));
-    // Whoever waits for an answer keeps this process alive by its deadline.
+    // A waiting caller's timer keeps this process alive.
     child.unref();
     child.channel?.unref();
     return child;
@@ -112,12 +111,12 @@ export class TokenModule {
       return;
     }
     if (response.rejectedPin !== undefined) this.#rejectedPins.add(response.rejectedPin);
-    // Some libraries see a token that has returned only in a new process.
+    // Some libraries see a reconnected token only in a new process.
     if (response.failure === "away" && this.#waiting.size === 0) this.close();
     waiting?.reject(new TokenError(response.failure, response.message));
   }
 
-  /** The time of a question begins when the one before it is answered. */
+  /** A request's timeout starts when the previous one completes. */
   #watch(): void {
     clearTimeout(this.#timer);
     const [first] = this.#waiting.values();

@@ -1,5 +1,4 @@
-// What a hardware module (PKCS#11, version 2.40) is asked to do. Questions and answers travel between the
-// server and the program that holds the module, so they are data.
+// The serializable requests and responses between the server and the process of a PKCS#11 (2.40) module.
 
 /** The token with all of these properties. */
 export interface TokenAddress {
@@ -73,15 +72,15 @@ export interface TokenQuestion<K extends OperationName = OperationName> {
   readonly argument: ArgumentOf<K>;
 }
 
-/** To the program. */
+/** To the child process. */
 export interface RequestMessage extends TokenQuestion {
   readonly id: number;
-  /** Names of PINs that tokens have refused: they are not sent to them again. */
+  /** Names of rejected PINs, which are not sent to the tokens again. */
   readonly rejectedPins: readonly string[];
 }
 
 export type TokenFailure =
-  /** Whatever is tried again: the PIN must change. */
+  /** Retrying cannot help: the PIN must change. */
   | "PIN refused"
   /** The token, or the whole module, may be back later. */
   | "away"
@@ -89,7 +88,7 @@ export type TokenFailure =
   /** By the token, for any other reason. */
   | "refused";
 
-/** From the program. */
+/** From the child process. */
 export type ResponseMessage = { readonly id: number } & (
   | { readonly value: unknown }
   | { readonly failure: TokenFailure; readonly message: string; readonly rejectedPin?: string | undefined }

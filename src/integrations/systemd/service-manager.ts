@@ -1,5 +1,5 @@
-// Tells systemd how far the server is, for units with Type=notify or notify-reload: sd_notify(3). Without
-// NOTIFY_SOCKET nobody asks, and nothing is sent.
+// Reports the server's state to systemd, for units with Type=notify or notify-reload: sd_notify(3). Without
+// NOTIFY_SOCKET nothing is sent.
 import type { Logger } from "#lib/base/logger.ts";
 import { sendUnixDatagram } from "./unix-datagram.ts";
 
@@ -24,7 +24,7 @@ export class ServiceManager {
     return this.#send("READY=1");
   }
 
-  /** To be followed by `ready`, also when the new configuration is refused. */
+  /** Must be followed by `ready`, even if the new configuration is rejected. */
   reloading(): Promise<void> {
     // Node's high-resolution time is the monotonic clock that systemd compares.
     return this.#send(`RELOADING=1\nMONOTONIC_USEC=${process.hrtime.bigint() / 1000n}`);
@@ -34,7 +34,7 @@ export class ServiceManager {
     return this.#send("STOPPING=1");
   }
 
-  /** Never rejects: whatever systemd makes of it, requests are served. */
+  /** Never rejects: the server keeps running if systemd is unreachable. */
   #send(message: string): Promise<void> {
     const socket = this.#socket;
     if (socket === undefined) return this.#sent;

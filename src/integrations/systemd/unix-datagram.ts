@@ -1,5 +1,5 @@
-// Sends a datagram to a Unix socket, which Node itself cannot: three calls of the C library. They come from
-// this process, so that the receiver sees its number and not that of a helper.
+// Sends a datagram to a Unix socket through the C library, since Node has no API for it. A helper process
+// would not do: the receiver must see this process's ID.
 import type * as Ffi from "node:ffi";
 
 // As Linux has them on all its platforms that Node runs on.

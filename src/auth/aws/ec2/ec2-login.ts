@@ -25,7 +25,7 @@ export interface Ec2Login extends DocumentProof {
 
 const MAX_NONCE_LENGTH = 128;
 
-/** A part of what the role gives. */
+/** Restrictions on what the role grants. */
 interface Limits {
   readonly policies: readonly string[];
   /** 0: no more than those of the role. */
@@ -84,7 +84,7 @@ async function boundInstance(
   const { instance: id, region, account } = document;
   const instance = instanceIn(await describeInstance(aws, access, { id, region, account }), id);
   if (role.instance) {
-    // Who has signed the document knows the account best.
+    // The signed document is authoritative for the account.
     const told = { ...instance, account };
     await requireBounds(told, role.instance, () => roleOfProfile(aws, access, instance.profile));
   }
@@ -114,7 +114,7 @@ function limitsOfTag(
   return { ...tag, policies: tag.policies.length > 0 ? tag.policies : policies };
 }
 
-/** Later than any of its tokens ends, so that nobody else logs in with its document in the meantime. */
+/** After all its tokens expire, so that its document cannot be reused meanwhile. */
 function expiryOf({ context }: AwsLogin, { settings }: Role, limits: Limits, nowMs: number): number {
   return nowMs + Math.max(context.limits.maxTtlSeconds, settings.maxTtlSeconds, limits.maxTtlSeconds) * 1000;
 }

@@ -1,5 +1,5 @@
-// Instances that have logged in. Whoever holds a copy of an identity document logs in with it only once: the
-// first login sets a nonce, which later ones have to show.
+// Instances that have logged in. The first login sets a nonce that later ones must present, so that a copied
+// identity document cannot be replayed.
 import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
@@ -21,7 +21,7 @@ export interface KnownInstance {
   isOnce: boolean;
   createdAtMs: number;
   updatedAtMs: number;
-  /** When its tokens have ended. */
+  /** When its last token expires. */
   expiresAtMs: number;
 }
 

@@ -1,4 +1,4 @@
-// auth/<mount>/config/certificate: certificates for identity documents, beside those of AWS' regions.
+// auth/<mount>/config/certificate: custom certificates for identity documents, added to those of AWS regions.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";

@@ -1,4 +1,4 @@
-// auth/<mount>/role/<name>/tag makes role tags; roletag-denylist names those that are not accepted any more.
+// auth/<mount>/role/<name>/tag creates role tags; roletag-denylist revokes them.
 import {
   decodeBase64,
   decodeBase64Url,
@@ -23,7 +23,7 @@ import { readTag, requireSigned, signedTag } from "./role-tag.ts";
 
 interface DeniedTag {
   createdAtMs: number;
-  /** When no token can be left that a login with it has made. */
+  /** When the last token issued with it expires. */
   expiresAtMs: number;
 }
 
@@ -69,7 +69,7 @@ function makeTag({ context }: AwsLogin, call: WriteCall<typeof tagFields>): Resp
     throwInvalidRequest("cannot set both disallow_reauthentication and allow_instance_migration");
   const { max_ttl: maxTtlSeconds = 0 } = sent;
   if (maxTtlSeconds < 0) throwInvalidRequest("max_ttl cannot be negative");
-  // None at all means no more than everybody has.
+  // An empty list means only the default policy.
   const policies = sent.policies?.length === 0 ? ["default"] : (sent.policies ?? []);
   if (!areWithin(role.settings.policies, policies)) {
     warn(
@@ -97,7 +97,7 @@ function makeTag({ context }: AwsLogin, call: WriteCall<typeof tagFields>): Resp
   return { data: { tag_key: role.ec2.roleTag, tag_value: value } };
 }
 
-/** Everybody has `default`. */
+/** `default` is always allowed. */
 export function areWithin(allowed: readonly string[], policies: readonly string[]): boolean {
   return policies.every((policy) => policy === "default" || allowed.includes(policy));
 }

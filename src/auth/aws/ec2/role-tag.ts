@@ -7,7 +7,7 @@ import { hmacSha256 } from "#lib/crypto/sha256.ts";
 
 export interface RoleTag {
   readonly role: string;
-  /** Makes each tag another one, so that it can be denied by itself. */
+  /** Makes each tag unique, so that it can be denied individually. */
   readonly nonce: string;
   /** Empty: those of the role. */
   readonly policies: readonly string[];
@@ -20,7 +20,7 @@ export interface RoleTag {
 }
 
 const VERSION = "v1";
-/** Of EC2. */
+/** EC2's limit. */
 const MAX_VALUE_LENGTH = 255;
 
 /** @throws VaultError invalid_request when EC2 would not take it */
@@ -44,7 +44,7 @@ export function signedTag(tag: RoleTag, secret: string): string {
   return value;
 }
 
-/** @returns what it says, whoever has written it. */
+/** Parses a tag without verifying its signature. */
 export function readTag(value: string): RoleTag {
   const [version, nonce = "", ...items] = value.split(":");
   items.pop();

@@ -1,4 +1,4 @@
-// Forgets instances and denied role tags some time after they have expired: each hour, or by tidy/….
+// Deletes expired instance records and denied role tags after a safety buffer: hourly, or on tidy/….
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { removeOver } from "#sdk/framework/remove-over.ts";
 import type { EngineJob, PeriodicTask } from "#sdk/logical/engine.ts";
@@ -26,7 +26,7 @@ interface Tidied {
 }
 
 const DAY = 86_400;
-/** What is asked for by hand goes after this time. */
+/** The default safety buffer of a manual tidy. */
 const USUAL_BUFFER_SECONDS = 3 * DAY;
 const KINDS: readonly Tidied[] = [
   {

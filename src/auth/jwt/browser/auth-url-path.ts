@@ -64,7 +64,7 @@ async function beginLogin(jwt: Jwt, call: ReadCall<typeof authUrlFields>): Promi
     return { data: { auth_url: "" } };
   }
   const userCode = callbackMode === "direct" ? newUserCode() : "";
-  // With form_post the provider posts to the API. The web page, which asks, knows nothing of that.
+  // With form_post the provider posts to the API, which the requesting web UI does not know.
   const isPosted = config.responseMode === "form_post";
   const target = isPosted ? redirectUri.replace("/ui/vault/", "/v1/") : redirectUri;
   const state = newLogin({ ...begun, redirectUri: target, userCode }, nowMs);
@@ -128,7 +128,7 @@ function newUserCode(): string {
   return `${randomBase62(4)}-${randomBase62(4)}`;
 }
 
-/** Providers compare addresses letter by letter: a parameter for each namespace would make many. */
+/** Providers match redirect URIs exactly, so a namespace parameter would need one URI per namespace. */
 function withoutNamespace(uri: string): { uri: string; namespace: string } {
   const url = URL.canParse(uri) ? new URL(uri) : undefined;
   const namespace = url?.searchParams.get("namespace") ?? "";

@@ -1,5 +1,5 @@
-// auth/<mount>/oidc/callback: the provider's answer to a login. The client brings it, or, with a direct
-// callback or form_post, the user's browser.
+// auth/<mount>/oidc/callback: receives the provider's response from the client or, with a direct callback or
+// form_post, from the user's browser.
 import { utf8 } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
@@ -37,7 +37,7 @@ const callbackFields = {
 type Call = WriteCall<typeof callbackFields>;
 
 const HEADERS = {
-  // No script can run here, whatever the provider's answer holds.
+  // No script can run here, whatever the provider's response contains.
   "Content-Security-Policy":
     "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; frame-ancestors 'none'",
   "Referrer-Policy": "no-referrer",
@@ -87,7 +87,7 @@ function broughtBy({ fields }: Call, { progress }: PendingLogin): LoginProof {
   throwInvalidRequest(`${LOGIN_FAILED} No code or id_token received.`);
 }
 
-/** The browser itself comes: it gets pages, and the client polls for the token. */
+/** The browser calls this directly and gets HTML; the client polls for the token. */
 async function directCallback(jwt: Jwt, call: Call, login: PendingLogin): Promise<Response> {
   const { storage, fields, request } = call;
   const { state, role, progress } = login;
@@ -130,7 +130,7 @@ function rejectAsProvider(logger: Logger, fields: Call["fields"]): never {
   );
 }
 
-/** Keeps the posted answer, and sends the browser to the web page, which comes for the token. */
+/** Stores the posted response, and redirects the browser to the web UI, which fetches the token. */
 function takePosted(_jwt: Jwt, { storage, fields, nowMs }: Call): Response {
   if (readConfig(storage)?.responseMode !== "form_post")
     throw new VaultError("unsupported_operation", "the provider posts to this path only with form_post");
@@ -142,7 +142,7 @@ function takePosted(_jwt: Jwt, { storage, fields, nowMs }: Call): Response {
   const { state } = login;
   saveProgress(storage, state, { isOver: false, posted: { code, idToken } });
   const mount = mountOfRedirect(state.redirectUri);
-  // The command line posts what it got, and comes again for the token.
+  // The CLI posts what it received, and then fetches the token.
   if (mount === undefined) return successPage();
   const query = new URLSearchParams({ state: stateText, code: POSTED_CODE });
   return forwardingPage(`/ui/vault/auth/${mount}/oidc/callback?${query}`);
@@ -172,7 +172,7 @@ function failurePage(message: string): Response {
   return page(400, "Login failed", `<p>${escaped(message)}</p>`);
 }
 
-/** @param fields of the provider's answer, which come again with the confirmation */
+/** @param fields of the provider's response, which the confirmation resubmits */
 function confirmationPage(
   login: { role: string; address: string; userCode: string },
   fields: Readonly<Record<string, string>>,

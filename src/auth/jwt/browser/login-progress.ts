@@ -1,5 +1,4 @@
-// The record of a login by browser: that it is over, so that its state is good only once, and what has
-// arrived for the client to fetch.
+// The record of a browser login: whether its single-use state is spent, and what the client can fetch.
 
 import { removeOver } from "#sdk/framework/remove-over.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";

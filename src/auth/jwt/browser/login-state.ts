@@ -1,5 +1,5 @@
-// The state of a login by browser travels through the provider and back, encrypted. So any node can finish
-// what another one has begun, and questions of strangers, which need no token, store nothing.
+// The state of a browser login travels encrypted through the provider. So any node can complete the login,
+// and unauthenticated requests store nothing.
 import { decodeBase64Url, encodeBase64Url, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { openAead, sealAead } from "#lib/crypto/aead.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
@@ -8,7 +8,7 @@ import type { JwtConfig } from "../jwt-config.ts";
 
 /** As long as in Vault. */
 const LIFE_SECONDS = 600;
-/** Of a login by device, which lasts as long as the provider lets it: 30 minutes at Google. */
+/** The provider decides how long a device login lasts: 30 minutes at Google. */
 const MAX_LIFE_SECONDS = 3600;
 const PURPOSE = utf8("state of a login by browser");
 /** A provider's longest states are some hundred letters. */
@@ -23,9 +23,9 @@ export interface LoginState {
   readonly redirectUri: string;
   /** In the id token (OpenID Connect Core §3.1.2.1). */
   readonly nonce: string;
-  /** Proves that the exchange comes from who began the login (PKCE, RFC 7636). */
+  /** Proves that the client that started the login exchanges the code (PKCE, RFC 7636). */
   readonly verifier: string;
-  /** Digest of what the client proves itself with; "": it named nothing. */
+  /** Digest of the client's nonce; "": it sent none. */
   readonly clientNonce: string;
   readonly address: string;
   /** Of a login by device. */
@@ -59,9 +59,9 @@ export function sealState({ stateKey }: JwtConfig, state: LoginState): string {
   return encodeBase64Url(sealAead(keyOf(stateKey), utf8(JSON.stringify(state)), PURPOSE));
 }
 
-/** `undefined`: this mount has not made it, or its time is over. @param text as the provider gave it back */
+/** `undefined`: it has expired, or is not from this mount. @param text as the provider returned it */
 export function openState({ stateKey }: JwtConfig, text: string, nowMs: number): LoginState | undefined {
-  // The web page of a login leaves the namespace in it.
+  // The web UI appends the namespace.
   const [sealed = ""] = text.split(",ns=");
   const bytes = sealed.length > MAX_LENGTH || stateKey === "" ? undefined : decodeBase64Url(sealed);
   const opened = bytes && openAead(keyOf(stateKey), bytes, PURPOSE);

@@ -1,4 +1,4 @@
-// A login by browser that has begun, found again by its state.
+// Finds a pending browser login by its state.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type JwtConfig, readConfig } from "../jwt-config.ts";
@@ -6,7 +6,7 @@ import { type Role, readRole } from "../role.ts";
 import { type LoginProgress, progressOf } from "./login-progress.ts";
 import { type LoginState, openState } from "./login-state.ts";
 
-/** Web pages look for this beginning. */
+/** Web UIs match this prefix. */
 export const LOGIN_FAILED = "Vault login failed.";
 
 export interface PendingLogin {

@@ -18,7 +18,7 @@ export type LoginProof =
 
 type Login = Pick<PendingLogin, "config" | "state" | "role">;
 
-/** @throws VaultError invalid_request when the provider or the role refuses the user */
+/** @throws VaultError invalid_request if the provider or the role rejects the user */
 export async function identityBy(jwt: Jwt, login: Login, proof: LoginProof): Promise<Identity> {
   const { config, state, role } = login;
   const tokens = await tokensFor(jwt, login, proof);
@@ -28,7 +28,7 @@ export async function identityBy(jwt: Jwt, login: Login, proof: LoginProof): Pro
   const nowSeconds = jwt.wallMs() / 1000;
   requireRecent(role, claims, nowSeconds);
   const userInfo = await jwt.provider.userInfo(config, tokens.accessToken, String(claims.sub));
-  // The token is signed for this server: userinfo only adds to it, never whose or how long it is.
+  // userinfo may add claims, but never overrides the signed token's identity or validity.
   const { iss, sub, aud, exp, nbf, iat } = claims;
   const known = { ...claims, ...userInfo, iss, sub, aud, exp, nbf, iat };
   const { groupsClaim } = role;
@@ -103,7 +103,7 @@ function logClaims({ logger }: Jwt, roleName: string, { role, claims }: { role: 
   });
 }
 
-/** Hosts that Microsoft has given up, but that tokens still name. */
+/** Retired Microsoft hosts that tokens still name. */
 const FORMER_HOSTS: Readonly<Record<string, string>> = {
   "graph.windows.net": "graph.microsoft.com",
   "graph.microsoftazure.us": "graph.microsoft.us",
@@ -116,9 +116,8 @@ interface Asked {
 }
 
 /**
- * Entra does not put the groups of a user into the token when there are more than 200: it names an address of
- * Microsoft's Graph where they can be asked for (OpenID Connect Core 1.0, section 5.6.2). The claims, with
- * the groups where only their address is in them. @throws VaultError upstream_failed
+ * For a user with more than 200 groups, Entra puts a Microsoft Graph URL into the token instead (OpenID
+ * Connect Core 1.0, section 5.6.2). This fetches those groups. @throws VaultError upstream_failed
  */
 export async function withRemoteGroups(
   { provider }: Pick<Jwt, "provider">,

@@ -1,4 +1,4 @@
-// The grant that a role's program makes: `pb.Auth` of OpenBao, as far as a program may decide.
+// Converts a CEL program's result, OpenBao's `pb.Auth`, into a grant.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { Message } from "#sdk/framework/cel/evaluator.ts";
@@ -87,7 +87,7 @@ export function isProgramLogin(internal: JsonObject): boolean {
   return internal.role_type === "cel";
 }
 
-/** As it was granted: the program cannot run again without the token of then. */
+/** Renews as granted: the program cannot run again without the original JWT. */
 export function renewProgramLogin(internal: JsonObject, { storage }: ReadCall): AuthGrant {
   if (!readProgramRole(storage, String(internal.role)))
     throwInvalidRequest("the role of the login no longer exists, not renewing");

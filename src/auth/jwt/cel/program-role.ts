@@ -1,4 +1,4 @@
-// A role whose conditions are a program in CEL, as in OpenBao: it sees the claims, and makes the grant.
+// A role defined by a CEL program, as in OpenBao: it gets the claims, and returns the grant.
 
 import type { CelProgram } from "#sdk/framework/cel/cel-program.ts";
 import type { Leeways } from "#sdk/framework/jwt/token-time.ts";
@@ -7,7 +7,7 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 export interface ProgramRole {
   program: CelProgram;
-  /** The answer to a login that the program refuses without a reason. */
+  /** The error message if the program rejects a login without a reason. */
   message: string;
   boundAudiences: readonly string[];
   leeways: Leeways;

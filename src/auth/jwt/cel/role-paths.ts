@@ -100,7 +100,7 @@ async function login(jwt: Jwt, { storage, fields }: WriteCall<typeof loginFields
   if (token === "") throwInvalidRequest("missing token");
   const claims = await verifiedClaims(jwt, config, token);
   const { boundAudiences, leeways } = role;
-  // Of a role without programs only these rules hold; the program sees to the rest.
+  // Only these rules of ordinary roles apply; the program checks the rest.
   const rules = { ...NEW_ROLE, boundAudiences, leeways };
   const nowMs = jwt.wallMs();
   const fault = faultOf(claims, { config, role: rules, nowSeconds: nowMs / 1000 });

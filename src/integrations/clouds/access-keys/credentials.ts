@@ -1,5 +1,4 @@
-// Access keys as credentials of an engine: those of users who exist already, and the one with which the
-// engine itself works.
+// Access keys as rotatable credentials: those of existing users, and the engine's root key.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
 import { type CredentialKind, changesCredential } from "#sdk/logical/effects/credential-kind.ts";
@@ -83,7 +82,7 @@ export const NO_AUTOMATIC_ROTATION = {
 /** Requests that are under way still use the old key. */
 const ROOT_OVERLAP_MS = 60_000;
 
-/** @param rotationOf when the key is replaced by itself; `undefined`: never */
+/** @param rotationOf the automatic rotation schedule; `undefined`: none */
 export function rootKeyCredential<M extends KeyedMount>(
   keysOf: (mount: M, externalCall: ExternalCall) => Promise<UserKeys>,
   rotationOf: (cachedStorage: ReadStorageView) => RotationSchedule | undefined,
@@ -112,16 +111,16 @@ export function rootKeyCredential<M extends KeyedMount>(
   };
 }
 
-/** Vault's sentence. */
+/** Vault's message. */
 const NO_KEY = "Cannot call config/rotate-root when either access_key or secret_key is empty";
 
 interface RootRotation<M> {
   /** The name of the cloud's queue. */
   readonly connection: string;
   readonly pattern?: string;
-  /** Member of the answer that tells the id of the new key; "": it is not told. */
+  /** The response field for the new key's ID; "": it is not returned. */
   readonly idMember?: string;
-  /** Makes a credential of a key that lies elsewhere. */
+  /** Turns a key that is stored elsewhere into a credential. */
   readonly adopt?: (mount: M, call: Pick<WriteCall, "storage" | "cachedStorage" | "credentials">) => void;
 }
 

@@ -1,4 +1,4 @@
-// Rings of access keys as credentials of an engine: when they change, and what is stored before.
+// Schedules changes of access key rings, and records each intent beforehand.
 import type { Secret } from "#lib/base/secret.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
@@ -15,7 +15,7 @@ export function newIntent({ wallMs }: Pick<MountContext, "wallMs">, wish: KeyInt
   return secretOf({ wish, sinceMs: wallMs(), id: randomUuid() });
 }
 
-/** Two changes at a time would delete each other's keys. @throws VaultError not_executed */
+/** Concurrent changes would delete each other's keys. @throws VaultError not_executed */
 export function requireIdle(credential: Credential | undefined): void {
   if (!credential?.next) return;
   throw new VaultError(
@@ -38,7 +38,7 @@ export function rotationTime(
   };
 }
 
-/** By the clock on the wall. `undefined`: never */
+/** Wall-clock time. `undefined`: never */
 export function nextReplacementMs(
   { current }: KeyRing,
   rotation: RotationSchedule | undefined,
@@ -48,8 +48,8 @@ export function nextReplacementMs(
 }
 
 /**
- * How long an old key works on beside the new one, and how long it is kept disabled: a quarter each of the
- * time between two replacements, since there can be no third key.
+ * How long an old key stays active, and then disabled: a quarter of the rotation period each, since there can
+ * be no third key.
  */
 export function overlapOf({ current }: KeyRing, rotation: RotationSchedule): number {
   const changedAtMs = current?.madeAtMs ?? 0;
@@ -71,7 +71,7 @@ export function nextChangeMs(
   return known.length > 0 ? Math.min(...known) : undefined;
 }
 
-/** Whoever tends keys replaces them when their time has come. */
+/** Tending also rotates the keys when that is due. */
 export function dueIntent(
   wish: KeyIntent | undefined,
   ring: KeyRing,

@@ -1,6 +1,5 @@
-// The access keys of one user at a cloud, which lets him have two of them and makes them itself. They are
-// replaced without an outage: a new key is made, and handed out once it works; the old one goes on working
-// for a while, is disabled, and deleted later.
+// The access keys of a cloud user, who can have two. Rotation causes no outage: a new key is created and
+// served once it works; the old one stays active for a while, is disabled, and is deleted later.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 
@@ -12,20 +11,20 @@ export interface AccessKey {
 
 /** As it is stored. */
 export interface KeyRing {
-  /** Handed out. */
+  /** The key that clients get. */
   readonly current?: AccessKey;
-  /** Made, but the cloud has not accepted it yet: new keys need some seconds. */
+  /** Created, but not yet accepted by the cloud, which takes a few seconds. */
   readonly candidate?: AccessKey;
   /** The one before `current`. */
   readonly former?: { readonly id: string; readonly replacedAtMs: number; readonly disabledAtMs?: number };
 }
 
-/** What a change is to reach. Stored before anything is sent, so that it can be ended after a crash. */
+/** The goal of a change. Stored before any call, so that it can be completed after a crash. */
 export interface KeyIntent {
   /** `tend`: whatever is due. */
   readonly wish: "rotate" | "tend" | "end";
   readonly sinceMs: number;
-  /** Tells this wish from earlier ones. */
+  /** Distinguishes this intent from earlier ones. */
   readonly id: string;
 }
 
@@ -38,7 +37,7 @@ export function ringOf(secret: Secret | undefined): KeyRing {
   return secret ? JSON.parse(utf8Text(secret.reveal())) : {};
 }
 
-/** `undefined`: a restored snapshot asks that its own ring holds again. */
+/** `undefined`: a restored snapshot needs its own ring reinstated. */
 export function wishOf(secret: Secret): KeyIntent | undefined {
   const value = JSON.parse(utf8Text(secret.reveal()));
   return "wish" in value ? value : undefined;
@@ -82,13 +81,13 @@ const MAX_KEYS = 2;
 
 export interface KeyInTheWay {
   readonly id: string;
-  /** Somebody else has made it, and may use it. */
+  /** Created outside Coffer, and possibly in use. */
   readonly isOthers: boolean;
 }
 
 /**
- * The keys that are deleted before another is made: those of attempts whose answers were lost, since nobody
- * knows their secrets, and where the cloud allows no third one, the key missed least. Never the current one.
+ * The keys to delete before creating one: those whose secrets were lost with a response and, if the cloud
+ * allows no third key, the least needed. Never the current one.
  */
 export function keysInTheWay(
   { current, former }: KeyRing,

@@ -13,7 +13,7 @@ import {
 
 /** The calls for the keys of one user. A key that is gone already may be disabled and deleted again. */
 export interface UserKeys {
-  /** `undefined`: whoever asks may not list them. */
+  /** `undefined`: the caller may not list them. */
   list(): Promise<readonly ListedKey[] | undefined>;
   create(): Promise<Omit<AccessKey, "madeAtMs">>;
   /** Does nothing where only deleting is allowed. */
@@ -33,19 +33,19 @@ export interface RotationTime {
 
 export interface KeyChange {
   readonly ring: KeyRing;
-  /** `undefined`: the current key has to work; another is made if it does not. */
+  /** `undefined`: only ensures that the current key works, and replaces it if not. */
   readonly wish: KeyIntent | undefined;
-  /** Keys that others have made are in use: none of them is deleted to make room. */
+  /** Keys created outside Coffer are in use, and never deleted to make room. */
   readonly sparesOthers?: boolean;
 }
 
-/** The clocks of the core and on the wall differ a little. */
+/** Log time and wall-clock time differ a little. */
 export const EARLY_MS = 1000;
 const ASK_AGAIN_MS = 1000;
-/** What an act keeps for its last calls. */
+/** Time that an external call reserves for its last requests. */
 const SPARE_MS = 8000;
 
-/** Brings the keys as near to the wish as they get now. @throws RejectedCallError for a new key, and as the calls */
+/** Advances the keys toward the intent. @throws RejectedCallError for a new key, and as the calls do */
 export async function changeKeys(
   keys: UserKeys,
   { ring, wish, sparesOthers = false }: KeyChange,
@@ -61,7 +61,7 @@ export async function changeKeys(
         sparesOthers,
       })
     : ring;
-  // What was made is worth keeping, whatever happens next.
+  // The new key must be stored, whatever happens next.
   return await takeSteps(keys, begun, time).catch((error: unknown) => {
     if (begun === ring) throw error;
     return begun;

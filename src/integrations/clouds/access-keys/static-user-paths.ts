@@ -27,7 +27,7 @@ type RoleFields = typeof fields;
 
 const MIN_PERIOD_SECONDS = 60;
 
-/** @param credential as `staticUserCredential` makes it. @param connection the name of the cloud's queue */
+/** @param credential from `staticUserCredential`. @param connection the name of the cloud's queue */
 export function staticUserPaths<M extends KeyedMount>(
   credential: CredentialKind<M>,
   connection: string,

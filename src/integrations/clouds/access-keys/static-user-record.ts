@@ -16,7 +16,7 @@ export const staticRoles = new StoredFolder(
 /** Credentials of this kind belong to static roles, by the role's name. */
 export const STATIC = "static";
 
-/** The static role of a user, by his name. */
+/** The static role of each user, by user name. */
 export const owners = new StoredFolder(
   "static-owner/",
   jsonRecord<{ role: string }>("cloud-static-owner", 1),

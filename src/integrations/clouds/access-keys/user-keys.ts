@@ -37,7 +37,7 @@ export function userKeysBy(calls: KeyCalls): UserKeys {
       }
     },
     create: () => calls.create(),
-    // Rights that were made for Vault do not have it, since it deletes keys at once.
+    // Policies written for Vault lack this permission, since Vault deletes keys immediately.
     disable: (id) =>
       change(
         "UpdateAccessKey",

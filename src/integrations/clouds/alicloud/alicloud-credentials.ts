@@ -82,7 +82,7 @@ async function fromInstance(address: string, egress: EgressExchange): Promise<Gr
   return granted("the instance", await read(`${roles}${encodeURIComponent(role)}`));
 }
 
-/** @throws CredentialError when the answer holds no keys */
+/** @throws CredentialError if the response has no keys */
 function granted(source: string, response: string | undefined): Granted<AliCloudCredentials> {
   const { AccessKeyId, AccessKeySecret, SecurityToken, Expiration } = jsonObjectOf(response);
   if (!AccessKeyId || !AccessKeySecret) throw new CredentialError(`${source} returns no credentials`);

@@ -5,7 +5,7 @@ import type { SecretLocation } from "#sdk/framework/secret-location.ts";
 export interface AliCloudCredentialSettings {
   readonly keys: AliCloudKeyLocations | undefined;
   readonly oidc: OidcRole | undefined;
-  /** URL of the instance metadata service; `undefined`: it is never asked. */
+  /** URL of the instance metadata service; `undefined`: disabled. */
   readonly metadataAddress: string | undefined;
   /** URL of the token service. */
   readonly stsEndpoint: string;
@@ -17,7 +17,7 @@ export interface AliCloudKeyLocations {
   readonly securityToken: SecretLocation | undefined;
 }
 
-/** A role for whoever presents the token, such as the pod's service account (RRSA). */
+/** A role assumed with a token, such as that of the pod's service account (RRSA). */
 export interface OidcRole {
   readonly roleArn: string;
   readonly providerArn: string;

@@ -1,4 +1,4 @@
-// Credentials for AWS, from the first source that has any. The machine's own metadata service is asked last.
+// Credentials for AWS, from the first source that has any. The instance metadata service comes last.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import {
@@ -33,7 +33,7 @@ const ABOUT_CREDENTIALS = [
   "UnrecognizedClientException",
 ];
 
-/** Whether other credentials may help against a refusal. */
+/** Whether new credentials may resolve the error. */
 export const isAboutAwsCredentials = ({ code }: ServiceRejection): boolean =>
   ABOUT_CREDENTIALS.includes(code);
 
@@ -120,7 +120,7 @@ export async function assumeByToken(
     }),
     rejectionOf: (response) => awsRejection(`STS at ${new URL(url).host}`, response),
     isRepeatable: true,
-    // STS could not reach who has issued the token
+    // STS could not reach the token's issuer
     // (https://docs.aws.amazon.com/STS/latest/APIReference/API_AssumeRoleWithWebIdentity.html).
     mayPass: ({ code }) => code === "IDPCommunicationError",
   };
@@ -149,7 +149,7 @@ async function fromInstance(address: string, egress: EgressExchange): Promise<Fo
   return { value: { ...value, ...(region && { region }) }, endsAtMs };
 }
 
-/** @throws CredentialError when the answer holds no keys */
+/** @throws CredentialError if the response has no keys */
 function granted(source: string, given: Record<string, unknown>): Granted<AwsCredentials> {
   const { AccessKeyId, SecretAccessKey, Token, Expiration } = given;
   if (

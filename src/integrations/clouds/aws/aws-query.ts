@@ -1,4 +1,4 @@
-// IAM, STS, EC2 and ElastiCache: calls with parameters in a form, answered in XML
+// The AWS Query protocol of IAM, STS, EC2 and ElastiCache
 // (https://docs.aws.amazon.com/IAM/latest/APIReference/).
 import { partitionOf } from "#lib/base/aws-partitions.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
@@ -17,7 +17,7 @@ export interface AwsApi {
 }
 
 const VERSIONS = { iam: "2010-05-08", sts: "2011-06-15", ec2: "2016-11-15", elasticache: "2015-02-02" };
-/** It says nothing about what AWS has done. */
+/** An HTML page says nothing about what AWS has done. */
 const PAGE = /^\s*<(?:!doctype )?html/i;
 const DEFAULT_REGION = "us-east-1";
 
@@ -48,12 +48,12 @@ export interface AwsQuery {
   readonly action: string;
   /** Absent and empty ones are not sent, except for the values of tags. */
   readonly parameters?: Readonly<Record<string, string | undefined>>;
-  /** Sent twice, it changes nothing more than once. */
+  /** Whether the call is idempotent. */
   readonly isRepeatable: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** @returns the answer's XML. @throws ServiceRejection, EgressError, CredentialError */
+/** @returns the response's XML. @throws ServiceRejection, EgressError, CredentialError */
 export async function queryAws(
   account: CloudAccount<AwsCredentials>,
   { service, region, url }: AwsApi,
@@ -83,7 +83,7 @@ export async function queryAws(
   return xml;
 }
 
-/** Encoded as the vendor's clients do it: some servers beside AWS verify signatures over what those send. */
+/** Encoded as by AWS clients: some AWS-compatible servers verify signatures over that encoding. */
 function formOf(entries: readonly (readonly [string, string])[]): string {
   const encoded = (text: string) =>
     encodeURIComponent(text)
@@ -92,7 +92,7 @@ function formOf(entries: readonly (readonly [string, string])[]): string {
   return entries.map(([name, value]) => `${encoded(name)}=${encoded(value)}`).join("&");
 }
 
-/** Asks for page after page. @returns the `member` elements of all. @throws as `queryAws` */
+/** @returns the `member` elements of all pages. @throws as `queryAws` */
 export async function listAws(ask: (marker: string | undefined) => Promise<string>): Promise<string[]> {
   const found: string[] = [];
   let marker: string | undefined;

@@ -1,4 +1,4 @@
-// Requests that AWS accepts: signed by Signature Version 4, refused in JSON or XML.
+// Signs AWS requests with Signature Version 4, and parses their JSON or XML errors.
 import { AwsV4Signer } from "aws4fetch";
 import { partitionOf } from "#lib/base/aws-partitions.ts";
 import type { EgressExchangeRequest, EgressExchangeResponse } from "#sdk/logical/egress.ts";
@@ -58,7 +58,7 @@ export function endpointOf({ service, region }: AwsScope): string {
   return `https://${service}.${region}.${partitionOf(region).domain}/`;
 }
 
-/** Some services refuse in JSON, `{"__type": "…#NotFoundException", "message": …}`, others in XML. */
+/** Some services report errors in JSON, `{"__type": "…#NotFoundException", "message": …}`, others in XML. */
 export function awsRejection(
   place: string,
   { status, bytes }: EgressExchangeResponse,

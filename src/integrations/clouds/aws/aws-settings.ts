@@ -7,7 +7,7 @@ export interface AwsCredentialSettings {
   readonly webIdentity: WebIdentity | undefined;
   readonly sharedFile: SharedFile;
   readonly container: ContainerCredentials | undefined;
-  /** URL of the instance metadata service; `undefined`: it is never asked. */
+  /** URL of the instance metadata service; `undefined`: disabled. */
   readonly metadataAddress: string | undefined;
   /** URL of the token service; `undefined`: that of the region. */
   readonly stsEndpoint: string | undefined;
@@ -19,7 +19,7 @@ export interface AwsKeyLocations {
   readonly sessionToken: SecretLocation | undefined;
 }
 
-/** A role for whoever presents the token, such as the pod's service account. */
+/** A role assumed with a token, such as that of the pod's service account. */
 export interface WebIdentity {
   readonly roleArn: string;
   readonly tokenFile: string;

@@ -1,5 +1,5 @@
-// Who logs in by the method "aws", for programs that do it on behalf of others: by keys, by the role of a
-// service account, or as the program itself; then perhaps by a role that is assumed first.
+// Signs an "aws" login on behalf of a workload: with keys, a service account's role, or the process's own
+// identity, optionally after assuming a role.
 import { Secret } from "#lib/base/secret.ts";
 import type { CloudContext } from "../service-call.ts";
 import { assumeByToken, awsCredentialSource } from "./aws-credentials.ts";

@@ -1,4 +1,4 @@
-// As whom a mount asks AWS: by its access key, as a role that trusts its identity tokens, or as the server.
+// A mount's AWS identity: its access key, a role that trusts its identity tokens, or the server's own.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
@@ -15,7 +15,7 @@ export interface MountCredentials {
   readonly key: StaticKeys | undefined;
   /** Used without a key. */
   readonly identity: RoleIdentity | undefined;
-  /** STS, which is asked in this order while those before cannot be reached. */
+  /** STS endpoints, tried in order until one is reachable. */
   readonly stsApis: readonly AwsApi[];
 }
 

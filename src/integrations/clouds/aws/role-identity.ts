@@ -28,7 +28,7 @@ interface SentRole {
   readonly role_arn?: string;
 }
 
-/** With what was sent. @returns `undefined`: no identity tokens. @throws VaultError invalid_request */
+/** Applies the request. @returns `undefined`: no identity tokens. @throws VaultError invalid_request */
 export function withRoleFields(before: RoleIdentity | undefined, sent: SentRole): RoleIdentity | undefined {
   const identity = withIdentityFields(before, sent);
   const roleArn = sent.role_arn ?? before?.roleArn ?? "";

@@ -48,7 +48,7 @@ function readSections(path: string): Sections | undefined {
   return sections;
 }
 
-/** Keys, tokens and regions hold no blanks or quotes: these, and a comment behind, are the writer's own. */
+/** Keys, tokens and regions contain no blanks or quotes, so these and trailing comments are stripped. */
 function plainValue(text: string): string {
   return text.replace(/\s+[#;].*$/, "").replace(/^(["'])(.*)\1$/, "$2");
 }

@@ -1,4 +1,4 @@
-// A signed question for who has signed it. Whoever gets it can have STS answer it, and so know the caller
+// Signs a GetCallerIdentity request, which its recipient sends to STS to identify the signer
 // (https://docs.aws.amazon.com/STS/latest/APIReference/API_GetCallerIdentity.html).
 import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { type AwsCredentials, endpointOf, signedRequest } from "./aws-request.ts";
@@ -6,7 +6,7 @@ import { type AwsCredentials, endpointOf, signedRequest } from "./aws-request.ts
 export interface IdentityRequest {
   /** "": the service for all regions. */
   readonly region: string;
-  /** Signed along, so that only that server can use it; "": every server can. */
+  /** Signed too, so that only that server can use the request; "": any server can. */
   readonly serverId: string;
 }
 

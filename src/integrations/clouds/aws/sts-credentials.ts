@@ -1,4 +1,4 @@
-// Temporary credentials in an answer of STS
+// Parses temporary credentials from STS
 // (https://docs.aws.amazon.com/STS/latest/APIReference/API_Credentials.html).
 import { CredentialError } from "#sdk/framework/secret-location.ts";
 import { xmlText } from "../xml-text.ts";
@@ -10,7 +10,7 @@ export interface StsCredentials {
   readonly endsAtMs: number;
 }
 
-/** @param xml the answer to any call that gives credentials. @throws CredentialError when it holds none */
+/** @param xml the response to any call that issues credentials. @throws CredentialError if it has none */
 export function stsCredentials(xml: string): StsCredentials {
   const read = (element: string) => xmlText(xml, element)?.trim() ?? "";
   const value = {

@@ -32,7 +32,7 @@ export async function removePassword(
     await graph({ method: "POST", path, body: { keyId }, isRepeatable: true });
     return true;
   } catch (error) {
-    // The list that named it was older than its end, or the server that answers now does not know it yet.
+    // The list was stale, or the responding server does not know the password yet.
     const isAbsent =
       error instanceof ServiceRejection && error.message.includes("No password credential found");
     if (!isAbsent) throw error;

@@ -10,14 +10,14 @@ import type { CloudContext } from "../service-call.ts";
 import { azureCloud } from "./azure-cloud.ts";
 import { azureTokenSource } from "./azure-token.ts";
 
-/** As which calls are made. */
+/** The calling application. */
 export interface Application {
   readonly tenantId: string;
   readonly clientId: string;
   readonly environment: string;
 }
 
-/** A part of Azure, for which tokens of its own are needed. */
+/** Each needs separate tokens. */
 export type AzurePart = "graph" | "manager";
 
 export interface AzureCall {
@@ -25,14 +25,14 @@ export interface AzureCall {
   /** With its leading slash. */
   readonly path: string;
   readonly body?: object;
-  /** Sent twice, it changes nothing more than once. Default: only additions to something are not. */
+  /** Whether the call is idempotent. Default: all but additions are. */
   readonly isRepeatable?: boolean;
 }
 
-/** @returns the answer's JSON. @throws ServiceRejection, EgressError */
+/** @returns the response's JSON. @throws ServiceRejection, EgressError */
 export type AzureClient = (call: AzureCall) => Promise<Record<string, unknown>>;
 
-/** @param proof its secret, or what makes tokens of an issuer that it trusts */
+/** @param proof its secret, or a source of tokens from an issuer that it trusts */
 export function applicationAccount(
   { tenantId, clientId, environment }: Application,
   proof: string | (() => Promise<string>),
@@ -91,7 +91,7 @@ function nextPath(link: unknown): string | undefined {
   return pathname.replace(/^\/v1\.0(?=\/)/, "") + search;
 }
 
-/** For a text in a filter of OData. */
+/** Builds an OData filter for a string. */
 export function filterFor(member: string, text: string): string {
   return `$filter=${encodeURIComponent(`${member} eq '${text.replaceAll("'", "''")}'`)}`;
 }

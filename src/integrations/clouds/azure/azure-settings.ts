@@ -10,19 +10,19 @@ export interface AzureCredentialSettings {
   readonly clientSecret: SecretLocation | undefined;
   /** A pod's token that stands for the application (workload identity). */
   readonly federatedTokenFile: string | undefined;
-  /** Makes a token of another issuer that stands for the application. */
+  /** Returns a federated token that stands for the application. */
   readonly federatedToken?: (() => Promise<string>) | undefined;
   /** URL of the token service. */
   readonly authority: string;
   /** Where App Service, Container Apps and Azure Arc give tokens. */
   readonly identity?: IdentityService | undefined;
-  /** URL of the instance metadata service; `undefined`: it is never asked. */
+  /** URL of the instance metadata service; `undefined`: disabled. */
   readonly metadataAddress: string | undefined;
 }
 
 export interface IdentityService {
   readonly url: string;
-  /** Proves that the question comes from within. `undefined`: a file in `keyFolder` does, as in Azure Arc. */
+  /** Proves that the request is local. `undefined`: a file in `keyFolder` does, as in Azure Arc. */
   readonly header: SecretLocation | undefined;
   readonly keyFolder: string;
 }

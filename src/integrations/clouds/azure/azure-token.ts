@@ -1,5 +1,4 @@
-// Tokens for Azure: of an application, by its secret or a pod's token, or of the identity that the
-// surroundings have.
+// Azure tokens: of an application, by its secret or a pod's token, or of a managed identity.
 import { dirname, extname } from "node:path";
 import { utf8 } from "#lib/base/bytes.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
@@ -10,7 +9,7 @@ import type { CredentialSource, Granted } from "../cloud-account.ts";
 import { type CloudContext, callService, type ServiceCall } from "../service-call.ts";
 import type { AzureCredentialSettings, IdentityService } from "./azure-settings.ts";
 
-/** While the metadata service is updated it answers with these. */
+/** The metadata service returns these while it is being updated. */
 const PASSING: readonly number[] = [404, 410];
 
 interface Wanted {
@@ -42,7 +41,7 @@ async function fromIdentityService(
     const headers = { "X-IDENTITY-HEADER": readCredentialText(header, "identity header") };
     return await tokenFor({ ...wanted, url, version: "2019-08-01", headers }, context);
   }
-  // Azure Arc: whoever can read a file that the answer names may have a token.
+  // Azure Arc: the caller proves that it can read a file that the response names.
   const question = { ...wanted, url, version: "2019-11-01", headers: { Metadata: "true" } };
   const { status, headers } = await context.egress.exchange({ ...requestOf(question), isNearby: true });
   const path = /^Basic realm=(.+)$/i.exec(String(headers["www-authenticate"] ?? ""))?.[1] ?? "";

@@ -1,5 +1,4 @@
-// As whom a mount asks Azure: as an application, by its secret or by identity tokens that it trusts, or as
-// the server itself.
+// A mount's Azure identity: an application, by its secret or by identity tokens, or the server's own.
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { identityTokens } from "#sdk/framework/identity-token-fields.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";

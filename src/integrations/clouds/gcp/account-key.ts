@@ -12,8 +12,8 @@ export interface AccountKeyFacts {
 const EXPECTED = "expected the key file of a service account, with client_email and private_key";
 
 /**
- * What is not secret in it; a half-finished one has less. Other files than those of service accounts may name
- * commands, files and addresses that this server would have to use, so they are refused.
+ * The file's nonsecret fields, which may be incomplete. Other credential types are rejected: they can name
+ * commands, files and URLs that this server would have to use.
  * @throws VaultError invalid_request
  */
 export function accountKeyFacts(

@@ -21,7 +21,7 @@ interface SentFederation {
   readonly service_account_email?: string;
 }
 
-/** With what was sent. @returns `undefined`: no identity tokens. @throws VaultError invalid_request */
+/** Applies the request. @returns `undefined`: no identity tokens. @throws VaultError invalid_request */
 export function withFederationFields(
   before: FederatedAccount | undefined,
   sent: SentFederation,

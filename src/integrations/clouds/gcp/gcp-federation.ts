@@ -1,6 +1,5 @@
-// Tokens for Google Cloud for who is known elsewhere (workload identity federation): a token of another
-// provider is exchanged for one of Google's (RFC 8693), with which a service account can be impersonated
-// (https://google.aip.dev/auth/4117).
+// Workload identity federation: exchanges another provider's token for one of Google's (RFC 8693), which can
+// impersonate a service account (https://google.aip.dev/auth/4117).
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { CredentialError, readCredentialText } from "#sdk/framework/secret-location.ts";
 import { bearerCall, grantedToken, jsonRejection } from "../bearer-token.ts";
@@ -13,7 +12,7 @@ const ACCESS_TOKEN = "urn:ietf:params:oauth:token-type:access_token";
 export const JSON_WEB_TOKEN = "urn:ietf:params:oauth:token-type:jwt";
 export const TOKEN_SERVICE = "https://sts.googleapis.com/v1/token";
 export const ACCOUNT_SERVICE = "https://iamcredentials.googleapis.com/v1/projects/-/serviceAccounts";
-/** What taking on a service account needs. */
+/** The scope that impersonation needs. */
 const WHOLE_PLATFORM = "https://www.googleapis.com/auth/cloud-platform";
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -17,7 +17,7 @@ import { fromFederation, textAt } from "./gcp-federation.ts";
 export interface GcpCredentialSettings {
   /** A credential file; `undefined`: the identity of the machine. */
   readonly accountKey: SecretLocation | undefined;
-  /** URL of the instance metadata service; `undefined`: it is never asked. */
+  /** URL of the instance metadata service; `undefined`: disabled. */
   readonly metadataAddress: string | undefined;
 }
 
@@ -61,7 +61,7 @@ function tokenUrlOf({ token_uri: url }: Readonly<Record<string, unknown>>): stri
   return String(url ?? "https://oauth2.googleapis.com/token");
 }
 
-/** Of a person who has logged in with `gcloud auth application-default login`. */
+/** For the credentials of `gcloud auth application-default login`. */
 async function fromUser(
   file: Readonly<Record<string, unknown>>,
   context: CloudContext,
@@ -112,7 +112,7 @@ async function signed(
   scope: string,
   nowMs: number,
 ): Promise<string> {
-  // Few nodes need it: the package is loaded by those.
+  // Loaded on demand, since few nodes need it.
   const { importPKCS8, SignJWT } = await import("jose");
   const nowSeconds = Math.floor(nowMs / 1000);
   const key = await importPKCS8(cleanPem(privateKey), "RS256").catch(() => {

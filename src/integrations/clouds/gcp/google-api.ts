@@ -22,12 +22,11 @@ export interface GoogleCall {
   readonly method: EgressExchangeRequest["method"];
   readonly url: string;
   readonly body?: object;
-  /** Sent twice, it changes nothing more than once. Default: reads are. */
+  /** Whether the call is idempotent. Default: only reads are. */
   readonly isRepeatable?: boolean;
   readonly signal?: AbortSignal;
 }
 
-/** With what a mount works. */
 export interface GoogleCredentials {
   /** JSON of a service account's key; "": there is none. */
   readonly keyFile: string;
@@ -35,7 +34,7 @@ export interface GoogleCredentials {
   readonly endpoints?: GoogleEndpoints | undefined;
 }
 
-/** A service account that may be used by whoever shows an identity token. */
+/** A service account that trusts identity tokens. */
 export interface FederatedAccount extends IdentityTokenRequest {
   readonly email: string;
 }
@@ -73,7 +72,7 @@ export class GoogleApi {
     return new GoogleApi(serverIdentity(missing, { obtain, isAboutCredentials }), context, endpoints);
   }
 
-  /** @returns the answer's JSON. @throws ServiceRejection, EgressError, CredentialError */
+  /** @returns the response's JSON. @throws ServiceRejection, EgressError, CredentialError */
   async call({ body, isRepeatable, ...request }: GoogleCall): Promise<Record<string, unknown>> {
     const { bytes } = await this.#account.call((token) =>
       bearerCall(token, {

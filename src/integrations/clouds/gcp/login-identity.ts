@@ -1,6 +1,6 @@
-// Who logs in by the method "gcp", for programs that do it on behalf of others: a token that is signed for
-// one role of the server, by an account's key, or by Google for an account of a Kubernetes cluster there
-// (https://cloud.google.com/kubernetes-engine/docs/concepts/workload-identity) or for the machine.
+// Gets the token of a "gcp" login on behalf of a workload. It is signed for one role, by an account's key, or
+// by Google for the machine or a GKE service account
+// (https://cloud.google.com/kubernetes-engine/docs/concepts/workload-identity).
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { cleanPem } from "#lib/base/pem.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
@@ -13,12 +13,12 @@ import { ACCOUNT_SERVICE, exchangeToken, JSON_WEB_TOKEN, TOKEN_SERVICE, textAt }
 export interface GkeAccount {
   /** Google's account that the account of Kubernetes can impersonate. */
   readonly email: string;
-  /** Makes a token of the one of Kubernetes. */
+  /** Requests a token of the Kubernetes service account. */
   readonly tokenFor: (audience: string) => Promise<string>;
   readonly cluster: Partial<GkeCluster>;
 }
 
-/** What is missing is asked of the machine. */
+/** Missing fields come from the metadata service. */
 export interface GkeCluster {
   readonly project: string;
   readonly location: string;
@@ -39,7 +39,7 @@ export interface GcpLogin {
 }
 
 const FLAVOR = { "Metadata-Flavor": "Google" };
-/** The server takes no longer ones. */
+/** The server rejects longer lifetimes. */
 const KEY_TOKEN_SECONDS = 600;
 
 /** @returns the token. @throws CredentialError, ServiceRejection, EgressError */
@@ -55,7 +55,7 @@ export async function signedGcpLogin(login: GcpLogin, context: CloudContext): Pr
 async function signedByKey(text: string, audience: string, nowMs: number): Promise<string> {
   const file = jsonObjectOf(text);
   const email = textAt(file, "client_email");
-  // Few programs need it: the package is loaded by those.
+  // Loaded on demand, since few clients need it.
   const { importPKCS8, SignJWT } = await import("jose");
   const key = await importPKCS8(cleanPem(textAt(file, "private_key")), "RS256").catch(() => {
     throw new CredentialError("the private key of the service account cannot be used");

@@ -19,7 +19,9 @@ export interface NewKey {
 const urlOf = (account: string): string =>
   `${IAM}/${projectOf(account)}/serviceAccounts/${encodeURIComponent(account)}`;
 
-/** With `-` for any project, Google answers 403 for what is missing: only for accounts without an address. */
+/**
+ * With `-` as project, Google returns 403 for missing objects, so it is only for accounts without an email.
+ */
 function projectOf(account: string): string {
   const [, domain = ""] = /@([a-z0-9.-]+)\.iam\.gserviceaccount\.com$/.exec(account) ?? [];
   const [name, ...organization] = domain.split(".");
@@ -27,7 +29,7 @@ function projectOf(account: string): string {
   return encodeURIComponent([organization.join("."), name].filter(Boolean).join(":"));
 }
 
-/** One that exists already is taken for the answer of an earlier attempt. */
+/** An existing account counts as the result of an earlier attempt. */
 export async function createAccount(
   google: GoogleApi,
   { project, id, displayName }: { project: string; id: string; displayName: string },

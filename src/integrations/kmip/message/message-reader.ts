@@ -1,4 +1,4 @@
-// Cuts what a connection brings into messages: each begins with its own length.
+// Splits a connection's bytes into length-prefixed messages.
 import { KmipRejection } from "./rejection.ts";
 import { encodedLength, HEADER_BYTES } from "./ttlv.ts";
 

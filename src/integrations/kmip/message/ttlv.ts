@@ -104,7 +104,7 @@ function encodeItems(items: readonly Item[]): Uint8Array {
 /** What a structure holds. `undefined` stands for an optional item that is absent. */
 export type Content = readonly (Item | undefined)[];
 
-/** Makes items by the names of their tags. */
+/** Creates items by the names of their tags. */
 export function itemMaker<Tags extends Readonly<Record<string, number>>>(tags: Tags) {
   type Tag = keyof Tags & string;
   const make = (tag: Tag, type: number, value: Uint8Array, items = NO_ITEMS): Item => ({

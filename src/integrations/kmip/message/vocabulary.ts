@@ -1,5 +1,4 @@
-// Numbers of tags and enumerations (KMIP 1.4 §9.1.3), of those that are used here, and what reads and makes
-// items by these names.
+// The tags and enumerations in use (KMIP 1.4 §9.1.3), and functions that read and create items by name.
 import { rejectKmip } from "./rejection.ts";
 import { type Item, itemMaker, numberIn, TYPE, textIn } from "./ttlv.ts";
 
@@ -96,7 +95,7 @@ export const TAG = {
 } as const;
 export type TagName = keyof typeof TAG;
 
-/** Makes items: `item.text("attributeName", "State")`. */
+/** Creates items: `item.text("attributeName", "State")`. */
 export const item = itemMaker(TAG);
 
 export const OPERATION = {
@@ -122,7 +121,7 @@ export const OPERATION = {
 } as const;
 export type OperationName = keyof typeof OPERATION;
 
-/** What changes nothing: each node answers it by itself. */
+/** Read-only operations, which each node serves locally. */
 const READS: ReadonlySet<OperationName> = new Set<OperationName>([
   ...(["locate", "get", "getAttributes", "getAttributeList"] as const),
   ...(["query", "discoverVersions", "encrypt", "decrypt"] as const),

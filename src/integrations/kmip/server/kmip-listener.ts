@@ -1,5 +1,4 @@
-// One port for KMIP clients: TLS with certificates on both sides, and one message after the other. What a
-// message means is not known here.
+// A KMIP listener: mutual TLS and one message at a time. It does not interpret messages.
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from "node:tls";
 import type { Connection } from "#lib/base/connection.ts";
 import { peerOf } from "#lib/http/client-connection.ts";
@@ -13,9 +12,8 @@ export interface KmipListenerOptions {
   readonly port: number;
   readonly tls: SecureContextOptions;
   readonly limits?: Partial<KmipLimits>;
-  /** `undefined`: nobody knows what has become of the request. The connection ends without an answer. */
+  /** `undefined`: the outcome is unknown, and the connection closes without a response. */
   respond(message: Uint8Array, client: Connection): Promise<Uint8Array | undefined>;
-  /** A client was not let in. */
   rejected(reason: string, client: Connection): void;
 }
 
@@ -23,7 +21,7 @@ export interface KmipLimits {
   readonly connections: number;
   readonly messageBytes: number;
   readonly handshakeMs: number;
-  /** For the rest of a message that has begun, and for the client to read an answer. */
+  /** For the rest of a partial message, and for the client to read a response. */
   readonly messageMs: number;
   /** Between two messages. */
   readonly idleMs: number;
@@ -58,7 +56,7 @@ export class KmipListener {
     });
     this.#server.maxConnections = this.#limits.connections;
     this.#server.on("secureConnection", (socket) => {
-      // Its handshake may end when nobody is let in any more.
+      // A handshake may complete after the listener has closed.
       if (this.#server.listening) void this.#serve(socket);
       else socket.destroy();
     });
@@ -71,7 +69,7 @@ export class KmipListener {
     return listen(this.#server, { ...(host !== "" && { host }), port, reusePort: true });
   }
 
-  /** Takes no connection more. Messages under way are answered until the deadline. */
+  /** Stops accepting connections. Pending messages are served until the deadline. */
   async close(deadlineMs: number): Promise<void> {
     const closed = new Promise((resolve) => this.#server.close(resolve));
     for (const [socket, isBusy] of this.#open) if (!isBusy) socket.destroy();
@@ -87,13 +85,13 @@ export class KmipListener {
     const endMs = socket.getPeerX509Certificate()?.validToDate.getTime() ?? 0;
     const reader = new MessageReader(this.#limits.messageBytes);
     this.#open.set(socket, false);
-    // What went wrong on the way only ends the connection.
+    // A transport error only closes the connection.
     socket.on("error", () => socket.destroy());
     socket.once("close", () => this.#open.delete(socket));
     socket.setTimeout(this.#limits.idleMs, () => socket.destroy());
     let late: NodeJS.Timeout | undefined;
     try {
-      // The last answer is still to be sent when the loop ends.
+      // The last response may still be unsent when the loop ends.
       for await (const chunk of socket.iterator({ destroyOnReturn: false })) {
         reader.add(chunk);
         for (let message = reader.next(); message; message = reader.next()) {

@@ -1,4 +1,4 @@
-// Objects of a token by their attributes: searched, read and made.
+// Finds, reads and creates a token's objects by their attributes.
 import type { KeyAddress, KeyType, TokenCurve } from "../token-work.ts";
 import { type Cryptoki, ulongAt, ulongs } from "./cryptoki.ts";
 

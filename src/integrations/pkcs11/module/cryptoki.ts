@@ -94,9 +94,9 @@ export function hasCode(error: unknown, ...codes: readonly number[]): error is C
 
 /** What sessions need of a library. */
 export interface Cryptoki {
-  /** @throws CryptokiError for any other answer than CKR_OK */
+  /** @throws CryptokiError for any result but CKR_OK */
   call(name: FunctionName, ...values: readonly CryptokiArgument[]): void;
-  /** The address of bytes that stand inside of others. They are kept until `release`. */
+  /** The address of a buffer that a structure points to. It is retained until `release`. */
   addressOf(bytes: Uint8Array): bigint;
   release(): void;
 }

@@ -1,12 +1,10 @@
-// The program beside the server that holds a PKCS#11 module: a library that hangs or crashes costs one call.
+// The child process that loads a PKCS#11 module, so that a library that hangs or crashes fails only one call.
 import { type RequestMessage, type ResponseMessage, TokenError } from "../token-work.ts";
 import { type Cryptoki, loadCryptoki } from "./cryptoki.ts";
 import { operationsOf } from "./token-operations.ts";
 import { isLost, RejectedPinError, TokenSessions } from "./token-sessions.ts";
 
-/**
- * Answers the process that started this one, and ends with it. @param load stands for the library in tests
- */
+/** Serves the parent process, and exits with it. @param load replaces the library in tests */
 export function serveModule(load: () => Promise<Cryptoki>): void {
   const loading = load().then((cryptoki) => new TokenSessions(cryptoki));
   loading.catch(() => {});

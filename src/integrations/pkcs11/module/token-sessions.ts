@@ -1,5 +1,5 @@
-// Sessions of a module, one a token. One that was lost is opened again, once; a PIN that was refused is not
-// sent again, since tokens lock after a few tries.
+// A module's sessions, one per token. A lost session is reopened once; a rejected PIN is not sent again,
+// since tokens lock after a few attempts.
 import { encodeHex } from "#lib/base/bytes.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { type TokenAccess, type TokenAddress, TokenError } from "../token-work.ts";
@@ -104,7 +104,7 @@ export class TokenSessions {
       return attempt();
     } catch (error) {
       if (!mayBeLost(error)) throw error;
-      // Some libraries see a token that has returned only after a new beginning.
+      // Some libraries see a reconnected token only after reinitialization.
       this.close();
       return attempt();
     }
@@ -129,7 +129,7 @@ export class TokenSessions {
     if (rejectedPins.includes(pinName)) throw new RejectedPinError(token.label, pinName);
     const known = this.#open.get(token.slot);
     if (known?.pinName === pinName) return known;
-    // A login counts for all sessions of a process, so whoever has another PIN must show it to the token.
+    // A login applies to all sessions of a process, so a different PIN needs a new login.
     if (known) this.#cryptoki.call("C_CloseAllSessions", token.slot);
     this.#open.delete(token.slot);
     const handle = ulongs(0);
@@ -214,7 +214,7 @@ export class TokenSessions {
     });
   }
 
-  /** CK_TOKEN_INFO: texts are padded with blanks. */
+  /** CK_TOKEN_INFO: strings are padded with blanks. */
   #infoOf(slot: number): TokenInfo {
     const info = Buffer.alloc(TOKEN_INFO_BYTES);
     this.#cryptoki.call("C_GetTokenInfo", slot, info);
