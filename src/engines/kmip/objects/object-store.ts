@@ -182,7 +182,7 @@ export class ObjectStore {
     return found;
   }
 
-  /** Clients find their keys by name (KMIP 1.4 §3.2). @param owner may have it already @throws KmipRejection */
+  /** Names are unique (KMIP 1.4 §3.2). @param owner may already have it @throws KmipRejection */
   async requireFreeNames(attributes: Attributes, owner?: string): Promise<void> {
     for (const name of attributes.filter((one) => one.name === "Name" && !isDefaultName(one))) {
       // A list is not checked at commit. Reading the claim makes concurrent claims of one name conflict.
