@@ -1,7 +1,7 @@
 // The content of a log entry: the writes of one proposal, its id, and the log time that the leader stamps on
 // it. Layout, big-endian: version(1) kind(1) logTimeMs(8) origin(8) sequence(8) sentAtMs(8) count(2), then
 // per write op(1) key(2+n) and for a put value(4+n). Parts may follow that do not change the state, each
-// kind(1) length(4) bytes: a program that does not know them ignores them. storage-layout.md lists it.
+// kind(1) length(4) bytes: a version that does not know them ignores them. storage-layout.md lists it.
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import { setUint64At } from "#lib/base/bytes.ts";
@@ -17,7 +17,6 @@ const MAX_WRITES = 65_535;
 const PART_EVENTS = 1;
 const PART_REQUEST = 2;
 
-/** A decoded entry. */
 export interface EntryPayload {
   logTimeMs: number;
   id: ProposalId;

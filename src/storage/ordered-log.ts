@@ -27,9 +27,7 @@ import type { Entry } from "#raft/core/entry.ts";
 export interface OrderedLog {
   /** The role that was last reported to the user. */
   readonly role: LogRole;
-  /** Index of the last committed entry. */
   readonly committed: number;
-  /** Index of the last applied entry. */
   readonly applied: number;
   /** The members after the last applied entry. */
   readonly membership: Membership;
@@ -95,7 +93,7 @@ export interface LogCheckpoints {
 export interface LogPosition {
   readonly index: number;
   readonly term: number;
-  /** After the entry at `index`. */
+  /** The members after the entry at `index`. */
   readonly membership: Membership;
 }
 

@@ -15,7 +15,7 @@ export interface ReceivedProposal {
   payload: Uint8Array;
 }
 
-/** Collects the proposals of a turn. */
+/** Collects one turn's proposals. */
 export class ProposalBatch {
   readonly #out = new ByteWriter(4096);
   /** End of the last accepted proposal: the bytes of a rejected one after it are overwritten. */

@@ -14,7 +14,7 @@ const ADVICE =
   "first copy this node's data directory. If other voters of the cluster are running, remove the directory and let this node " +
   "join again. If this was the only voter, restore a snapshot into a new node";
 
-/** For a node whose state is a copy. */
+/** Advice for a node whose state is a copy of a shared store. */
 export const READ_AGAIN = "restart this node, and it reads the state from the shared storage again";
 
 /** The state store lacks records that it must hold: this node must not serve from it. */

@@ -43,9 +43,9 @@ export interface MemberProgress {
   /** Last entry that the member acknowledged to the leader; -1 unless this node leads. */
   readonly match: number;
   readonly isConnected: boolean;
-  /** Since the last interruption. */
+  /** Time connected since the last interruption. */
   readonly connectedMs: number;
-  /** Since its last message; `undefined`: none since this node started. */
+  /** Time since its last message; `undefined`: none since this node started. */
   readonly heardMsAgo: number | undefined;
   /** The same, counting responses to pings. */
   readonly reachedMsAgo?: number | undefined;
@@ -84,12 +84,12 @@ export class ClusterMembers {
     return this.#view.members.find((member) => member.incarnation === incarnation);
   }
 
-  /** By the name that operators use. */
+  /** Finds a member by its node ID. */
   named(nodeId: string): MemberView | undefined {
     return this.#view.members.find((member) => member.nodeId === nodeId);
   }
 
-  /** The member that may present the certificate with this pin. */
+  /** The member whose certificate has this pin. */
   memberOf(pin: string): number | undefined {
     return this.#view.members.find(({ pins }) => pins.includes(pin))?.incarnation;
   }

@@ -34,7 +34,7 @@ export type ConsensusMethods = {
   snapshotActivity(argument: { peer: number }): void;
   /** Creates a cluster that consists of this node alone. */
   begin(ids: ClusterIds): Promise<void>;
-  /** A cluster has admitted this node: connections of its members are accepted from now on. */
+  /** Accepts connections from the members of the cluster that admitted this node. */
   introduce(argument: { ids: ClusterIds; members: KnownMembers }): void;
   /** Dials members at these addresses too. @returns how many of the addresses are those of members */
   tryAddresses(argument: { addresses: readonly MemberAddress[] }): number;

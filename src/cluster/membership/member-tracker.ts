@@ -113,7 +113,7 @@ export class MemberTracker {
     return this.#membersIndex;
   }
 
-  /** The name that operators use. */
+  /** The node ID, which operators use. */
   nameOf(incarnation: number): string {
     const { record } = this.#options;
     if (incarnation === record.incarnation) return record.nodeId;
@@ -121,7 +121,7 @@ export class MemberTracker {
     return known?.nodeId ?? String(incarnation);
   }
 
-  /** As another member last reported it. */
+  /** Whether another member last reported itself as sealed. */
   isSealed(incarnation: number): boolean {
     return this.#facts.get(incarnation)?.isSealed === true;
   }
@@ -130,7 +130,7 @@ export class MemberTracker {
     return this.#cluster;
   }
 
-  /** Also if all other sites were removed: one that was unreachable may fail over nonetheless. */
+  /** True even after all other sites were removed: one that was unreachable may still fail over. */
   get mayBeFailedOver(): boolean {
     if (this.#options.record.site !== undefined) return true;
     return new Set([...this.network.table.members.values()].map(({ site }) => site)).size > 1;
@@ -156,7 +156,7 @@ export class MemberTracker {
     this.#announceChange();
   }
 
-  /** A cluster has admitted this node: connections of its members are accepted from now on. */
+  /** Accepts connections from the members of the cluster that admitted this node. */
   introduce(ids: ClusterIds, members: KnownMembers): void {
     this.#cluster = ids;
     this.network.receiveMembers(members);
@@ -363,7 +363,7 @@ export class MemberTracker {
     }
   }
 
-  /** This node takes no part in the cluster from now on. */
+  /** Withdraws this node from the cluster permanently. */
   #leave(): void {
     if (this.#isRemoved) return;
     this.#isRemoved = true;

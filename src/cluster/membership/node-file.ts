@@ -39,7 +39,7 @@ export function haltAfterWithdrawal(halt: Halt | undefined): Halt | undefined {
 export interface NodeRecord {
   /** The Raft ID: a safe integer above 0. */
   readonly incarnation: number;
-  /** The name that operators use. */
+  /** The node ID, which operators use. */
   readonly nodeId: string;
   /** As configured at the last start. */
   readonly site?: string | undefined;

@@ -62,7 +62,6 @@ export class OwnMembership {
     return this.#identity.record.introduction !== undefined;
   }
 
-  /** For the cluster that this node joins. */
   get joinRequest(): Omit<JoinRequest, "isNonVoter"> {
     return this.#identity.joinRequest;
   }
@@ -99,7 +98,7 @@ export class OwnMembership {
     }
   }
 
-  /** Writes the record of the first member. */
+  /** Writes the first member's record. */
   seed(transaction: Transaction): void {
     writeMember(transaction, { ...this.joinRequest, wantsVote: true, joinedAtMs: transaction.nowMs });
   }
@@ -112,7 +111,7 @@ export class OwnMembership {
     await this.#consensus.call("introduce", { ids: cluster, members: introduction });
   }
 
-  /** The node has log and state, and must not start without them from now on. */
+  /** Records that the node has log and state, and must not start without them from now on. */
   settled(): void {
     if (!this.#identity.record.isSettled) this.#identity.update({ isSettled: true });
   }
@@ -191,7 +190,7 @@ export class OwnMembership {
     await transferLeadership(this.#options.status, this.#consensus);
   }
 
-  /** The cluster has removed this node. */
+  /** Called when the cluster has removed this node. */
   async removed(): Promise<void> {
     const { status, logger, seal } = this.#options;
     if (this.isRemoved) return;

@@ -82,7 +82,7 @@ async function presentMembers(store: KvStore): Promise<Member[]> {
   }
 }
 
-/** No ticket that was issued so far is valid from now on. */
+/** Invalidates all tickets issued so far. */
 function redeemTicket(transaction: Transaction): void {
   const { number } = transaction.read(ticketRecord, TICKET_KEY) ?? { number: 0 };
   transaction.write(lastTicketRecord, LAST_TICKET_KEY, { number: Math.max(number, transaction.nowMs) });

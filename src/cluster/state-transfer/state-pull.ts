@@ -13,7 +13,6 @@ import {
 import { STATE_PULL_PATH } from "./state-service.ts";
 import { StateVerifier } from "./state-verifier.ts";
 
-/** Where the records go. */
 export interface StateSink {
   write(batch: readonly StateWrite[]): Promise<void>;
 }

@@ -16,7 +16,6 @@ export interface SnapshotRequest {
   readonly ids: ClusterIds;
 }
 
-/** A verified state. */
 export interface PulledState {
   readonly directory: string;
   readonly snapshot: Snapshot;

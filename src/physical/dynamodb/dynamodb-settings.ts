@@ -60,7 +60,7 @@ export function readDynamodb(stanza: Stanza<DynamodbKey>) {
     table,
     region: stanza.word("region") ?? DEFAULT_REGION,
     credentials: readAwsCredentials(stanza, SESSION_NAME),
-    /** Of a new table, in units a second; `undefined`: it is paid per request. */
+    /** Capacity of a new table, in units per second; `undefined`: on-demand billing. */
     capacity: readCapacity(stanza),
     maxConnections: readMaxConnections(stanza),
   };

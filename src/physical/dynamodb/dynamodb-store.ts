@@ -94,7 +94,7 @@ const UNPROCESSED = {
 };
 
 export interface DynamodbStoreOptions extends DynamodbApiOptions {
-  /** Of a table that this store creates; `undefined`: the table is paid per request. */
+  /** Used if this store creates the table; `undefined`: on-demand billing. */
   readonly capacity: TableCapacity | undefined;
   /** Read-only access: a missing table is not created. */
   readonly isReadOnly?: boolean;

@@ -1,5 +1,3 @@
-// Opens a container of Azure Blob Storage as the shared store.
-
 import { azureTokenSource } from "#integrations/clouds/azure/azure-token.ts";
 import { type AzureProof, azureProofs } from "#integrations/clouds/azure/blob-service.ts";
 import type { CredentialSource } from "#integrations/clouds/cloud-account.ts";

@@ -1,4 +1,3 @@
-// Opens a bucket of Google Cloud Storage as the shared store.
 import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
 import type { SharedStore } from "#storage/shared-log/shared-store.ts";
 import { locationOf } from "../plain-credentials.ts";

@@ -8,7 +8,7 @@ const LEVELS: readonly DiskSpaceLevel[] = ["ample", "short", "none"];
 export interface DiskFigures {
   /** As the file system reports it. */
   readonly freeBytes: number;
-  /** Size of the reserve file. */
+  /** Current size of the reserve file. */
   readonly heldBytes: number;
   /** Free space is shrinking: another process would consume whatever is released, so the file is kept. */
   readonly isShrinking: boolean;
@@ -28,7 +28,7 @@ export interface DiskSpaceVerdict {
 }
 
 const MIB = 1024 * 1024;
-/** Bytes that LevelDB writes at once: a table of its newest writes, and up to 50 MB for a compaction. */
+/** Bytes that LevelDB writes in one step: a table of its newest writes, and up to 50 MB for a compaction. */
 const LEAST_RESERVE_BYTES = 12 * MIB;
 const MAX_RESERVE_BYTES = 64 * MIB;
 /**

@@ -8,7 +8,6 @@ import { hasChecksum, VarintReader } from "./table-bytes.ts";
 
 const FOOTER_BYTES = 48;
 const TRAILER_BYTES = 5;
-/** The magic number at the end of each table. */
 const MAGIC = 0xdb4775248b80fb57n;
 
 interface Block {
@@ -81,7 +80,7 @@ function tablesOf(disk: Disk, directory: string): { paths: readonly string[]; is
   return { paths, isComplete };
 }
 
-/** Some four gigabytes of state. Each is an open file until it was compared. */
+/** About 4 GB of state. Each table stays open until it is checked. */
 const MAX_TABLES = 2048;
 
 /**
@@ -106,7 +105,7 @@ export class TableCheck {
       for (const path of paths) check.#files.push(disk.open(path, "read"));
       return check;
     } catch (error) {
-      // Gone, which LevelDB reports, or this process may open no more files.
+      // The table is missing, which LevelDB reports, or the process is out of file descriptors.
       check.close();
       if (error instanceof DiskError) return undefined;
       throw error;

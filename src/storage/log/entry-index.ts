@@ -138,7 +138,6 @@ export interface EntryLocation {
   /** Position of the record that holds the entry (`positionOf`). */
   readonly recordPosition: number;
   readonly recordBytes: number;
-  /** Size of the entry's data. */
   readonly dataBytes: number;
 }
 

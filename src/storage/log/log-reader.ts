@@ -195,7 +195,7 @@ export class LogReader {
 
   #open(segment: number, path: string): DiskFile {
     const open = this.#files.get(segment) ?? this.#disk.open(path, "read");
-    this.#files.delete(segment); // and in again: the map is in order of use
+    this.#files.delete(segment); // reinserted below: the map is in order of use
     this.#files.set(segment, open);
     const oldest = this.#files.keys().next().value;
     if (this.#files.size > MAX_OPEN_FILES && oldest !== undefined) this.#release(oldest);

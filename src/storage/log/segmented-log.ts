@@ -87,7 +87,6 @@ export class SegmentedLog {
     return this.#state;
   }
 
-  /** Reads entries back. */
   get reader(): LogReader {
     return this.#reader;
   }

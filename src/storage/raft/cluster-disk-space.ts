@@ -39,9 +39,7 @@ export class ClusterDiskSpace {
     return before === "ample" && this.#own !== "ample";
   }
 
-  /**
-   * A leader with a nearly full disk keeps writing if a majority has space: it transfers leadership there.
-   */
+  /** A leader with a nearly full disk keeps writing if a majority has space, and hands over to it. */
   #ofCluster({ voters, votersOutgoing }: Membership): number {
     const own = diskSpaceNumber(this.#own);
     if (this.#own === "none") return own;

@@ -68,7 +68,7 @@ export class ProposalService {
     return { pending, parked: this.#checks.parked, uncertain: this.#uncertain.size };
   }
 
-  /** Everything before this node's term as leader is applied. */
+  /** Called once everything before this node's term as leader is applied. */
   open(): void {
     this.#isOpen = true;
     this.#openedAtMs = this.#options.nowMs();
@@ -139,7 +139,7 @@ export class ProposalService {
     this.#uncertain.replaced(index, this.#options.machine());
   }
 
-  /** This node no longer leads, or leads in another term. */
+  /** Called when this node no longer leads, or leads in another term. */
   close(): void {
     this.#isOpen = false;
     this.#isReplacing = false;

@@ -9,7 +9,6 @@ import type { StateMachine } from "../state/state-machine.ts";
 import { type CheckpointLimits, DEFAULT_CHECKPOINT_LIMITS } from "./state/checkpoints.ts";
 import type { StatePort } from "./state/state-port.ts";
 
-/** The parts of a node. */
 export interface ReplicatedNodeOptions<L extends OrderedLog> {
   readonly id: number;
   readonly clock: Clock;

@@ -25,9 +25,9 @@ export class CommittedEntries {
   /** The last group of entries; `undefined`: the log has none after this node's initial state. */
   last: readonly Entry[] | undefined;
   applied: number;
-  /** After the last applied entry. */
+  /** The members after the last applied entry. */
   membership: Membership;
-  /** After the last entry. */
+  /** The members after the last entry. */
   members: Membership;
   /** Size of all entries since the start. */
   bytes = 0;

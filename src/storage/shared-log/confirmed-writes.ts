@@ -9,12 +9,10 @@ export interface ConfirmedWriteOptions {
   readonly store: Pick<SharedStore, "get" | "create" | "replace">;
   /** Waits after an error. @returns whether to repeat a write that began at `sinceMs` */
   readonly mayRepeat: (error: unknown, sinceMs: number) => Promise<boolean>;
-  /** Called when the store has responded to a write. */
   readonly responded: () => void;
   readonly nowMs: () => number;
 }
 
-/** The outcome of the write is unknown. */
 export class UncertainWriteError extends Error {}
 
 /** The store no longer has a record that it had: a database was restored, or has lost its last commits. */

@@ -30,7 +30,7 @@ export class Election {
   #asked:
     | { readonly term: number; readonly from: Set<number>; readonly end: (ahead: number) => void }
     | undefined;
-  /** Since this node has had the same last entry. */
+  /** Counted since this node's last entry changed. */
   #rejected = { index: 0, times: 0 };
 
   constructor(options: ElectionOptions) {

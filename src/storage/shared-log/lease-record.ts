@@ -50,7 +50,6 @@ export function decodeLease(bytes: Uint8Array): LeaseRecord {
   return record;
 }
 
-/** The first lease of a new cluster. */
 export function firstLease(
   { clusterId, lineageId }: Pick<LeaseRecord, "clusterId" | "lineageId">,
   holder: Pick<LeaseRecord, "holder" | "term" | "logTimeMs" | "applied">,

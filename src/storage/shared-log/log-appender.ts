@@ -74,7 +74,6 @@ export class LogAppender {
     this.#options = options;
   }
 
-  /** Whether no entry is waiting or being written. */
   get isIdle(): boolean {
     return this.#queue.length === 0;
   }
@@ -88,7 +87,6 @@ export class LogAppender {
     return this.#options.entries.committed + this.#queue.length;
   }
 
-  /** Queues entries for the next write. */
   add(
     term: number,
     proposed: readonly Pick<Entry, "kind" | "data">[],

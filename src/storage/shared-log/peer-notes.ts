@@ -16,7 +16,6 @@ export interface OwnNote extends TimeNote {
   readonly beat: number;
 }
 
-/** The last known status of the leader. */
 export interface LeaderStatus {
   readonly id: number;
   readonly term: number;

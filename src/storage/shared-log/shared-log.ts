@@ -99,7 +99,7 @@ const NO_CHECKPOINTS: LogCheckpoints = {
 };
 
 const TICK_MS = 25;
-/** When only lease renewals and notes are due. */
+/** Tick interval when only lease renewals and notes are due. */
 const QUIET_TICK_MS = 100;
 /** Interval at which a follower polls the store. */
 const POLL_MS = 100;

@@ -19,16 +19,14 @@ export interface StoreRange {
 }
 
 export interface LeaseTimes {
-  /** Duration of the leader's lease. */
   readonly durationMs: number;
-  /** Interval at which the leader renews it. */
+  /** Interval at which the leader renews the lease. */
   readonly renewalMs: number;
 }
 
 const USUAL_LEASE_TIMES: LeaseTimes = { durationMs: 2500, renewalMs: 400 };
 
 export interface SharedStore {
-  /** Classifies an error of this store. */
   readonly faultOf: (error: unknown) => StoreFault;
   /** Callers split larger values. */
   readonly maxValueBytes: number;

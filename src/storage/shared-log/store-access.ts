@@ -52,7 +52,6 @@ export class StoreAccess {
     return !this.#isReading && this.nowMs() >= this.#polledAtMs + everyMs;
   }
 
-  /** Makes the next poll due immediately. */
   pollNow(): void {
     this.#polledAtMs = Number.NEGATIVE_INFINITY;
   }

@@ -12,7 +12,7 @@ function capacityOf(memory: SharedArrayBuffer): number {
   return memory.byteLength - HEAD_BYTES;
 }
 
-/** The applying thread's end. */
+/** Used by the applying thread. */
 export class ChangeRingWriter {
   readonly #head: BigInt64Array;
   readonly #bytes: Uint8Array;
@@ -58,7 +58,7 @@ export class ChangeRingWriter {
   }
 }
 
-/** A caching thread's end. */
+/** Used by each caching thread. */
 export class ChangeRingReader {
   readonly #head: BigInt64Array;
   readonly #bytes: Uint8Array;

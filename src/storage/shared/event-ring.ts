@@ -22,7 +22,7 @@ const AT = { head: 0, tail: 1, since: 2, applied: 3 } as const satisfies Record<
   number
 >;
 
-/** Some 40,000 events. */
+/** About 40,000 events. */
 export const EVENT_RING_BYTES = HEAD_BYTES + 8 * 1024 * 1024;
 /** A record: length(4) index(8) logTimeMs(8), then the entry's events as the core encodes them. */
 const RECORD_HEAD_BYTES = 20;
@@ -78,7 +78,7 @@ class RingMemory {
   }
 }
 
-/** The applying thread's end. */
+/** Used by the applying thread. */
 export class EventRingWriter {
   readonly #memory: RingMemory;
   readonly #head = new Uint8Array(RECORD_HEAD_BYTES);
@@ -155,7 +155,7 @@ export interface RingPlace {
 /** Distance between two marks. Scanning it takes a fraction of a millisecond. */
 const MARK_BYTES = 32 * 1024;
 
-/** A request thread's end. It keeps no position: each subscriber has its own. */
+/** Used by request threads. It keeps no position: each subscriber has its own. */
 export class EventRingReader {
   readonly #memory: RingMemory;
   readonly #waiters: CellWaiters;
@@ -167,7 +167,7 @@ export class EventRingReader {
     this.#waiters = new CellWaiters(this.#memory.cells, AT.head);
   }
 
-  /** After the newest record. */
+  /** The position after the newest record. */
   get end(): RingPlace {
     // In this order an entry that is applied meanwhile is read twice, never missed.
     const index = this.#memory.get("applied");

@@ -17,12 +17,12 @@ export function isStaging(key: string): boolean {
   return key.startsWith(STAGING);
 }
 
-/** Of all claims, or of one. */
+/** The prefix of the pieces of one claim, or of all. */
 export function piecesPrefix(claim?: string): string {
   return claim === undefined ? PIECES : `${PIECES}${claim}/`;
 }
 
-/** In order of their numbers. */
+/** Keys sort by piece number. */
 export function pieceKey(claim: string, number: number): string {
   return piecesPrefix(claim) + number.toString(16).padStart(8, "0");
 }

@@ -25,7 +25,7 @@ import { isStaging, type OtherData, piecesPrefix, switchOf } from "./restore-pro
 export interface RestoredStateOptions {
   /** The state before the entry. */
   readonly before: Pick<RecordSnapshot, "getRaw" | "pages">;
-  /** Empty. */
+  /** Must be empty. */
   readonly target: StateStore;
   readonly entry: CommittedEntry & { readonly data: Uint8Array };
 }

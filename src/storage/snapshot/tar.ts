@@ -149,7 +149,7 @@ class BlockSource {
   async skipPadding(size: number): Promise<void> {
     const padding = (TAR_BLOCK - (size % TAR_BLOCK)) % TAR_BLOCK;
     for await (const _part of this.content(padding)) {
-      // Zeros, by the format.
+      // Padding, which the format fills with zeros.
     }
   }
 

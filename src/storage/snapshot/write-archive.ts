@@ -45,7 +45,7 @@ export function writeArchive(options: WriteArchiveOptions): Readable {
   return gzip;
 }
 
-/** Like `pipeline`, which would report an early end of the reader as an error. */
+/** Like `pipeline`, except that a reader that stops early is not an error. */
 async function pour(parts: AsyncIterable<Uint8Array>, gzip: ReturnType<typeof createGzip>): Promise<void> {
   try {
     for await (const part of parts) {

@@ -28,11 +28,11 @@ interface Retry {
 }
 
 interface Line<C> {
-  /** They write the key. Earlier arrivals first. */
+  /** Proposals that write the key, earliest first. */
   writers: Waiter<C>[];
-  /** They only read it. */
+  /** Proposals that only read it. */
   readers: Waiter<C>[];
-  /** By name. */
+  /** Keyed by proposal name. */
   wokenWriters: Map<string, Retry>;
   wokenReaders: Map<string, Retry>;
   /** How many writers are woken next. */

@@ -53,7 +53,7 @@ export class LeaderChecks<C extends Candidate = Candidate> {
     return { kind: "accept" };
   }
 
-  /** Only those that write a key take turns there. */
+  /** Only the writers of a key take turns on it. */
   #firstBusy({ name, keys, checks }: C, nowMs: number): string | undefined {
     let first: string | undefined;
     for (const { key } of checks) {

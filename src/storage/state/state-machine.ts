@@ -160,7 +160,7 @@ export class StateMachine {
     return { writes: batch, changed };
   }
 
-  /** The staged batch is in the store. */
+  /** Called once the staged batch is in the store. */
   written(): void {
     assert(this.#staged !== undefined, "nothing was staged");
     this.#state = this.#staged;

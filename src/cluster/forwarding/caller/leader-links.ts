@@ -65,7 +65,7 @@ interface Held {
 const GRACE_MS = 1000;
 /** A running process responds to a ping within this time, under any load. */
 const HANG_MS = 400;
-/** While requests are under way. */
+/** Interval of the checks while requests are in flight. */
 const CHECK_INTERVAL_MS = 100;
 const REST_MS = 250;
 const OPENING_MS = 2000;
@@ -82,7 +82,7 @@ export class LeaderLinks {
   /** By member: since when no connection to it responds. */
   readonly #withoutMs = new Map<number, number>();
   readonly #stop: () => void;
-  /** Only while requests are under way. */
+  /** Runs only while requests are in flight. */
   #busy: NodeJS.Timeout | undefined;
 
   constructor(options: LeaderLinksOptions) {

@@ -210,12 +210,12 @@ export class PartSender {
     this.#schedule();
   }
 
-  /** Sends a message without parts, for what `encode` adds to it. */
+  /** Sends a message without parts, for the times that `encode` adds. */
   tell(): void {
     this.#options.outlet.send(this.#options.encode([]));
   }
 
-  /** The stream accepts more. */
+  /** Called when the stream accepts more. */
   drained(): void {
     if (!this.#queue.isEmpty) this.#schedule();
   }

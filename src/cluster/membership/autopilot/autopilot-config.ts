@@ -64,7 +64,6 @@ export function autopilotFault(config: AutopilotConfig): string | undefined {
   return undefined;
 }
 
-/** The settings as the API shows them. */
 export function autopilotBody(config: AutopilotConfig): JsonObject {
   return {
     cleanup_dead_servers: config.cleansUpDeadServers,

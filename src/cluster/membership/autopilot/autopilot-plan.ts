@@ -16,7 +16,7 @@ export interface ObservedMember {
   readonly match: number;
   /** 0 for the leader itself. */
   readonly heardMsAgo: number;
-  /** Since the last interruption. */
+  /** Time connected since the last interruption. */
   readonly connectedForMs: number;
 }
 

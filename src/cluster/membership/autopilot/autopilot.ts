@@ -29,12 +29,12 @@ export interface AutopilotOptions {
   readonly cluster: ClusterDependencies;
   readonly changes: MembershipChanges;
   readonly verifier: MemberVerifier;
-  /** Between two rounds, unless a member waits for its vote. */
+  /** Interval of the rounds, unless a member waits for its vote. */
   readonly intervalMs: number;
   readonly logger: Logger;
 }
 
-/** Between two rounds while a member waits for its vote. */
+/** Interval of the rounds while a member waits for its vote. */
 const SHORT_INTERVAL_MS = 100;
 
 export class Autopilot {

@@ -171,7 +171,7 @@ export class Admission {
   }
 }
 
-/** A member joins again, perhaps at another address. */
+/** Handles a member that joins again, perhaps at another address. */
 function rejoin(transaction: Transaction, member: Member, known: Member): MembershipSteps | undefined {
   if (JSON.stringify(member) === JSON.stringify(known)) return undefined;
   writeMember(transaction, member);

@@ -10,7 +10,6 @@ import { hkdfExpand, hkdfExtract } from "#lib/crypto/hkdf.ts";
 import { hmacSha256 } from "#lib/crypto/sha256.ts";
 import type { MemberContact } from "#raft/grpc/peer-protocol.ts";
 
-/** Sent by the joining node to the cluster. */
 export interface JoinRequest extends MemberContact {
   readonly nodeId: string;
   readonly site?: string | undefined;

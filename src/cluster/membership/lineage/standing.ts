@@ -8,7 +8,7 @@ export type MemberStatus = "stranger" | "member" | "removed" | "undecided";
 export interface Requester {
   /** Version 0.1.0 does not say what its lineage has replaced. */
   readonly lineage: Lineage;
-  /** By the certificate of its connection. `recorded`: no member, but its record has no removal. */
+  /** Identified by its certificate. `recorded`: not a member, but its record shows no removal. */
   readonly known: "member" | "removed" | "recorded" | undefined;
 }
 

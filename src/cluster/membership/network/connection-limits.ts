@@ -14,7 +14,7 @@ export interface ListenerLimits {
   readonly maxUnknown: number;
   /** A connection of a non-member is closed after this time. */
   readonly unknownMs: number;
-  /** Connections of one member. One more closes the oldest. */
+  /** Connections per member. One more closes the oldest. */
   readonly maxPerMember: number;
 }
 
@@ -71,7 +71,7 @@ export class HandshakeLimiter {
     this.#underWay.delete(nameOf(socket));
   }
 
-  /** A member has connected from the address. */
+  /** Records that a member has connected from the address. */
   memberAt(address: string): void {
     this.#known.delete(address);
     this.#known.add(address);
@@ -109,7 +109,7 @@ function nameOf({ remoteAddress, remotePort }: Pick<Socket, "remoteAddress" | "r
   return `${remoteAddress}/${remotePort}`;
 }
 
-/** The accepted connections of a listener, within the limits. */
+/** A listener's accepted connections. */
 export class AcceptedConnections {
   readonly #limits: ListenerLimits;
   /** Oldest first. */

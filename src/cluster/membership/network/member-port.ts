@@ -6,7 +6,6 @@ import type { NodeCredentials } from "./node-credentials.ts";
 import type { PinnedListenerOptions } from "./pinned-listener.ts";
 import { PinnedListener } from "./pinned-listener.ts";
 
-/** A gRPC service for members. */
 export interface MemberService {
   addTo(server: Server): void;
 }

@@ -19,7 +19,7 @@ import { type DialOptions, type DialTarget, dialPinned } from "./pinned-dial.ts"
 
 const { StandingRequest, StandingReply: StandingResponse } = coffer.cluster.v1;
 
-/** By their numbers in the protocol. */
+/** Indexed by their numbers in the protocol. */
 const STATUSES: readonly MemberStatus[] = ["stranger", "member", "removed", "undecided"];
 
 export interface MemberStatusRequest extends Introduction {

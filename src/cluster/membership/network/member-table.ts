@@ -107,7 +107,7 @@ export class MemberTable {
     return { incarnation, ...reported, pins: [...new Set([...pins, ...reported.pins])] };
   }
 
-  /** The member that may present the certificate with this pin. */
+  /** The member whose certificate has this pin. */
   memberOf(pin: string): number | undefined {
     return this.peers.find((id) => this.contactOf(id)?.pins.includes(pin));
   }
@@ -127,7 +127,7 @@ const MAX_ADDRESSES = 8;
  * member found them. They are not trusted: the certificate presented there decides.
  */
 export class AlternativeAddresses {
-  /** Of each member, in the order in which they are tried. */
+  /** Each member's addresses, in the order in which they are tried. */
   readonly #addresses = new Map<number, HostPort[]>();
 
   /** @returns false when it is not an address */
@@ -141,7 +141,7 @@ export class AlternativeAddresses {
     return true;
   }
 
-  /** The member has reported its address itself. */
+  /** Called when the member has reported its own address. */
   forget(peer: number): void {
     this.#addresses.delete(peer);
   }

@@ -67,7 +67,7 @@ export async function issueNextCredentials(directory: string, commonName: string
   return read(path);
 }
 
-/** The next credentials are in use from now on. */
+/** Puts the next credentials into use. */
 export function adoptNextCredentials(directory: string): void {
   renameSync(join(directory, NEXT), join(directory, CURRENT));
 }

@@ -38,7 +38,7 @@ export interface PeerNetworkOptions {
   /** `undefined` while this node belongs to no cluster. */
   readonly cluster: () => Lineage | undefined;
   readonly facts: () => OwnFacts;
-  /** The name that operators use. */
+  /** The node ID, which operators use. */
   readonly nameOf: (peer: number) => string;
   readonly received: (from: number, batch: PeerBatch) => void;
   /** The peer's process has exited. */
@@ -58,7 +58,7 @@ export interface PeerNetworkOptions {
   readonly logger: Logger;
 }
 
-/** For name resolution and connection. */
+/** Timeout for DNS resolution and TCP connect. */
 const DIAL_MS = 1500;
 /**
  * Generous, because after a restart of all nodes on a busy machine each runs several handshakes concurrently,
@@ -173,7 +173,7 @@ export class PeerNetwork implements Transport {
     this.#change(() => this.#table.setSuperseded(isSuperseded));
   }
 
-  /** This node belongs to another lineage now: greets all members again. */
+  /** Greets all members again after this node switched to another lineage. */
   restart(): void {
     for (const peer of this.#table.peers) this.#transport.restart(peer);
   }

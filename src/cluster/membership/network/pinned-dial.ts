@@ -14,9 +14,9 @@ export interface DialTarget {
 
 export interface DialOptions {
   readonly credentials: NodeCredentials;
-  /** For name resolution and connection. */
+  /** Timeout for DNS resolution and TCP connect. */
   readonly timeoutMs: number;
-  /** For the TLS handshake that follows. Default: `timeoutMs`. */
+  /** Timeout for the TLS handshake. Default: `timeoutMs`. */
   readonly handshakeMs?: number;
   readonly wallMs: number;
 }

@@ -86,7 +86,7 @@ export class PinnedListener {
     this.#connections.cut(({ pin, member }) => this.#options.memberOf(pin) !== member);
   }
 
-  /** For handshakes from now on. */
+  /** Applies to later handshakes. */
   setCredentials({ keyPem, certificatePem }: NodeCredentials): void {
     this.#tls.setSecureContext({ ...CONTEXT, key: keyPem, cert: certificatePem });
   }

@@ -125,7 +125,7 @@ export function* walkRecords(segment: Uint8Array, link: ChainLink): Generator<Wa
   for (;;) {
     const check = checkRecord(segment, at);
     if (check.kind === "blank" && at % PAGE_BYTES !== 0) {
-      at = roundUp(at, PAGE_BYTES); // a group ends here, the next one begins on a page of its own
+      at = roundUp(at, PAGE_BYTES); // the next group starts on a new page
       continue;
     }
     if (check.kind === "blank") return { end, link: next, stop: { offset: at, reason: "no record here" } };

@@ -1,10 +1,9 @@
-// Reads the items of an intact record.
 import { LogDamageError, LogFormatError } from "../log-errors.ts";
 import { ENTRY_KINDS, ITEM, ITEM_HEADER_BYTES, type ItemVisitor } from "./items.ts";
 import { RECORD_HEADER_BYTES, recordCounts } from "./record.ts";
 import { readU64 } from "./u64.ts";
 
-/** The place where a record was read, for messages. */
+/** Where a record was read, for error messages. */
 export interface RecordLocation {
   readonly file: string;
   readonly offset: number;

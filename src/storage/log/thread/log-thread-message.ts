@@ -1,4 +1,3 @@
-// Messages between the log thread and the consensus thread.
 import type { LogStateDump } from "../log-state.ts";
 
 export type LogThreadRequest =
@@ -17,7 +16,6 @@ export interface GroupTiming {
 
 /** One request's share of a durable group. */
 export interface DurableWrite {
-  /** Position of each record. */
   readonly positions: Float64Array;
   /** The records, sealed, their buffers handed back. */
   readonly records: readonly Uint8Array[];
