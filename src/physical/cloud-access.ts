@@ -15,7 +15,6 @@ export interface CloudAccessOptions<Credentials> extends StoreAccount<Credential
   readonly address: string;
   /** @returns the request's headers, including its authentication */
   readonly headersOf: (request: StoreRequest, credentials: Credentials) => Promise<StoreHeaders>;
-  /** Called for error statuses. */
   readonly rejectionOf: (response: StoreResponse) => ServiceRejection;
 }
 
@@ -33,8 +32,9 @@ export class CloudAccess<Credentials> {
   }
 
   /**
-   * @param expected statuses that the caller handles, besides those of success @throws ServiceRejection for all
-   * others; TransportError if there was no response: the request may have been executed
+   * @param expected statuses that the caller handles, besides those of success
+   * @throws ServiceRejection for all others; TransportError if there was no response: the request may have
+   * been executed
    */
   send(request: StoreRequest, expected: readonly number[] = []): Promise<StoreResponse> {
     const { headersOf, rejectionOf } = this.#options;

@@ -11,7 +11,6 @@ export type Revealed<T> = T extends Secret
     : { readonly [K in keyof T]: Revealed<T[K]> };
 
 export interface StoreAccess {
-  /** Nothing may be changed. */
   readonly isReadOnly: boolean;
   /** For cloud stores, which need credentials. */
   readonly context: CloudContext;

@@ -46,7 +46,6 @@ export const STORE_TYPES = {
 
 type StoreTypes = typeof STORE_TYPES;
 
-/** The settings of one store, with its type. */
 export type SharedStoreOptions = {
   [Kind in keyof StoreTypes]: { readonly kind: Kind } & NonNullable<
     ReturnType<StoreTypes[Kind]["readSettings"]>

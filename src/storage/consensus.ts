@@ -60,7 +60,6 @@ export interface ProposalId {
   sentAtMs: number;
 }
 
-/** A map key for the id. */
 export function proposalName({ origin, sequence }: Omit<ProposalId, "sentAtMs">): string {
   return `${origin}/${sequence}`;
 }

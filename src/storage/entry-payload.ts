@@ -49,7 +49,6 @@ export function encodePayload(
   return out.finish();
 }
 
-/** Like `encodePayload`, into `out`. */
 export function writePayload(
   out: ByteWriter,
   { id, writes, events, request }: Omit<EntryPayload, "logTimeMs">,

@@ -90,7 +90,6 @@ export function storageKey(area: KeyArea, namespace: string, rest: string): stri
  */
 const CLUSTER = "root";
 
-/** The key of a record of the whole cluster. */
 export function clusterKey(area: KeyArea, rest: string): string {
   return storageKey(area, CLUSTER, rest);
 }
@@ -111,7 +110,6 @@ export function isOutsideKeyring(key: string): boolean {
   return OUTSIDE_KEYRING.test(key);
 }
 
-/** Whether snapshot archives hold `key`. */
 export function isArchived(key: string): boolean {
   const rules = rulesOf(key);
   return rules !== undefined && rules.isOwn !== true;

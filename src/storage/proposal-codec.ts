@@ -5,7 +5,6 @@ import { ByteWriter } from "#lib/base/byte-writer.ts";
 import type { Check, Proposal } from "./consensus.ts";
 import { writePayload } from "./entry-payload.ts";
 
-/** A proposal as the consensus thread sees it. */
 export interface ReceivedProposal {
   /** Identifies the call on the thread that asked. */
   call: number;
@@ -15,7 +14,6 @@ export interface ReceivedProposal {
   payload: Uint8Array;
 }
 
-/** Collects one turn's proposals. */
 export class ProposalBatch {
   readonly #out = new ByteWriter(4096);
   /** End of the last accepted proposal: the bytes of a rejected one after it are overwritten. */
@@ -48,7 +46,6 @@ export class ProposalBatch {
   }
 }
 
-/** Reads the output of `ProposalBatch.take`. */
 export function readProposals(bytes: Uint8Array): ReceivedProposal[] {
   const input = new ByteReader(bytes);
   const proposals: ReceivedProposal[] = [];

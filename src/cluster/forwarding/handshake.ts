@@ -22,7 +22,6 @@ interface HandshakeNonces {
 
 export const NONCE_BYTES = 32;
 
-/** The message that `side` authenticates to prove itself. */
 function handshakeMessage(
   side: "caller" | "receiver",
   { caller, receiver, callerPin }: HandshakeIdentities,

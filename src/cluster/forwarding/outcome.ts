@@ -1,5 +1,3 @@
-// The outcomes of a request that is not served on this node.
-
 /** A response from the leader. The client gets it unchanged. */
 export class RelayedResponse {
   readonly status: number;

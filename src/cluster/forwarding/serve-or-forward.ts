@@ -8,7 +8,6 @@ import { isReadOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { ForwardError, Redirection, type RelayedResponse } from "./outcome.ts";
 
-/** Another node that leads. */
 export interface Leader {
   /** Raft ID. */
   readonly id: number;
@@ -17,7 +16,6 @@ export interface Leader {
 }
 
 export interface ServeOrForwardOptions<Served> {
-  /** Whether this node leads and can serve. */
   readonly isLeading: () => boolean;
   readonly isSealed: () => boolean;
   readonly leader: () => Leader | undefined;

@@ -24,7 +24,6 @@ export interface MemberView extends MemberContact {
   readonly isSealed: boolean;
   /** `undefined` until the member reports it. */
   readonly featureLevel: number | undefined;
-  /** Whether it is connected to this node. */
   readonly isConnected?: boolean;
   /** It has stopped replicating for a DR failover that has not completed. */
   readonly isFailoverPending?: boolean;
@@ -37,7 +36,6 @@ export interface ClusterView {
   readonly members: readonly MemberView[];
 }
 
-/** A member's replication progress and connection state. */
 export interface MemberProgress {
   readonly incarnation: number;
   /** Last entry that the member acknowledged to the leader; -1 unless this node leads. */
@@ -54,7 +52,6 @@ export interface MemberProgress {
 
 export interface ClusterStatus {
   readonly isOpenLeader: boolean;
-  /** How long this node has been the leader. */
   readonly leadingMs: number;
   readonly term: number;
   readonly leader: number;
@@ -84,7 +81,6 @@ export class ClusterMembers {
     return this.#view.members.find((member) => member.incarnation === incarnation);
   }
 
-  /** Finds a member by its node ID. */
   named(nodeId: string): MemberView | undefined {
     return this.#view.members.find((member) => member.nodeId === nodeId);
   }

@@ -42,7 +42,6 @@ export type ConsensusMethods = {
   credentialsChanged(argument: { pins: readonly string[] }): Promise<void>;
   /** With a shared store: asks the leader to admit this node. */
   applyToJoin(applicant: JoinRequest): Promise<void>;
-  /** Nodes that have applied to join. */
   applicants(): Promise<readonly JoinRequest[]>;
   applicantResponded(argument: { id: number }): Promise<void>;
   /** Names of the members that would not accept the certificate yet. */

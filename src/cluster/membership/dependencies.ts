@@ -1,4 +1,3 @@
-// The parts of a request thread that membership code uses.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import type { StateCache } from "#core/state/state-cache.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";

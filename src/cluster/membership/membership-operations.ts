@@ -63,7 +63,6 @@ export class MembershipOperations {
     return this.below(KNOWS_NAMESPACES);
   }
 
-  /** The members by name. */
   get nodes(): ReadonlyMap<string, { readonly isSealed: boolean }> {
     return new Map(this.#options.cluster.members.members.map((member) => [member.nodeId, member]));
   }

@@ -40,7 +40,6 @@ export class OwnIdentity {
     return this.#file.record.isRemoved === true;
   }
 
-  /** This node's name, addresses and certificate, for the cluster that it joins. */
   get joinRequest(): Omit<JoinRequest, "isNonVoter"> {
     const { incarnation, nodeId, site } = this.#file.record;
     const { clusterAddr, forwardingAddr } = this.#addresses;

@@ -98,7 +98,6 @@ export class OwnMembership {
     }
   }
 
-  /** Writes the first member's record. */
   seed(transaction: Transaction): void {
     writeMember(transaction, { ...this.joinRequest, wantsVote: true, joinedAtMs: transaction.nowMs });
   }

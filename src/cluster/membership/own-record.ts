@@ -9,7 +9,6 @@ import type { MembershipChanges } from "./membership-changes.ts";
 export interface OwnRecordOptions {
   readonly thread: MembershipDependencies;
   readonly changes: MembershipChanges;
-  /** This node's name, addresses and certificate. */
   readonly request: () => Omit<JoinRequest, "isNonVoter">;
 }
 

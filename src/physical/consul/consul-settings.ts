@@ -6,7 +6,6 @@ import { COMMON_KEYS, readMaxConnections } from "../store-keys.ts";
 
 export type ConsulStoreOptions = SettingsOf<typeof readConsul>;
 
-/** The service that this node registers in Consul. */
 export type ConsulRegistrationOptions = SettingsOf<typeof readRegistration>;
 
 export const CONSUL_STORAGE = {

@@ -7,7 +7,6 @@ import { HttpAccess, type HttpAccessOptions, type StoreRequest, type StoreRespon
 import { writeAndCheck } from "../write-and-check.ts";
 
 export interface ConsulStoreOptions extends HttpAccessOptions {
-  /** Prefix of all keys. */
   readonly path: string;
   readonly token: string | undefined;
 }

@@ -5,7 +5,6 @@ import { classifyBy } from "../fault-of.ts";
 import { HttpAccess, type HttpAccessOptions } from "../http-access.ts";
 
 export interface EtcdStoreOptions extends HttpAccessOptions {
-  /** Prefix of all keys. */
   readonly path: string;
   readonly username: string | undefined;
   readonly password: string | undefined;
@@ -109,7 +108,6 @@ export class EtcdStore implements SharedStore {
     return encodeBase64(utf8(this.#root + key));
   }
 
-  /** The first key after `key`. */
   #keyAfter(key: string): string {
     return encodeBase64(utf8(`${this.#root}${key}\0`));
   }

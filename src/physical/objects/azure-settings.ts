@@ -68,7 +68,6 @@ export function readAzure(stanza: Stanza<AzureKey>) {
   if (container === undefined) stanza.error("container", "is required, here or as AZURE_BLOB_CONTAINER");
   const service = blobService(stanza.wordOf("environment", AZURE_ENVIRONMENTS) ?? "", accountName ?? "");
   const options = {
-    /** URL of the account's blob service. */
     endpoint: readServiceUrl(stanza, "endpoint") ?? service.endpoint,
     /** In base64; `undefined`: tokens are used. */
     accountKey: readAccountKey(stanza),

@@ -17,13 +17,11 @@ import type {
 } from "./object-store.ts";
 
 export interface BlobContainerOptions extends StoreAccount<AzureProof> {
-  /** URL of the account's blob service. */
   readonly endpoint: string;
   readonly accountName: string;
   readonly container: string;
 }
 
-/** Where a listing stopped. */
 interface ListPlace {
   readonly folder: string;
   readonly after: string;

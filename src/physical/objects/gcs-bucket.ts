@@ -16,7 +16,6 @@ import type {
 } from "./object-store.ts";
 
 export interface GcsBucketOptions extends StoreAccount<string> {
-  /** URL of the service. */
   readonly endpoint: string;
   readonly bucket: string;
 }

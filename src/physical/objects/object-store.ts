@@ -49,7 +49,6 @@ export interface ObjectCalls {
 }
 
 export interface ObjectStoreOptions {
-  /** Prefix of all names. */
   readonly path: string;
   readonly pause: Pause;
   /** Read-only access: does not test conditional writes. */

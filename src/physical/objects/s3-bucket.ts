@@ -21,7 +21,6 @@ import type {
 export interface S3BucketOptions extends AwsAccount {
   /** URL of the bucket, which is part of the host name or the path. */
   readonly address: string;
-  /** AWS KMS key for server-side encryption. */
   readonly kmsKeyId: string | undefined;
   /** Server-side encryption without a customer key. */
   readonly encryption?: "AES256" | "aws:kms" | undefined;

@@ -39,7 +39,6 @@ export function readS3(stanza: Stanza<S3Key>) {
   if (bucket === undefined) stanza.error("bucket", "is required, here or as AWS_S3_BUCKET");
   const region = stanza.word("region") ?? DEFAULT_REGION;
   const options = {
-    /** URL of the bucket. */
     address: addressOf(stanza, bucket ?? "", region),
     path: stanza.word("path") ?? "",
     region,

@@ -8,7 +8,6 @@ const LEVELS: readonly DiskSpaceLevel[] = ["ample", "short", "none"];
 export interface DiskFigures {
   /** As the file system reports it. */
   readonly freeBytes: number;
-  /** Current size of the reserve file. */
   readonly heldBytes: number;
   /** Free space is shrinking: another process would consume whatever is released, so the file is kept. */
   readonly isShrinking: boolean;
@@ -23,7 +22,6 @@ export interface DiskSpaceLimits {
 
 export interface DiskSpaceVerdict {
   readonly level: DiskSpaceLevel;
-  /** The target size of the file now. */
   readonly holdBytes: number;
 }
 

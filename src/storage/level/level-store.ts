@@ -43,7 +43,6 @@ function openError(directory: string, error: unknown): Error {
 export interface LevelStoreOptions {
   /** A directory that is private to this store. */
   directory: string;
-  /** Bytes of decoded table blocks in the cache. */
   cacheBytes: number;
   /**
    * Block size of new tables. LevelDB keeps the block index of a thousand tables in memory: larger blocks

@@ -111,7 +111,6 @@ export class EntryIndex {
     return block.get(index);
   }
 
-  /** Forgets `index` and all after it. */
   truncateFrom(index: number): void {
     if (index >= this.#next) return;
     assert(index >= this.#first, "the log is truncated before its first entry");
@@ -133,7 +132,6 @@ export class EntryIndex {
   }
 }
 
-/** An entry's position on disk, and its size. */
 export interface EntryLocation {
   /** Position of the record that holds the entry (`positionOf`). */
   readonly recordPosition: number;
@@ -195,7 +193,6 @@ export class TermRuns {
     }
   }
 
-  /** Forgets the terms before `index`. */
   dropBefore(index: number): void {
     let unused = 0;
     while (unused + 1 < this.#starts.length && (this.#starts[unused + 1] ?? 0) <= index) unused++;

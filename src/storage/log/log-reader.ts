@@ -11,7 +11,6 @@ import { visitItems } from "./format/visit-items.ts";
 import { LogDamageError } from "./log-errors.ts";
 import type { LogState } from "./log-state.ts";
 
-// Picks entries out of records that were read back.
 export interface CollectOptions {
   readonly path: string;
   /** Offset in the file at which `records` begin. */
@@ -80,7 +79,6 @@ const MAX_OPEN_FILES = 4;
 /** Maximum size of one read, unless a single record is larger. */
 const READ_BYTES = 1024 * 1024;
 
-/** Consecutive records in a segment. */
 interface Extent {
   readonly segment: number;
   readonly offset: number;

@@ -32,7 +32,6 @@ export interface RaftLimits extends NodeLimits {
   readonly cacheBytes: number;
 }
 
-/** Measurements of the messages between nodes. */
 export interface RaftMeter {
   sent(peer: number, batch: PeerBatch): void;
   received(peer: number, batch: PeerBatch): void;

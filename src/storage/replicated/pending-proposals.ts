@@ -9,7 +9,6 @@ interface Requester {
   readonly call: number;
 }
 
-/** A proposal between its arrival and its outcome. */
 export class PendingProposal implements Candidate {
   readonly name: string;
   /** Seal epoch under which its values were encrypted. */

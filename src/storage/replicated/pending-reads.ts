@@ -38,7 +38,6 @@ export class PendingReads {
     this.#options = options;
   }
 
-  /** Reads that wait for a confirmation. */
   get size(): number {
     let size = this.#queued.length;
     for (const { reads } of this.#rounds.values()) size += reads.length;

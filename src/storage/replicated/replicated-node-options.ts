@@ -1,4 +1,3 @@
-// Dependencies, limits and measurements of a replicated node.
 import type { Clock } from "#lib/base/clock.ts";
 import type { Membership } from "#raft/core/confchange/membership.ts";
 import type { LogRole, LogUser, OrderedLog } from "../ordered-log.ts";
@@ -29,7 +28,6 @@ export interface ReplicatedNodeOptions<L extends OrderedLog> {
   readonly onMembers?: (index: number, membership: Membership) => void;
 }
 
-/** Where a node continues after a start. */
 export interface NodeStart {
   /** If a replay is due, it is positioned at the start of the replay. */
   readonly machine: StateMachine;

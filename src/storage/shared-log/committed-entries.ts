@@ -16,9 +16,7 @@ export class CommittedEntries {
   readonly #onApplied: (index: number) => void;
   /** Last indexes of the newest groups. */
   #ends: number[];
-  /** Index of the last entry. */
   committed: number;
-  /** Term of the last entry. */
   term: number;
   /** Index of the first entry of that term, as far as this node has seen it. */
   termBegan: number;

@@ -31,7 +31,6 @@ export interface Opening {
   readonly index: number;
 }
 
-/** Identifies the cluster in the store. */
 export type StoredCluster = Pick<LeaseRecord, "clusterId" | "lineageId">;
 
 const FORMAT = 1;

@@ -59,7 +59,6 @@ export class Lease {
     return this.#validUntilMs;
   }
 
-  /** Whether this node holds the lease. */
   isValid(nowMs: number): boolean {
     return nowMs < this.#validUntilMs;
   }
@@ -114,7 +113,6 @@ export class Lease {
     return nowMs - this.#seenAtMs < leaseOverMs(record, this.#times) ? record.holder : 0;
   }
 
-  /** Whether this node may try to acquire the lease. */
   isFree(nowMs: number): boolean {
     const record = this.#record;
     if (record === undefined) return false;

@@ -44,7 +44,6 @@ class GroupQueue {
     return this.#written;
   }
 
-  /** To be called when the group is stored. */
   written(): void {
     this.#bytes -= entriesBytes(this.#written ?? []);
     this.#written = undefined;

@@ -6,7 +6,6 @@ import type { PeerBatch, Transport } from "#raft/node/ports.ts";
 import type { TimeNote } from "../ordered-log.ts";
 
 export interface OwnNote extends TimeNote {
-  /** Whether this node could lead. */
   readonly isEligible: boolean;
   /** This node is stopping, so no other should wait for it. */
   readonly isLeaving: boolean;

@@ -351,7 +351,6 @@ export class SharedLog implements OrderedLog {
     if (role !== undefined) this.#setRole(role);
   }
 
-  /** Polls the store if that is due. */
   #poll(): void {
     const mayRequest = !this.#isClosed && this.entries.hasRoom;
     if (!this.isLeading && mayRequest && this.#access.isPollDue(this.#isUpToDate ? QUIET_POLL_MS : POLL_MS))

@@ -47,7 +47,6 @@ export class StoreAccess {
     return this.#options.clock.monotonicMs();
   }
 
-  /** Whether it is time for the next poll, with an interval of `everyMs`. */
   isPollDue(everyMs: number): boolean {
     return !this.#isReading && this.nowMs() >= this.#polledAtMs + everyMs;
   }
@@ -56,7 +55,6 @@ export class StoreAccess {
     this.#polledAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Starts the interval until the next poll. */
   pollLater(): void {
     this.#polledAtMs = this.nowMs();
   }

@@ -13,7 +13,6 @@ const ADVICE: Readonly<Record<StoreFault, string>> = {
 };
 
 export interface StoreHealthOptions {
-  /** The storage type in the configuration. */
   readonly type: string;
   readonly faultOf: (error: unknown) => StoreFault;
   /** Called with the number of the fault, or 0. */
@@ -45,7 +44,6 @@ export class StoreHealth {
     if (this.#fault === "unreachable") this.written();
   }
 
-  /** To be called after a successful write. */
   written(): void {
     if (this.#fault === undefined) return;
     this.#set(undefined);

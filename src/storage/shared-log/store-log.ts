@@ -13,7 +13,6 @@ import {
   type StoreRecord,
 } from "./shared-store.ts";
 
-/** Maximum number of groups per list request. */
 const MAX_GROUPS = 64;
 /** Number of groups that are read one by one before a list request. */
 const MAX_SINGLE = 3;

@@ -12,7 +12,6 @@ function capacityOf(memory: SharedArrayBuffer): number {
   return memory.byteLength - HEAD_BYTES;
 }
 
-/** Used by the applying thread. */
 export class ChangeRingWriter {
   readonly #head: BigInt64Array;
   readonly #bytes: Uint8Array;
@@ -58,7 +57,6 @@ export class ChangeRingWriter {
   }
 }
 
-/** Used by each caching thread. */
 export class ChangeRingReader {
   readonly #head: BigInt64Array;
   readonly #bytes: Uint8Array;

@@ -32,7 +32,6 @@ const RECORD_HEAD_BYTES = 20;
  */
 export const UNANNOUNCED = Uint8Array.of(0);
 
-/** The events of one applied entry. */
 export interface EntryEvents {
   readonly index: number;
   readonly logTimeMs: number;
@@ -56,7 +55,6 @@ class RingMemory {
     Atomics.store(this.cells, AT[cell], BigInt(value));
   }
 
-  /** A copy of `length` bytes at `position`. */
   copy(position: number, length: number): Uint8Array {
     const at = position % this.bytes.length;
     const copied = new Uint8Array(length);
@@ -78,7 +76,6 @@ class RingMemory {
   }
 }
 
-/** Used by the applying thread. */
 export class EventRingWriter {
   readonly #memory: RingMemory;
   readonly #head = new Uint8Array(RECORD_HEAD_BYTES);
@@ -139,13 +136,11 @@ export class EventRingWriter {
   }
 }
 
-/** Records that were read, and the position after them. */
 export interface RingPage {
   readonly entries: readonly EntryEvents[];
   readonly next: number;
 }
 
-/** Where a reader begins. */
 export interface RingPlace {
   readonly position: number;
   /** All events up to this index are before the position. */

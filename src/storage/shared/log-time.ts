@@ -3,7 +3,6 @@
 import type { Clock } from "#lib/base/clock.ts";
 import type { NodeStatus } from "./node-status.ts";
 
-/** Log time now, as this node knows it. */
 export function logTimeNow(status: NodeStatus, clock: Clock): number {
   const sinceMs = clock.monotonicMs() - status.get("logTimeSetAtUs") / 1000;
   return status.get("logTimeMs") + Math.max(0, Math.floor(sinceMs));

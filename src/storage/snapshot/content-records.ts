@@ -7,7 +7,6 @@ import { FIRST_KEY, KEY_FIELD, LAST_KEY, VALUE_FIELD } from "./state-content.ts"
 /** Larger than any entry of the log may be. */
 const MAX_VALUE_BYTES = 64 * 1024 * 1024;
 
-/** One element of the content. */
 export type Piece =
   | { readonly kind: "start"; readonly end: number; readonly format: number; readonly logTimeMs: number }
   | { readonly kind: "record"; readonly end: number; readonly key: string; readonly value: Uint8Array }
@@ -25,7 +24,6 @@ const MAGIC = utf8("COFFER STATE\n");
 const HEADER_BYTES = MAGIC.length + 9;
 const END_BYTES = 10;
 
-/** Detects the format from the first bytes. */
 export function formatOf(bytes: Uint8Array): ReadPiece {
   return sameBytes(bytes.subarray(0, MAGIC.length), MAGIC) ? startOfFirstFormat : readFrame;
 }

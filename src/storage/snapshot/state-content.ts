@@ -43,7 +43,6 @@ export function frameOf(key: string, value: Uint8Array): Uint8Array {
   return out;
 }
 
-/** Size of the output of `encodeContentRecords`. */
 export function contentSize(records: readonly RawRecord[]): number {
   let bytes = 0;
   for (const [key, value] of records)

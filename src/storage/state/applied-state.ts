@@ -69,7 +69,6 @@ export function decodeAppliedState(bytes: Uint8Array): AppliedState {
   };
 }
 
-/** A raw record of the state store. */
 export interface StateWrite {
   key: string;
   value: Uint8Array | undefined;
@@ -80,7 +79,6 @@ export type RawRecord = readonly [key: string, value: Uint8Array];
 /** Keys that begin with `!` are the state machine's own, and come before all others. */
 export const LAST_OWN_KEY = "!\u{10ffff}";
 
-/** The state machine's interface to the store beneath it. */
 export interface StateStore {
   getRaw(key: string): Uint8Array | undefined;
   get(key: string): StoredValue | undefined;

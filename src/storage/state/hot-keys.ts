@@ -4,7 +4,6 @@
 // return (a failed check-and-set, a request that is now denied) wastes the reservation. Then twice as many
 // are woken together, so that a queue of losers drains in a few turns instead of one by one.
 
-/** How long a key is reserved for a woken proposal. */
 export const RESERVATION_MS = 100;
 /** Longest wait: after it a proposal is sent to retry, whatever its place in the queue. */
 export const MAX_PARKED_MS = 5000;
@@ -41,7 +40,6 @@ interface Line<C> {
 
 interface Queued {
   name: string;
-  /** The keys that it writes. */
   keys: readonly string[];
 }
 

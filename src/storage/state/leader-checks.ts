@@ -17,7 +17,6 @@ export type Verdict =
 export interface Candidate {
   name: string;
   checks: readonly Check[];
-  /** The keys that it writes. */
   keys: readonly string[];
 }
 

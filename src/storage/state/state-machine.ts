@@ -118,7 +118,6 @@ export class StateMachine {
     return this.#ids.recall(id);
   }
 
-  /** Version that the writes of the entry at `index` get. */
   versionAt(index: number): number {
     return index + this.#state.versionOffset;
   }

@@ -2,7 +2,6 @@
 // can compare their states at one that both have passed.
 import type { SetHash } from "./set-hash.ts";
 
-/** The set hash after the entry at `index`. */
 export interface StateMark {
   readonly index: number;
   readonly setHash: Uint8Array;

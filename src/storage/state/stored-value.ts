@@ -25,7 +25,6 @@ export function elementOf(key: string, version: number, value: Uint8Array): Uint
   return sha256Prefix(scratch.subarray(0, 12 + written + value.length), ELEMENT_BYTES);
 }
 
-/** A version number as it is stored. */
 export function encodeStored(version: number, element: Uint8Array, value: Uint8Array): Uint8Array {
   assert(Number.isSafeInteger(version) && version >= 0, "a version is a safe integer");
   const bytes = new Uint8Array(STORED_HEADER_BYTES + value.length);

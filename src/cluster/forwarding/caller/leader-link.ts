@@ -77,7 +77,6 @@ export class LeaderLink {
     );
   }
 
-  /** Whether it takes no more calls. */
   get isClosed(): boolean {
     return this.#isClosed || this.#isLeaving;
   }

@@ -30,7 +30,6 @@ export interface LeaderLinksOptions {
   readonly lost: (leader: Leader, reason: string) => void;
 }
 
-/** Timeouts for connections that do not respond to pings. */
 interface SilenceLimits {
   readonly pingMs: number;
   /** After this time a second connection is tried, because only this one may be blocked. */

@@ -15,7 +15,6 @@ export interface CallerStreamOptions {
   readonly serve: (request: Request) => MaybePromise<ForwardedResponse>;
   readonly limits: AssemblyLimits & { readonly maxCalls: number };
   readonly outlet: PartOutlet;
-  /** This node's monotonic clock. */
   readonly nowMs: () => number;
   readonly reject: (reason: string) => void;
 }

@@ -1,7 +1,6 @@
 // Splits requests and responses into parts that take turns on one stream, so a large body delays no others.
 import { concatBytes, EMPTY_BYTES } from "#lib/base/bytes.ts";
 
-/** A piece of an encoded request or response. */
 export interface Part {
   readonly call: number;
   readonly bytes: Uint8Array;
@@ -182,7 +181,6 @@ export interface PartOutlet {
 export interface PartSenderOptions {
   readonly outlet: PartOutlet;
   readonly encode: (parts: readonly Part[]) => Uint8Array;
-  /** Called with each part that is handed over. */
   readonly onSent?: (part: Part) => void;
 }
 

@@ -22,7 +22,6 @@ import {
   proveAcceptance,
 } from "./join-protocol.ts";
 
-/** A secret that a node must know to join. */
 export interface JoinSecret {
   readonly secret: Uint8Array;
   /** The secret, wrapped by the cluster's seal. */

@@ -12,7 +12,6 @@ import type { AutoJoin, JoiningPort, JoinTarget } from "./join-target.ts";
 /** Opens what the cluster's seal has wrapped; the caller wipes the secret. @throws VaultError */
 export type OpenSecret = (sealed: SealedSecret) => Promise<Secret>;
 
-/** The part of this node's seal that joining needs. */
 export interface JoinSeal {
   /** The node waits for unseal keys to join with, or for the state of the cluster that admitted it. */
   readonly isJoining: boolean;
@@ -31,12 +30,9 @@ export interface JoinSeal {
 }
 
 export interface ClusterJoinerOptions {
-  /** Type of the configured seal. */
   readonly sealType: string;
   readonly seal: () => JoinSeal;
-  /** This node's name, addresses and certificate. */
   readonly request: () => Omit<JoinRequest, "isNonVoter">;
-  /** Whether the node has the state of a cluster. */
   readonly isInitialized: () => boolean;
   /** @throws VaultError when the node was removed from its cluster */
   readonly requireMember: () => void;

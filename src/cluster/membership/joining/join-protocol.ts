@@ -25,7 +25,6 @@ export interface Acceptance {
   readonly members: readonly MemberContact[];
 }
 
-/** The node that a challenge is for. */
 export interface ChallengedNode {
   readonly serverId: string;
   /** Pin of the certificate that the node will present to members; "" from versions that send none. */
@@ -107,7 +106,6 @@ export function joinKey(secret: Uint8Array, kind: JoinSecretKind = "join-secret"
   return hkdfExpand(hkdfExtract(secret), HKDF_INFO[kind], KEY_BYTES);
 }
 
-/** The node's proof. */
 export function proveJoin(key: Uint8Array, challenge: string, request: JoinRequest): Uint8Array {
   return hmacSha256(key, requestText(challenge, request));
 }

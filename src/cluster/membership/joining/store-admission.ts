@@ -23,7 +23,6 @@ import type { JoinRequest } from "./join-protocol.ts";
 
 export interface StoreAdmissionOptions
   extends Pick<AutopilotOptions, "thread" | "cluster" | "changes" | "verifier"> {
-  /** This node's name, addresses and certificate. */
   readonly request: () => Omit<JoinRequest, "isNonVoter">;
 }
 

@@ -25,7 +25,6 @@ const INFO = utf8("coffer failover signature v1");
 /** Each restore of another cluster's snapshot adds one. */
 const MAX_KEYS = 32;
 
-/** The keys of an unsealed node. */
 export interface ClusterKeys {
   readonly rootKey: Uint8Array;
   readonly firstKey: Uint8Array;

@@ -4,7 +4,6 @@ import type { Lineage, ReplacedLineage } from "#raft/grpc/peer-protocol.ts";
 import type { LogEnd } from "#storage/raft/recovery/other-lineage.ts";
 import { endOf, relationOf } from "./lineage.ts";
 
-/** What a node of the site reports about itself. */
 export interface NodeState {
   readonly lineage: Lineage;
   /** The last entry of its log. Fixed once the node has pledged. */

@@ -1,6 +1,5 @@
 import type { HostPort } from "#lib/address/host-port.ts";
 
-/** Where other nodes find this one. */
 export interface ClusterAddresses {
   /** False: the node is permanently a single-node cluster and opens no cluster port. */
   readonly isClustered: boolean;
@@ -8,7 +7,6 @@ export interface ClusterAddresses {
   readonly listen: HostPort;
   /** Listens for forwarded requests and transfers of the state. */
   readonly listenForwarding: HostPort;
-  /** URL of the API. */
   readonly apiAddr: string;
   /** `host:port`, as told to other members. */
   readonly clusterAddr: string;

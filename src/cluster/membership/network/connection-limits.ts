@@ -109,7 +109,6 @@ function nameOf({ remoteAddress, remotePort }: Pick<Socket, "remoteAddress" | "r
   return `${remoteAddress}/${remotePort}`;
 }
 
-/** A listener's accepted connections. */
 export class AcceptedConnections {
   readonly #limits: ListenerLimits;
   /** Oldest first. */

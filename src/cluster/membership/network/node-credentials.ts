@@ -67,7 +67,6 @@ export async function issueNextCredentials(directory: string, commonName: string
   return read(path);
 }
 
-/** Puts the next credentials into use. */
 export function adoptNextCredentials(directory: string): void {
   renameSync(join(directory, NEXT), join(directory, CURRENT));
 }

@@ -133,7 +133,6 @@ export class PeerNetwork implements Transport {
     return this.#table;
   }
 
-  /** Number of rejected connections since the start. */
   get rejections(): number {
     return this.#listener.rejections;
   }

@@ -71,7 +71,6 @@ export class PinnedListener {
     });
   }
 
-  /** Number of rejected connections since the start. */
   get rejections(): number {
     return this.#rejections.rejections;
   }

@@ -7,7 +7,6 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 
-/** Snapshots of an unsealed node. */
 export interface SnapshotPort {
   /** Issues a ticket, on the leader. Every archive needs one. @throws VaultError */
   ticket(): Promise<number>;

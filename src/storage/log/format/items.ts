@@ -1,4 +1,3 @@
-// The items of a record: their kinds, and how they are read.
 import type { EntryKind } from "#raft/core/entry.ts";
 import type { HardState } from "#raft/core/log-storage.ts";
 import type { SnapshotMark } from "../log-write.ts";
@@ -34,7 +33,6 @@ export interface EntryHead {
   readonly dataBytes: number;
 }
 
-/** The state that a segment starts from. */
 export interface LogStart {
   readonly last: { readonly index: number; readonly term: number };
   readonly compacted: { readonly index: number; readonly term: number };

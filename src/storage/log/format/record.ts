@@ -21,14 +21,12 @@ const LENGTH_AT = SEQUENCE_AT + 8;
 const ITEMS_AT = LENGTH_AT + 4;
 export const RECORD_HEADER_BYTES = ITEMS_AT + 4;
 
-/** A record's place in the chain. */
 export interface ChainLink {
   sequence: number;
   /** Hash of the record with the sequence before. */
   previousHash: Uint8Array;
 }
 
-/** Results of reading the bytes where a record should begin. */
 export type RecordCheck =
   | { kind: "record"; length: number; hash: Uint8Array }
   /** Zeros: nothing was written here since the group before. */

@@ -9,7 +9,6 @@ import { type OpenLogOptions, SegmentedLog } from "../segmented-log.ts";
 import type { DurableWrite, LogThreadRequest, LogThreadResponse } from "./log-thread-message.ts";
 import type { WakeSignal } from "./wake-signal.ts";
 
-/** Measures how long syncs take. */
 export class TimedDisk implements Disk {
   readonly #disk: Disk;
   readonly #clock: Pick<Clock, "monotonicMs">;

@@ -10,7 +10,6 @@ export function placeAt(log: Pick<LogPort, "term">, index: number): LogPlace {
   return { index, term: log.term(index) ?? 0 };
 }
 
-/** The last entry. */
 export interface LogEnd extends LogPlace {
   /** The last entry that is known to be committed, and the first one of each later term. */
   readonly terms: readonly LogPlace[];
