@@ -1,7 +1,7 @@
 // The second factors that a login requires, from its `mfa_requirement`.
 import { isJsonObject, type JsonObject, textOf } from "#lib/client/json-text.ts";
 
-export interface Factor {
+export interface MfaMethod {
   /** The enforcement that requires it. One factor of each enforcement is sufficient. */
   readonly constraint: string;
   readonly id: string;
@@ -10,7 +10,7 @@ export interface Factor {
   readonly usesPasscode: boolean;
 }
 
-export function factorsOf({ mfa_constraints: constraints }: JsonObject): Factor[] {
+export function mfaMethodsOf({ mfa_constraints: constraints }: JsonObject): MfaMethod[] {
   if (!isJsonObject(constraints)) return [];
   return Object.entries(constraints).flatMap(([constraint, rule]) => {
     const factors = isJsonObject(rule) && Array.isArray(rule.any) ? rule.any.filter(isJsonObject) : [];

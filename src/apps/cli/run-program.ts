@@ -10,7 +10,7 @@ const FORWARDED = ["SIGTERM", "SIGHUP", "SIGUSR1", "SIGUSR2"] as const;
 const OF_TERMINAL = ["SIGINT", "SIGQUIT"] as const;
 const NOT_EXECUTABLE = 126;
 const NOT_FOUND = 127;
-const ENDED_BY_SIGNAL = 128;
+const SIGNAL_EXIT = 128;
 
 /** Whether Ctrl-C in a terminal reaches this process group, also if standard input is redirected. */
 function isForegroundJob(): boolean {
@@ -54,7 +54,7 @@ export async function runProgram(
         ),
       );
       child.once("exit", (code, signal) =>
-        resolve(code ?? ENDED_BY_SIGNAL + (signal ? constants.signals[signal] : 0)),
+        resolve(code ?? SIGNAL_EXIT + (signal ? constants.signals[signal] : 0)),
       );
     });
   } finally {

@@ -17,7 +17,7 @@ export interface SupervisorOptions {
 const QUIET_MS = 500;
 const KILL_AFTER_MS = 30_000;
 const NOT_STARTED = 127;
-const ENDED_BY_SIGNAL = 128;
+const SIGNAL_EXIT = 128;
 
 export class Supervisor {
   readonly #options: SupervisorOptions;
@@ -137,7 +137,7 @@ async function end(running: StartedProgram, signal: NodeJS.Signals): Promise<num
 
 /** The same exit codes as in shells. */
 function exitCode(code: number | null, signal: NodeJS.Signals | null): number {
-  return code ?? ENDED_BY_SIGNAL + (signal === null ? 0 : constants.signals[signal]);
+  return code ?? SIGNAL_EXIT + (signal === null ? 0 : constants.signals[signal]);
 }
 
 function isDeepSame(

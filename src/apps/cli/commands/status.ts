@@ -20,8 +20,8 @@ export const status = defineCommand({
     ["Use it in a script:", "status -format=json | jq .sealed"],
   ],
   async run(call) {
-    const status = await checked(call, "seal status", askSealStatus);
-    const leader = await checked(call, "leader status", askLeader);
+    const status = await checked(call, "seal status", getSealStatus);
+    const leader = await checked(call, "leader status", getLeader);
     await printSealStatus(call, status, leader);
     if (call.terminal.stderrIsTty && call.format === "table")
       call.terminal.err(nextStep(call.program, status));
@@ -41,7 +41,7 @@ function nextStep(
   return `\nThe server is sealed: use "${program} operator unseal" to enter a key.\n`;
 }
 
-async function askSealStatus(client: VaultClient): Promise<JsonObject> {
+async function getSealStatus(client: VaultClient): Promise<JsonObject> {
   const status = await client.json({ method: "GET", path: "sys/seal-status" });
   if (!isJsonObject(status)) throw new CliError("Error checking seal status: the response is empty");
   return status;
@@ -61,7 +61,7 @@ export async function checked<T>(
 }
 
 /** Asks which node is the leader. A sealed node may refuse to tell. */
-export async function askLeader(client: VaultClient): Promise<JsonObject> {
+export async function getLeader(client: VaultClient): Promise<JsonObject> {
   try {
     return objectOf(await client.json({ method: "GET", path: "sys/leader" }));
   } catch (error) {

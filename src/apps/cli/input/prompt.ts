@@ -6,12 +6,12 @@ import type { Call } from "../call.ts";
 import { CliError } from "../cli-error.ts";
 
 /** For a key, token or code: trims the answer. @throws CliError as `askPassword` */
-export async function askHidden(call: Call<FlagSet>, text: string, otherwise: string): Promise<string> {
-  return (await askPassword(call, text, otherwise)).trim();
+export async function promptHidden(call: Call<FlagSet>, text: string, otherwise: string): Promise<string> {
+  return (await promptPassword(call, text, otherwise)).trim();
 }
 
 /** Returns the answer unchanged. @throws CliError without a prompt; `otherwise` says what to do instead */
-export async function askPassword(call: Call<FlagSet>, text: string, otherwise: string): Promise<string> {
+export async function promptPassword(call: Call<FlagSet>, text: string, otherwise: string): Promise<string> {
   const forbids = call.shared["non-interactive"] === true;
   if (forbids || !call.terminal.stdinIsTty) {
     const wanted = text.replace(/( \(will be hidden\))?:? *$/, "");
@@ -22,7 +22,7 @@ export async function askPassword(call: Call<FlagSet>, text: string, otherwise: 
 }
 
 /** One hidden answer after the other. @param text begins each question, such as `Unseal Key` */
-export async function askForKeys(
+export async function promptKeys(
   call: Call<FlagSet>,
   count: number,
   text: string,
@@ -31,7 +31,7 @@ export async function askForKeys(
   const keys: string[] = [];
   while (keys.length < count) {
     const question = `${text} ${keys.length + 1} of ${count} (will be hidden): `;
-    keys.push(pastedKey(await askHidden(call, question, otherwise)));
+    keys.push(pastedKey(await promptHidden(call, question, otherwise)));
   }
   return keys;
 }

@@ -1,7 +1,7 @@
 // The fields of an answer: all as the rows of a table, or one by the name that the table shows.
 import type { AuthInfo, Envelope, WrapInfo } from "#lib/client/envelope.ts";
 import { type Json, type JsonObject, numberOf } from "#lib/client/json-text.ts";
-import { factorsOf } from "../mfa.ts";
+import { mfaMethodsOf } from "../mfa.ts";
 import { humanDuration, isInSeconds, plainText, quotedList } from "./text.ts";
 
 type Row = readonly [key: string, value: string];
@@ -49,7 +49,7 @@ function authRows(auth: AuthInfo): Row[] {
   if (mfa !== undefined) {
     return [
       ["mfa_request_id", plainText(mfa.mfa_request_id)],
-      ...factorsOf(mfa).flatMap((factor): Row[] => {
+      ...mfaMethodsOf(mfa).flatMap((factor): Row[] => {
         const name = `mfa_constraint_${factor.constraint}_${factor.type}`;
         return [
           [`${name}_id`, factor.id],

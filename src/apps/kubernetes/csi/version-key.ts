@@ -28,7 +28,7 @@ export async function loadVersionKey(options: VersionKeyOptions): Promise<HmacSh
   const own = secureRandom.bytes(KEY_BYTES);
   if (options.endpoint === undefined) return new HmacSha256Key(own);
   try {
-    return new HmacSha256Key((await readKey(options)) ?? (await makeKey(options, own)));
+    return new HmacSha256Key((await readKey(options)) ?? (await createKey(options, own)));
   } catch (error) {
     const { logger, secretName } = options;
     logger.warn("versions of mounted files change when the provider restarts", {
@@ -55,7 +55,7 @@ async function readKey(options: VersionKeyOptions): Promise<Uint8Array | undefin
   }
 }
 
-async function makeKey(options: VersionKeyOptions, key: Uint8Array): Promise<Uint8Array> {
+async function createKey(options: VersionKeyOptions, key: Uint8Array): Promise<Uint8Array> {
   const secret = {
     apiVersion: "v1",
     kind: "Secret",

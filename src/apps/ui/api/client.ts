@@ -8,7 +8,7 @@ import { addRecentRequest } from "./recent-requests.ts";
 import type { RepeatableRequest } from "./repeatable-request.ts";
 import { addWarnings } from "./warnings.ts";
 
-export interface Ask extends RepeatableRequest {
+export interface Call extends RepeatableRequest {
   readonly signal?: AbortSignal | undefined;
   /** Overrides the token of the session. */
   readonly token?: string;
@@ -41,14 +41,14 @@ export interface ApiResponse {
 export class ApiError extends Error {
   readonly status: number;
   readonly body: JsonObject;
-  readonly asked: RepeatableRequest | undefined;
+  readonly call: RepeatableRequest | undefined;
 
-  constructor(status: number, message: string, body: JsonObject = {}, asked?: RepeatableRequest) {
+  constructor(status: number, message: string, body: JsonObject = {}, call?: RepeatableRequest) {
     super(message);
     this.name = "ApiError";
     this.status = status;
     this.body = body;
-    this.asked = asked;
+    this.call = call;
   }
 }
 
@@ -79,36 +79,36 @@ const PAUSE_MS = 150;
 export const LONG_PAUSE_MS = 2000;
 
 /** @throws ApiError; status 0 means that there was no response */
-export async function ask(asked: Ask): Promise<ApiResponse> {
-  if (asked.isQuiet || asked.isBackground) return responded(asked);
-  addRecentRequest(asked);
-  const response = await responded(asked);
-  if (!isReading(asked)) addWarnings(response.warnings);
+export async function send(call: Call): Promise<ApiResponse> {
+  if (call.isQuiet || call.isBackground) return responded(call);
+  addRecentRequest(call);
+  const response = await responded(call);
+  if (!isReading(call)) addWarnings(response.warnings);
   return response;
 }
 
-async function responded(asked: Ask): Promise<ApiResponse> {
-  const token = asked.token ?? session.token();
-  const response = await askWithRetries(asked, token);
-  if (response.status !== 403 || asked.token !== undefined) return accepted(response, asked);
-  if (!(await session.rejected(token))) return accepted(response, asked);
-  return accepted(await askWithRetries(asked, session.token()), asked);
+async function responded(call: Call): Promise<ApiResponse> {
+  const token = call.token ?? session.token();
+  const response = await sendWithRetries(call, token);
+  if (response.status !== 403 || call.token !== undefined) return accepted(response, call);
+  if (!(await session.rejected(token))) return accepted(response, call);
+  return accepted(await sendWithRetries(call, session.token()), call);
 }
 
-async function askWithRetries(asked: Ask, token: string | undefined): Promise<ApiResponse> {
+async function sendWithRetries(call: Call, token: string | undefined): Promise<ApiResponse> {
   const endsAtMs = performance.now() + TIMEOUT_MS;
   let closed = 0;
   for (let tries = 1; ; tries++) {
-    const address = asked.address ?? currentAddress();
-    const response = await send({ ...asked, address }, token);
+    const address = call.address ?? currentAddress();
+    const response = await sendOnce({ ...call, address }, token);
     // A sealed node has not executed the request and will stay sealed: try another one.
     const isClosed = response.status === 503 && isSealed(response.body);
-    if ((response.status === 0 || isClosed) && asked.address === undefined) leaveNode(address);
+    if ((response.status === 0 || isClosed) && call.address === undefined) leaveNode(address);
     closed = isClosed ? closed + 1 : 0;
     const isLate = performance.now() > endsAtMs;
-    const hasAskedAll = (asked.limitMs === undefined ? closed : tries) >= memberAddresses().length;
-    const isLast = !asked.isBackground && (hasAskedAll || (asked.limitMs === undefined && isLate));
-    if (!mayRepeat(asked, response) || isLast || asked.address !== undefined) return response;
+    const hasAskedAll = (call.limitMs === undefined ? closed : tries) >= memberAddresses().length;
+    const isLast = !call.isBackground && (hasAskedAll || (call.limitMs === undefined && isLate));
+    if (!mayRepeat(call, response) || isLast || call.address !== undefined) return response;
     await new Promise((resolve) => setTimeout(resolve, isLate ? LONG_PAUSE_MS : PAUSE_MS));
   }
 }
@@ -117,12 +117,12 @@ async function askWithRetries(asked: Ask, token: string | undefined): Promise<Ap
  * A 503 means that nothing was executed. Without a response, or after a 409 of a node that lost the leader,
  * the outcome is unknown.
  */
-function mayRepeat(asked: Ask, { status }: ApiResponse): boolean {
-  if (status === 0) return isReading(asked) || asked.isRepeatable === true;
-  return status === 503 || (status === 409 && asked.isRepeatable === true);
+function mayRepeat(call: Call, { status }: ApiResponse): boolean {
+  if (status === 0) return isReading(call) || call.isRepeatable === true;
+  return status === 503 || (status === 409 && call.isRepeatable === true);
 }
 
-function isReading({ method }: Ask): boolean {
+function isReading({ method }: Call): boolean {
   return method === "GET" || method === "LIST" || method === "SCAN";
 }
 
@@ -130,12 +130,12 @@ function isSealed(body: JsonObject): boolean {
   return textsOf(body.errors).some((text) => text.includes("sealed"));
 }
 
-async function send(asked: Ask, token: string | undefined): Promise<ApiResponse> {
-  const { method, body, signal, wrapTtl, limitMs, address = "" } = asked;
+async function sendOnce(call: Call, token: string | undefined): Promise<ApiResponse> {
+  const { method, body, signal, wrapTtl, limitMs, address = "" } = call;
   const isPlain = method === "POST" || method === "PATCH" || method === "DELETE";
   const isMember = memberAddresses().includes(address);
   try {
-    const response = await fetch(urlOf(asked), {
+    const response = await fetch(urlOf(call), {
       method: isPlain ? method : "GET",
       headers: {
         ...(token && isMember && { "X-Vault-Token": token }),
@@ -175,10 +175,10 @@ export function namespaceFor(path: string): string {
   return namespaceOf(path, { namespace: namespace.value, home: session.home() });
 }
 
-function urlOf({ method, path, query, address = "", at = namespaceFor(path) }: Ask): string {
+function urlOf({ method, path, query, address = "", at = namespaceFor(path) }: Call): string {
   const flag = method === "LIST" ? { list: "true" } : method === "SCAN" ? { scan: "true" } : {};
-  const asked = new URLSearchParams({ ...flag, ...query }).toString();
-  return address + apiPath(at + path) + (asked && `?${asked}`);
+  const call = new URLSearchParams({ ...flag, ...query }).toString();
+  return address + apiPath(at + path) + (call && `?${call}`);
 }
 
 function responseOf(status: number, text: string): ApiResponse {
@@ -192,10 +192,10 @@ function responseOf(status: number, text: string): ApiResponse {
   return { status, body, data, warnings: textsOf(body.warnings), text };
 }
 
-function accepted(response: ApiResponse, asked: RepeatableRequest): ApiResponse {
+function accepted(response: ApiResponse, call: RepeatableRequest): ApiResponse {
   const { status, body } = response;
   if (status >= 200 && status < 300) return response;
-  throw new ApiError(status, textsOf(body.errors).map(withoutPrefix).join("; "), body, asked);
+  throw new ApiError(status, textsOf(body.errors).map(withoutPrefix).join("; "), body, call);
 }
 
 /** Vault formats a list of errors with a line for the count and an asterisk for each error. */

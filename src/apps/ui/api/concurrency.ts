@@ -6,7 +6,7 @@ const CONCURRENT_REQUESTS = 6;
  * Calls `act` for each item. After an error no further item is begun. @throws the first error, after all
  * calls have ended
  */
-export async function forEachAtOnce<T>(
+export async function forEachParallel<T>(
   items: Iterable<T>,
   act: (item: T) => Promise<unknown>,
 ): Promise<void> {

@@ -1,5 +1,5 @@
 // Reads for which something absent is an answer, too.
-import { ApiError, type ApiResponse, type Ask, ask } from "./client.ts";
+import { ApiError, type ApiResponse, type Call, send } from "./client.ts";
 import { type JsonObject, textsOf } from "./json.ts";
 
 export function hasStatus(error: unknown, ...statuses: readonly number[]): error is ApiError {
@@ -17,18 +17,18 @@ export async function unless<T>(statuses: readonly number[], asked: Promise<T>):
 }
 
 /** For what the page wants to know itself: it is not shown as a shell command. */
-export async function dataAt(path: string, more: Partial<Ask> = {}): Promise<JsonObject> {
-  return (await ask({ method: "GET", path, isQuiet: true, ...more })).data;
+export async function dataAt(path: string, more: Partial<Call> = {}): Promise<JsonObject> {
+  return (await send({ method: "GET", path, isQuiet: true, ...more })).data;
 }
 
 /** For lists: the API answers with 404 if they are empty. */
-export async function askForList(asked: Ask): Promise<JsonObject> {
-  return (await unless([404], ask(asked)))?.data ?? {};
+export async function fetchList(call: Call): Promise<JsonObject> {
+  return (await unless([404], send(call)))?.data ?? {};
 }
 
 /** As `dataAt`. */
 export function listAt(path: string, query: Readonly<Record<string, string>> = {}): Promise<JsonObject> {
-  return askForList({ method: "LIST", path, query, isQuiet: true });
+  return fetchList({ method: "LIST", path, query, isQuiet: true });
 }
 
 export async function namesAt(path: string): Promise<readonly string[]> {

@@ -5,7 +5,7 @@ import { chooseNamespace, loadNamespace, namespace, suggestNamespace } from "../
 import { clearTabStorage, shownOnce } from "../state/shown-once.ts";
 import { Store } from "../state/store.ts";
 import { hasUnsaved } from "../state/unsaved.ts";
-import { ask, useSessionForRequests } from "./client.ts";
+import { send, useSessionForRequests } from "./client.ts";
 import { type JsonObject, numberOf, objectOf, textOf, textsOf } from "./json.ts";
 import { hasStatus } from "./read.ts";
 
@@ -15,7 +15,7 @@ export interface Session {
   /** Stays the same if the same person logs in again. */
   readonly identity: string;
   /** The path of the login, such as "auth/userpass/login/ann". */
-  readonly madeAt: string;
+  readonly createdAt: string;
   /** The user name as it was entered at the login; empty for methods without one. */
   readonly username: string;
   readonly policies: readonly string[];
@@ -72,7 +72,7 @@ function sessionOf(token: string, data: JsonObject): Session {
     token,
     name,
     identity: entityId || `${name} ${textOf(data.path)}`,
-    madeAt: textOf(data.path),
+    createdAt: textOf(data.path),
     username: textOf(objectOf(data.meta).username),
     policies: [...textsOf(data.policies), ...textsOf(data.identity_policies)],
     accessor: textOf(data.accessor),
@@ -205,13 +205,13 @@ async function follow(token: string): Promise<void> {
 
 /** @param at the namespace of the token, or one below it */
 async function lookUp(token: string, at: string = namespace.value): Promise<JsonObject> {
-  return (await ask({ method: "GET", path: "auth/token/lookup-self", token, at, isQuiet: true })).data;
+  return (await send({ method: "GET", path: "auth/token/lookup-self", token, at, isQuiet: true })).data;
 }
 
 export async function renew(): Promise<void> {
   const { value } = session;
   if (!value) return;
-  await ask({ method: "POST", path: "auth/token/renew-self", body: {}, isQuiet: true });
+  await send({ method: "POST", path: "auth/token/renew-self", body: {}, isQuiet: true });
   session.set(sessionOf(value.token, await lookUp(value.token)));
 }
 
@@ -225,7 +225,7 @@ export async function logOut(revokes: boolean): Promise<void> {
   tabs.postMessage({ left: token, wasShared: isShared } satisfies TabMessage);
   forget();
   try {
-    if (revokes) await ask({ method: "POST", path: "auth/token/revoke-self", isQuiet: true });
+    if (revokes) await send({ method: "POST", path: "auth/token/revoke-self", isQuiet: true });
   } finally {
     // Where the same person can log in again.
     loadNamespace(home);
@@ -254,7 +254,7 @@ function leaveWithOther(): void {
 export async function revokeUnlessKept(): Promise<void> {
   if (isShared || window.sessionStorage.getItem(STORAGE_KEY) !== null) return;
   // The token then expires.
-  await ask({ method: "POST", path: "auth/token/revoke-self", isQuiet: true }).catch(() => undefined);
+  await send({ method: "POST", path: "auth/token/revoke-self", isQuiet: true }).catch(() => undefined);
 }
 
 function end(isLocked = false): void {

@@ -1,6 +1,6 @@
 // Transfers files that are too large for the tab's memory, in parts between the browser's disk and the
 // server.
-import { ApiError, apiPath, ask } from "./client.ts";
+import { ApiError, apiPath, send } from "./client.ts";
 import { objectOf, parseJson, textOf, textsOf } from "./json.ts";
 import { addressOfNode, currentAddress, memberAddresses } from "./nodes.ts";
 import { dataAt } from "./read.ts";
@@ -18,7 +18,7 @@ interface FileTransfer {
 
 /** Lets a user whose session has expired log in before the transfer, and not after it. */
 async function begin({ path, command }: FileTransfer, method: "GET" | "POST"): Promise<void> {
-  await ask({ method: "GET", path: "auth/token/lookup-self", isQuiet: true });
+  await send({ method: "GET", path: "auth/token/lookup-self", isQuiet: true });
   addRecentRequest({ method, path, command });
 }
 

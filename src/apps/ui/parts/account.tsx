@@ -66,7 +66,7 @@ const IDLE_TIMES = IDLE_MINUTES.map((minutes) => ({
 function AccountMenu({ person, left }: { person: Session; left: number | undefined }) {
   const { isBusy, error, run } = useAction();
   const [idle, setIdle] = useState(idleMinutes);
-  const [method, way = ""] = findMount(useStore(mounts) ?? [], person.madeAt) ?? [];
+  const [method, way = ""] = findMount(useStore(mounts) ?? [], person.createdAt) ?? [];
   return (
     <div class="menu-body">
       <p class="muted">

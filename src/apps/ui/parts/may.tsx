@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { session } from "../api/session.ts";
-import { mayDo, requestRights, rights } from "../state/capabilities.ts";
+import { loadCapabilities, mayDo, rights } from "../state/capabilities.ts";
 import { useStore } from "../state/store.ts";
 import { Button } from "./button.tsx";
 
@@ -21,7 +21,7 @@ export function May({ to, at, children }: MayProps) {
 export function useMay(to: MayProps["to"], at: string): boolean | undefined {
   const response = useStore(rights).get(at);
   const token = useStore(session)?.token;
-  useEffect(() => requestRights(at), [at, token]);
+  useEffect(() => loadCapabilities(at), [at, token]);
   return response && mayDo(response.capabilities, to);
 }
 

@@ -8,7 +8,7 @@ const WIDE = "(min-width: 104rem)";
 /** They fit on most screens. The whole list is one level up. */
 const MAX_SHOWN = 25;
 
-interface NeighboursProps {
+interface NeighborsProps {
   /** URL of the list below /ui/. */
   to: string;
   /** Name of the opened one. */
@@ -16,11 +16,11 @@ interface NeighboursProps {
   load(): Promise<readonly string[]>;
 }
 
-export function Neighbours(props: NeighboursProps) {
+export function Neighbors(props: NeighborsProps) {
   return useMedia(WIDE) ? <List {...props} /> : null;
 }
 
-function List({ to, current, load }: NeighboursProps) {
+function List({ to, current, load }: NeighborsProps) {
   const { value: names = [], reload } = useLoaded(load, [to]);
   useChanges(reload);
   const first = Math.max(0, Math.min(names.indexOf(current) - MAX_SHOWN / 2, names.length - MAX_SHOWN));

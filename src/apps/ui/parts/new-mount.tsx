@@ -1,7 +1,7 @@
 // Enables a secrets engine or auth method. The types come from the server.
 import { useEffect, useState } from "preact/hooks";
 import { withoutSlashes } from "#lib/base/slashes.ts";
-import { ask } from "../api/client.ts";
+import { send } from "../api/client.ts";
 import { textsOf } from "../api/json.ts";
 import { dataAt } from "../api/read.ts";
 import { loadMounts, type Mount } from "../state/mounts.ts";
@@ -48,7 +48,7 @@ export function NewMount({ kind, first, onClose }: NewMountProps) {
       ...(forPeople && isListed && { config: { listing_visibility: "unauth" } }),
     };
     const at = withoutSlashes(path);
-    await ask({ method: "POST", path: `sys/${kind === "auth" ? "auth" : "mounts"}/${at}`, body });
+    await send({ method: "POST", path: `sys/${kind === "auth" ? "auth" : "mounts"}/${at}`, body });
     await loadMounts();
     onClose();
     // Opens the new mount, whose screen shows the next steps.

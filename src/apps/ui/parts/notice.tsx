@@ -30,7 +30,7 @@ export function Failure({ error }: { error: unknown }) {
 /** After a refusal: why, and how to get the right. */
 export function WayOn({ error }: { error: unknown }) {
   if (!(error instanceof ApiError) || error.status !== 403 || !isPlainDenial(error.message)) return null;
-  const { asked: request } = error;
+  const { call: request } = error;
   if (!request || session.value?.isOver !== false) return null;
   return (
     <p class="row">
@@ -52,8 +52,8 @@ export function messageOf(error: unknown): string {
   if (error.status === 0) return t.noAnswer;
   if (error.status === 503 && error.message.includes("sealed")) return t.comesUnsealed;
   if (error.status === 403 && isPlainDenial(error.message)) return rejectionOf(error);
-  if (error.status === 404 && error.message === "" && error.asked)
-    return fill(t.gone, { path: error.asked.path });
+  if (error.status === 404 && error.message === "" && error.call)
+    return fill(t.gone, { path: error.call.path });
   return error.message || fill(t.failedWith, { status: error.status });
 }
 
@@ -67,9 +67,9 @@ export const CAPABILITIES = {
   DELETE: "delete",
 };
 
-function rejectionOf({ asked }: ApiError): string {
-  return asked
-    ? fill(t.notAllowedAt, { capability: CAPABILITIES[asked.method], path: asked.path })
+function rejectionOf({ call }: ApiError): string {
+  return call
+    ? fill(t.notAllowedAt, { capability: CAPABILITIES[call.method], path: call.path })
     : t.notAllowed;
 }
 

@@ -1,6 +1,6 @@
 // A list of tokens or leases, several of which can be revoked at once.
 import { useMemo, useRef, useState } from "preact/hooks";
-import { forEachAtOnce } from "../api/concurrency.ts";
+import { forEachParallel } from "../api/concurrency.ts";
 import { useKept } from "../state/screen-memory.ts";
 import { useAction } from "../state/use-loaded.ts";
 import { useMedia } from "../state/use-media.ts";
@@ -55,7 +55,7 @@ export function PickList({ found, label, icon, empty, question, revoke }: PickLi
   const end = (): Promise<void> =>
     run(async () => {
       if (!(await confirmed(fill(question, { count: numberText(chosen.length) }), t.revoke))) return;
-      await forEachAtOnce(chosen, ({ key }) => revoke(key)).finally(found.reload);
+      await forEachParallel(chosen, ({ key }) => revoke(key)).finally(found.reload);
       pick(chosen, false);
       // The button is now disabled and loses the focus.
       filter.current?.focus();

@@ -1,6 +1,6 @@
 // Tunes and disables a mount.
 import { useState } from "preact/hooks";
-import { ask } from "../api/client.ts";
+import { send } from "../api/client.ts";
 import { type JsonObject, numberOf, textOf } from "../api/json.ts";
 import { dataAt, unless } from "../api/read.ts";
 import { Button } from "../parts/button.tsx";
@@ -78,7 +78,7 @@ export function MountSettings({ mount, to, onClose }: MountSettingsProps) {
   const end = (): Promise<void> =>
     run(async () => {
       if (!(await confirmed(fill(t.disableQuestion, { path: mount.path }), t.disable, mount.path))) return;
-      await ask({ method: "DELETE", path: tunePath(mount) });
+      await send({ method: "DELETE", path: tunePath(mount) });
       await loadMounts();
       go(addressOf(to));
     });
@@ -118,9 +118,9 @@ export function MountSettings({ mount, to, onClose }: MountSettingsProps) {
 async function saveTuning(mount: Mount, changed: Partial<Tuning>): Promise<void> {
   const body = bodyOf(changed);
   const sent = { method: "POST", isRepeatable: true } as const;
-  if (Object.keys(body).length > 0) await ask({ ...sent, path: `${tunePath(mount)}/tune`, body });
+  if (Object.keys(body).length > 0) await send({ ...sent, path: `${tunePath(mount)}/tune`, body });
   if (changed.versions)
-    await ask({ ...sent, path: `${mount.path}config`, body: versionSettingsBody(changed.versions) });
+    await send({ ...sent, path: `${mount.path}config`, body: versionSettingsBody(changed.versions) });
 }
 
 async function readTuning(mount: Mount): Promise<Tuning> {

@@ -4,8 +4,8 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { session } from "../api/session.ts";
 import { leave } from "../parts/link.tsx";
-import { mayDo, requestRights, rights } from "../state/capabilities.ts";
-import { type Destination, type Right, rightsFor } from "../state/destination.ts";
+import { loadCapabilities, mayDo, rights } from "../state/capabilities.ts";
+import { accessFor, type Destination, type Right } from "../state/destination.ts";
 import { mounts } from "../state/mounts.ts";
 import { addressOf, isCurrent } from "../state/place.ts";
 import { useStore } from "../state/store.ts";
@@ -17,7 +17,7 @@ import type { NameGroup } from "./find.ts";
 export function useDestinations(all: readonly Destination[], isOpen: boolean): NameGroup {
   const [known, person, places] = [useStore(rights), useStore(session), useStore(mounts)];
   useEffect(() => {
-    if (isOpen) for (const { at } of all.flatMap((one) => rightsFor(one) ?? [])) requestRights(at);
+    if (isOpen) for (const { at } of all.flatMap((one) => accessFor(one) ?? [])) loadCapabilities(at);
   }, [isOpen, person?.token, places]);
   return useMemo(
     () => groupOf(all.filter(isOffered), isOpen ? labelsOnPage() : []),
@@ -30,7 +30,7 @@ function isOffered(one: Destination): boolean {
   if (one.isOfRoot && session.value?.home !== "") return false;
   if (one.to === undefined && !one.run && !isOnPage(t[one.text])) return false;
   const isGranted = ({ at, to }: Right): boolean => mayDo(rights.value.get(at)?.capabilities, to);
-  return rightsFor(one)?.some(isGranted) ?? true;
+  return accessFor(one)?.some(isGranted) ?? true;
 }
 
 /** @param buttons what else can be done on the current screen, such as "Copy password" */

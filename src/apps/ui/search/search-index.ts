@@ -1,6 +1,6 @@
 // The search index: names, descriptions and custom metadata of everything that the session may read, but
 // never values.
-import { ApiError, ask } from "../api/client.ts";
+import { ApiError, send } from "../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../api/json.ts";
 import { pathsOf } from "../screens/api/description.ts";
 import { aboutMount } from "../screens/mounts/about.ts";
@@ -100,7 +100,7 @@ class IndexUpdate {
   async #list(kind: ItemKind, path: string, to: string, base = ""): Promise<void> {
     if (!(await isAllowed(path, ["list"]))) return;
     await ignoringRejections(async () => {
-      const { data } = await ask({ method: "LIST", path, isBackground: true });
+      const { data } = await send({ method: "LIST", path, isBackground: true });
       this.#add({ kind, base, names: textsOf(data.keys), toOf: (name) => to + name });
     });
   }
@@ -164,7 +164,12 @@ class IndexUpdate {
     areKnown = false,
   ): Promise<string> {
     const query = { ...how, ...(after !== "" && { after }) };
-    const { data } = await ask({ method: "GET", path: "sys/internal/ui/secrets", query, isBackground: true });
+    const { data } = await send({
+      method: "GET",
+      path: "sys/internal/ui/secrets",
+      query,
+      isBackground: true,
+    });
     for (const [base, found] of Object.entries(objectOf(data.mounts))) {
       const { keys, custom_metadata } = objectOf(found);
       const names = textsOf(keys);

@@ -1,7 +1,7 @@
 // The secrets that this person has pinned or opened lately. Names can be confidential: they are kept in the
 // cluster, from where they follow the person, and not in the browser. Root tokens and others without an
 // entity keep them as long as the page.
-import { ask } from "../api/client.ts";
+import { send } from "../api/client.ts";
 import { textsOf } from "../api/json.ts";
 import { dataAt } from "../api/read.ts";
 import { session } from "../api/session.ts";
@@ -57,7 +57,7 @@ async function read(): Promise<Bookmarks> {
 }
 
 async function write(body: Partial<Bookmarks>): Promise<void> {
-  await ask({ method: "POST", path: PATH, body, isQuiet: true, isRepeatable: true });
+  await send({ method: "POST", path: PATH, body, isQuiet: true, isRepeatable: true });
 }
 
 /** @param isThere false for a secret that was deleted meanwhile */

@@ -1,5 +1,5 @@
 // The capabilities of the session for the buttons of a screen, checked with a single request.
-import { ask, namespaceFor } from "../api/client.ts";
+import { namespaceFor, send } from "../api/client.ts";
 import { isObject, type JsonObject, objectOf, textsOf } from "../api/json.ts";
 import { session } from "../api/session.ts";
 import { Store } from "./store.ts";
@@ -27,7 +27,7 @@ let asked = new Set<string>();
 let token: string | undefined;
 
 /** @param path with a trailing slash it stands for any name below it */
-export function requestRights(path: string): void {
+export function loadCapabilities(path: string): void {
   if (session.value?.token !== token) {
     token = session.value?.token;
     asked = new Set();
@@ -59,7 +59,7 @@ async function askAll(): Promise<void> {
 
 /** Asks before a request that would be refused: the audit log is for refusals that matter. */
 export function isAllowed(at: string, needed: readonly Capability[]): Promise<boolean> {
-  requestRights(at);
+  loadCapabilities(at);
   return new Promise((resolve) => {
     const look = (): void => {
       const response = rights.value.get(at);
@@ -86,7 +86,7 @@ async function capabilitiesOf(asked: readonly string[]): Promise<readonly (reado
   if (body.paths.length === 0) return paths.map(() => []);
   try {
     const path = "sys/capabilities-self";
-    const { data } = await ask({ method: "POST", path, body, at: home, ...MANNER });
+    const { data } = await send({ method: "POST", path, body, at: home, ...MANNER });
     const found = probes.map((probe) => (probe === undefined ? [] : textsOf(data[probe])));
     const isOpen = paths.every((one, at) => !one?.endsWith("/") || mayDo(found[at], ["write"]));
     const named = isOpen ? {} : await rulesByPath(home);
@@ -102,7 +102,7 @@ async function capabilitiesOf(asked: readonly string[]): Promise<readonly (reado
 /** Some users may enable mounts only with certain names. */
 async function rulesByPath(home: string): Promise<JsonObject> {
   const path = "sys/internal/ui/resultant-acl";
-  const { data } = await ask({ method: "GET", path, at: home, ...MANNER });
+  const { data } = await send({ method: "GET", path, at: home, ...MANNER });
   return { ...objectOf(data.exact_paths), ...objectOf(data.glob_paths) };
 }
 

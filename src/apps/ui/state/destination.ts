@@ -45,6 +45,6 @@ export function screenIn(all: readonly Destination[], segments: readonly string[
 }
 
 /** `undefined`: anybody can use it. */
-export function rightsFor({ needs, needsOne }: Destination): readonly Right[] | undefined {
+export function accessFor({ needs, needsOne }: Destination): readonly Right[] | undefined {
   return needs ? [needs] : needsOne?.();
 }

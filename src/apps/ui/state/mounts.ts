@@ -1,5 +1,5 @@
 // The mounts that the session can access.
-import { type Ask, ask } from "../api/client.ts";
+import { type Call, send } from "../api/client.ts";
 import { type JsonObject, objectOf, textOf } from "../api/json.ts";
 import { Store } from "./store.ts";
 
@@ -38,8 +38,8 @@ export function loadMountsInBackground(): Promise<void> {
   return load({ isBackground: true });
 }
 
-async function load(manner: Pick<Ask, "isQuiet" | "isBackground">): Promise<void> {
-  const { data } = await ask({ method: "GET", path: "sys/internal/ui/mounts", ...manner });
+async function load(manner: Pick<Call, "isQuiet" | "isBackground">): Promise<void> {
+  const { data } = await send({ method: "GET", path: "sys/internal/ui/mounts", ...manner });
   const secret = Object.entries(objectOf(data.secret)).map(([path, info]) => mountOf("secret", path, info));
   const auth = Object.entries(objectOf(data.auth)).map(([path, info]) =>
     mountOf("auth", `auth/${path}`, info),

@@ -9,7 +9,7 @@ import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";
 import { readDataArguments } from "../../input/data-arguments.ts";
 import { cleanPath } from "../../input/paths.ts";
-import { askHidden, readOneValue } from "../../input/prompt.ts";
+import { promptHidden, readOneValue } from "../../input/prompt.ts";
 import { printWarnings } from "../../output/print.ts";
 import { DEFAULT_MOUNT, ignoreFailure, missingPolicies } from "./policies.ts";
 import { run } from "./run.ts";
@@ -69,7 +69,7 @@ async function askCredential(call: AddCall, name: string, isAws: boolean): Promi
 
 async function ask(call: AddCall, what: string): Promise<string> {
   if (!call.terminal.stdinIsTty && !what.endsWith(" key")) return await readOneValue(call);
-  return await askHidden(
+  return await promptHidden(
     call,
     `${what} (will be hidden): `,
     "store the credential in a secret and pass source=PATH",

@@ -76,7 +76,7 @@ export const run = defineCommand({
       : "";
     const shared = call.flags.proxy || setting(environment, "BROKER_PROXY");
     await using stack = new AsyncDisposableStack();
-    const ownToken = async (wish: TokenWish): Promise<OwnToken> =>
+    const ownToken = async (wish: TokenSpec): Promise<OwnToken> =>
       stack.use(await OwnToken.create(call, wish));
     const { policy } = call.flags;
     const named = await policyNamer(call, mount);
@@ -215,7 +215,7 @@ async function startOwnProxy(
 const TTL_SECONDS = 3600;
 const RENEWAL_MS = (TTL_SECONDS * 1000) / 3;
 
-interface TokenWish {
+interface TokenSpec {
   /** In the message when it cannot be made. */
   readonly purpose: string;
   /** In the audit log. */
@@ -240,7 +240,7 @@ class OwnToken implements AsyncDisposable {
   /** @throws CliError */
   static async create(
     call: Pick<Call<FlagSet>, "client" | "requestResponse" | "warn">,
-    { purpose, name, policies }: TokenWish,
+    { purpose, name, policies }: TokenSpec,
   ): Promise<OwnToken> {
     const request = {
       policies,

@@ -11,7 +11,7 @@ import { defineCommand } from "../../command.ts";
 import { readTextFile } from "../../input/text.ts";
 import { printDone } from "../../output/print.ts";
 import { escapeControls } from "../../output/text.ts";
-import { makeNamespace, mountFlag, placeOf, writeDraft } from "./place.ts";
+import { createNamespace, mountFlag, placeOf, writeDraft } from "./place.ts";
 import { FILE_FORMATS, fileFormatOf, readSettings, writeSettings } from "./settings-file.ts";
 
 const asFlag = {
@@ -80,7 +80,7 @@ async function importApollo(
   )) {
     const place = placeOf(`${application}/${cluster}/${namespace}`, mount);
     await call.request(`Error writing ${place.path("draft")}`, async (client: VaultClient) => {
-      await makeNamespace(client, place, isPublic ? { public: true } : {});
+      await createNamespace(client, place, isPublic ? { public: true } : {});
       await client.write(place.path("draft"), { items, comments });
       await client.write(place.path("releases"), { title: "Import from Apollo" });
     });

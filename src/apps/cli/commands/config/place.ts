@@ -49,12 +49,12 @@ export async function writeDraft(
     return await client[method](place.path("draft"), body);
   } catch (error) {
     if (!(error instanceof ApiError) || error.status !== 404) throw error;
-    await makeNamespace(client, place, {});
+    await createNamespace(client, place, {});
     return await client[method](place.path("draft"), body);
   }
 }
 
-export async function makeNamespace(
+export async function createNamespace(
   client: VaultClient,
   { mount, application, namespace }: SettingsPlace,
   settings: JsonObject,

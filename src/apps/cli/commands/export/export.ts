@@ -12,7 +12,7 @@ import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
-import { askHidden, isConfirmed, requireSomebody } from "../../input/prompt.ts";
+import { isConfirmed, promptHidden, requireSomebody } from "../../input/prompt.ts";
 import { readTextFile } from "../../input/text.ts";
 import { openClient } from "../../open-client.ts";
 import { printTable, printValue } from "../../output/print.ts";
@@ -78,7 +78,7 @@ async function openTarget(call: ExportCall): Promise<VaultClient> {
     throw new CliError("-target-token: pass the token in a file, as @FILE");
   const token = given
     ? (await readTextFile(call.terminal, given.slice(1), "the token")).trim()
-    : await askHidden(
+    : await promptHidden(
         call,
         "Token for the target server (will be hidden): ",
         "specify it with -target-token",

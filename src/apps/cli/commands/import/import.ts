@@ -12,7 +12,7 @@ import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
-import { askHidden, isConfirmed, requireSomebody } from "../../input/prompt.ts";
+import { isConfirmed, promptHidden, requireSomebody } from "../../input/prompt.ts";
 import { fileFault } from "../../input/text.ts";
 import { printTable, printValue } from "../../output/print.ts";
 import { megabytes, Progress } from "../../output/progress.ts";
@@ -146,7 +146,7 @@ async function sharesOf(call: ImportCall): Promise<string[]> {
   const shares: string[] = [];
   for (;;) {
     const text = `Unseal Key ${shares.length + 1} of the old server (will be hidden; empty: no more): `;
-    const share = await askHidden(call, text, "pass the keys with -share");
+    const share = await promptHidden(call, text, "pass the keys with -share");
     if (share === "") return shares;
     shares.push(share);
   }
@@ -271,7 +271,7 @@ function printCounts(call: ImportCall, title: string, counts: Readonly<Record<st
   printTable(call, [[title, "Number"], ...rows]);
 }
 
-const ASK_AFTER_MS = 1000;
+const POLL_MS = 1000;
 /** Before that, an estimate would jump. */
 const MIN_SHARE = 0.01;
 
@@ -294,7 +294,7 @@ class ServerProgress implements Disposable {
   constructor(client: VaultClient, id: string) {
     this.#client = client;
     this.#path = `sys/import/${id}`;
-    this.#timer = setInterval(() => void this.#ask(), ASK_AFTER_MS);
+    this.#timer = setInterval(() => void this.#ask(), POLL_MS);
     this.#timer.unref();
   }
 

@@ -18,7 +18,7 @@ import {
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
-import { askPassword, isConfirmed, requireSomebody } from "../../input/prompt.ts";
+import { isConfirmed, promptPassword, requireSomebody } from "../../input/prompt.ts";
 import { readFileOr } from "../../input/text.ts";
 import { printTable } from "../../output/print.ts";
 import { findSecret, mountFlag, type SecretPath } from "./secret-path.ts";
@@ -136,7 +136,7 @@ async function readGiven(call: Call<FlagSet>, file: string, options: ReadOptions
       if (!(error instanceof UnreadableFile)) throw error;
       if (error.fault === "needs a password" && password === undefined) {
         const otherwise = "export the file again without encryption";
-        return await read(await askPassword(call, "File password (will be hidden): ", otherwise));
+        return await read(await promptPassword(call, "File password (will be hidden): ", otherwise));
       }
       const advice = adviceOn(error);
       throw new CliError(`Error reading ${file}: ${error.message}${advice ? `: ${advice}` : ""}`);

@@ -72,12 +72,12 @@ function printVersions(call: Call<FlagSet>, versions: JsonObject): void {
     const version = versions[number];
     if (!isJsonObject(version)) continue;
     call.say("");
-    printPart(call, `Version ${number}`, withPeople(version));
+    printPart(call, `Version ${number}`, withUsers(version));
   }
 }
 
 /** Shows who created a version as JSON, and everything else as in other tables. */
-function withPeople(version: JsonObject): JsonObject {
+function withUsers(version: JsonObject): JsonObject {
   const entries = Object.entries(version).map(([name, value]) => [
     name,
     isJsonObject(value) ? JSON.stringify(value) : value,

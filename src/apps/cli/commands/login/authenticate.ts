@@ -7,8 +7,8 @@ import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { setting } from "../../environment.ts";
 import { cleanPath } from "../../input/paths.ts";
-import { askHidden, askPassword } from "../../input/prompt.ts";
-import { factorsOf } from "../../mfa.ts";
+import { promptHidden, promptPassword } from "../../input/prompt.ts";
+import { mfaMethodsOf } from "../../mfa.ts";
 import { type LoginMethod, secretOf } from "./login-methods.ts";
 
 export interface LoginRequest {
@@ -92,7 +92,7 @@ async function completeData(call: Call<FlagSet>, method: LoginMethod, data: Json
   const variable = SECRET_VARIABLES[method.type];
   const known = variable && setting(call.terminal.environment, variable);
   if (known !== undefined) return { ...data, [secret.name]: known };
-  const ask = secret.name === "password" ? askPassword : askHidden;
+  const ask = secret.name === "password" ? promptPassword : promptHidden;
   const response = await ask(
     call,
     secret.question,
@@ -109,17 +109,17 @@ function namesUserInPath({ fields }: LoginMethod): boolean {
  * Asks for the passcode when the login needs exactly one factor.
  * @returns the validated login, or `undefined` when the user must choose a factor and validate it
  */
-export async function passSecondFactor(
+export async function completeMfa(
   call: Call<FlagSet>,
   requirement: JsonObject,
 ): Promise<Envelope | undefined> {
-  const [factor, ...others] = factorsOf(requirement);
+  const [factor, ...others] = mfaMethodsOf(requirement);
   const mayAsk = call.terminal.stdinIsTty && call.shared["non-interactive"] !== true;
   if (factor === undefined || others.length > 0 || (factor.usesPasscode && !mayAsk)) return undefined;
   const question = `Enter the passphrase for methodID "${factor.id}" of type "${factor.type}" (will be hidden): `;
   if (!factor.usesPasscode) call.warn(`Approve the login on your phone (${factor.name || factor.type}).`);
   const codes = factor.usesPasscode
-    ? [await askHidden(call, question, "validate it with sys/mfa/validate")]
+    ? [await promptHidden(call, question, "validate it with sys/mfa/validate")]
     : [];
   const body = { mfa_request_id: requirement.mfa_request_id ?? "", mfa_payload: { [factor.id]: codes } };
   const client = await call.clientWithoutToken();

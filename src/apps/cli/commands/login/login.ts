@@ -10,7 +10,7 @@ import { readDataArguments } from "../../input/data-arguments.ts";
 import { readOneValue, warnOfSecretInArguments } from "../../input/prompt.ts";
 import { fieldValue } from "../../output/envelope-fields.ts";
 import { printEnvelope, printField } from "../../output/print.ts";
-import { logIn, loginWith, passSecondFactor } from "./authenticate.ts";
+import { completeMfa, logIn, loginWith } from "./authenticate.ts";
 import { type LoginMethod, loginMethodOf, secretOf } from "./login-methods.ts";
 
 export const login = defineCommand({
@@ -46,7 +46,7 @@ export const login = defineCommand({
         ? loginWith(data.token)
         : await logIn(call, { method, path: flags.path, data });
     const envelope = await completeLogin(call, checked, store);
-    if (envelope.auth?.mfaRequirement !== undefined) return await printFactors(call, envelope);
+    if (envelope.auth?.mfaRequirement !== undefined) return await printMfa(call, envelope);
     const token = envelope.auth?.clientToken ?? "";
     const kept = store ? await storeToken(call, token) : "not asked";
     if (tokenOnly)
@@ -97,7 +97,7 @@ function holdsSecret(word: string, method: LoginMethod): boolean {
 async function completeLogin(call: Call<FlagSet>, envelope: Envelope, store: boolean): Promise<Envelope> {
   const requirement = envelope.auth?.mfaRequirement;
   if (requirement !== undefined) {
-    return (await passSecondFactor(call, requirement)) ?? envelope;
+    return (await completeMfa(call, requirement)) ?? envelope;
   }
   if (envelope.wrapInfo === undefined || !store) return envelope;
   const { unwrapToken } = await import("../data.ts");
@@ -110,7 +110,7 @@ async function completeLogin(call: Call<FlagSet>, envelope: Envelope, store: boo
   return unwrapped;
 }
 
-async function printFactors(call: Call<FlagSet>, envelope: Envelope): Promise<undefined> {
+async function printMfa(call: Call<FlagSet>, envelope: Envelope): Promise<undefined> {
   call.warn(
     `MFA is required. Complete the login with: ${call.program} write sys/mfa/validate mfa_request_id=… mfa_payload='{"METHOD ID": ["CODE"]}'\n`,
   );

@@ -7,7 +7,7 @@ import type { VaultClient } from "#lib/client/vault-client.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import type { Call } from "../../call.ts";
 
-const ASK_MS = 1000;
+const POLL_MS = 1000;
 
 /** @param path of the login, such as `auth/okta/login/ann` */
 export async function logInAtOkta(
@@ -35,7 +35,7 @@ async function showNumber(
   signal: AbortSignal,
 ): Promise<void> {
   while (!signal.aborted) {
-    await pause(ASK_MS, undefined, { signal }).catch(() => undefined);
+    await pause(POLL_MS, undefined, { signal }).catch(() => undefined);
     if (signal.aborted) return;
     // The login request reports errors.
     const found = await client.read(path).catch(() => undefined);

@@ -7,7 +7,7 @@ import { decodeText } from "#lib/base/text-file.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
-import { askForKeys } from "../../input/prompt.ts";
+import { promptKeys } from "../../input/prompt.ts";
 import { megabytes } from "../../output/progress.ts";
 import { humanDuration } from "../../output/text.ts";
 import { findFile } from "./snapshot-file.ts";
@@ -78,7 +78,7 @@ const MAX_KEYS_BYTES = 1024 * 1024;
 /** Prompts in a terminal; otherwise reads one key per line. @throws CliError if there are too few */
 async function unsealKeys(call: Call<FlagSet>, count: number): Promise<readonly string[]> {
   if (call.terminal.stdinIsTty)
-    return askForKeys(call, count, "Unseal Key", "pass the keys on standard input");
+    return promptKeys(call, count, "Unseal Key", "pass the keys on standard input");
   const lines = decodeText(await call.terminal.readInput(MAX_KEYS_BYTES))?.split("\n") ?? [];
   const keys = [...new Set(lines.map((line) => line.trim()).filter((line) => line !== ""))];
   if (keys.length >= count) return keys.slice(0, count);

@@ -6,10 +6,10 @@ import { isJsonObject, type JsonObject, objectsIn } from "#lib/client/json-text.
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand, lazyCommand, lazyGroup } from "../../command.ts";
-import { askHidden, readOneValue, warnOfSecretInArguments } from "../../input/prompt.ts";
+import { promptHidden, readOneValue, warnOfSecretInArguments } from "../../input/prompt.ts";
 import { printTable, printValue } from "../../output/print.ts";
 import { plainText } from "../../output/text.ts";
-import { askLeader, printSealStatus } from "../status.ts";
+import { getLeader, printSealStatus } from "../status.ts";
 
 const unseal = defineCommand({
   summary: "Unseal a server",
@@ -41,7 +41,7 @@ const unseal = defineCommand({
     const what = call.flags.reset ? "Error resetting unseal process" : "Error unsealing";
     const status = await call.attempt(what, client.json({ method: "PUT", path: "sys/unseal", json: body }));
     if (!isJsonObject(status)) throw new CliError(`${what}: the server's response is empty`, 2);
-    const leader = await call.attempt("Error checking leader status", askLeader(client));
+    const leader = await call.attempt("Error checking leader status", getLeader(client));
     await printSealStatus(call, status, leader);
   },
 });
@@ -53,7 +53,7 @@ async function readUnsealKey(call: Call<FlagSet>): Promise<string> {
     warnOfSecretInArguments(call, "unseal key");
     return key;
   }
-  return await askHidden(
+  return await promptHidden(
     call,
     "Unseal Key (will be hidden): ",
     'pass "-" to read the key from standard input',

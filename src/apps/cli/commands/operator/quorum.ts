@@ -7,7 +7,7 @@ import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
-import { askHidden, readOneValue, warnOfSecretInArguments } from "../../input/prompt.ts";
+import { promptHidden, readOneValue, warnOfSecretInArguments } from "../../input/prompt.ts";
 
 /** Paths by step: `status` starts, reports and cancels the operation, `update` accepts a key. */
 export type QuorumPaths = Readonly<Record<"status" | "update" | "verify" | "backup", string>>;
@@ -83,7 +83,7 @@ export async function readKey(call: Call<FlagSet>, question: KeyQuestion): Promi
   const [argument] = call.args;
   if (argument === undefined) {
     call.warn(`Operation nonce: ${question.currentNonce}`);
-    const key = await askHidden(
+    const key = await promptHidden(
       call,
       `${question.name} (will be hidden): `,
       'pass "-" to read the key from standard input',

@@ -11,7 +11,7 @@ import {
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
-import { askForKeys, requireTyped } from "../../input/prompt.ts";
+import { promptKeys, requireTyped } from "../../input/prompt.ts";
 import { printData, printTable, printWarnings } from "../../output/print.ts";
 import { plainText } from "../../output/text.ts";
 
@@ -118,7 +118,7 @@ async function readKeys(call: Call<FlagSet>): Promise<string[]> {
     client.json({ method: "GET", path: "sys/seal-status" }),
   );
   const count = Number(objectOf(status).t ?? 0);
-  return await askForKeys(call, count, "Unseal or recovery key", "run this command on a terminal");
+  return await promptKeys(call, count, "Unseal or recovery key", "run this command on a terminal");
 }
 
 /** Shows what would be lost. @throws CliError unless the operator types the name of the site */

@@ -148,12 +148,12 @@ function render(line: Line, lines: readonly Line[], index: number): string {
   const indent = "  ".repeat(line.depth);
   const before = line.blankBefore ? "\n" : "";
   if (line.key === undefined) return `${before}${indent}${line.text}${line.comment}`;
-  const width = Math.max(...neighbours(lines, index).map(({ key = "" }) => key.length));
+  const width = Math.max(...neighbors(lines, index).map(({ key = "" }) => key.length));
   return `${before}${indent}${line.key.padEnd(width)} = ${line.text}${line.comment}`;
 }
 
 /** The assignments directly before and after this one. */
-function neighbours(lines: readonly Line[], index: number): Line[] {
+function neighbors(lines: readonly Line[], index: number): Line[] {
   const isPart = (at: number) => lines[at]?.key !== undefined && !lines[at].text.includes("\n");
   if (!isPart(index)) return [lines[index]].filter((line) => line !== undefined);
   let from = index;

@@ -1,5 +1,5 @@
 // Requests for access, as the page shows them to those who ask and to those who decide.
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { orEmpty } from "../../api/read.ts";
 import { session } from "../../api/session.ts";
@@ -17,7 +17,7 @@ export const LENGTHS = [
   { value: "168h", text: t.oneWeek },
 ];
 
-const RIGHTS: Readonly<Record<string, string>> = {
+const PERMISSIONS: Readonly<Record<string, string>> = {
   read: t.rightRead,
   list: t.rightList,
   scan: t.rightList,
@@ -27,8 +27,8 @@ const RIGHTS: Readonly<Record<string, string>> = {
   delete: t.rightDelete,
 };
 
-export function rightsText(capabilities: readonly string[]): string {
-  return [...new Set(capabilities.map((word) => RIGHTS[word] ?? word))].join(", ");
+export function accessText(capabilities: readonly string[]): string {
+  return [...new Set(capabilities.map((word) => PERMISSIONS[word] ?? word))].join(", ");
 }
 
 const STATES: Readonly<Record<string, NamedItem["tag"]>> = {
@@ -45,7 +45,7 @@ export function stateOf({ state }: JsonObject): NonNullable<NamedItem["tag"]> {
 
 /** The server answers 404 if there is none. */
 async function listed(path: string, query: Record<string, string> = {}): Promise<readonly JsonObject[]> {
-  const { keys, key_info: info } = await orEmpty(ask({ method: "LIST", path, query, isQuiet: true }));
+  const { keys, key_info: info } = await orEmpty(send({ method: "LIST", path, query, isQuiet: true }));
   return textsOf(keys).map((id) => objectOf(objectOf(info)[id]));
 }
 
@@ -53,7 +53,7 @@ export async function ownRequests(): Promise<readonly NamedItem[]> {
   const all = await listed(OWN_REQUESTS);
   return all.map((one) => ({
     name: textsOf(one.paths).join(", "),
-    more: rightsText(textsOf(one.capabilities)),
+    more: accessText(textsOf(one.capabilities)),
     tag: stateOf(one),
     to: `access/requests/own/${textOf(one.id)}`,
   }));
@@ -67,7 +67,7 @@ export async function waitingRequests(): Promise<readonly NamedItem[]> {
     .filter(({ entity_id: id }) => id !== session.value?.entityId)
     .map((one) => ({
       name: textOf(one.entity_name),
-      more: `${rightsText(textsOf(one.capabilities))}: ${textsOf(one.paths).join(", ")}`,
+      more: `${accessText(textsOf(one.capabilities))}: ${textsOf(one.paths).join(", ")}`,
       tag: stateOf(one),
       icon: "people" as const,
       to: `access/requests/${textOf(one.id)}`,

@@ -1,6 +1,6 @@
 // Requests for access: those that wait for the user's decision, and what became of his own.
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { type JsonObject, textOf, textsOf } from "../../api/json.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
@@ -13,10 +13,10 @@ import { announceChange, useChanges, useLoaded } from "../../state/use-loaded.ts
 import { agoText, fill, lengthText, momentText, t } from "../../texts/texts.ts";
 import {
   ALL_REQUESTS,
+  accessText,
   LENGTHS,
   OWN_REQUESTS,
   ownRequests,
-  rightsText,
   stateOf,
   waitingRequests,
 } from "./access-request.ts";
@@ -49,9 +49,9 @@ function Requests({ title, load, empty }: RequestsProps) {
 }
 
 function Request({ path, isOwn = false }: { path: string; isOwn?: boolean }) {
-  const { value, error, reload } = useLoaded(async () => (await ask({ method: "GET", path })).data, [path]);
+  const { value, error, reload } = useLoaded(async () => (await send({ method: "GET", path })).data, [path]);
   const change = async (method: "POST" | "DELETE", body?: JsonObject): Promise<void> => {
-    await ask({ method, path, ...(body && { body }) });
+    await send({ method, path, ...(body && { body }) });
     announceChange();
     reload();
   };
@@ -68,7 +68,7 @@ function Request({ path, isOwn = false }: { path: string; isOwn?: boolean }) {
       />
       {value ? (
         <section class="panel" aria-label={t.accessRequests}>
-          <Wish request={value} />
+          <Draft request={value} />
           {isOwn && !isOver && (
             <ActionButton class="danger" text={t.accessWithdraw} act={() => change("DELETE")} />
           )}
@@ -88,7 +88,7 @@ function Request({ path, isOwn = false }: { path: string; isOwn?: boolean }) {
   );
 }
 
-function Wish({ request }: { request: JsonObject }) {
+function Draft({ request }: { request: JsonObject }) {
   const { text, kind } = stateOf(request);
   const end = textOf(request.expire_time);
   const details = [
@@ -101,7 +101,7 @@ function Wish({ request }: { request: JsonObject }) {
       <p>
         {fill(t.accessWould, {
           name: textOf(request.entity_name),
-          rights: rightsText(textsOf(request.capabilities)),
+          rights: accessText(textsOf(request.capabilities)),
           time: lengthText(Number(request.ttl)),
         })}
       </p>

@@ -1,6 +1,6 @@
 // Details of a token, its owner, and a button to revoke it.
 import { useEffect, useState } from "preact/hooks";
-import { type ApiResponse, ask } from "../../api/client.ts";
+import { type ApiResponse, send } from "../../api/client.ts";
 import { type JsonObject, textOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
@@ -15,10 +15,10 @@ import { ValuesView } from "../api/values-view.tsx";
 
 async function lookUp(value: string): Promise<ApiResponse> {
   const asToken = (): Promise<ApiResponse> =>
-    ask({ method: "POST", path: "auth/token/lookup", body: { token: value } });
+    send({ method: "POST", path: "auth/token/lookup", body: { token: value } });
   if (/^(hv)?[sbr]\./.test(value)) return asToken();
   try {
-    return await ask({ method: "POST", path: "auth/token/lookup-accessor", body: { accessor: value } });
+    return await send({ method: "POST", path: "auth/token/lookup-accessor", body: { accessor: value } });
   } catch (error) {
     // Tokens can have custom IDs such as "root", which look like accessors.
     return asToken().catch(() => {
@@ -39,13 +39,13 @@ export function FoundToken({ accessor: first }: { accessor: string }) {
   }, []);
   const renew = (): Promise<void> =>
     run(async () => {
-      await ask({ method: "POST", path: "auth/token/renew-accessor", body: { accessor } });
+      await send({ method: "POST", path: "auth/token/renew-accessor", body: { accessor } });
       setFound(await lookUp(accessor));
     });
   const revoke = (): Promise<void> =>
     run(async () => {
       if (!(await confirmed(fill(t.revokeQuestion, { accessor }), t.revoke))) return;
-      await ask({ method: "POST", path: "auth/token/revoke-accessor", body: { accessor } });
+      await send({ method: "POST", path: "auth/token/revoke-accessor", body: { accessor } });
       setFound(undefined);
       setTyped("");
     });

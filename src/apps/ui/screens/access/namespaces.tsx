@@ -2,9 +2,9 @@
 
 import { useState } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textsOf } from "../../api/json.ts";
-import { askForList } from "../../api/read.ts";
+import { fetchList } from "../../api/read.ts";
 import { IconButton } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Head } from "../../parts/crumbs.tsx";
@@ -28,7 +28,7 @@ interface Namespace {
 }
 
 async function listNamespaces(): Promise<readonly Namespace[]> {
-  const data = await askForList({ method: "LIST", path: PATH, command: "vault namespace list" });
+  const data = await fetchList({ method: "LIST", path: PATH, command: "vault namespace list" });
   const info = objectOf(data.key_info);
   return textsOf(data.keys).map((path) => ({ path, info: objectOf(info[path]) }));
 }
@@ -42,7 +42,7 @@ export function Namespaces() {
       if (!(await confirmed(fill(t.deleteNamespaceQuestion, { path }), t.delete, path))) return;
       const name = path.slice(0, -1);
       const command = `vault namespace delete ${shellWord(name)}`;
-      await ask({ method: "DELETE", path: `${PATH}/${name}`, command });
+      await send({ method: "DELETE", path: `${PATH}/${name}`, command });
       found.reload();
     });
   return (
@@ -93,7 +93,7 @@ function NewNamespace({ onClose }: { onClose(): void }) {
   const [name, setName] = useState("");
   const submit = async (): Promise<void> => {
     const command = `vault namespace create ${shellWord(name)}`;
-    await ask({ method: "POST", path: `${PATH}/${name}`, body: {}, command, isRepeatable: true });
+    await send({ method: "POST", path: `${PATH}/${name}`, body: {}, command, isRepeatable: true });
     // The next steps are an engine and a login there.
     openNamespace(namespacePath(namespace.value + name));
   };

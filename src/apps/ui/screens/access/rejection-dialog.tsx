@@ -1,7 +1,7 @@
 // What leads on from a refusal: the rule that decides, and a request for access. It opens above the screen,
 // so that unsaved input is not lost.
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import type { RepeatableRequest } from "../../api/repeatable-request.ts";
 import { session } from "../../api/session.ts";
 import { Button } from "../../parts/button.tsx";
@@ -15,7 +15,7 @@ import { useStore } from "../../state/store.ts";
 import { t } from "../../texts/texts.ts";
 import { AccessCheck } from "../policies/access-check.tsx";
 import { KINDS } from "../policies/kv-paths.ts";
-import { LENGTHS, OWN_REQUESTS, rightsText } from "./access-request.ts";
+import { accessText, LENGTHS, OWN_REQUESTS } from "./access-request.ts";
 
 /** Rendered once on the page. */
 export function RejectionDialog() {
@@ -39,16 +39,16 @@ export function RejectionDialog() {
           </div>
         </>
       )}
-      {about?.wants === "access" && <AskForAccess request={about.request} onClose={close} />}
+      {about?.wants === "access" && <RequestAccess request={about.request} onClose={close} />}
     </dialog>
   );
 }
 
-function AskForAccess({ request, onClose }: { request: RepeatableRequest; onClose(): void }) {
+function RequestAccess({ request, onClose }: { request: RepeatableRequest; onClose(): void }) {
   const [reason, setReason] = useState("");
   const [ttl, setTtl] = useState("8h");
   const [isAsked, setAsked] = useState(false);
-  const wish = wishOf(request, mounts.value ?? []);
+  const wish = draftOf(request, mounts.value ?? []);
   if (isAsked)
     return (
       <>
@@ -61,13 +61,13 @@ function AskForAccess({ request, onClose }: { request: RepeatableRequest; onClos
       </>
     );
   const submit = async (): Promise<void> => {
-    await ask({ method: "POST", path: OWN_REQUESTS, body: { ...wish, reason, ttl } });
+    await send({ method: "POST", path: OWN_REQUESTS, body: { ...wish, reason, ttl } });
     setAsked(true);
   };
   return (
     <SubmitForm submit={t.accessAsk} onSubmit={submit} onCancel={onClose} isOpened>
       <h2>{t.accessAsk}</h2>
-      <p>{rightsText(wish.capabilities)}</p>
+      <p>{accessText(wish.capabilities)}</p>
       <ul class="rows">
         {wish.paths.map((path) => (
           <li key={path} class="code">
@@ -81,7 +81,7 @@ function AskForAccess({ request, onClose }: { request: RepeatableRequest; onClos
   );
 }
 
-interface Wish {
+interface Draft {
   readonly paths: readonly string[];
   readonly capabilities: readonly string[];
 }
@@ -96,7 +96,7 @@ const NEEDED = {
 };
 
 /** What the user wanted to do: to see a folder means to open what is in it. */
-function wishOf({ method, path }: RepeatableRequest, known: readonly Mount[]): Wish {
+function draftOf({ method, path }: RepeatableRequest, known: readonly Mount[]): Draft {
   const capabilities = NEEDED[method];
   const isRead = capabilities.includes("read");
   const place = capabilities.includes("list") ? `${path.replace(/\/$/, "")}/*` : path;

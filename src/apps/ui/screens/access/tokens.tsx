@@ -1,7 +1,7 @@
 // Tokens: the active ones, creating one, and looking one up.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { Head } from "../../parts/crumbs.tsx";
 import { Check, Choice, Field, fieldsFor } from "../../parts/field.tsx";
@@ -39,7 +39,7 @@ const WRITTEN_MS = 330_000;
 
 async function readPart(after: string, isMeant = (_info: JsonObject) => true): Promise<PartOfList<PickItem>> {
   const query = { detailed: "true", limit: String(PAGE), ...(after !== "" && { after }) };
-  const { data } = await ask({ method: "LIST", path: PATH, query });
+  const { data } = await send({ method: "LIST", path: PATH, query });
   const keys = textsOf(data.keys);
   const info = objectOf(data.key_info);
   return {
@@ -121,7 +121,7 @@ interface ListedTokensProps {
 function ListedTokens({ title, load, empty, children }: ListedTokensProps) {
   const found = usePages((after) => load(after), PATH);
   const revoke = (accessor: string): Promise<unknown> =>
-    ask({ method: "POST", path: "auth/token/revoke-accessor", body: { accessor } });
+    send({ method: "POST", path: "auth/token/revoke-accessor", body: { accessor } });
   return (
     <Group title={title}>
       <PickList
@@ -175,7 +175,7 @@ function NewToken() {
       ...(uses !== "" && type === "service" && { num_uses: Number(uses) }),
     };
     const path = `auth/token/create${isOrphan ? "-orphan" : ""}`;
-    const response = await ask({ method: "POST", path, body });
+    const response = await send({ method: "POST", path, body });
     setMade(textOf(objectOf(response.body.auth).client_token));
   };
   return (

@@ -3,7 +3,7 @@ import type { FunctionComponent } from "preact";
 import { useState } from "preact/hooks";
 import type { ApiResponse } from "../../api/client.ts";
 import { type JsonObject, objectOf, textsOf } from "../../api/json.ts";
-import { askForList } from "../../api/read.ts";
+import { fetchList } from "../../api/read.ts";
 import type { IconName } from "../../parts/icon.tsx";
 import { AddButton } from "../../parts/may.tsx";
 import { type NamedItem, NameList } from "../../parts/name-list.tsx";
@@ -44,7 +44,7 @@ export function Collection(props: CollectionProps) {
   const { mount, folder, item, base, values = {}, title = folder, newText, showNew: New, most } = props;
   const [isNew, setNew] = useState(false);
   const path = mount + folder;
-  const { value, error, reload } = useLoaded(() => askForList({ method: "LIST", path }), [path]);
+  const { value, error, reload } = useLoaded(() => fetchList({ method: "LIST", path }), [path]);
   useChanges(reload);
   const addressOfName = (name: string): string => {
     const there = item && filled(item.template.replace(/\{[^{}]+\}$/, "{}"), { ...values, "": name });

@@ -1,5 +1,5 @@
 // Loads the server's description of a mount's API.
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { objectOf } from "../../api/json.ts";
 import { mounts } from "../../state/mounts.ts";
 import { namespace } from "../../state/namespace.ts";
@@ -24,7 +24,7 @@ export function pathsOf(mount: string): Promise<readonly ApiPath[]> {
 async function describe(mount: string): Promise<readonly ApiPath[]> {
   // Each namespace has its own system paths.
   const at = namespace.value;
-  const { body } = await ask({ method: "GET", path: mount, query: { help: "1" }, at, isQuiet: true });
+  const { body } = await send({ method: "GET", path: mount, query: { help: "1" }, at, isQuiet: true });
   await loadedLabels;
   return pathsIn(objectOf(body.openapi));
 }

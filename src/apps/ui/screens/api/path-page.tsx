@@ -1,7 +1,7 @@
 // One API path: its list, its stored values, and the forms for its operations.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { type ApiResponse, ask } from "../../api/client.ts";
+import { type ApiResponse, send } from "../../api/client.ts";
 import { unless } from "../../api/read.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { Button } from "../../parts/button.tsx";
@@ -45,7 +45,7 @@ export function PathPage({ mount, type, paths, found, base, children }: PathPage
   const readsAtOnce = path.read !== undefined && address !== undefined && isStored && !MAKES.test(address);
   const stored = useLoaded(
     // Without an answer it does not exist yet: the form creates it.
-    async () => (readsAtOnce ? unless([404], ask({ method: "GET", path: mount + address })) : undefined),
+    async () => (readsAtOnce ? unless([404], send({ method: "GET", path: mount + address })) : undefined),
     [mount, address],
   );
   useChanges(stored.reload);
@@ -170,7 +170,7 @@ function FileResponse({ name, file, text }: { name: string; file: Blob; text: st
 /** For paths whose read creates something new. */
 function ReadButton({ path }: { path: string }) {
   const [response, setResponse] = useState<ApiResponse | undefined>(undefined);
-  const read = async (): Promise<void> => setResponse(await ask({ method: "GET", path }));
+  const read = async (): Promise<void> => setResponse(await send({ method: "GET", path }));
   return (
     <>
       <ActionButton class="primary" text={t.read} act={read} />
@@ -182,7 +182,7 @@ function ReadButton({ path }: { path: string }) {
 function DeleteButton({ path, to }: { path: string; to: string }) {
   const remove = async (): Promise<void> => {
     if (!(await confirmed(fill(t.deleteQuestion, { path }), t.delete))) return;
-    await ask({ method: "DELETE", path });
+    await send({ method: "DELETE", path });
     go(addressOf(to));
   };
   return (

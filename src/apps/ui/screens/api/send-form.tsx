@@ -1,7 +1,7 @@
 // The form for an operation, filled with the stored values.
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { ApiError, type ApiResponse, ask } from "../../api/client.ts";
+import { ApiError, type ApiResponse, send } from "../../api/client.ts";
 import { isObject, type JsonObject } from "../../api/json.ts";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
@@ -98,7 +98,7 @@ export function SendForm(props: SendFormProps) {
       // Settings are the same after a second execution. Other actions may create something each time.
       const isRepeatable = wrapTtl === undefined && (stored !== undefined || props.makesNew === true);
       const sent = { method: "POST", path: mount + address, body: body(), open, isRepeatable } as const;
-      const given = await ask({ ...sent, ...wrapped });
+      const given = await send({ ...sent, ...wrapped });
       setResponse(given);
       markSent();
       onSent?.(given, address);
@@ -153,7 +153,7 @@ function isOpen({ name, isSensitive }: ApiField): boolean {
 /** A path can be writable without being readable. */
 async function isTaken(path: string): Promise<boolean> {
   try {
-    await ask({ method: "GET", path, isQuiet: true });
+    await send({ method: "GET", path, isQuiet: true });
     return true;
   } catch (error) {
     if (error instanceof ApiError && error.status !== 0) return false;

@@ -1,6 +1,6 @@
 // Audit devices, which record every request.
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { objectOf, textOf } from "../../api/json.ts";
 import { IconButton } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
@@ -21,7 +21,7 @@ interface Device {
 }
 
 async function devices(): Promise<readonly Device[]> {
-  const { data } = await ask({ method: "GET", path: "sys/audit", command: "vault audit list -detailed" });
+  const { data } = await send({ method: "GET", path: "sys/audit", command: "vault audit list -detailed" });
   return Object.entries(data).map(([path, info]) => {
     const { type, options } = objectOf(info);
     const { file_path, address, tag } = objectOf(options);
@@ -35,7 +35,7 @@ export function Audit() {
   const remove = (path: string): Promise<void> =>
     removal.run(async () => {
       if (!(await confirmed(fill(t.disableAuditQuestion, { path }), t.disable))) return;
-      await ask({ method: "DELETE", path: `sys/audit/${path.replace(/\/$/, "")}` });
+      await send({ method: "DELETE", path: `sys/audit/${path.replace(/\/$/, "")}` });
       reload();
     });
   return (
@@ -75,7 +75,7 @@ function NewDevice({ onDone }: { onDone(): void }) {
   const [target, setTarget] = useState("");
   const submit = async (): Promise<void> => {
     const body = { type, options: { [KINDS[type]]: target } };
-    await ask({ method: "POST", path: `sys/audit/${path}`, body });
+    await send({ method: "POST", path: `sys/audit/${path}`, body });
     setTarget("");
     onDone();
   };

@@ -1,7 +1,7 @@
 // The current state of the cluster.
 
 import { shellWord } from "#lib/base/shell-word.ts";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { currentAddress, shownAddress } from "../../api/nodes.ts";
 import { hasStatus } from "../../api/read.ts";
 import { session } from "../../api/session.ts";
@@ -24,7 +24,7 @@ import { SealedOthers } from "../start/sealed-others.tsx";
 import { Audit } from "./audit.tsx";
 import { Charts } from "./chart.tsx";
 import { Clients } from "./clients.tsx";
-import { Ending } from "./expiring.tsx";
+import { Expiring } from "./expiring.tsx";
 import { Failover } from "./failover.tsx";
 import { Leases } from "./leases.tsx";
 import { NodeTable } from "./node-table.tsx";
@@ -106,7 +106,7 @@ export const OF_CLUSTER: readonly Destination[] = [
   },
   { text: "refusedLately", icon: "eye", to: "", needs: { at: ACTIVITY, to: SEES_ACTIVITY } },
   { text: "newRights", icon: "eye", to: "", needs: { at: ACTIVITY, to: SEES_ACTIVITY } },
-  { text: "ending", icon: "certificate", to: "cluster/ending/", hint: "endingHint", Screen: Ending },
+  { text: "ending", icon: "certificate", to: "cluster/ending/", hint: "endingHint", Screen: Expiring },
   {
     text: "audit",
     icon: "policy",
@@ -184,18 +184,18 @@ function ClusterMenu({ nodes, state, run }: ClusterMenuProps) {
     const leader = nodes.find(({ isLeader }) => isLeader)?.id ?? "";
     const question = nodes.length === 1 ? t.stepDownAlone : fill(t.stepDownQuestion, { leader });
     if (!(await confirmed(question, t.stepDown))) return;
-    await ask({ method: "POST", path: "sys/step-down", command: "vault operator step-down" });
+    await send({ method: "POST", path: "sys/step-down", command: "vault operator step-down" });
   };
   const moveTo = async (site: string): Promise<void> => {
     if (!(await confirmed(fill(t.moveSiteQuestion, { site }), fill(t.moveSite, { site })))) return;
     const command = `coffer operator site move ${shellWord(site)}`;
-    await ask({ method: "POST", path: "sys/site/move", body: { site }, command });
+    await send({ method: "POST", path: "sys/site/move", body: { site }, command });
   };
   const seal = async (): Promise<void> => {
     const address = currentAddress();
     const id = nodes.find(({ from }) => from === address)?.id ?? shownAddress(address);
     if (!(await confirmed(sealQuestion(id, nodes, state), t.seal))) return;
-    await ask({ method: "POST", path: "sys/seal", command: "vault operator seal" });
+    await send({ method: "POST", path: "sys/seal", command: "vault operator seal" });
     await checkNode();
   };
   return (

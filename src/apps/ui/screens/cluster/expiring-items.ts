@@ -1,5 +1,5 @@
 // Collects everything that expires or needs rotation: certificates, keys, passwords, secrets.
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { type JsonObject, listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { orEmpty } from "../../api/read.ts";
 import { knownMounts } from "../../state/mounts.ts";
@@ -43,7 +43,7 @@ async function certificatesOf(mount: string, signal: AbortSignal): Promise<reado
   for (let after: string | undefined = ""; after !== undefined; ) {
     const query = { limit: String(PAGE), ...(after !== "" && { after }) };
     const path = `${mount}certs/ending`;
-    const data = await orEmpty(ask({ method: "LIST", path, query, signal, isQuiet: true }));
+    const data = await orEmpty(send({ method: "LIST", path, query, signal, isQuiet: true }));
     const [serials, info] = [textsOf(data.keys), objectOf(data.key_info)];
     found.push(...serials.flatMap((serial) => certificateOf(mount, serial, objectOf(info[serial]))));
     after = serials.length < PAGE ? undefined : serials.at(-1);
@@ -122,7 +122,7 @@ export async function* partsOfSecrets(
   for (let after: string | undefined; after !== ""; ) {
     const query = { ...more(), ...(after !== undefined && { after }) };
     const path = "sys/internal/ui/secrets";
-    const data = await orEmpty(ask({ method: "GET", path, query, signal, isBackground: true }));
+    const data = await orEmpty(send({ method: "GET", path, query, signal, isBackground: true }));
     after = textOf(data.next);
     signal.throwIfAborted();
     const mounts = Object.entries(objectOf(data.mounts)).map(
@@ -165,7 +165,7 @@ function kindOf(kind: string): RotatedKind {
 
 /** Sorted by age, oldest first. */
 export async function keptCredentials(): Promise<readonly KeptCredential[]> {
-  const data = await orEmpty(ask({ method: "GET", path: "sys/internal/ui/credentials", isQuiet: true }));
+  const data = await orEmpty(send({ method: "GET", path: "sys/internal/ui/credentials", isQuiet: true }));
   const all = listOf(data.credentials).map((given): KeptCredential => {
     const { mount, mount_type, kind, name, changed, next_change, is_refused, renew } = objectOf(given);
     const own = CLUSTERS_OWN[textOf(kind)];

@@ -25,7 +25,7 @@ const SOON_MS = 7 * DAY_MS;
 /** A common maximum age for passwords. */
 const OLD_MS = 90 * DAY_MS;
 
-export function Ending() {
+export function Expiring() {
   const kept = useLoaded(keptCredentials, []);
   const [found, setFound] = useState<DatedSecrets>({ items: [], old: [], checked: 0 });
   const secrets = useLoaded((signal) => datedSecrets(signal, setFound), []);
@@ -53,7 +53,7 @@ export function Ending() {
         />
       )}
       <UnusedTokens />
-      <AbsentPeople />
+      <AbsentUsers />
     </>
   );
 }
@@ -61,7 +61,7 @@ export function Ending() {
 const ABSENT_MS = 90 * DAY_MS;
 
 /** Their screens can disable or delete them. */
-function AbsentPeople() {
+function AbsentUsers() {
   const { value } = useIdentities("entity");
   // Others may not list them.
   if (!value) return null;
@@ -101,7 +101,7 @@ function ExpiringList({ found: { items, checked }, secrets }: ExpiringListProps)
   return (
     <>
       {(all.length > 0 || isWhole) && (
-        <NameList items={all.map(endingItem)} label={t.endingFirst} icon="secret" empty={t.noneEndsSoon} />
+        <NameList items={all.map(expiringItem)} label={t.endingFirst} icon="secret" empty={t.noneEndsSoon} />
       )}
       <Failure error={certificates.error ?? secrets.error} />
       {!isWhole && checked === 0 && <Waiting />}
@@ -114,7 +114,7 @@ function ExpiringList({ found: { items, checked }, secrets }: ExpiringListProps)
   );
 }
 
-export function endingItem({ name, kind, to, owner, ends }: ExpiringItem): NamedItem {
+export function expiringItem({ name, kind, to, owner, ends }: ExpiringItem): NamedItem {
   const isSoon = Date.parse(ends) - Date.now() < SOON_MS;
   return {
     name,

@@ -2,7 +2,7 @@
 // login screen too, and takes a prepared token or the keys of their holders.
 import { useState } from "preact/hooks";
 import { pastedKey } from "#lib/base/pasted-key.ts";
-import { type ApiResponse, ask } from "../../api/client.ts";
+import { type ApiResponse, send } from "../../api/client.ts";
 import { isObject, type JsonObject, numberOf, textOf } from "../../api/json.ts";
 import { currentAddress } from "../../api/nodes.ts";
 import { session } from "../../api/session.ts";
@@ -43,7 +43,7 @@ export function Failover() {
 /** Whether the site of the node that this page asks follows another one, and hears nobody there. */
 async function hearsNoLeader(): Promise<boolean> {
   const query = { drsecondarycode: "200", haunhealthycode: "200", standbycode: "200", sealedcode: "200" };
-  const { data } = await ask({
+  const { data } = await send({
     method: "GET",
     path: "sys/health",
     query,
@@ -61,14 +61,14 @@ async function hearsNoLeader(): Promise<boolean> {
 function callerWith(token: string): Caller {
   const here = { path: PATH, address: currentAddress(), at: "", token };
   return (lost) =>
-    ask(lost ? { ...here, method: "POST", body: { lost }, command: COMMAND } : { ...here, method: "GET" });
+    send(lost ? { ...here, method: "POST", body: { lost }, command: COMMAND } : { ...here, method: "GET" });
 }
 
 function callerWithKeys(keys: readonly string[]): Caller {
   const here = { path: `${PATH}/with-keys`, address: currentAddress(), at: "", token: "" };
   const command = `${COMMAND} -keys`;
   return (lost) =>
-    ask({ ...here, method: "POST", body: { keys, ...(lost ? { lost } : { look: true }) }, command });
+    send({ ...here, method: "POST", body: { keys, ...(lost ? { lost } : { look: true }) }, command });
 }
 
 function Identification({ onCaller }: { onCaller(call: Caller): Promise<void> }) {

@@ -2,9 +2,9 @@
 
 import { useMemo } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
-import { type ApiResponse, ask } from "../../api/client.ts";
+import { type ApiResponse, send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
-import { askForList, hasStatus } from "../../api/read.ts";
+import { fetchList, hasStatus } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { crumbsOf, Head } from "../../parts/crumbs.tsx";
@@ -36,7 +36,7 @@ const PAGE = 1000;
 async function readPart(path: string, after: string): Promise<PartOfList<PickItem>> {
   const query = { limit: String(PAGE), ...(after !== "" && { after }) };
   const read = (method: "SCAN" | "LIST"): Promise<JsonObject> =>
-    askForList({ method, path: `sys/leases/lookup/${path}`, query });
+    fetchList({ method, path: `sys/leases/lookup/${path}`, query });
   const data = await read("SCAN").catch((error: unknown) => {
     // Vault's policies have no such capability: they allow one folder after the other.
     if (hasStatus(error, 403)) return read("LIST");
@@ -89,11 +89,11 @@ function LeaseFolder({ path }: { path: string }) {
     ending.run(async () => {
       if (!(await confirmed(fill(t.revokeAllQuestion, { path }), t.revokeAll))) return;
       const command = `vault lease revoke -prefix ${shellWord(path)}`;
-      await ask({ method: "POST", path: `sys/leases/revoke-prefix/${path.replace(/\/$/, "")}`, command });
+      await send({ method: "POST", path: `sys/leases/revoke-prefix/${path.replace(/\/$/, "")}`, command });
       found.reload();
     });
   const revoke = (lease_id: string): Promise<unknown> =>
-    ask({ method: "POST", path: "sys/leases/revoke", body: { lease_id } });
+    send({ method: "POST", path: "sys/leases/revoke", body: { lease_id } });
   return (
     <>
       <Head
@@ -145,14 +145,14 @@ function Lease({ id }: { id: string }) {
   const renew = (): Promise<void> =>
     run(async () => {
       const command = `vault lease renew ${shellWord(id)}`;
-      await ask({ method: "POST", path: "sys/leases/renew", body: { lease_id: id }, command });
+      await send({ method: "POST", path: "sys/leases/renew", body: { lease_id: id }, command });
       found.reload();
     });
   const revoke = (): Promise<void> =>
     run(async () => {
       if (!(await confirmed(fill(t.revokeLeaseQuestion, { id }), t.revoke))) return;
       const command = `vault lease revoke ${shellWord(id)}`;
-      await ask({ method: "POST", path: "sys/leases/revoke", body: { lease_id: id }, command });
+      await send({ method: "POST", path: "sys/leases/revoke", body: { lease_id: id }, command });
       go(addressOf(`cluster/leases/${id.slice(0, id.lastIndexOf("/") + 1)}`));
     });
   const data = found.value?.data;
@@ -176,5 +176,5 @@ function Lease({ id }: { id: string }) {
 
 function look(id: string): Promise<ApiResponse> {
   const command = `vault lease lookup ${shellWord(id)}`;
-  return ask({ method: "POST", path: "sys/leases/lookup", body: { lease_id: id }, command });
+  return send({ method: "POST", path: "sys/leases/lookup", body: { lease_id: id }, command });
 }

@@ -1,6 +1,6 @@
 // The members of the cluster with their state and load.
 import { shellWord } from "#lib/base/shell-word.ts";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { Button, IconButton } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { May } from "../../parts/may.tsx";
@@ -153,5 +153,5 @@ async function remove({ id, isVoter }: ClusterNode, nodes: readonly ClusterNode[
   const values = { id, nodes: nodes.length - 1, tolerance: Math.max(0, Math.ceil(voters / 2) - 1) };
   if (!(await confirmed(fill(t.removeNodeQuestion, values), t.removeNode))) return;
   const command = `vault operator raft remove-peer ${shellWord(id)}`;
-  await ask({ method: "POST", path: "sys/storage/raft/remove-peer", body: { server_id: id }, command });
+  await send({ method: "POST", path: "sys/storage/raft/remove-peer", body: { server_id: id }, command });
 }

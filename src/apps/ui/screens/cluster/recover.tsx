@@ -3,9 +3,9 @@
 
 import { useState } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { objectOf, textOf, textsOf } from "../../api/json.ts";
-import { askForList } from "../../api/read.ts";
+import { fetchList } from "../../api/read.ts";
 import { uploadFile } from "../../api/transfer-file.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
@@ -28,9 +28,9 @@ interface Loaded {
 }
 
 async function loadedSnapshot(): Promise<Loaded | "none"> {
-  const [id] = textsOf((await askForList({ method: "LIST", path: LOADED })).keys);
+  const [id] = textsOf((await fetchList({ method: "LIST", path: LOADED })).keys);
   if (id === undefined) return "none";
-  const { data } = await ask({ method: "GET", path: `${LOADED}/${id}` });
+  const { data } = await send({ method: "GET", path: `${LOADED}/${id}` });
   return { id, expires: textOf(data.expires_at), problem: textOf(data.error) };
 }
 
@@ -84,7 +84,7 @@ interface Difference {
 }
 
 async function differences(id: string, path: string): Promise<readonly Difference[]> {
-  const { data } = await ask({ method: "GET", path: `${LOADED}/${id}/compare`, query: { path } });
+  const { data } = await send({ method: "GET", path: `${LOADED}/${id}/compare`, query: { path } });
   if (data.deleted_mount) return [{ path: textOf(data.deleted_mount), text: t.deletedSince, isThere: true }];
   const changed = Object.entries(objectOf(data.changed));
   return [
@@ -104,7 +104,7 @@ async function recover(id: string, { path, isChanged }: Difference): Promise<boo
   if (isChanged && !(await confirmed(fill(t.replaceValueQuestion, { name: path }), t.replaceValue)))
     return false;
   const command = `vault recover ${shellWord(path)}`;
-  await ask({ method: "POST", path, query: { recover_snapshot_id: id }, command });
+  await send({ method: "POST", path, query: { recover_snapshot_id: id }, command });
   return true;
 }
 
@@ -128,7 +128,7 @@ function Compare({ loaded, onUnloaded }: { loaded: Loaded; onUnloaded(): void })
     });
   const unload = () =>
     run(async () => {
-      await ask({ method: "DELETE", path: `${LOADED}/${id}` });
+      await send({ method: "DELETE", path: `${LOADED}/${id}` });
       onUnloaded();
     });
   return (

@@ -1,6 +1,6 @@
 // Saves and restores snapshots, with progress, and shows their schedules with the age of the newest.
 import { useEffect, useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { textOf, textsOf } from "../../api/json.ts";
 import { dataAt, orEmpty } from "../../api/read.ts";
 import { downloadFile, forgetDownload, uploadFile } from "../../api/transfer-file.ts";
@@ -90,7 +90,7 @@ interface Schedule {
 }
 
 export async function schedules(): Promise<readonly Schedule[]> {
-  const data = await orEmpty(ask({ method: "LIST", path: `${AUTO}/config`, isQuiet: true }));
+  const data = await orEmpty(send({ method: "LIST", path: `${AUTO}/config`, isQuiet: true }));
   return await Promise.all(
     textsOf(data.keys).map(async (name) => {
       const status = await dataAt(`${AUTO}/status/${name}`);

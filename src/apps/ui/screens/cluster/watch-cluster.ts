@@ -1,7 +1,7 @@
 // The members of the cluster, as seen by the leader and by this browser: a broken connection shows a node's
 // failure before the leader notices it.
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { numberOf, objectOf, textOf } from "../../api/json.ts";
 import { addressOfNode, contacts, expectNodes, withoutContactMs } from "../../api/nodes.ts";
 import { hasStatus } from "../../api/read.ts";
@@ -62,7 +62,7 @@ function withOwnContact(node: ClusterNode): ClusterNode {
 }
 
 export async function readCluster(): Promise<ClusterView> {
-  const { data } = await ask({
+  const { data } = await send({
     method: "GET",
     path: "sys/storage/raft/autopilot/state",
     isQuiet: true,

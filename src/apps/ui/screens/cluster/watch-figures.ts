@@ -1,5 +1,5 @@
 // Reads the metrics of all nodes repeatedly and keeps those of the last minutes.
-import { ApiError, ask } from "../../api/client.ts";
+import { ApiError, send } from "../../api/client.ts";
 import { memberAddresses } from "../../api/nodes.ts";
 import { hasStatus } from "../../api/read.ts";
 import { Store, useStore } from "../../state/store.ts";
@@ -35,7 +35,7 @@ export function useFigures(): History {
 async function readNode(address: string): Promise<Figures | "forbidden" | "sealed" | undefined> {
   const query = { format: "prometheus" };
   try {
-    const { text } = await ask({
+    const { text } = await send({
       method: "GET",
       path: "sys/metrics",
       query,

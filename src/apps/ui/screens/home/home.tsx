@@ -14,10 +14,10 @@ import { useStore } from "../../state/store.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { LatestActivity } from "../activity/activity-list.tsx";
-import { endingItem } from "../cluster/expiring.tsx";
+import { expiringItem } from "../cluster/expiring.tsx";
 import { EngineList, useCreation } from "../secrets/engines.tsx";
 import { FirstSteps } from "../start/first-steps.tsx";
-import { readLately } from "./recent.ts";
+import { readRecent } from "./recent.ts";
 import { readWatched } from "./watched.ts";
 
 export function Home() {
@@ -34,7 +34,7 @@ export function Home() {
       <OwnSecrets />
       <NamespaceLinks />
       <WatchedParts />
-      <LatelyParts />
+      <RecentParts />
       <LatestActivity title={t.refusedLately} kind="refused" />
       <LatestActivity title={t.newRights} kind="rights,root-tokens" />
     </>
@@ -58,11 +58,11 @@ function WatchedParts() {
   );
 }
 
-function LatelyParts() {
-  const { ending = [], changes = [] } = useLoaded(readLately, []).value ?? {};
+function RecentParts() {
+  const { ending = [], changes = [] } = useLoaded(readRecent, []).value ?? {};
   return (
     <>
-      <Items title={t.endingSoon} items={ending.map(endingItem)} />
+      <Items title={t.endingSoon} items={ending.map(expiringItem)} />
       <Items title={t.changedLately} items={changes} />
     </>
   );

@@ -12,22 +12,22 @@ import {
   partsOfSecrets,
 } from "../cluster/expiring-items.ts";
 
-interface Lately {
+interface Recent {
   readonly ending: readonly ExpiringItem[];
   readonly changes: readonly NamedItem[];
 }
 
 const DAY_MS = 86_400_000;
 const SOON_MS = 30 * DAY_MS;
-const LATELY_MS = 7 * DAY_MS;
+const RECENT_MS = 7 * DAY_MS;
 const FRESH_MS = 300_000;
 /** Of some thousand secrets each: whoever has more looks at "Expiry and rotation", where all of them are. */
 const MAX_PARTS = 10;
 const MAX_SHOWN = 12;
 
-let known: { readonly of: string; readonly atMs: number; readonly lately: Lately } | undefined;
+let known: { readonly of: string; readonly atMs: number; readonly lately: Recent } | undefined;
 
-export async function readLately(signal: AbortSignal): Promise<Lately> {
+export async function readRecent(signal: AbortSignal): Promise<Recent> {
   const of = `${namespace.value} ${session.value?.token}`;
   if (known?.of === of && performance.now() - known.atMs < FRESH_MS) return known.lately;
   const certificates = expiringCertificates(signal).catch(() => []);
@@ -47,7 +47,7 @@ async function readSecrets(signal: AbortSignal) {
   const ending: ExpiringItem[] = [];
   let changes: readonly Change[] = [];
   let parts = 0;
-  const begin = new Date(Date.now() - LATELY_MS).toISOString();
+  const begin = new Date(Date.now() - RECENT_MS).toISOString();
   // Only later changes than those that were found can still be shown.
   const since = (): string => changes[MAX_SHOWN - 1]?.time ?? begin;
   for await (const { mounts } of partsOfSecrets(signal, () => ({ changed_since: since() }))) {

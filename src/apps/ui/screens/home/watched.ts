@@ -1,6 +1,6 @@
 // What those who look after the cluster want to know first: requests that wait for them, what is out of
 // order, and the state of nodes and snapshots. Each part is read only with the right to it.
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { listOf, objectOf, textOf } from "../../api/json.ts";
 import { orEmpty } from "../../api/read.ts";
 import type { NamedItem } from "../../parts/name-list.tsx";
@@ -45,7 +45,7 @@ async function waitingApprovals(): Promise<readonly NamedItem[]> {
   const found = brokers.map(async ({ path }): Promise<readonly NamedItem[]> => {
     const list = `${path}approvals`;
     if (!(await isAllowed(list, ["list"]))) return [];
-    const data = await orEmpty(ask({ method: "LIST", path: list, isQuiet: true }));
+    const data = await orEmpty(send({ method: "LIST", path: list, isQuiet: true }));
     return Object.entries(objectOf(data.key_info)).flatMap(([id, given]) => {
       const info = objectOf(given);
       const tag = { text: t.waits, kind: "bad" } as const;
@@ -60,7 +60,7 @@ async function waitingApprovals(): Promise<readonly NamedItem[]> {
 async function findingsOfNodes(): Promise<readonly NamedItem[]> {
   const path = "sys/verification";
   if (!(await isAllowed(path, ["read"]))) return [];
-  const data = await orEmpty(ask({ method: "GET", path, isQuiet: true }));
+  const data = await orEmpty(send({ method: "GET", path, isQuiet: true }));
   return listOf(data.findings).flatMap((given): NamedItem[] => {
     const { status, concerns, message, advice } = objectOf(given);
     if (status !== "fail" && status !== "warn") return [];

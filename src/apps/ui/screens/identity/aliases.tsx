@@ -1,6 +1,6 @@
 // The aliases of an entity or group: its names in the auth methods.
 import { useEffect, useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { IconButton } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Choice, Field } from "../../parts/field.tsx";
@@ -34,7 +34,7 @@ export function Aliases({ kind, id, aliases, title, empty, most, onChange }: Ali
     run(async () => {
       const name = aliasText(alias);
       if (!(await confirmed(fill(t.removeAliasQuestion, { name }), t.remove))) return;
-      await ask({ method: "DELETE", path: `identity/${kind}-alias/id/${alias.id}` });
+      await send({ method: "DELETE", path: `identity/${kind}-alias/id/${alias.id}` });
       onChange();
     });
   const addText = kind === "group" ? t.add : t.newAlias;
@@ -93,7 +93,7 @@ function NewAlias({ kind, id, onDone, onCancel }: NewAliasProps) {
   const mount_accessor = accessor || methods[0]?.accessor || "";
   const submit = async (): Promise<void> => {
     const body = { name, mount_accessor, canonical_id: id };
-    await ask({ method: "POST", path: `identity/${kind}-alias`, body });
+    await send({ method: "POST", path: `identity/${kind}-alias`, body });
     onDone();
   };
   return (

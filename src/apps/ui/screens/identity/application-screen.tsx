@@ -1,5 +1,5 @@
 // What an application needs to let people log in here, and who they are.
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
 import { Link } from "../../parts/link.tsx";
@@ -81,8 +81,8 @@ function WhoMayLogIn({ name, assignments }: { name: string; assignments: readonl
     const body = { [FIELDS[kind]]: ids };
     if (own === undefined) {
       const assignments = [await assign(name, body)];
-      await ask({ method: "POST", path: `${OIDC}client/${name}`, body: { assignments } });
-    } else await ask({ method: "POST", path: `${OIDC}assignment/${own}`, body });
+      await send({ method: "POST", path: `${OIDC}client/${name}`, body: { assignments } });
+    } else await send({ method: "POST", path: `${OIDC}assignment/${own}`, body });
     assignment.reload();
     announceChange();
   };

@@ -1,5 +1,5 @@
 // Sets up applications that use this server as OpenID Connect provider.
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { type JsonObject, textsOf } from "../../api/json.ts";
 import { dataAt, namesAt, unless } from "../../api/read.ts";
 
@@ -38,7 +38,7 @@ export async function createApplication(wanted: Wanted): Promise<void> {
     key,
     client_type: isPublic ? "public" : "confidential",
   };
-  await ask({ method: "POST", path: `${OIDC}client/${name}`, body, open: Object.keys(body) });
+  await send({ method: "POST", path: `${OIDC}client/${name}`, body, open: Object.keys(body) });
 }
 
 /** Never changes an assignment that other applications may use. @returns the name of the new one */
@@ -46,7 +46,7 @@ export async function assign(name: string, body: JsonObject): Promise<string> {
   const taken = await namesAt(`${OIDC}assignment`);
   let free = name;
   for (let number = 2; taken.includes(free); number++) free = `${name}-${number}`;
-  await ask({ method: "POST", path: `${OIDC}assignment/${free}`, body });
+  await send({ method: "POST", path: `${OIDC}assignment/${free}`, body });
   return free;
 }
 
@@ -58,7 +58,7 @@ async function offerProfile(): Promise<void> {
   const offered = textsOf(data.scopes_supported);
   if (offered.includes(PROFILE)) return;
   if (!(await unless([404], dataAt(scope))))
-    await ask({ method: "POST", path: scope, body: { template: CLAIMS }, open: ["template"] });
+    await send({ method: "POST", path: scope, body: { template: CLAIMS }, open: ["template"] });
   const body = { scopes_supported: [...offered, PROFILE] };
-  await ask({ method: "POST", path: provider, body, open: Object.keys(body) });
+  await send({ method: "POST", path: provider, body, open: Object.keys(body) });
 }

@@ -1,6 +1,6 @@
 // An entity: its aliases, policies and groups.
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { type JsonObject, listOf, textOf, textsOf } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
@@ -35,7 +35,7 @@ export function EntityScreen({ path, data, onChange }: IdentityScreenProps) {
     run(async () => {
       if (disabled && !(await confirmed(fill(t.disableEntityQuestion, { name }), t.disableEntity))) return;
       const body = { disabled };
-      await ask({ method: "POST", path: `identity/entity/id/${id}`, body, isRepeatable: true });
+      await send({ method: "POST", path: `identity/entity/id/${id}`, body, isRepeatable: true });
       onChange();
     });
   const change = (group: string, isMember: boolean): Promise<void> =>
@@ -111,7 +111,7 @@ function Merge({ id, name, onDone, onClose }: MergeProps) {
     run(async () => {
       if (!(await confirmed(fill(t.mergeQuestion, { other: displayName(other), name }), t.mergeNow))) return;
       const body = { from_entity_ids: [other.id], to_entity_id: id };
-      await ask({ method: "POST", path: "identity/entity/merge", body });
+      await send({ method: "POST", path: "identity/entity/merge", body });
       onDone();
       onClose();
     });

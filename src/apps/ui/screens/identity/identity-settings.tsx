@@ -2,7 +2,7 @@
 // name, policies and metadata with the form for changing them.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
@@ -42,7 +42,7 @@ export function IdentityHead({ kind, id, name, text, children }: IdentityHeadPro
   const remove = (): Promise<void> =>
     run(async () => {
       if (!(await confirmed(fill(question, { name }), t.delete))) return;
-      await ask({ method: "DELETE", path });
+      await send({ method: "DELETE", path });
       go(addressOf(list));
     });
   const above = [[t.access, "access/"] as const, [title, list] as const];
@@ -63,14 +63,14 @@ export function IdentityHead({ kind, id, name, text, children }: IdentityHeadPro
   );
 }
 
-interface PersonSettingsProps {
+interface EntitySettingsProps {
   kind: Kind;
   data: JsonObject;
   /** @param name the possibly changed name */
   onChange(name: string): void;
 }
 
-export function IdentitySettings({ kind, data, onChange }: PersonSettingsProps) {
+export function IdentitySettings({ kind, data, onChange }: EntitySettingsProps) {
   const [isChanging, setChanging] = useState(false);
   const id = textOf(data.id);
   if (isChanging) {

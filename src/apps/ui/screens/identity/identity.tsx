@@ -1,7 +1,7 @@
 // The lists of entities and groups, and the screen of each of them, of second factors and of applications.
 // All other paths of identity/ use the generic screens.
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { Head } from "../../parts/crumbs.tsx";
 import { AddButton } from "../../parts/may.tsx";
 import { NameList } from "../../parts/name-list.tsx";
@@ -16,7 +16,7 @@ import { Applications } from "./applications.tsx";
 import { EntityScreen } from "./entity-screen.tsx";
 import { GroupScreen } from "./group-screen.tsx";
 import { IdentityHead } from "./identity-settings.tsx";
-import { SecondFactors } from "./mfa.tsx";
+import { MfaMethods } from "./mfa.tsx";
 import { displayName, type Kind, otherNames, useIdentities } from "./names.ts";
 
 export function IdentityScreen({ segments }: { segments: readonly string[] }) {
@@ -27,7 +27,7 @@ export function IdentityScreen({ segments }: { segments: readonly string[] }) {
     const path = `identity/${kind}/${by}/${name}`;
     return <Identity key={path} kind={kind} path={path} />;
   }
-  if (kind === "mfa" && !by) return <SecondFactors />;
+  if (kind === "mfa" && !by) return <MfaMethods />;
   const isOfClients = kind === "oidc" && (!by || by === "client");
   if (isOfClients && name === "") return <Applications />;
   return (
@@ -38,7 +38,7 @@ export function IdentityScreen({ segments }: { segments: readonly string[] }) {
 }
 
 function Identity({ kind, path }: { kind: Kind; path: string }) {
-  const { value, error, reload } = useLoaded(async () => (await ask({ method: "GET", path })).data, [path]);
+  const { value, error, reload } = useLoaded(async () => (await send({ method: "GET", path })).data, [path]);
   const Screen = kind === "entity" ? EntityScreen : GroupScreen;
   if (value) return <Screen path={path} data={value} onChange={reload} />;
   return (

@@ -2,7 +2,7 @@
 // whole lists, so the group is read first, and again if somebody else was faster.
 import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
-import { ask, isConflict } from "../../api/client.ts";
+import { isConflict, send } from "../../api/client.ts";
 import { numberOf, textsOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
 import { Button, IconButton } from "../../parts/button.tsx";
@@ -156,7 +156,7 @@ export async function changeMembers(
     const others = textsOf(data[field]).filter((one) => one !== id);
     const body = { [field]: isMember ? [...others, id] : others, cas: numberOf(data.modify_index) };
     try {
-      await ask({ method: "POST", path, body, isRepeatable: true });
+      await send({ method: "POST", path, body, isRepeatable: true });
       return others.length !== known.size || others.some((one) => !known.has(one));
     } catch (error) {
       if (!isConflict(error) || tries === MAX_TRIES) throw error;

@@ -1,7 +1,7 @@
 // Second factors: which logins require one, and the authenticator app of an entity.
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
-import { type ApiResponse, ask } from "../../api/client.ts";
+import { type ApiResponse, send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { Button, IconButton } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
@@ -29,7 +29,7 @@ async function methodId(): Promise<string> {
   const [known] = Object.keys(await infoOf(METHODS));
   if (known) return known;
   const body = { method_name: "app", issuer: "Coffer" };
-  return textOf((await ask({ method: "POST", path: METHODS, body })).data.method_id);
+  return textOf((await send({ method: "POST", path: METHODS, body })).data.method_id);
 }
 
 interface Service {
@@ -46,7 +46,7 @@ async function servicesSetUp(): Promise<readonly Service[]> {
   });
 }
 
-export function SecondFactors() {
+export function MfaMethods() {
   const rules = useLoaded(() => infoOf(RULES), []);
   const services = useLoaded(servicesSetUp, []).value ?? [];
   const groups = useIdentities("group").value;
@@ -58,7 +58,7 @@ export function SecondFactors() {
   const remove = (name: string): Promise<void> =>
     removal.run(async () => {
       if (!(await confirmed(fill(t.deleteQuestion, { path: name }), t.delete))) return;
-      await ask({ method: "DELETE", path: `${RULES}/${name}` });
+      await send({ method: "DELETE", path: `${RULES}/${name}` });
       rules.reload();
     });
   return (
@@ -130,7 +130,7 @@ function NewRule({ logins, groups, services, nameOf, onDone }: NewRuleProps) {
     if (!(await confirmed(question, t.askCodes))) return;
     const whose = { auth_method_accessors: atLogins, identity_group_ids: ofGroups };
     const body = { mfa_method_ids: [service?.id ?? (await methodId())], ...whose };
-    await ask({ method: "POST", path: `${RULES}/${name}`, body, isRepeatable: true });
+    await send({ method: "POST", path: `${RULES}/${name}`, body, isRepeatable: true });
     setLogins([]);
     setGroups([]);
     onDone();
@@ -179,11 +179,11 @@ export function AuthenticatorApp({ id, name }: { id: string; name: string }) {
     run(async () => {
       const body = { method_id: await methodId(), entity_id: id };
       const generate = (): Promise<ApiResponse> =>
-        ask({ method: "POST", path: `${METHODS}/admin-generate`, body });
+        send({ method: "POST", path: `${METHODS}/admin-generate`, body });
       let made = await generate();
       if (textOf(made.data.url) === "") {
         if (!(await confirmed(fill(t.replaceAppQuestion, { name }), t.newKey))) return;
-        await ask({ method: "POST", path: `${METHODS}/admin-destroy`, body });
+        await send({ method: "POST", path: `${METHODS}/admin-destroy`, body });
         made = await generate();
       }
       setResponse(made);

@@ -1,7 +1,7 @@
 // Login for an application that uses this server as OpenID Connect provider: logs in if necessary and
 // redirects back.
 import { useEffect, useState } from "preact/hooks";
-import { ApiError, ask } from "../../api/client.ts";
+import { ApiError, send } from "../../api/client.ts";
 import { type JsonObject, textOf } from "../../api/json.ts";
 import { revokeUnlessKept, session } from "../../api/session.ts";
 import { Button } from "../../parts/button.tsx";
@@ -89,7 +89,7 @@ export function applicationIn({
 /** @throws ApiError 404 if the provider does not exist, so that the user does not log in for nothing */
 async function requireProvider({ provider }: Application): Promise<true> {
   const path = `identity/oidc/provider/${provider}/.well-known/openid-configuration`;
-  await ask({ method: "GET", path, token: "", isQuiet: true });
+  await send({ method: "GET", path, token: "", isQuiet: true });
   return true;
 }
 
@@ -104,7 +104,7 @@ const STAY = new Set(["invalid_client_id", "invalid_redirect_uri"]);
 async function responseFor({ provider, asked }: Application): Promise<string | "log in again"> {
   const path = `identity/oidc/provider/${provider}/authorize`;
   try {
-    const { data } = await ask({ method: "POST", path, body: asked, isQuiet: true });
+    const { data } = await send({ method: "POST", path, body: asked, isQuiet: true });
     return addressBack(asked, { code: textOf(data.code) });
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;

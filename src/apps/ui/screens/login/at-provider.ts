@@ -1,6 +1,6 @@
 // Logs in at an OpenID Connect provider in a popup window, so that this page keeps its state. The provider
 // redirects the popup to this page's origin, where it passes the response on.
-import { ApiError, type Ask, ask } from "../../api/client.ts";
+import { ApiError, type Call, send } from "../../api/client.ts";
 import { type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { withNamespace } from "../../state/namespace.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -39,7 +39,7 @@ export async function logInAtProvider({ at, mount, role, show, signal }: Login):
   const asked = { method: "POST", path: `${path}/auth_url`, token: "", at, isQuiet: true, signal } as const;
   const [redirect = "", ofVault] = redirectsTo(mount, at);
   const begin = (redirect_uri: string) =>
-    ask({ ...asked, body: { role, redirect_uri, client_nonce: nonce } }).then((response) => response.data);
+    send({ ...asked, body: { role, redirect_uri, client_nonce: nonce } }).then((response) => response.data);
   let data = await begin(redirect);
   if (!data.auth_url && ofVault !== undefined) data = await begin(ofVault);
   const address = textOf(data.auth_url);
@@ -52,7 +52,7 @@ export async function logInAtProvider({ at, mount, role, show, signal }: Login):
       )
     : brought(new URL(address).searchParams.get("state") ?? "", signal).then(async (query) => {
         const finish = { ...query, client_nonce: nonce };
-        return ask({ method: "GET", path: `${path}/callback`, query: finish, token: "", at, isQuiet: true });
+        return send({ method: "GET", path: `${path}/callback`, query: finish, token: "", at, isQuiet: true });
       });
   show({ address, code: textOf(data.user_code) });
   window.open(address, "_blank", "noopener,popup,width=520,height=720");
@@ -78,15 +78,15 @@ function brought(state: string, signal: AbortSignal): Promise<Query> {
 }
 
 async function poll(
-  asked: Pick<Ask, "path" | "body" | "at" | "signal">,
+  asked: Pick<Call, "path" | "body" | "at" | "signal">,
   firstSeconds: number,
-): ReturnType<typeof ask> {
+): ReturnType<typeof send> {
   let seconds = firstSeconds;
   for (;;) {
     await new Promise((resolve) => setTimeout(resolve, seconds * 1000));
     asked.signal?.throwIfAborted();
     try {
-      return await ask({ method: "POST", ...asked, token: "", isQuiet: true });
+      return await send({ method: "POST", ...asked, token: "", isQuiet: true });
     } catch (error) {
       const [pending] = (error instanceof ApiError && PENDING.exec(error.message)) || [];
       if (pending === undefined) throw error;

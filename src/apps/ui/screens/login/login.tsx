@@ -42,10 +42,10 @@ export function Login() {
     { value: OTHER, text: t.otherMethod },
   ];
   // Preselects the last auth method.
-  const { madeAt = "", username = "" } = session.value ?? {};
+  const { createdAt = "", username = "" } = session.value ?? {};
   const last = window.localStorage.getItem(STORAGE_KEY);
   const usual =
-    known.find(({ mount }) => madeAt.startsWith(`auth/${mount}/`)) ??
+    known.find(({ mount }) => createdAt.startsWith(`auth/${mount}/`)) ??
     known.find(({ mount }) => mount === last) ??
     known[0];
   const value = chosen ?? usual?.mount ?? OTHER;

@@ -2,7 +2,7 @@
 // require a second factor.
 import { isPlainDenial } from "#lib/base/permission-denied.ts";
 import type { LoginDescription } from "#sdk/logical/description.ts";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf } from "../../api/json.ts";
 import { hasStatus } from "../../api/read.ts";
 import { CATALOG } from "../../texts/catalog.ts";
@@ -43,7 +43,7 @@ export function tokenLogin(at: string): LoginMount {
 /** @param at a namespace */
 export async function findLoginMounts(at: string, signal: AbortSignal): Promise<readonly LoginMount[]> {
   const path = "sys/internal/ui/mounts";
-  const { data } = await ask({ method: "GET", path, token: "", at, signal, isQuiet: true });
+  const { data } = await send({ method: "GET", path, token: "", at, signal, isQuiet: true });
   const listed = Object.entries(objectOf(data.auth)).flatMap(([path, info]) => {
     const { type, description } = info as JsonObject;
     const method = METHODS.find((one) => one.type === type);
@@ -77,7 +77,7 @@ export async function logInAt(
       : undefined;
   try {
     const sent = nonce === undefined ? body : { ...body, nonce };
-    const { body: response } = await ask({ method: "POST", path, body: sent, token: "", at, isQuiet: true });
+    const { body: response } = await send({ method: "POST", path, body: sent, token: "", at, isQuiet: true });
     return objectOf(response.auth);
   } catch (error) {
     // There is no token yet.
@@ -90,7 +90,7 @@ export async function logInAt(
   }
 }
 
-const ASK_MS = 1000;
+const POLL_MS = 1000;
 
 /** Okta may show several numbers on the phone. @returns the nonce for the login */
 function showNumber(
@@ -101,9 +101,9 @@ function showNumber(
   const timer = setInterval(async () => {
     const asked = { method: "GET", path: `${path}/${nonce}`, token: "", at, isQuiet: true, signal } as const;
     // The login request reports errors.
-    const found = await ask(asked).catch(() => undefined);
+    const found = await send(asked).catch(() => undefined);
     if (found && !signal.aborted) onNumber(String(found.data.correct_answer));
-  }, ASK_MS);
+  }, POLL_MS);
   signal.addEventListener("abort", () => clearInterval(timer));
   return nonce;
 }
@@ -111,7 +111,7 @@ function showNumber(
 /** @param method name of the MFA method; may be empty */
 type AskCode = (method: string) => Promise<string>;
 
-interface SecondFactor {
+interface MfaMethod {
   /** The namespace of the login. */
   readonly at: string;
   readonly askCode: AskCode;
@@ -120,7 +120,7 @@ interface SecondFactor {
 }
 
 /** @param auth of the login's response. @returns the new token */
-export async function tokenOf(auth: JsonObject, { at, askCode, onPhone }: SecondFactor): Promise<string> {
+export async function tokenOf(auth: JsonObject, { at, askCode, onPhone }: MfaMethod): Promise<string> {
   const requirement = objectOf(auth.mfa_requirement);
   const id = textOf(requirement.mfa_request_id);
   if (id === "") return textOf(auth.client_token);
@@ -134,7 +134,7 @@ export async function tokenOf(auth: JsonObject, { at, askCode, onPhone }: Second
     codes[textOf(method.id)] = method.uses_passcode === false ? [] : [await askCode(textOf(method.name))];
   }
   const body = { mfa_request_id: id, mfa_payload: codes };
-  const response = await ask({
+  const response = await send({
     method: "POST",
     path: "sys/mfa/validate",
     body,

@@ -1,6 +1,6 @@
 // What programs do with secrets that they never see: who used which service, and requests that wait for a
 // person.
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { type JsonObject, listOf, objectOf, textOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
@@ -17,11 +17,11 @@ export function requestText({ method, host, path }: JsonObject): string {
 
 export function Decision({ mount, name: id }: PartProps) {
   const path = `${mount}approvals/${id}`;
-  const { value, error, reload } = useLoaded(async () => (await ask({ method: "GET", path })).data, [path]);
+  const { value, error, reload } = useLoaded(async () => (await send({ method: "GET", path })).data, [path]);
   const { isBusy, error: rejection, run } = useAction();
   const decide = (decision: "allow" | "deny") => (): Promise<void> =>
     run(async () => {
-      await ask({ method: "POST", path, body: { decision } });
+      await send({ method: "POST", path, body: { decision } });
       reload();
       announceChange();
     });

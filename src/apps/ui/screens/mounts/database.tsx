@@ -1,7 +1,7 @@
 // Databases: testing a connection, and the accounts of roles.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { type ApiResponse, ask } from "../../api/client.ts";
+import { type ApiResponse, send } from "../../api/client.ts";
 import { numberOf, textOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
@@ -22,7 +22,7 @@ export function DatabaseTest({ mount, name }: PartProps) {
   const test = (): Promise<void> =>
     run(async () => {
       setFine(false);
-      await ask({ method: "POST", path: `${mount}config/${name}`, body: { verify_connection: true } });
+      await send({ method: "POST", path: `${mount}config/${name}`, body: { verify_connection: true } });
       setFine(true);
     });
   return (
@@ -56,7 +56,7 @@ export function StaticAccount({ mount, name }: PartProps) {
   const rotate = (): Promise<void> =>
     run(async () => {
       if (!(await confirmed(fill(t.rotateQuestion, { name }), t.rotateNow))) return;
-      await ask({ method: "POST", path: `${mount}rotate-role/${name}` });
+      await send({ method: "POST", path: `${mount}rotate-role/${name}` });
       role.reload();
       announceChange();
     });
@@ -99,7 +99,7 @@ interface ReadPanelProps {
 /** For paths whose read creates something new: the request is sent only after a click. */
 function ReadPanel({ path, title, hint, action, children }: ReadPanelProps) {
   const [response, setResponse] = useState<ApiResponse | undefined>(undefined);
-  const read = async (): Promise<void> => setResponse(await ask({ method: "GET", path }));
+  const read = async (): Promise<void> => setResponse(await send({ method: "GET", path }));
   return (
     <Panel title={title} text={hint}>
       <ActionButton class="primary" text={action} act={read}>

@@ -9,7 +9,7 @@ import type { CollectionProps } from "../api/collection.tsx";
 import { Settings } from "../settings/settings.tsx";
 import { LastUses, requestText } from "./broker.tsx";
 import type { MountPageProps } from "./part-props.ts";
-import { EndingSoon } from "./pki.tsx";
+import { ExpiringSoon } from "./pki.tsx";
 import { SshAuthority } from "./ssh.tsx";
 import { QrCode } from "./totp.tsx";
 
@@ -40,7 +40,7 @@ const approval = (_id: string, info: JsonObject): ReturnType<NonNullable<List["t
 const FIRST: Readonly<Record<string, FunctionComponent<MountPageProps>>> = {
   broker: LastUses,
   config: Settings,
-  pki: EndingSoon,
+  pki: ExpiringSoon,
   ssh: SshAuthority,
 };
 

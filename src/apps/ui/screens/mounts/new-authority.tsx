@@ -1,7 +1,7 @@
 // The first CA of a pki mount: a root, an intermediate signed by another CA of this server, or one that is
 // brought along.
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { textOf, textsOf } from "../../api/json.ts";
 import { Choice, Field, optionsOf, Switch } from "../../parts/field.tsx";
 import { Link } from "../../parts/link.tsx";
@@ -63,18 +63,18 @@ async function createIntermediate({ mount, parent, name, ttl }: Wanted): Promise
   const names = { common_name: name };
   const key = { ...names, key_type: "ec" };
   const open = ["common_name", "key_type", "csr", "ttl", "issuer_name"];
-  const send = (path: string, body: object) => ask({ method: "POST", path, body, open });
-  const made = await send(`${mount}intermediate/generate/internal`, key);
+  const post = (path: string, body: object) => send({ method: "POST", path, body, open });
+  const made = await post(`${mount}intermediate/generate/internal`, key);
   const signing = { ...names, csr: textOf(made.data.csr), ttl };
-  const signed = await send(`${parent}issuer/default/sign-intermediate`, signing);
+  const signed = await post(`${parent}issuer/default/sign-intermediate`, signing);
   const take = `${mount}issuers/import/cert`;
   for (const [pem, issuer_name] of [
     [textOf(signed.data.certificate), "intermediate"],
     [textsOf(signed.data.ca_chain).join("\n"), parent.slice(0, -1).replaceAll("/", "-")],
   ]) {
-    const { data } = await send(take, { pem_bundle: pem });
+    const { data } = await post(take, { pem_bundle: pem });
     const [id] = textsOf(data.imported_issuers);
-    if (id) await ask({ method: "PATCH", path: `${mount}issuer/${id}`, body: { issuer_name } });
+    if (id) await send({ method: "PATCH", path: `${mount}issuer/${id}`, body: { issuer_name } });
   }
 }
 

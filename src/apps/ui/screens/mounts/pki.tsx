@@ -1,6 +1,6 @@
 // Certificates: those that expire soon, issuing one with its files, and revoking one.
 import { useState } from "preact/hooks";
-import { type ApiResponse, ask } from "../../api/client.ts";
+import { type ApiResponse, send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { hasStatus, listAt } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
@@ -22,7 +22,7 @@ import type { MountPageProps, PartProps } from "./part-props.ts";
 const SOON_MS = 7 * 24 * 3600 * 1000;
 
 /** For a mount without a CA. */
-export function EndingSoon({ mount, base }: MountPageProps) {
+export function ExpiringSoon({ mount, base }: MountPageProps) {
   const issuers = useLoaded(() => listAt(`${mount}issuers`), [mount]);
   const ending = useLoaded(() => listAt(`${mount}certs/ending`), [mount]);
   if (issuers.value && textsOf(issuers.value.keys).length === 0)
@@ -81,7 +81,7 @@ async function knownOf(mount: string, serial: string): Promise<JsonObject> {
 export function CertificateScreen({ mount, name: serial }: PartProps) {
   const known = useLoaded(() => knownOf(mount, serial), [mount, serial]);
   const found = useLoaded(
-    async () => (await ask({ method: "GET", path: `${mount}cert/${serial}` })).data,
+    async () => (await send({ method: "GET", path: `${mount}cert/${serial}` })).data,
     [mount, serial],
   );
   const { isBusy, error, run } = useAction();
@@ -90,7 +90,7 @@ export function CertificateScreen({ mount, name: serial }: PartProps) {
   const revoke = (): Promise<void> =>
     run(async () => {
       if (!(await confirmed(fill(t.revokeCertificateQuestion, { name }), t.revoke))) return;
-      await ask({ method: "POST", path: `${mount}revoke`, body: { serial_number: serial } });
+      await send({ method: "POST", path: `${mount}revoke`, body: { serial_number: serial } });
       found.reload();
     });
   return (

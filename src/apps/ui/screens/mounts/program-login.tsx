@@ -1,8 +1,8 @@
 // Credentials for AppRole: the role ID, and a new secret ID.
 import { useState } from "preact/hooks";
-import { type ApiResponse, ask } from "../../api/client.ts";
+import { type ApiResponse, send } from "../../api/client.ts";
 import { type JsonObject, numberOf, objectOf, textOf, textsOf } from "../../api/json.ts";
-import { askForList } from "../../api/read.ts";
+import { fetchList } from "../../api/read.ts";
 import { IconButton } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { CopyButton } from "../../parts/copy.tsx";
@@ -24,12 +24,12 @@ interface SecretIds {
 }
 
 async function secretIds(role: string): Promise<SecretIds> {
-  const accessors = textsOf((await askForList({ method: "LIST", path: `${role}/secret-id` })).keys);
+  const accessors = textsOf((await fetchList({ method: "LIST", path: `${role}/secret-id` })).keys);
   const path = `${role}/secret-id-accessor/lookup`;
   const asked = accessors.slice(0, MAX_SHOWN).map(async (accessor) => {
     const body = { secret_id_accessor: accessor };
     // It may have expired, or may not be readable.
-    const response = await ask({ method: "POST", path, body, isQuiet: true }).catch(() => undefined);
+    const response = await send({ method: "POST", path, body, isQuiet: true }).catch(() => undefined);
     return response?.data ?? body;
   });
   return { count: accessors.length, first: await Promise.all(asked) };
@@ -38,7 +38,7 @@ async function secretIds(role: string): Promise<SecretIds> {
 export function ProgramLogin({ mount, name }: PartProps) {
   const role = `${mount}role/${name}`;
   const id = useLoaded(
-    async () => textOf((await ask({ method: "GET", path: `${role}/role-id` })).data.role_id),
+    async () => textOf((await send({ method: "GET", path: `${role}/role-id` })).data.role_id),
     [role],
   );
   const ids = useLoaded(() => secretIds(role), [role]);
@@ -98,7 +98,7 @@ function IdList({ role, ids, onChange }: { role: string; ids: SecretIds; onChang
     run(async () => {
       if (!(await confirmed(fill(t.destroyIdQuestion, { accessor }), t.destroy))) return;
       const body = { secret_id_accessor: accessor };
-      await ask({ method: "POST", path: `${role}/secret-id-accessor/destroy`, body });
+      await send({ method: "POST", path: `${role}/secret-id-accessor/destroy`, body });
       onChange();
     });
   if (ids.count === 0) return <p class="muted">{t.noSecretIds}</p>;

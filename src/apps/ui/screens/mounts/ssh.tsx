@@ -1,5 +1,5 @@
 // SSH access: signs a key, or creates a one-time password.
-import { type ApiResponse, ask } from "../../api/client.ts";
+import { type ApiResponse, send } from "../../api/client.ts";
 import { textOf } from "../../api/json.ts";
 import { dataAt, unless } from "../../api/read.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
@@ -61,7 +61,7 @@ async function publicKey(mount: string): Promise<string> {
 export function SshAuthority({ mount }: MountPageProps) {
   const { value, error, reload } = useLoaded(() => publicKey(mount), [mount]);
   const make = async (): Promise<void> => {
-    await ask({ method: "POST", path: `${mount}config/ca`, body: { generate_signing_key: true } });
+    await send({ method: "POST", path: `${mount}config/ca`, body: { generate_signing_key: true } });
     reload();
   };
   if (value === undefined) return <LoadingOrFailure error={error} />;

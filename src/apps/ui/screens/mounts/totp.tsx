@@ -1,6 +1,6 @@
 // TOTP codes, and the QR code of a new key.
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type ApiResponse, ask } from "../../api/client.ts";
+import { type ApiResponse, send } from "../../api/client.ts";
 import { numberOf, textOf } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
 import { CopyButton } from "../../parts/copy.tsx";
@@ -18,7 +18,7 @@ interface Code {
 }
 
 async function codeOf(path: string): Promise<Code> {
-  const { data } = await ask({ method: "GET", path });
+  const { data } = await send({ method: "GET", path });
   const leftMs = (numberOf(data.expire_time) - numberOf(data.generated)) * 1000;
   return { text: textOf(data.code), endsAtMs: performance.now() + Math.max(1000, leftMs) };
 }

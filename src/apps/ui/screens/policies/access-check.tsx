@@ -1,7 +1,7 @@
 // Checks whether an entity or policy has access to a path, and by which rule. The server evaluates it like a
 // request.
 import { useEffect, useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { objectOf, textsOf } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
 import { Choice, Field, Form, optionsOf } from "../../parts/field.tsx";
@@ -14,7 +14,7 @@ import { fill, t } from "../../texts/texts.ts";
 import { CAPABILITIES } from "./completion.ts";
 import { pathsIn } from "./known-paths.ts";
 import { apiPathOf } from "./kv-paths.ts";
-import { type HolderKind, holderNames, holderOf } from "./subjects.ts";
+import { type SubjectKind, subjectNames, subjectOf } from "./subjects.ts";
 import { type Rule, rulesOf } from "./who-may.tsx";
 
 interface AccessResult {
@@ -34,7 +34,7 @@ const WHO = [
   { value: "token", text: t.withToken },
   { value: "accessor", text: t.withAccessor },
 ] as const;
-const LABELS: Readonly<Record<HolderKind, string>> = {
+const LABELS: Readonly<Record<SubjectKind, string>> = {
   self: "",
   policies: t.policyNames,
   entity: t.name,
@@ -52,13 +52,13 @@ interface AccessCheckProps {
 }
 
 export function AccessCheck({ chosen, rejected }: AccessCheckProps) {
-  const [who, setWho] = useState<HolderKind>(chosen ? "policies" : "self");
+  const [who, setWho] = useState<SubjectKind>(chosen ? "policies" : "self");
   const [whose, setWhose] = useState(chosen ?? "");
   const [capability, setCapability] = useState(rejected?.capability ?? "read");
   const [path, setPath] = useState(rejected?.path ?? "");
   const [result, setResult] = useState<AccessResult | undefined>(undefined);
   const { isBusy, error, run } = useAction();
-  const names = useLoaded(() => holderNames(who), [who]);
+  const names = useLoaded(() => subjectNames(who), [who]);
   const folder = path.slice(0, path.lastIndexOf("/") + 1);
   const paths = useLoaded(async () => (path === "" ? [] : await pathsIn(folder)), [path === "", folder]);
   const submit = (): Promise<void> =>
@@ -117,17 +117,17 @@ export function AccessCheck({ chosen, rejected }: AccessCheckProps) {
 }
 
 interface Question {
-  readonly who: HolderKind;
+  readonly who: SubjectKind;
   readonly whose: string;
   readonly capability: string;
   readonly path: string;
 }
 
 async function checkAccess({ who, whose, capability, path: typed }: Question): Promise<AccessResult> {
-  const { path: target, fields, unknown = [] } = await holderOf(who, whose);
+  const { path: target, fields, unknown = [] } = await subjectOf(who, whose);
   const path = apiPathOf(typed, capability, await knownMounts());
   const body = { paths: [path], explain: true, ...fields };
-  const { data } = await ask({ method: "POST", path: `sys/${target}`, body });
+  const { data } = await send({ method: "POST", path: `sys/${target}`, body });
   const rules = rulesOf(objectOf(data.rules)[path]);
   return { path, capability, capabilities: textsOf(data.capabilities), rules, unknown };
 }

@@ -1,12 +1,12 @@
 // Policies: their text, and the resulting permissions.
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { textsOf } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { AddButton } from "../../parts/may.tsx";
 import { NameList } from "../../parts/name-list.tsx";
-import { Neighbours } from "../../parts/neighbors.tsx";
+import { Neighbors } from "../../parts/neighbors.tsx";
 import { LoadingOrFailure, Notice } from "../../parts/notice.tsx";
 import { creationAt, type Destination } from "../../state/destination.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
@@ -20,13 +20,13 @@ export function Policies({ segments }: { segments: readonly string[] }) {
   return (
     <>
       <PolicyScreen key={name} name={name} />
-      <Neighbours to="policies/" current={name} load={names} />
+      <Neighbors to="policies/" current={name} load={names} />
     </>
   );
 }
 
 async function names(): Promise<readonly string[]> {
-  const { data } = await ask({ method: "LIST", path: "sys/policies/acl", command: "vault policy list" });
+  const { data } = await send({ method: "LIST", path: "sys/policies/acl", command: "vault policy list" });
   return textsOf(data.keys);
 }
 

@@ -2,7 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
-import { ask, isConflict } from "../../api/client.ts";
+import { isConflict, send } from "../../api/client.ts";
 import { type JsonObject, numberOf, textOf } from "../../api/json.ts";
 import { unless } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
@@ -58,7 +58,7 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
   const remove = (): Promise<void> =>
     run(async () => {
       if (!(await confirmed(fill(t.deleteQuestion, { path: name }), t.delete))) return;
-      await ask({
+      await send({
         method: "DELETE",
         path: `sys/policies/acl/${name}`,
         command: `vault policy delete ${shellWord(name)}`,
@@ -125,7 +125,7 @@ const SETTINGS = ["cas_required", "allow_slashes_in_identity_templates", "expira
 
 export async function readPolicy(name: string, isQuiet = false): Promise<StoredPolicy> {
   const command = `vault policy read ${shellWord(name)}`;
-  const asked = ask({ method: "GET", path: `sys/policies/acl/${name}`, command, isQuiet });
+  const asked = send({ method: "GET", path: `sys/policies/acl/${name}`, command, isQuiet });
   const { data } = (await unless([404], asked)) ?? {};
   if (!data) return NO_POLICY;
   const settings = Object.fromEntries(SETTINGS.filter((one) => data[one]).map((one) => [one, data[one]]));
@@ -141,7 +141,7 @@ async function writePolicy(name: string, text: string, replaced: StoredPolicy): 
   const command = `vault policy write ${shellWord(name)} policy.hcl`;
   const body = { policy: text, cas: version, ...settings };
   try {
-    await ask({ method: "POST", path: `sys/policies/acl/${name}`, body, command, isRepeatable: true });
+    await send({ method: "POST", path: `sys/policies/acl/${name}`, body, command, isRepeatable: true });
   } catch (error) {
     // The request may have been sent twice, so that the second one was refused.
     const stored = isConflict(error) ? await readPolicy(name, true).catch(() => undefined) : undefined;

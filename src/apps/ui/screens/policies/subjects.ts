@@ -7,16 +7,16 @@ import { descriptionOf } from "../../texts/catalog.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { aliasText, findIdentity, type Identity, identityOf, listIdentities } from "../identity/names.ts";
 
-export type HolderKind = "self" | "policies" | "entity" | "role" | "token" | "accessor";
+export type SubjectKind = "self" | "policies" | "entity" | "role" | "token" | "accessor";
 
-interface Holder {
+interface Subject {
   readonly path: "capabilities" | "capabilities-self" | "capabilities-accessor";
   readonly fields: JsonObject;
   /** Logins whose policies depend on the next login, such as those from groups of a directory. */
   readonly unknown?: readonly string[];
 }
 
-export async function holderOf(kind: HolderKind, name: string): Promise<Holder> {
+export async function subjectOf(kind: SubjectKind, name: string): Promise<Subject> {
   if (kind === "self") return { path: "capabilities-self", fields: {} };
   if (kind === "accessor") return { path: "capabilities-accessor", fields: { accessor: name } };
   if (kind === "token") return { path: "capabilities", fields: { token: name } };
@@ -25,7 +25,7 @@ export async function holderOf(kind: HolderKind, name: string): Promise<Holder> 
   }
   if (kind === "role") return { path: "capabilities", fields: { policies: await policiesOfRole(name) } };
   const person = await findEntity(name);
-  if (person) return holderOfPerson(person);
+  if (person) return subjectOfEntity(person);
   return { path: "capabilities", fields: { policies: await policiesOfUser(name) } };
 }
 
@@ -62,7 +62,7 @@ async function policiesOfUser(name: string): Promise<readonly string[]> {
 }
 
 /** Adds the policies of a login to those of the entity. */
-async function holderOfPerson({ id, aliases }: Identity): Promise<Holder> {
+async function subjectOfEntity({ id, aliases }: Identity): Promise<Subject> {
   const given = await Promise.all(
     aliases.map(async (alias) => {
       const folder = usersFolderOf(alias.mountType);
@@ -101,7 +101,7 @@ function usersFolderOf(type: string): string | undefined {
 }
 
 /** Suggestions. Names that may not be listed can still be typed. */
-export async function holderNames(kind: HolderKind): Promise<readonly string[]> {
+export async function subjectNames(kind: SubjectKind): Promise<readonly string[]> {
   if (kind === "policies") return knownAt("sys/policies/acl");
   if (kind === "entity") {
     const all = await listIdentities("entity", true).catch(() => []);

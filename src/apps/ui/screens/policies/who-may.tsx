@@ -1,6 +1,6 @@
 // Shows who can read a secret, and what an entity can access, with the deciding rules.
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { type JsonObject, listOf, numberOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { Icon, type IconName } from "../../parts/icon.tsx";
 import { Link } from "../../parts/link.tsx";
@@ -25,13 +25,13 @@ export function rulesOf(given: unknown): readonly Rule[] {
   });
 }
 
-export const HOLDERS = "sys/internal/ui/holders";
+export const SUBJECTS = "sys/internal/ui/holders";
 const RULES = "sys/internal/ui/rules";
 
 export function WhoCanRead({ path }: { path: string }) {
   return (
-    <Question title={t.whoCanRead} at={HOLDERS}>
-      {() => <Holders path={path} />}
+    <Question title={t.whoCanRead} at={SUBJECTS}>
+      {() => <Subjects path={path} />}
     </Question>
   );
 }
@@ -40,10 +40,10 @@ const ICONS: Readonly<Record<string, IconName>> = { entity: "user", group: "peop
 const KINDS: Readonly<Record<string, string>> = { entity: t.entity, group: t.group };
 const MAX_SHOWN = 20;
 
-function Holders({ path }: { path: string }) {
+function Subjects({ path }: { path: string }) {
   const [isWhole, setWhole] = useState(false);
   const { value, error } = useLoaded(
-    async () => (await ask({ method: "GET", path: HOLDERS, query: { path } })).data,
+    async () => (await send({ method: "GET", path: SUBJECTS, query: { path } })).data,
     [path],
   );
   if (!value) return <LoadingOrFailure error={error} />;
@@ -56,7 +56,7 @@ function Holders({ path }: { path: string }) {
       {all.length === 0 && <p class="muted">{t.nobodyCanRead}</p>}
       <ul class="rows">
         {shown.map((one) => (
-          <Holder key={`${one.namespace_path} ${one.path}`} one={one} />
+          <Subject key={`${one.namespace_path} ${one.path}`} one={one} />
         ))}
       </ul>
       {shown.length < all.length && <ShowAll count={all.length} onShow={() => setWhole(true)} />}
@@ -67,7 +67,7 @@ function Holders({ path }: { path: string }) {
 }
 
 /** Those of other namespaces have no links, since the page shows one namespace. */
-function Holder({ one }: { one: JsonObject }) {
+function Subject({ one }: { one: JsonObject }) {
   const [path, name] = [textOf(one.path), one.name === "*" ? t.loginsAt : textOf(one.name)];
   const isHere = one.namespace_path === undefined;
   return (
@@ -114,7 +114,7 @@ export function EntityAccessPanel({ id }: { id: string }) {
 function EntityAccess({ id }: { id: string }) {
   const query = { entity_id: id };
   const { value, error } = useLoaded(
-    async () => (await ask({ method: "GET", path: RULES, query })).data,
+    async () => (await send({ method: "GET", path: RULES, query })).data,
     [id],
   );
   if (!value) return <LoadingOrFailure error={error} />;

@@ -1,6 +1,6 @@
 // Custom metadata and settings of a secret.
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { textOf } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
 import { May } from "../../parts/may.tsx";
@@ -78,7 +78,7 @@ function DetailsForm({
   useUnsaved(isChanged);
   const submit = async (): Promise<void> => {
     const body = { custom_metadata: dataOf(rows), ...versionSettingsBody(versions) };
-    await ask({ method: "POST", path: `${mount.path}metadata/${path}`, body, isRepeatable: true });
+    await send({ method: "POST", path: `${mount.path}metadata/${path}`, body, isRepeatable: true });
     onDone(true);
   };
   return (

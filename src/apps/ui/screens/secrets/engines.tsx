@@ -8,7 +8,7 @@ import { type NamedItem, NameList } from "../../parts/name-list.tsx";
 import { NamespaceLinks } from "../../parts/namespace-choice.tsx";
 import { NewMount } from "../../parts/new-mount.tsx";
 import { Notice } from "../../parts/notice.tsx";
-import { mayDo, requestRights, rights } from "../../state/capabilities.ts";
+import { loadCapabilities, mayDo, rights } from "../../state/capabilities.ts";
 import type { Right } from "../../state/destination.ts";
 import { type Mount, mounts } from "../../state/mounts.ts";
 import { useStore } from "../../state/store.ts";
@@ -37,7 +37,7 @@ export function writableMounts(): readonly Mount[] {
 function useWritable(): readonly Mount[] {
   const [known, all, person] = [useStore(rights), useStore(mounts), useStore(session)];
   useEffect(() => {
-    for (const mount of keptMounts()) requestRights(rightToWrite(mount).at);
+    for (const mount of keptMounts()) loadCapabilities(rightToWrite(mount).at);
   }, [all, person?.token]);
   return useMemo(writableMounts, [known, all, person]);
 }

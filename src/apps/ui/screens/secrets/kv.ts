@@ -1,6 +1,6 @@
 // Reads and writes secrets of kv version 1 and 2, and of the cubbyhole, which has the paths of version 1.
 import { shellWord } from "#lib/base/shell-word.ts";
-import { ask, isConflict } from "../../api/client.ts";
+import { isConflict, send } from "../../api/client.ts";
 import { isObject, type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { hasStatus, unless } from "../../api/read.ts";
 import type { Mount } from "../../state/mounts.ts";
@@ -48,7 +48,7 @@ export function valuesPath({ path: at, version }: Mount, path: string): string {
 }
 
 /** All API paths of a secret that policies can allow. */
-export function pathsOfRights(mount: Mount, path: string): readonly string[] {
+export function aclPaths(mount: Mount, path: string): readonly string[] {
   if (mount.version === 1) return [mount.path + path];
   const kinds = ["data", "metadata", "delete", "undelete", "destroy"];
   return kinds.map((kind) => `${mount.path}${kind}/${path}`);
@@ -62,7 +62,7 @@ function kvCommand(words: string, mount: Mount, path: string): string {
 export async function readSecret(mount: Mount, path: string, version = 0): Promise<Secret | undefined> {
   const words = version > 0 ? `get -version=${version}` : "get";
   const found = await found404(
-    ask({
+    send({
       method: "GET",
       path: valuesPath(mount, path),
       ...(version > 0 && { query: { version: String(version) } }),
@@ -99,12 +99,12 @@ export async function writeSecret(mount: Mount, path: string, data: JsonObject, 
   const command = mount.type === "kv" ? { command: [put, ...values].join(" ") } : {};
   const request = { method: "POST", path: valuesPath(mount, path), ...command } as const;
   if (mount.version === 1) {
-    await ask({ ...request, body: data, open: [], isRepeatable: true });
+    await send({ ...request, body: data, open: [], isRepeatable: true });
     return;
   }
-  if (cas === undefined) return void (await ask({ ...request, body: { data } }));
+  if (cas === undefined) return void (await send({ ...request, body: { data } }));
   try {
-    await ask({ ...request, body: { data, options: { cas } }, isRepeatable: true });
+    await send({ ...request, body: { data, options: { cas } }, isRepeatable: true });
   } catch (error) {
     // The request may have been sent twice, so that the second one was refused.
     if (!isConflict(error) || !(await isStored(mount, path, { data, version: cas + 1 }))) throw error;
@@ -141,7 +141,7 @@ export async function newestVersion(mount: Mount, path: string): Promise<number>
 export async function readMetadata(mount: Mount, path: string): Promise<Metadata | undefined> {
   if (mount.version === 1) return undefined;
   const command = kvCommand("metadata get", mount, path);
-  const found = await found404(ask({ method: "GET", path: `${mount.path}metadata/${path}`, command }));
+  const found = await found404(send({ method: "GET", path: `${mount.path}metadata/${path}`, command }));
   return found && metadataOf(found.data);
 }
 
@@ -173,7 +173,7 @@ function metadataOf(data: JsonObject): Metadata {
 /** Deletes the newest version, or in version 1 the whole secret. */
 async function deleteSecret(mount: Mount, path: string): Promise<void> {
   const command = kvCommand("delete", mount, path);
-  await ask({ method: "DELETE", path: valuesPath(mount, path), command });
+  await send({ method: "DELETE", path: valuesPath(mount, path), command });
 }
 
 export async function changeVersions(
@@ -183,11 +183,11 @@ export async function changeVersions(
 ): Promise<void> {
   const command = kvCommand(`${how} -versions=${versions.join(",")}`, mount, path);
   const asked = { method: "POST", path: `${mount.path}${how}/${path}`, body: { versions }, command } as const;
-  await ask({ ...asked, isRepeatable: true });
+  await send({ ...asked, isRepeatable: true });
 }
 
 export async function removeSecret(mount: Mount, path: string): Promise<void> {
   if (mount.version === 1) return deleteSecret(mount, path);
   const command = kvCommand("metadata delete", mount, path);
-  await ask({ method: "DELETE", path: `${mount.path}metadata/${path}`, command });
+  await send({ method: "DELETE", path: `${mount.path}metadata/${path}`, command });
 }

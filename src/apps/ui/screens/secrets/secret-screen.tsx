@@ -1,7 +1,7 @@
 // A secret: its values, its versions and its metadata.
 import { useEffect, useState } from "preact/hooks";
 import { formatEnv } from "#lib/secret-files/env-file.ts";
-import { ask, isConflict } from "../../api/client.ts";
+import { isConflict, send } from "../../api/client.ts";
 import { type JsonObject, numberOf } from "../../api/json.ts";
 import { hasStatus } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
@@ -17,21 +17,21 @@ import { Panel } from "../../parts/panel.tsx";
 import { Pin } from "../../parts/pin.tsx";
 import { ACTIVITY } from "../../state/activity.ts";
 import { recordVisit } from "../../state/bookmarks.ts";
-import { requestRights } from "../../state/capabilities.ts";
+import { loadCapabilities } from "../../state/capabilities.ts";
 import type { Mount } from "../../state/mounts.ts";
 import { addressOf, go, place } from "../../state/place.ts";
 import { useStore } from "../../state/store.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { ActivityOf } from "../activity/activity-list.tsx";
-import { HOLDERS, WhoCanRead } from "../policies/who-may.tsx";
+import { SUBJECTS, WhoCanRead } from "../policies/who-may.tsx";
 import { ShareForm } from "../share/one-time-link.tsx";
 import { type ComparedVersions, Comparison } from "./comparison.tsx";
 import { Details } from "./details.tsx";
 import { Editor } from "./editor.tsx";
 import {
+  aclPaths,
   newestVersion,
-  pathsOfRights,
   readMetadata,
   readSecret,
   removeSecret,
@@ -149,7 +149,7 @@ export function SecretScreen({ mount, path }: SecretProps) {
   useFolderRedirect({ mount, path }, isMissing);
   useVisit({ mount, path }, secret.value !== undefined, isMissing);
   // The parts of the screen load one after another, and all need this metadata.
-  useEffect(() => [...pathsOfRights(mount, path), HOLDERS, ACTIVITY].forEach(requestRights), []);
+  useEffect(() => [...aclPaths(mount, path), SUBJECTS, ACTIVITY].forEach(loadCapabilities), []);
   const [open, setOpen] = useState<Part | "editor" | undefined>(undefined);
   // The editor contains the values of the version that was shown.
   useEffect(() => setOpen(undefined), [version]);
@@ -234,7 +234,7 @@ function SharePanel({ mount, path, version, onClose }: SharePanelProps) {
   const at = valuesPath(mount, path);
   return (
     <Panel title={t.shareOnce} text={t.shareHint}>
-      <ShareForm wrap={(wrapTtl) => ask({ method: "GET", path: at, query, wrapTtl })} onCancel={onClose} />
+      <ShareForm wrap={(wrapTtl) => send({ method: "GET", path: at, query, wrapTtl })} onCancel={onClose} />
     </Panel>
   );
 }

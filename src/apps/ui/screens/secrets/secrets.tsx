@@ -1,5 +1,5 @@
 // All screens below /ui/secrets/: the engines and their contents.
-import { Neighbours } from "../../parts/neighbors.tsx";
+import { Neighbors } from "../../parts/neighbors.tsx";
 import { Failure, Waiting } from "../../parts/notice.tsx";
 import { mayDo, rights } from "../../state/capabilities.ts";
 import { creationAt, type Destination } from "../../state/destination.ts";
@@ -66,7 +66,7 @@ export function Secrets({ segments }: { segments: readonly string[] }) {
   return (
     <>
       <SecretScreen key={path} mount={mount} path={rest} />
-      <Neighbours
+      <Neighbors
         to={`secrets/${mount.path}${folder}`}
         current={rest.slice(folder.length)}
         load={async () => (await listPage(mount, folder, { isBackground: true })).items}

@@ -1,8 +1,8 @@
 // Copies and moves secrets and folders. Existing secrets are not overwritten, and nothing is deleted before
 // everything is copied.
 import type { FoundSecret } from "#lib/secret-files/secret-file.ts";
-import { ask } from "../../api/client.ts";
-import { forEachAtOnce } from "../../api/concurrency.ts";
+import { send } from "../../api/client.ts";
+import { forEachParallel } from "../../api/concurrency.ts";
 import type { JsonObject } from "../../api/json.ts";
 import { findMount } from "../../state/find-mount.ts";
 import type { Mount } from "../../state/mounts.ts";
@@ -38,7 +38,7 @@ async function forEachWithProgress<T>(
   act: (item: T) => Promise<unknown>,
 ): Promise<void> {
   let done = 0;
-  await forEachAtOnce(items, async (item) => {
+  await forEachParallel(items, async (item) => {
     signal.throwIfAborted();
     await act(item);
     progress(++done, items.length);
@@ -81,7 +81,7 @@ async function removeUnchanged(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const changed: string[] = [];
-  await forEachAtOnce(copied, async ([name, secret]) => {
+  await forEachParallel(copied, async ([name, secret]) => {
     signal.throwIfAborted();
     const now = await readSecret(from, name);
     if (now?.version === secret.version && isSame(now.data, secret.data)) await removeSecret(from, name);
@@ -141,7 +141,7 @@ async function copySettings(metadata: Metadata, path: string): Promise<void> {
     ...(!/^(0s)?$/.test(deleteAfter) && { delete_version_after: deleteAfter }),
     ...(casRequired && { cas_required: true }),
   };
-  if (Object.keys(body).length > 0) await ask({ method: "POST", path, body });
+  if (Object.keys(body).length > 0) await send({ method: "POST", path, body });
 }
 
 /** All secrets below a folder, by relative path. */

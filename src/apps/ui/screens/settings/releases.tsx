@@ -1,7 +1,7 @@
 // The settings of an application that are not in use: the draft with a form for another change, and earlier
 // releases with author, time, and the way back to each.
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { listOf, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { dataAt, unless } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
@@ -47,7 +47,7 @@ export function DraftPart({ mount, place, changes, onChange }: SettingsPartProps
     [mount, place, changes],
   );
   const release = async (): Promise<void> => {
-    await ask({ method: "POST", path: `${mount}releases/${place}`, body: { comment } });
+    await send({ method: "POST", path: `${mount}releases/${place}`, body: { comment } });
     setComment("");
     onChange();
   };
@@ -82,7 +82,7 @@ function ChangeForm({ mount, place, onChange }: Omit<SettingsPartProps, "changes
   const [name, setName] = useState("");
   const [value, setValue] = useState("");
   const change = async (): Promise<void> => {
-    await ask({ method: "PATCH", path: `${mount}draft/${place}`, body: { items: { [name]: value } } });
+    await send({ method: "PATCH", path: `${mount}draft/${place}`, body: { items: { [name]: value } } });
     setName("");
     setValue("");
     onChange();
@@ -108,7 +108,7 @@ export function HistoryPart({ mount, place, changes, onChange }: SettingsPartPro
   const goBack = (release: number): Promise<void> =>
     action.run(async () => {
       if (!(await confirmed(fill(t.settingsGoBackQuestion, { release }), t.settingsGoBack))) return;
-      await ask({ method: "POST", path: `${mount}rollback/${place}`, body: { to: release } });
+      await send({ method: "POST", path: `${mount}rollback/${place}`, body: { to: release } });
       onChange();
     });
   if (releases.length === 0) return <Failure error={error} />;

@@ -1,7 +1,7 @@
 // One-time links: the form for a new one, and the screen that opens it. It is opened with a button, since
 // programs that create previews of links would use up the token.
 import { useState } from "preact/hooks";
-import { type ApiResponse, ask } from "../../api/client.ts";
+import { type ApiResponse, send } from "../../api/client.ts";
 import { isObject, type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { hasStatus } from "../../api/read.ts";
 import { logIn } from "../../api/session.ts";
@@ -33,7 +33,7 @@ export function SharedThing({ token, onDone }: { token: string; onDone(): void }
   const open = (): Promise<void> =>
     opening.run(async () => {
       const asked = { method: "POST", path: "sys/wrapping/unwrap", token, isQuiet: true } as const;
-      setOpened(await ask(asked));
+      setOpened(await send(asked));
       dropFromAddress();
     });
   const title = who === "" ? t.sharedBySomebody : fill(t.sharedBy, { name: who });
@@ -59,7 +59,7 @@ export function SharedThing({ token, onDone }: { token: string; onDone(): void }
 
 async function lookUp(token: string): Promise<JsonObject> {
   const path = "sys/wrapping/lookup";
-  return (await ask({ method: "POST", path, body: { token }, token: "", isQuiet: true })).data;
+  return (await send({ method: "POST", path, body: { token }, token: "", isQuiet: true })).data;
 }
 
 function endOf({ creation_time, creation_ttl }: JsonObject): string {
@@ -115,7 +115,7 @@ const TIMES = [
   { value: "168h", text: t.oneWeek },
 ] as const;
 
-interface Made {
+interface Created {
   readonly token: string;
   readonly ends: string;
 }
@@ -129,7 +129,7 @@ interface ShareFormProps {
 
 export function ShareForm({ wrap, onCancel, children }: ShareFormProps) {
   const [ttl, setTtl] = useState<(typeof TIMES)[number]["value"]>("24h");
-  const [made, setMade] = useState<Made | undefined>(undefined);
+  const [made, setMade] = useState<Created | undefined>(undefined);
   const submit = async (): Promise<void> => {
     const { token, creation_time, ttl: seconds } = objectOf((await wrap(ttl)).body.wrap_info);
     const endsAtMs = Date.parse(textOf(creation_time)) + numberOf(seconds) * 1000;
@@ -146,12 +146,12 @@ export function ShareForm({ wrap, onCancel, children }: ShareFormProps) {
         {children}
         <Choice label={t.shareFor} value={ttl} options={TIMES} onValue={setTtl} />
       </SubmitForm>
-      {made && <MadeLink made={made} />}
+      {made && <CreatedLink made={made} />}
     </>
   );
 }
 
-function MadeLink({ made: { token, ends } }: { made: Made }) {
+function CreatedLink({ made: { token, ends } }: { made: Created }) {
   const link = linkOf(token);
   const [isCopied, copyNow] = useCopied();
   return (

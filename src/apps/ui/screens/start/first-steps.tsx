@@ -1,7 +1,7 @@
 // A checklist for a new cluster, shown after the first login.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { logOut, session } from "../../api/session.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { Button } from "../../parts/button.tsx";
@@ -128,7 +128,7 @@ function RevokeRoot({ accessors, onDone }: { accessors: readonly string[]; onDon
     if (!(await confirmed(isOwn ? t.revokeOwnRoot : t.revokeRootQuestion, t.revoke))) return;
     const others = accessors.filter((accessor) => accessor !== session.value?.accessor);
     for (const accessor of others)
-      await ask({ method: "POST", path: "auth/token/revoke-accessor", body: { accessor } });
+      await send({ method: "POST", path: "auth/token/revoke-accessor", body: { accessor } });
     if (isOwn) await logOut(true);
     else onDone();
   };

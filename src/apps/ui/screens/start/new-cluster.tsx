@@ -1,6 +1,6 @@
 // Initialises a cluster: the number of keys, the keys themselves, and unsealing the nodes.
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { textOf, textsOf } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
 import { CopyButton } from "../../parts/copy.tsx";
@@ -96,7 +96,7 @@ async function initialize(input: Input, hasAutoUnseal: boolean): Promise<NewKeys
     ...(pgpKeys.length > 0 && { [hasAutoUnseal ? "recovery_pgp_keys" : "pgp_keys"]: pgpKeys }),
     ...(tokenKeys[0] !== undefined && { root_token_pgp_key: tokenKeys[0] }),
   };
-  const { data } = await ask({ method: "POST", path: "sys/init", body, token: "" });
+  const { data } = await send({ method: "POST", path: "sys/init", body, token: "" });
   return {
     keys: textsOf(hasAutoUnseal ? data.recovery_keys_base64 : data.keys_base64),
     rootToken: textOf(data.root_token),

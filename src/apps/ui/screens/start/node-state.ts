@@ -1,7 +1,7 @@
 // Whether nodes are initialised and unsealed: the one that the page uses, and all others while a screen shows
 // them. Unseal keys go to all of them.
 import { useState } from "preact/hooks";
-import { type Ask, apiPath, ask } from "../../api/client.ts";
+import { apiPath, type Call, send } from "../../api/client.ts";
 import { numberOf, textOf } from "../../api/json.ts";
 import { allAddresses, currentAddress, leaveNode, updateNodes } from "../../api/nodes.ts";
 import { dataAt } from "../../api/read.ts";
@@ -28,7 +28,7 @@ export const nodeState = new Store<NodeState | undefined>(undefined);
 const TIMEOUT_MS = 2500;
 
 /** @param at another node than the one that the page uses */
-async function askForState(at: Pick<Ask, "address"> = {}): Promise<NodeState> {
+async function fetchState(at: Pick<Call, "address"> = {}): Promise<NodeState> {
   const data = await dataAt("sys/seal-status", { token: "", limitMs: TIMEOUT_MS, ...at });
   return {
     isReachable: true,
@@ -46,7 +46,7 @@ async function askForState(at: Pick<Ask, "address"> = {}): Promise<NodeState> {
 export async function checkNode(): Promise<void> {
   const address = currentAddress();
   try {
-    const state = await askForState();
+    const state = await fetchState();
     change(state);
     // Another node may respond to the next request.
     if (state.isSealed && session.value) leaveNode(address);
@@ -86,7 +86,7 @@ export interface ObservedNode {
 
 async function observe(address: string): Promise<ObservedNode> {
   try {
-    return { address, state: await askForState({ address }) };
+    return { address, state: await fetchState({ address }) };
   } catch {
     return { address, state: undefined, isClosed: await isPublic(address) };
   }
@@ -121,7 +121,7 @@ export async function sendUnsealKey(nodes: readonly ObservedNode[], key: string)
   const body = { key };
   const given = await Promise.allSettled(
     sealed.map(({ address }) =>
-      ask({ method: "POST", path: "sys/unseal", body, token: "", address, isQuiet: address !== "" }),
+      send({ method: "POST", path: "sys/unseal", body, token: "", address, isQuiet: address !== "" }),
     ),
   );
   const rejection = given.find((one) => one.status === "rejected");
@@ -137,7 +137,7 @@ export async function sendUnsealKeys(nodes: readonly ObservedNode[], keys: reado
   await Promise.allSettled(
     ready.map(async ({ address, state }) => {
       for (const key of keys.slice(0, state?.threshold)) {
-        await ask({ method: "POST", path: "sys/unseal", body: { key }, token: "", address, isQuiet: true });
+        await send({ method: "POST", path: "sys/unseal", body: { key }, token: "", address, isQuiet: true });
       }
     }),
   );

@@ -1,12 +1,12 @@
 // Determines which steps of the checklist are done.
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { dataAt, listAt, namesAt } from "../../api/read.ts";
 import { session } from "../../api/session.ts";
 import { knownMounts, loadMounts, type Mount } from "../../state/mounts.ts";
 import { descriptionOf } from "../../texts/catalog.ts";
 import { fill, t } from "../../texts/texts.ts";
-import { HOLDERS } from "../policies/who-may.tsx";
+import { SUBJECTS } from "../policies/who-may.tsx";
 
 interface StepsDone {
   readonly hasLogin: boolean;
@@ -33,11 +33,11 @@ const ADMINISTRATOR = "administrator";
  * @param methods auth methods for people
  */
 async function hasAdministrator(methods: readonly Mount[]): Promise<boolean> {
-  const { policies = [], madeAt = "" } = session.value ?? {};
-  if (!policies.includes("root") && !madeAt.startsWith("auth/token/")) return true;
+  const { policies = [], createdAt = "" } = session.value ?? {};
+  if (!policies.includes("root") && !createdAt.startsWith("auth/token/")) return true;
   if (methods.length === 0) return false;
   const query = { path: `sys/policies/acl/${ADMINISTRATOR}`, capability: "update" };
-  const data = await dataAt(HOLDERS, { query });
+  const data = await dataAt(SUBJECTS, { query });
   return listOf(data.holders)
     .map(objectOf)
     .some(({ kind, path }) => kind !== "login" || methods.some((one) => textOf(path).startsWith(one.path)));
@@ -76,14 +76,14 @@ export async function createAdministrator(name: string, password: string): Promi
   const mount = known ?? "auth/userpass/";
   if (known === undefined) {
     const body = { type: "userpass", config: { listing_visibility: "unauth" } };
-    await ask({ method: "POST", path: "sys/auth/userpass", body });
+    await send({ method: "POST", path: "sys/auth/userpass", body });
     await loadMounts();
   }
   const users = await namesAt(`${mount}users`);
   if (users.includes(name.toLowerCase())) throw new Error(fill(t.isThere, { name }));
   const policies = await namesAt("sys/policies/acl");
   if (!policies.includes(ADMINISTRATOR))
-    await ask({ method: "POST", path: `sys/policies/acl/${ADMINISTRATOR}`, body: { policy: POLICY } });
+    await send({ method: "POST", path: `sys/policies/acl/${ADMINISTRATOR}`, body: { policy: POLICY } });
   const body = { password, token_policies: [ADMINISTRATOR] };
-  await ask({ method: "POST", path: `${mount}users/${name}`, body });
+  await send({ method: "POST", path: `${mount}users/${name}`, body });
 }

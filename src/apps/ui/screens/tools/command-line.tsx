@@ -1,7 +1,7 @@
 // A console for `vault` commands, available on every screen.
 import type { TargetedKeyboardEvent } from "preact";
 import { useRef, useState } from "preact/hooks";
-import { type ApiResponse, ask } from "../../api/client.ts";
+import { type ApiResponse, send } from "../../api/client.ts";
 import { isObject, type JsonObject, textOf, textsOf } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
 import { Failure } from "../../parts/notice.tsx";
@@ -56,7 +56,7 @@ function Lines() {
       typedBefore.unshift(typed);
       back.current = 0;
       const { request } = command;
-      const response = request && (await ask(request));
+      const response = request && (await send(request));
       const number = (done.value.at(-1)?.number ?? 0) + 1;
       const one = { number, command, response, isSecret: isSecret(mounts, request?.path ?? "") };
       done.set([...done.value, one].slice(-MAX_LINES));

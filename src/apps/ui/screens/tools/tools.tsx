@@ -1,6 +1,6 @@
 // Tools that need no engine: wrapping, random bytes, hashes, and an API explorer.
 import { useEffect, useState } from "preact/hooks";
-import { type ApiResponse, ask } from "../../api/client.ts";
+import { type ApiResponse, send } from "../../api/client.ts";
 import { objectOf, textOf } from "../../api/json.ts";
 import { toBase64 } from "../../parts/base64.ts";
 import { Button } from "../../parts/button.tsx";
@@ -68,7 +68,7 @@ function ShareOnce() {
   const path = "sys/wrapping/wrap";
   return (
     <Panel title={t.shareOnce} text={t.shareOwnHint}>
-      <ShareForm wrap={(wrapTtl) => ask({ method: "POST", path, body: dataOf(rows), open: [], wrapTtl })}>
+      <ShareForm wrap={(wrapTtl) => send({ method: "POST", path, body: dataOf(rows), open: [], wrapTtl })}>
         <Rows rows={rows} onRows={setRows} />
       </ShareForm>
     </Panel>
@@ -83,12 +83,12 @@ export function Unwrap() {
   const look = (): Promise<void> =>
     run(async () => {
       const body = { token: token.trim() };
-      setKnown(await ask({ method: "POST", path: "sys/wrapping/lookup", body }));
+      setKnown(await send({ method: "POST", path: "sys/wrapping/lookup", body }));
     });
   const open = (): Promise<void> =>
     run(async () => {
       const body = { token: token.trim() };
-      setOpened(await ask({ method: "POST", path: "sys/wrapping/unwrap", body }));
+      setOpened(await send({ method: "POST", path: "sys/wrapping/unwrap", body }));
       setToken("");
       setKnown(undefined);
     });
@@ -128,7 +128,7 @@ export function Random() {
   const [made, setMade] = useState<string | undefined>(undefined);
   const submit = async (): Promise<void> => {
     const body = { bytes: Number(bytes), format };
-    const { data } = await ask({ method: "POST", path: "sys/tools/random", body });
+    const { data } = await send({ method: "POST", path: "sys/tools/random", body });
     setMade(textOf(data.random_bytes));
   };
   return (
@@ -152,7 +152,7 @@ export function Hash() {
   const [sum, setSum] = useState<string | undefined>(undefined);
   const submit = async (): Promise<void> => {
     const body = { input: toBase64(text), algorithm, format: "hex" };
-    const { data } = await ask({ method: "POST", path: "sys/tools/hash", body });
+    const { data } = await send({ method: "POST", path: "sys/tools/hash", body });
     setSum(textOf(data.sum));
   };
   return (

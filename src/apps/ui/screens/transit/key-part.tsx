@@ -1,6 +1,6 @@
 // A transit key: its newest version, its rotation, and a text to encrypt, decrypt or sign with it.
 import { useState } from "preact/hooks";
-import { ask } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
 import { fromBase64, toBase64 } from "../../parts/base64.ts";
@@ -22,7 +22,7 @@ export function KeyPart({ mount, name }: PartProps) {
   const rotate = (): Promise<void> =>
     run(async () => {
       if (!(await confirmed(fill(t.rotateKeyQuestion, { name }), t.rotateKey))) return;
-      await ask({ method: "POST", path: `${path}/rotate` });
+      await send({ method: "POST", path: `${path}/rotate` });
       key.reload();
       announceChange();
     });
@@ -30,7 +30,7 @@ export function KeyPart({ mount, name }: PartProps) {
   if (!key.value)
     return key.error ? <TryKey mount={mount} name={name} operations={ALL_OPERATIONS} /> : <Waiting />;
   const version = numberOf(key.value.latest_version);
-  const made = madeAt(key.value, version);
+  const made = createdAt(key.value, version);
   return (
     <>
       <section class="panel" aria-label={t.newestVersion}>
@@ -56,7 +56,7 @@ function operationsOf({ supports_encryption, supports_signing }: JsonObject): re
 }
 
 /** Signing keys have an object for each version, and its creation time as text. */
-function madeAt({ keys }: JsonObject, version: number): string {
+function createdAt({ keys }: JsonObject, version: number): string {
   const known = objectOf(keys)[version];
   if (typeof known === "number") return new Date(known * 1000).toISOString();
   const { creation_time } = objectOf(known);
@@ -100,7 +100,7 @@ function TryKey({ mount, name, operations }: ByHandProps) {
         ? { [signature.includes(":hmac:") ? "hmac" : "signature"]: signature.trim() }
         : {};
     const path = `${mount}${operation}/${name}`;
-    const { data } = await ask({ method: "POST", path, body: { [sent]: value, ...extra } });
+    const { data } = await send({ method: "POST", path, body: { [sent]: value, ...extra } });
     const response = textOf(data[got]);
     setResult(got === "plaintext" && !isEncoded ? (fromBase64(response) ?? response) : response);
   };

@@ -7,7 +7,7 @@ import { JsonServer, rejection } from "./json-server.ts";
 import { type StorageAccess, stillRuns } from "./storage-settings.ts";
 
 /** Operations that a transaction of any version may have. */
-const READ_AT_ONCE = 64;
+const CONCURRENCY = 64;
 
 interface Result {
   readonly KV: { readonly Key: string; readonly Value: string | null };
@@ -22,7 +22,7 @@ export async function* consulEntries(access: StorageAccess): AsyncGenerator<Vaul
   let keys: string[] = [];
   for await (const key of keysBelow(server, root)) {
     keys.push(key);
-    if (keys.length < READ_AT_ONCE) continue;
+    if (keys.length < CONCURRENCY) continue;
     yield* entriesOf(server, root, keys);
     keys = [];
   }

@@ -9,15 +9,15 @@ export interface ObjectReader {
   read(name: string): Promise<Uint8Array | undefined>;
 }
 
-const READ_AT_ONCE = 32;
+const CONCURRENCY = 32;
 /** Larger than what any Vault writes. */
 export const MAX_OBJECT_BYTES = 512 * 1024 * 1024;
 
 /** @param prefix with a slash at its end, or empty */
 export async function* objectEntries(reader: ObjectReader, prefix = ""): AsyncGenerator<VaultEntry> {
   for await (const names of reader.names(prefix)) {
-    for (let at = 0; at < names.length; at += READ_AT_ONCE) {
-      const some = names.slice(at, at + READ_AT_ONCE);
+    for (let at = 0; at < names.length; at += CONCURRENCY) {
+      const some = names.slice(at, at + CONCURRENCY);
       const values = await Promise.all(some.map((name) => reader.read(name)));
       for (const [index, value] of values.entries()) {
         if (value) yield { key: withLostSlash((some[index] ?? "").slice(prefix.length)), value };
