@@ -1,5 +1,5 @@
-// The commands `agent` and `proxy`: reads the configuration, runs the agent until a signal or its own
-// settings end it, and reads the configuration again when it changes.
+// The `agent` and `proxy` commands: load the configuration, reload it when it changes, and run the agent
+// until a signal or its settings stop it.
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { nodeFiles } from "#config/files/file-access.ts";
 import { ServiceManager } from "#integrations/systemd/service-manager.ts";
@@ -68,7 +68,7 @@ function agentHelp(program: string, kind: AgentKind): string {
 ${kind === "agent" ? `  To generate a configuration that passes secrets as environment variables, run:\n\n      $ ${program} agent generate-config -path="secret/my-app/*" -exec="./my-app"\n\n` : ""}${flagSection("Options", FLAGS)}`;
 }
 
-/** Passed on to the program of exec. */
+/** Forwarded to the `exec` child process. */
 const PASSED_SIGNALS = ["SIGUSR1", "SIGUSR2", "SIGWINCH"] as const;
 
 /** @returns the exit code */
@@ -115,7 +115,7 @@ async function runAgent({ kind, flags, loaded, settings }: Started): Promise<num
     if (!isAsked && texts === seen) return;
     seen = texts;
     try {
-      // With the former settings too, a rotated log is opened anew.
+      // Reopens a rotated log even if the settings are unchanged.
       log.reload(next.settings?.log);
       for (const problem of next.errors) log.error(`not reloaded: ${formatProblem(problem)}`);
       if (next.settings === undefined) return;

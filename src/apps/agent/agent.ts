@@ -1,5 +1,5 @@
-// The running agent: a session with the server, the templates that use it, and the program of exec. If the
-// login settings have not changed, a reload replaces only the templates.
+// The running agent: a server session, the templates that use it, and the `exec` child process. If the login
+// settings have not changed, a reload replaces only the templates.
 import type { Logger } from "#lib/base/logger.ts";
 import { lacksField, MISSING_FIELD, TemplateFile } from "./files/template-file.ts";
 import { Listeners } from "./listener/listeners.ts";
@@ -50,8 +50,8 @@ export class Agent {
   }
 
   /**
-   * @param onStarted called when the listeners take requests
-   * @returns the exit code, when the agent has ended
+   * @param onStarted called when the listeners accept requests
+   * @returns the exit code
    */
   async run(onStarted: () => void = () => undefined): Promise<number> {
     let earlier: AgentState | undefined;
@@ -108,7 +108,7 @@ export class Agent {
     this.#supervisor?.signal(signal);
   }
 
-  /** Stops the program of exec first, and returns its exit code. */
+  /** Stops the `exec` child process first, and returns its exit code. */
   async stop(signal: NodeJS.Signals): Promise<void> {
     this.#isEnding = true;
     const code = await this.#supervisor?.stop(signal);

@@ -65,7 +65,7 @@ export class Call<F extends FlagSet> {
     return this.shared.field === "" ? undefined : this.shared.field;
   }
 
-  /** Whether the output is for people: neither -field nor a machine-readable format is requested. */
+  /** Whether neither -field nor a machine-readable format is requested. */
   get isHumanReadable(): boolean {
     return this.format === "table" && this.field === undefined;
   }
@@ -80,7 +80,7 @@ export class Call<F extends FlagSet> {
     this.terminal.err(`${/^warning!/i.test(line) ? this.terminal.styled(line, "warning", "err") : line}\n`);
   }
 
-  /** The same client at every call. @throws CliError when settings, files or the token helper are wrong */
+  /** Cached. @throws CliError for invalid settings or files, or a failing token helper */
   client(): Promise<VaultClient> {
     this.#needsToken = true;
     this.#client ??= this.#open("with token");
@@ -153,7 +153,7 @@ export class Call<F extends FlagSet> {
     return this.request(what, (client) => client.delete(path, query));
   }
 
-  /** The same for requests that are always answered with a body: an empty answer is an error. */
+  /** Like `request`, but an empty response is an error. */
   async requestResponse<T>(what: string, send: (client: VaultClient) => Promise<T | undefined>): Promise<T> {
     const response = await this.request(what, send);
     if (response === undefined) throw new CliError(`${what}: the server's response is empty`, 2);
@@ -171,7 +171,7 @@ export class Call<F extends FlagSet> {
     try {
       return await request;
     } catch (error) {
-      // Loaded when something failed: a command that succeeds should start fast.
+      // Loaded only on failure, to keep startup fast.
       const { describeFailure, isFailure } = await import("./describe-failure.ts");
       if (!isFailure(error)) throw error;
       const why = describeFailure(error, { program: this.program, lacksToken: await this.lacksToken() });

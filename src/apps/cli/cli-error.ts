@@ -1,10 +1,10 @@
 /**
- * 1: flags, arguments, files of this machine. 2: the server, or the way to it. 3: a key of an import. 126 and
- * 127: as in shells, a command that cannot be executed or is not found.
+ * 1: flags, arguments or local files. 2: server or network. 3: a key for an import. 126 and 127: as in
+ * shells, a command that cannot be executed or is not found.
  */
 export type FailureCode = 1 | 2 | 3 | 126 | 127;
 
-/** Ends a command with a message on stderr and an exit code. */
+/** Exits with a message on stderr and an exit code. */
 export class CliError extends Error {
   readonly exitCode: FailureCode;
 

@@ -61,7 +61,7 @@ function withNpx(options: CliOptions): CliOptions {
   return isByNpx ? { ...options, program: `npx --no ${options.program}` } : options;
 }
 
-/** Shell completion and its installation. */
+/** Handles shell completion and its installation. */
 async function runSpecialCase({ program, terminal, words }: CliOptions): Promise<number | undefined> {
   if (terminal.environment.COMP_LINE !== undefined) {
     const { complete } = await import("./completion/complete.ts");
@@ -111,7 +111,7 @@ async function explain(terminal: Terminal, subject: GroupSubject, words: readonl
     terminal.out(groupHelp(subject));
     return 0;
   }
-  // A command behind its flags is known, though it does not run.
+  // Recognizes a command that follows its flags, but does not run it.
   const meant = words.find((one) => !one.startsWith("-"));
   const isKnown = subject.path.length > 0 || entryOf(subject.group, meant) !== undefined;
   const code = isKnown ? 1 : NO_SUCH_COMMAND;
@@ -143,7 +143,7 @@ async function runCommand(
       `Command flags must be provided before positional arguments. The following arguments will not be parsed as flags: [${parsed.suspicious.join(",")}]\n`,
     );
   }
-  // Some commands send all flags of their own.
+  // Excludes shared flags, since some commands send all their flags to the server.
   const flags = Object.fromEntries(Object.keys(command.flags).map((name) => [name, parsed.values[name]]));
   const call = new Call<FlagSet>({
     program,
@@ -163,7 +163,7 @@ async function runCommand(
   }
 }
 
-/** Vault's client obeys `-format=json` behind data, too, and scripts rely on it. Other flags come before. */
+/** Vault's client also honors `-format=json` after data, and scripts rely on it. Other flags come first. */
 function withFormatInData(command: Command, parsed: ParsedFlags<FlagSet>): ParsedFlags<FlagSet> {
   const isFormat = (word: string): boolean => /^--?format=/.test(word);
   const last = parsed.suspicious.findLast(isFormat);

@@ -1,4 +1,4 @@
-// The parts of commands and their groups: texts for help and completion, flags, and the function that runs.
+// Types of commands and groups: help, completion, flags, and the function to run.
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import type { Call } from "./call.ts";
 import { fieldFlag, formatFlag, httpFlags } from "./flags/shared-flags.ts";
@@ -23,13 +23,13 @@ export interface CommandSpec<F extends FlagSet> {
   readonly description: string | readonly string[];
   /** The purpose, and the words after the program's name. */
   readonly examples: readonly (readonly [purpose: string, line: string])[];
-  /** Default: none of its own. */
+  /** Default: none. */
   readonly flags?: F;
-  /** `fields`, the default: prints a secret, so -field and -format; `format`: only that; `plain`: none. */
+  /** `fields` (default): takes -field and -format; `format`: only -format; `plain`: neither. */
   readonly output?: "fields" | "format" | "plain";
   /** Supported formats besides table, json and yaml. */
   readonly extraFormats?: readonly ("raw" | "pretty")[];
-  /** Default: as `usage` says. */
+  /** Default: derived from `usage`. */
   readonly minArguments?: number;
   readonly maxArguments?: number;
   /** Takes `key=value` arguments: what follows the first argument is never a flag. */
@@ -40,7 +40,7 @@ export interface CommandSpec<F extends FlagSet> {
   readonly predict?: readonly Prediction[];
   /** Sends no requests, so it does not have the HTTP flags. */
   readonly isLocal?: boolean;
-  /** @returns the exit code; nothing is 0 */
+  /** @returns the exit code; `undefined` means 0 */
   run(call: Call<F>): Promise<number | undefined>;
 }
 
@@ -112,7 +112,7 @@ export function lazyGroup(summary: string, load: () => Promise<{ readonly group:
 export interface ProgramEntry {
   readonly summary: string;
   readonly program: "server" | "local" | "agent" | "injector" | "csi" | "operator" | "proxy";
-  /** Client commands behind the program's name: `agent generate-config`. */
+  /** Client subcommands of the program, such as `agent generate-config`. */
   readonly loadCommands?: () => Promise<CommandGroup>;
 }
 

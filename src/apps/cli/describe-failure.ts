@@ -61,7 +61,7 @@ const ADVICE: readonly (readonly [fits: (facts: Facts) => boolean, advice: (fact
     () => "The token was rejected: it may be mistyped, expired or revoked.",
   ],
   [
-    // Older servers say no more about an invalid token.
+    // Older servers give no further detail for an invalid token.
     ({ status, path }) => status === 403 && OWN_TOKEN_PATH.test(path),
     () => 'The token was rejected: it may be mistyped, expired or revoked, or lack the policy "default".',
   ],

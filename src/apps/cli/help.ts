@@ -1,4 +1,4 @@
-// Help texts of commands and groups, and the answer to an unknown word.
+// Help for commands and groups, and the message for an unknown command.
 import { flagSection, wrapText } from "#lib/base/flags/describe-flags.ts";
 import { nearestWord } from "#lib/base/nearest-word.ts";
 import { type Command, type CommandGroup, outputFlagsOf } from "./command.ts";

@@ -1,8 +1,8 @@
-// The second factors that a login requires, from its `mfa_requirement`.
+// The MFA methods that a login requires, from its `mfa_requirement`.
 import { isJsonObject, type JsonObject, textOf } from "#lib/client/json-text.ts";
 
 export interface MfaMethod {
-  /** The enforcement that requires it. One factor of each enforcement is sufficient. */
+  /** The enforcement that requires it. One method per enforcement is sufficient. */
   readonly constraint: string;
   readonly id: string;
   readonly type: string;

@@ -155,7 +155,7 @@ async function tokenOf(terminal: Terminal): Promise<Secret | undefined> {
   return stored === undefined ? undefined : Secret.ofText(checked(stored));
 }
 
-/** A line end in a token, usually from a pasted file, would end the HTTP header. */
+/** A newline in a token, usually from a pasted file, would terminate the HTTP header. */
 function checked(token: string): string {
   const trimmed = token.trim();
   if (/[^\x21-\x7e]/.test(trimmed)) {

@@ -6,7 +6,7 @@ import { CliError } from "./cli-error.ts";
 import type { Terminal } from "./terminal.ts";
 
 const FORWARDED = ["SIGTERM", "SIGHUP", "SIGUSR1", "SIGUSR2"] as const;
-/** A terminal sends these to both. */
+/** A terminal sends these to both processes. */
 const OF_TERMINAL = ["SIGINT", "SIGQUIT"] as const;
 const NOT_EXECUTABLE = 126;
 const NOT_FOUND = 127;

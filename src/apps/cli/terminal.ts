@@ -6,7 +6,7 @@ import { setting } from "./environment.ts";
 
 export interface Question {
   readonly text: string;
-  /** Do not show the typed answer. */
+  /** Do not echo the input. */
   readonly hidden: boolean;
 }
 
@@ -21,17 +21,17 @@ export interface Terminal {
   readonly stderrIsTty: boolean;
   /** Width of the terminal, when stdout is one. */
   readonly columns: number | undefined;
-  /** Colours text for stdout or stderr, when that is a terminal and the user wants colours. */
+  /** Colors text for stdout or stderr if it is a terminal and colors are enabled. */
   styled(text: string, style: TextStyle, stream: "out" | "err"): string;
-  /** To stdout, as it is. */
+  /** Writes to stdout unchanged. */
   out(text: string): void;
-  /** To stderr, as it is. */
+  /** Writes to stderr unchanged. */
   err(text: string): void;
-  /** For commands without an end of their own: the program ends when nobody reads stdout any more. */
+  /** For commands that run indefinitely: exits when the reader closes stdout. */
   endWithReader(): void;
   /** All of standard input. @throws CliError when it is closed or larger than `limit` bytes */
   readInput(limit: number): Promise<Uint8Array>;
-  /** Aborts on Ctrl-C and SIGTERM. Reading this property prevents them from ending the program. */
+  /** Aborts on Ctrl-C and SIGTERM. Reading this property stops them from terminating the process. */
   readonly interrupted: AbortSignal;
   /** @throws CliError when it is interrupted */
   ask(question: Question): Promise<string>;
@@ -68,7 +68,7 @@ export class ProcessTerminal implements Terminal {
 
   get interrupted(): AbortSignal {
     const interruption = new AbortController();
-    // A second one ends the program immediately.
+    // A second signal exits immediately.
     for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => interruption.abort());
     return interruption.signal;
   }
@@ -123,12 +123,12 @@ export class ProcessTerminal implements Terminal {
 }
 
 /**
- * Asks on stderr, since stdout may be piped into another program.
- * @throws CliError after Ctrl-C or Ctrl-D; the terminal echoes again by then
+ * Prompts on stderr, since stdout may be piped.
+ * @throws CliError after Ctrl-C or Ctrl-D, with echo restored
  */
 async function askOnTerminal({ text, hidden }: Question): Promise<string> {
   const { read } = await import("read");
-  // An earlier question has let go of it, and nothing else may keep the program alive meanwhile.
+  // An earlier prompt unreferenced stdin, and nothing else may keep the process alive.
   process.stdin.ref?.();
   const ended = inputEnds();
   try {
@@ -155,7 +155,7 @@ function inputEnds(): { promise: Promise<never>; forget: () => void } {
     onPause = () => void setImmediate(() => reject(new Error("end of input")));
     process.stdin.once("pause", onPause);
   });
-  // After an answer the rejection has no listener.
+  // After successful input, nothing handles the rejection.
   promise.catch(() => undefined);
   return { promise, forget: () => void process.stdin.off("pause", onPause) };
 }

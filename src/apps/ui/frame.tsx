@@ -1,4 +1,4 @@
-// The page after the login: navigation, search, session, and the screen for the current URL.
+// The layout after login: navigation, search, session, and the screen for the current URL.
 import { joinedLater } from "./api/nodes.ts";
 import { keepForReload, session } from "./api/session.ts";
 import { Account, OF_EACH_SCREEN } from "./parts/account.tsx";

@@ -1,5 +1,4 @@
-// The entry point. The first screen depends on the node: initialise a cluster, unseal, log in, or the
-// secrets.
+// The entry point. The node's state selects the first screen: initialize, unseal, log in, or secrets.
 import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { resume, session } from "./api/session.ts";

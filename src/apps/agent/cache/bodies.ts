@@ -1,7 +1,7 @@
 // Reads the bodies of requests and responses that pass through the cache.
 import { isJsonObject, type JsonObject, parseJson } from "#lib/client/json-text.ts";
 
-/** @returns the body; if longer than `maxBytes`, a stream of it, so that it is never whole in memory */
+/** @returns the body, or a stream if it exceeds `maxBytes`, to bound memory */
 export async function wholeOrStream(
   body: ReadableStream<Uint8Array>,
   maxBytes: number,

@@ -28,7 +28,7 @@ export interface CachedResponse {
   dueAtMs: number;
 }
 
-/** @returns undefined for an answer that is not cached */
+/** @returns undefined for a response that is not cached */
 export function grantOf({ status, contentType, body, headers }: HttpResponse): Grant | undefined {
   const isPlainJson = contentType === "application/json" && headers?.["content-encoding"] === undefined;
   if (status >= 300 || !isPlainJson || !(body instanceof Uint8Array)) return undefined;

@@ -12,7 +12,7 @@ export class CachedResponses {
   readonly #limits: CacheLimits;
   /** By key; the most recently used one is last. */
   readonly #responses = new Map<string, CachedResponse>();
-  /** Answers that contain a new token, by this token. */
+  /** Responses that contain a new token, keyed by that token. */
   readonly #tokens = new Map<string, CachedResponse>();
   #bytes = 0;
 

@@ -1,5 +1,5 @@
-// Caches responses with leases and tokens, so that repeated requests of other programs do not create new
-// credentials. The cache renews its leases and tokens, and removes them when they expire.
+// Caches responses with leases and tokens, so that repeated client requests do not create new credentials.
+// The cache renews its leases and tokens, and removes them when they expire.
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
@@ -30,7 +30,7 @@ export interface ResponseCacheOptions {
 
 type Send = (request: RelayedRequest) => Promise<HttpResponse>;
 
-/** The agent's container may have 128 MiB. An answer with a lease takes 1 to 10 kB. */
+/** The agent's container may have 128 MiB. A response with a lease takes 1 to 10 kB. */
 const LIMITS: CacheLimits = { maxResponses: 10_000, maxBytes: 16 * 1024 * 1024 };
 const MAX_RESPONSE_BYTES = 1024 * 1024;
 /** A response is not returned after this fraction of its lifetime, since the client needs time to use it. */
@@ -58,7 +58,7 @@ export class ResponseCache implements Disposable {
     );
   }
 
-  /** The cached answer, or that of `send`. @throws what `send` throws */
+  /** The cached response, or that of `send`. @throws what `send` throws */
   async respond(relayed: RelayedRequest, send: Send): Promise<HttpResponse> {
     this.#followLogin();
     const request = cachedRequest(relayed);
@@ -208,7 +208,7 @@ export class ResponseCache implements Disposable {
     if (this.#cached.has(cached)) this.#schedule.wakeFor(cached);
   }
 
-  /** @returns 0 if the answer contains no duration */
+  /** @returns 0 if the response contains no duration */
   async #renewedLifeMs({ grant, request, lifeMs }: CachedResponse): Promise<number> {
     const isToken = grant.kind === "token";
     const token = Secret.ofText(isToken ? grant.id : request.token);

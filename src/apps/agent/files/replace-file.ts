@@ -1,4 +1,4 @@
-// Replaces files atomically, by writing a temporary file in the same folder first.
+// Replaces files atomically through a temporary file in the same directory.
 import fs from "node:fs";
 import { chmod, chown, copyFile, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";

@@ -27,7 +27,7 @@ export class AgentMetrics implements Disposable {
   readonly #isLoggedIn: () => boolean;
   readonly #logins: Readonly<LoginCount>;
   readonly #timer: NodeJS.Timeout;
-  /** Wall time at which the present interval began. */
+  /** Wall time at which the current interval began. */
   #beganMs = Date.now();
   #hasWholeInterval = false;
 
@@ -51,7 +51,7 @@ export class AgentMetrics implements Disposable {
     this.#count(isHit ? "cache.hit" : "cache.miss");
   }
 
-  /** In the format that the request asks for. */
+  /** Responds in the requested format. */
   respond({ incoming }: Pick<Exchange, "incoming">): HttpResponse {
     if (incoming.method !== "GET" && incoming.method !== "HEAD")
       return { status: 405, contentType: "application/json", body: utf8('{"errors":[]}\n') };
@@ -74,7 +74,7 @@ export class AgentMetrics implements Disposable {
     this.#counters.get(name)?.add();
   }
 
-  /** They are counted without a listener, too. */
+  /** Logins are counted even without a listener. */
   #takeLogins(): void {
     this.#counters.get("auth.success")?.setTotal(this.#logins.successes);
     this.#counters.get("auth.failure")?.setTotal(this.#logins.failures);

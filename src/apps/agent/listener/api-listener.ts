@@ -1,4 +1,4 @@
-// Serves other programs of the pod: most requests are forwarded to the server, some are for the agent itself.
+// Serves local clients: forwards most requests to the server and handles the agent's own endpoints.
 import { rmSync } from "node:fs";
 import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
@@ -268,7 +268,10 @@ const READS = new Set(["GET", "HEAD", "LIST"]);
 /** These paths report the state of one node. A failure is a valid response and is not retried. */
 const OF_NODE = /^\/v1\/sys\/(?:health|seal-status|leader|init|ha-status)(?:\?|$)/;
 
-/** @throws TransportError of the last attempt */
+/**
+ * Retries while the server is unavailable or has no leader, but repeats a write only if it was certainly not
+ * executed. @throws TransportError of the last attempt
+ */
 async function relayWithRetries(request: RelayedRequest, rules: RelayOptions): Promise<WireResponse> {
   const limit = OF_NODE.test(request.target) ? 0 : rules.retries;
   const repeatable = READS.has(request.method);

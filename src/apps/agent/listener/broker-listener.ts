@@ -1,4 +1,4 @@
-// The agent's proxy for programs that use secrets without seeing them, with the agent's own login.
+// The agent's credential broker proxy, which uses the agent's token.
 import { readFileSync } from "node:fs";
 import { BrokerProxy } from "#apps/broker/broker-proxy.ts";
 import { VaultCluster } from "#apps/broker/cluster/vault-cluster.ts";

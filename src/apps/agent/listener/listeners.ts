@@ -111,7 +111,7 @@ export class Listeners {
   async #openBroker(settings: BrokerSettings): Promise<BrokerListener> {
     const { BrokerListener } = await import("./broker-listener.ts");
     const { client, token, logger } = this.#options;
-    // Its questions change nothing, and programs wait for the answers while a leader is replaced.
+    // Its requests change nothing, and applications wait for the responses during an election.
     const own = () => client().with({ token: Secret.ofText(token() ?? ""), retries: BROKER_RETRIES });
     return new BrokerListener({ settings, client: own, logger: logger.named("broker") });
   }
@@ -143,7 +143,7 @@ export class Listeners {
   }
 }
 
-/** @returns the same text for settings with the same listeners */
+/** @returns the same string for settings with the same listeners */
 function nameOf({ listeners, broker, ownToken, prependsNamespace, keepsResponses, vault }: Settings): string {
   if (listeners.length === 0 && !broker && !keepsResponses) return "[]";
   return JSON.stringify([listeners, broker, ownToken, prependsNamespace, keepsResponses, vault.retries]);

@@ -1,5 +1,5 @@
-// As in Vault, other programs can use the agent's token only through the agent: responses about it contain
-// neither the token nor its accessor.
+// As in Vault, clients can use the agent's token only through the agent: responses about it contain neither
+// the token nor its accessor.
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { isJsonObject, stringifyJson } from "#lib/client/json-text.ts";
@@ -21,8 +21,8 @@ export function usesToken(request: RelayedRequest, own: string): boolean {
 }
 
 /**
- * The request with which the server's answer can be read. @throws VaultError invalid_request if the answer
- * would be wrapped: whoever unwraps it at the server sees the token
+ * Adjusts the request so that the agent can read the response.
+ * @throws VaultError invalid_request if it would be wrapped: unwrapping would reveal the token
  */
 export function withReadableResponse(request: RelayedRequest): RelayedRequest {
   if (request.headers.some(([name, value]) => name === "x-vault-wrap-ttl" && value !== "" && value !== "0"))
@@ -30,7 +30,7 @@ export function withReadableResponse(request: RelayedRequest): RelayedRequest {
   return { ...request, headers: request.headers.filter(([name]) => name !== "accept-encoding") };
 }
 
-/** @param answer to a request `withReadableResponse` */
+/** @param response to a request from `withReadableResponse` */
 export async function withoutToken(response: HttpResponse): Promise<HttpResponse> {
   const { body } = response;
   const whole = body instanceof ReadableStream ? await new Response(body).bytes() : body;

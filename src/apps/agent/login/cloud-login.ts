@@ -1,4 +1,4 @@
-// Logs in with the identity that the agent has in its cloud.
+// Logs in with the agent's cloud identity.
 import { setTimeout as delay } from "node:timers/promises";
 import { instanceIdentity } from "#integrations/clouds/aws/instance-identity.ts";
 import { type CloudCredentials, proveByCloud } from "#integrations/clouds/login-proof.ts";
@@ -7,7 +7,7 @@ import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 
-/** Used by EC2 logins without a configured nonce, until the agent ends. */
+/** Used by EC2 logins without a configured nonce, until the agent exits. */
 const OWN_NONCE = randomUuid();
 
 /** @returns the body of the login. @throws CredentialError, ServiceRejection, EgressError */

@@ -46,7 +46,7 @@ export class Session implements Disposable {
     const connection: ClientOptions = {
       address: vault.address,
       namespace: this.namespace,
-      // With it the injector gives all agents the CA of the server's certificate.
+      // The injector passes the server's CA to all agents this way.
       tls: { ...vault.tls, caBytes: pem ? Buffer.from(pem) : undefined },
       proxy: proxyToVault(process.env),
       // The agent has its own retries with increasing intervals.
@@ -88,7 +88,7 @@ export class Session implements Disposable {
     });
   }
 
-  /** A client without a token, for requests of other programs. */
+  /** A client without a token, for forwarded requests. */
   get client(): VaultClient {
     return this.#client;
   }
@@ -157,7 +157,7 @@ export class Session implements Disposable {
   }
 }
 
-/** Shows the client certificate of the auth method, if it has one. @throws Error for an unusable file */
+/** Presents the auth method's client certificate, if any. @throws Error for an unusable file */
 async function clientWithCertificate(
   connection: ClientOptions,
   { config }: LoginSettings,
@@ -168,7 +168,7 @@ async function clientWithCertificate(
     keyFile: config.get("client_key"),
   };
   const given = Object.fromEntries(Object.entries(own).filter(([, path]) => path !== undefined));
-  // The token can be renewed only with the certificate that it was given for.
+  // The token can be renewed only with the certificate that it was issued for.
   return new VaultClient({
     ...connection,
     tls: await withPresentIdentity({ ...connection.tls, ...given }),

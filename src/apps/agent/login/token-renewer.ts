@@ -1,4 +1,4 @@
-// Logs in, and keeps the token alive: renewed at two thirds of its life, and replaced when it ends.
+// Logs in and keeps the token valid: renews it at two thirds of its TTL, and replaces it when it expires.
 import { formatDurationShort } from "#lib/base/duration.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
@@ -22,7 +22,7 @@ export interface LoginCount {
 export interface TokenRenewerOptions {
   /** Without a token. */
   readonly client: VaultClient;
-  /** Makes the client for a login and its renewals, if the credential is a certificate. Closed here. */
+  /** Creates the client for a certificate login and its renewals. The renewer closes it. */
   readonly openClient?: () => Promise<VaultClient>;
   readonly settings: LoginSettings;
   readonly logger: Logger;
@@ -41,7 +41,7 @@ interface ActiveToken {
 }
 
 const LEAST_WAIT_MS = 1000;
-/** Shorter than for refused logins: templates wait, and unanswered requests cost the server nothing. */
+/** Shorter than for denied logins: templates are waiting, and an unreachable server bears no load. */
 const MAX_UNREACHED_MS = 30_000;
 const FOREVER_MS = Number.POSITIVE_INFINITY;
 
@@ -65,7 +65,7 @@ export class TokenRenewer {
   }
 
   /**
-   * Ends when `signal` aborts.
+   * Runs until `signal` aborts.
    * @param earlierToken of the previous agent: used instead of a login while it is valid
    * @throws the error of a login with exit_on_err
    */
@@ -97,7 +97,7 @@ export class TokenRenewer {
     return namespace === undefined ? client : client.with({ namespace });
   }
 
-  /** Called when the server has refused the token, which may have expired or been revoked. */
+  /** Called when the server has denied the token, which may have expired or been revoked. */
   recheck(): void {
     this.#recheckTrigger.abort();
   }
@@ -126,7 +126,7 @@ export class TokenRenewer {
         next_try_in: formatDurationShort(Math.round(waitMs)),
       });
       this.#recheckTrigger = new AbortController();
-      // If the server refuses the old token, it is available again.
+      // A denial of the old token shows that the server is available again.
       await pause(waitMs, hasResponse ? signal : AbortSignal.any([signal, this.#recheckTrigger.signal]));
       return undefined;
     }
@@ -203,14 +203,14 @@ export class TokenRenewer {
       await pause(waitMs, AbortSignal.any([signal, this.#recheckTrigger.signal]));
       if (signal.aborted) return;
       if (this.#recheckTrigger.signal.aborted) {
-        // Before the server is asked: it may refuse the token while its answer is on the way.
+        // Reset before the request: another denial may arrive while the response is in flight.
         this.#recheckTrigger = new AbortController();
         const leftMs = await this.#confirm(active);
         if (leftMs === undefined) return;
-        // Never later than planned: the server may refuse something all the time.
+        // Never later than planned: denials may recur constantly.
         renewalMs = Math.min(renewalMs, renewalTime(leftMs));
       } else if (active.ttlMs > 0) {
-        // For a token that does not expire, the timer may end earlier.
+        // For a token that does not expire, the timer may fire earlier.
         const renewed = await this.#renew(active, signal);
         if (renewed === undefined) return;
         active = renewed;

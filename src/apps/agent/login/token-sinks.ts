@@ -90,11 +90,11 @@ export class TokenSinks {
   }
 }
 
-/** For a reader who has put a public key into a file: `dh_type` of Vault's agent, in the same format. */
+/** Encrypts the token for a reader's public key file, in the format of Vault Agent's `dh_type`. */
 class TokenEncryption {
   readonly #settings: EncryptionSettings;
   readonly #own = new X25519Key();
-  /** The first key is used until the agent ends, since an attacker may replace the file later. */
+  /** The first key is used until the agent exits, since an attacker may replace the file later. */
   #reader: Uint8Array | undefined;
 
   constructor(settings: EncryptionSettings) {

@@ -5,7 +5,7 @@ export function wrappingHeaders(lifeMs: number): [string, string][] {
   return [["X-Vault-Wrap-TTL", `${Math.ceil(lifeMs / 1000)}s`]];
 }
 
-/** JSON in a sink has a line end, which a shell's `read` requires. */
+/** JSON in a sink has a trailing newline, which a shell's `read` requires. */
 export const jsonLine = (value: object): string => `${JSON.stringify(value)}\n`;
 
 /** The wrapping token with details that its reader verifies. @throws Error if the response contains none */

@@ -1,4 +1,4 @@
-// The file with the agent's state: read and deleted at the start, written after each change and at the end.
+// The agent's state file: read and deleted at startup, written after each change and at exit.
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";

@@ -1,5 +1,5 @@
-// Starts programs, and sends them signals. A shell gets a process group of its own, as in Vault's agent:
-// otherwise a signal would end the shell alone, and the program that it runs would go on.
+// Starts and signals child processes. As in Vault Agent, a shell gets a separate process group; otherwise a
+// signal would stop only the shell and leave its child running.
 import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
 
 export interface StartedProgram {
@@ -27,7 +27,7 @@ function signalGroup(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(-pid, signal);
   } catch (error) {
-    // All of them have ended.
+    // All processes have exited.
     if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
   }
 }

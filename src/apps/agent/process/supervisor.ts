@@ -1,5 +1,5 @@
-// Runs the program of `exec` with secrets in its environment, and restarts it when they change. The agent
-// ends with the program.
+// Runs the `exec` child process with secrets in its environment, and restarts it when they change. The agent
+// exits when the child does.
 import { closeSync, openSync } from "node:fs";
 import { constants } from "node:os";
 import type { Logger } from "#lib/base/logger.ts";
@@ -9,7 +9,7 @@ import { type StartedProgram, startProgram } from "./start-program.ts";
 export interface SupervisorOptions {
   readonly settings: ExecSettings;
   readonly logger: Logger;
-  /** Called when the program has ended or could not be started. */
+  /** Called when the child has exited or could not be started. */
   readonly onEnd: (code: number) => void;
 }
 

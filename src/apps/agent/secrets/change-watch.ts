@@ -9,7 +9,7 @@ import { Backoff, pause } from "../process/backoff.ts";
 export interface ChangeWatchOptions {
   readonly logger: Logger;
   readonly onChanged: (isAffected: (dependency: VaultDependency) => boolean) => void;
-  /** Called when the server refuses a token that could subscribe before. */
+  /** Called when the server denies a token that could subscribe before. */
   readonly onDenied: () => void;
 }
 
@@ -116,8 +116,8 @@ export class ChangeWatch implements Disposable {
     }
     const { logger, onDenied } = this.#options;
     if (this.#hasFollowed) {
-      // As a rule the token expired while the server was away, or another server has taken its place, which
-      // does not know the cursor. If not, the next answer tells what is missing.
+      // Usually the token expired during an outage, or a replacement server does not know the cursor.
+      // Otherwise the next response reports what was missed.
       this.#hasFollowed = false;
       if (status === 403) onDenied();
       else this.#cursor = "";

@@ -35,7 +35,7 @@ export async function renewedLease(
     const isRenewable = renewable && !isCapped(leaseDurationSeconds, askedSeconds);
     return { ...response, secret: { ...response.secret, leaseDurationSeconds, isRenewable } };
   } catch (error) {
-    // The lease can be renewed until it expires, and new credentials would restart their programs.
+    // The lease can be renewed until it expires, and new credentials would restart applications.
     if (!(error instanceof ApiError) || error.status >= 500) throw error;
     logger.warn(`could not renew a lease, so the secret is read again: ${(error as Error).message}`);
     return undefined;

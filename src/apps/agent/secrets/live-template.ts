@@ -26,7 +26,7 @@ export interface LiveTemplateOptions {
   readonly heap: HeapLimiter;
 }
 
-/** A rendering cannot tell these paths: it reaches `writeToFile` only once it has a certificate. */
+/** Found in the source, since rendering reaches `writeToFile` only once it has a certificate. */
 const WRITTEN_FILE = /\bwriteToFile\s+["`]([^"`\n]+)["`]/g;
 const FIRST_RETRY_MS = 1000;
 const MAX_RETRY_MS = 300_000;
@@ -212,7 +212,7 @@ function textIfReadable(path: string): string {
   }
 }
 
-/** @throws Error for a template in UTF-16, whose actions would not be recognised */
+/** @throws Error for a template in UTF-16, whose actions would not be recognized */
 function readSource(path: string, leftDelimiter = "{{"): Buffer {
   const content = readFileSync(path);
   const isWide = !content.includes(leftDelimiter) && decodeText(content)?.includes(leftDelimiter);

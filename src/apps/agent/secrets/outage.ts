@@ -13,7 +13,7 @@ export class Outage {
     return Math.max(this.#untilMs - performance.now(), 0);
   }
 
-  /** Notes an unanswered request. Simultaneous failures count once. @returns whether it is the first */
+  /** Records a failed request. Simultaneous failures count once. @returns whether it is the first */
   requestFailed(): boolean {
     if (this.remainingMs() > 0) return false;
     this.#untilMs = performance.now() + this.#backoff.next();

@@ -29,7 +29,7 @@ export interface VaultResponsesOptions {
   readonly logger: Logger;
   /** Called after a response with a lease, and after a renewal. */
   readonly onLeased: () => void;
-  /** Called when the server refuses the token. */
+  /** Called when the server denies the token. */
   readonly onDenied: () => void;
   /**
    * Called when all retries have failed, unless the server is only unavailable and there is an earlier value.
@@ -79,7 +79,7 @@ export class VaultResponses implements Disposable {
   #access: Access | undefined;
   /** Leases of the previous agent by name, which no template has requested yet. The token is the same. */
   #earlier = new Map<string, LeasedResponse>();
-  /** Called with the name of each dependency that got an answer. */
+  /** Called with the name of each dependency that got a response. */
   onResponse: (name: string) => void = () => undefined;
 
   constructor(options: VaultResponsesOptions) {
@@ -155,7 +155,7 @@ export class VaultResponses implements Disposable {
   /**
    * Leases belong to the token that created them and are requested again. All other secrets are kept until
    * they change or must be refreshed.
-   * @param earlier leases that were made with this token
+   * @param earlier leases that were created with this token
    */
   useToken(token: string, earlier: readonly LeasedResponse[] = []): void {
     const client = this.#options.client.with({ token: Secret.ofText(token), retries: 0 });

@@ -22,7 +22,7 @@ export interface AutoAuthSettings {
 
 export interface LoginSettings {
   readonly type: string;
-  /** Without slashes at the ends: `auth/kubernetes`. */
+  /** Without leading or trailing slashes: `auth/kubernetes`. */
   readonly mountPath: string;
   readonly namespace: string | undefined;
   readonly minBackoffMs: number;

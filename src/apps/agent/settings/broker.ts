@@ -1,4 +1,4 @@
-// broker: a proxy for programs that use secrets without seeing them.
+// broker: a proxy for applications that use secrets without seeing them.
 import { OTHER_HOSTS, type OtherHosts } from "#apps/broker/listener/other-hosts.ts";
 import { type HostPort, parseHostPort } from "#lib/address/host-port.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";

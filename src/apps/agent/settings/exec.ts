@@ -1,4 +1,4 @@
-// exec: the program that gets secrets as environment variables.
+// exec: the child process that gets secrets as environment variables.
 import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { toCommand, toSignal } from "./hcl-values.ts";

@@ -1,4 +1,4 @@
-// api_proxy and cache: how the agent forwards requests of other programs, and which responses it caches.
+// api_proxy and cache: how the agent forwards client requests, and which responses it caches.
 import type { HclValue } from "#lib/base/hcl/ast.ts";
 import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
 import { ignored, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
@@ -6,7 +6,6 @@ import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { type PersistSettings, readPersist } from "./persist.ts";
 import { readOne } from "./read-one.ts";
 
-/** How the agent forwards requests to the server. */
 export interface ForwardingSettings {
   readonly ownToken: OwnToken;
   /** Namespaces of requests are relative to the agent's own. */

@@ -9,7 +9,7 @@ import { typedBlocks } from "./typed-blocks.ts";
 const SERVICE_ACCOUNT_TOKEN = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
 export interface PersistSettings {
-  /** A folder that both agents mount. */
+  /** A directory that both agents mount. */
   readonly path: string;
   readonly keepsAfterImport: boolean;
   readonly exitsOnError: boolean;

@@ -16,9 +16,9 @@ export interface TemplateText {
   readonly errorOnMissingKey: boolean;
   /** Disabled functions; `*` matches any text. */
   readonly deniedFunctions: readonly string[];
-  /** Whether an error may end the agent. */
+  /** Whether an error may stop the agent. */
   readonly isErrorFatal: boolean;
-  /** Restrict the function `file` to this folder. */
+  /** Restricts the `file` function to this directory. */
   readonly sandboxPath: string | undefined;
 }
 

@@ -114,7 +114,7 @@ export function readVaultServer(root: Stanza<"vault">): VaultServerSettings {
   }));
 }
 
-/** Notes that the default address is used. A forgotten address would only cause a refused connection. */
+/** Notes that the default address is used, or a forgotten address would show only as ECONNREFUSED. */
 function defaultAddress(root: Stanza<"vault">, stanza: Stanza<"address">): string {
   if (!stanza.isWrong("address")) {
     const reason = `is not set, and neither is VAULT_ADDR: using ${DEFAULT_ADDRESS}`;

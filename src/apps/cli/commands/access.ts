@@ -1,4 +1,4 @@
-// Access that somebody lacks: ask for it, and decide what others ask for.
+// `access`: creates, approves and denies access requests.
 import { durationFlag, type FlagSet, namesFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
 import type { Call } from "../call.ts";

@@ -1,4 +1,4 @@
-// `activity`: who did what, from the audit logs of all nodes.
+// `activity`: searches the audit logs of all nodes.
 import { integerFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { type JsonObject, numberOf, objectsIn } from "#lib/client/json-text.ts";
 import type { Query } from "#lib/client/server-address.ts";

@@ -62,7 +62,7 @@ export const read = defineCommand({
   },
 });
 
-/** Prints the answer's body unchanged. */
+/** Prints the response body unchanged. */
 async function readRaw(call: Call<FlagSet>, path: string, query: [string, string][]): Promise<undefined> {
   const { status, bytes } = await call.request(`Error reading ${path}`, (client) =>
     client.call({ method: "GET", path, query, expected: (status) => status === 404 }),
@@ -169,19 +169,19 @@ export const list = defineCommand({
     if (call.flags.limit !== undefined) query.push(["limit", String(call.flags.limit)]);
     const envelope = await call.request(`Error listing ${path}`, (client) =>
       client.list(path, query).catch((error: unknown) => {
-        // Scripts read `{}` for "nothing there", whatever the reason of the 404.
+        // Scripts expect `{}` for any 404.
         if (error instanceof ApiError && error.status === 404 && call.format !== "table") return undefined;
         throw error;
       }),
     );
     if (envelope?.data === undefined && envelope?.wrapInfo === undefined) {
-      // A path of the other version of kv: the warning says so.
+      // The warning explains that the path is for the other KV version.
       if (call.format === "table") printWarnings(call, envelope?.warnings);
       throw nothingListed(call, `No value found at ${path}`);
     }
     const isWanted = parseBoolean(setting(call.terminal.environment, "DETAILED") ?? "");
     const detailed = call.flags.detailed ?? isWanted === true;
-    // Programs get the details with the names, as from Vault's client.
+    // Machine-readable formats include the details, as in Vault's client.
     if (detailed && call.format !== "table") return await printEnvelope(call, envelope);
     return await printListing(call, envelope, { path, detailed });
   },

@@ -25,7 +25,7 @@ import { cleanPath } from "../input/paths.ts";
 import { printTable, printValue } from "../output/print.ts";
 import { plainText } from "../output/text.ts";
 
-/** `system`, or any time below zero, stands for the server's own TTL, as in Vault's client. */
+/** `system` or a negative duration selects the server's default TTL, as in Vault's client. */
 function ttlFlag(help: string): Flag<string | undefined> {
   const flag = durationFlag(`${help} The default, "system", uses the server's setting.`);
   const isSystem = (text: string): boolean => text === "system" || parseDurationSeconds(text) === "negative";
@@ -74,7 +74,7 @@ export const enableFlags = {
   "seal-wrap": switchFlag("Accepted for compatibility with Vault. It has no effect."),
 };
 
-/** Of secrets engines alone. */
+/** For secrets engines only. */
 export const engineFlags = {
   "allowed-managed-keys": namesFlag(
     "Name of a managed key that the mount is allowed to use. Repeatable or comma-separated.",
@@ -97,7 +97,7 @@ type ConfigValues = { readonly [Name in keyof typeof configFlags]: (typeof confi
   readonly "token-type"?: string | undefined;
 } & Partial<FlagValues<typeof engineFlags>>;
 
-/** The body of a request that changes the settings that were given, and leaves the others as they are. */
+/** A tune request that changes only the given settings. */
 export function tuneBody(flags: ConfigValues): JsonObject {
   return {
     ...configBody(flags),
@@ -132,7 +132,7 @@ function optionsBody(flags: ConfigValues): JsonObject | undefined {
   return Object.keys(options).length === 0 ? undefined : options;
 }
 
-/** One empty text clears the list. */
+/** A single empty string clears the list. */
 function list(texts: readonly string[] = []): readonly string[] | undefined {
   if (texts.length === 0) return undefined;
   return texts.length === 1 && texts[0] === "" ? [] : texts;

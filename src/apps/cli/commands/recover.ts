@@ -56,7 +56,7 @@ interface Recovery {
   readonly source?: string | undefined;
 }
 
-/** Tries the next reading of a path only if the snapshot has nothing at the previous one, or it is denied. */
+/** Tries the next interpretation of a path only if the previous one is absent or denied. */
 async function recoverFirst(
   call: RecoverCall,
   id: string,

@@ -47,7 +47,7 @@ async function getSealStatus(client: VaultClient): Promise<JsonObject> {
   return status;
 }
 
-/** For commands whose exit code 2 is a result: all failures, also of client settings, end with 1. */
+/** For commands where exit code 2 is a result: all failures, including client settings, exit with 1. */
 export async function checked<T>(
   call: Call<FlagSet>,
   what: string,
@@ -60,7 +60,7 @@ export async function checked<T>(
   }
 }
 
-/** Asks which node is the leader. A sealed node may refuse to tell. */
+/** A sealed node may reject this request. */
 export async function getLeader(client: VaultClient): Promise<JsonObject> {
   try {
     return objectOf(await client.json({ method: "GET", path: "sys/leader" }));
@@ -113,7 +113,7 @@ function inFixedOrder(status: JsonObject): JsonObject {
 /** Go's zero time stands for "never". */
 const ZERO_TIME = "0001-01-01T00:00:00Z";
 
-/** Omits members that are false, empty or zero, except `ha_enabled` and `active_time`. */
+/** Omits fields that are false, empty or zero, except `ha_enabled` and `active_time`. */
 function leaderMembers(leader: JsonObject): JsonObject {
   const names = [
     "is_self",

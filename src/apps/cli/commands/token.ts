@@ -79,7 +79,7 @@ const create = defineCommand({
 });
 
 /**
- * The three forms of a request for a token: of the one in use, of another one, or by its accessor.
+ * Builds a request for the current token, another token, or an accessor.
  * @param path such as `auth/token/lookup`
  */
 function tokenRequest(

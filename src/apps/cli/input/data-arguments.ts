@@ -6,7 +6,7 @@ import type { Terminal } from "../terminal.ts";
 import { MAX_INPUT_BYTES, readFileOr } from "./text.ts";
 
 export interface DataOptions {
-  /** Refuse duplicate keys, which are a mistake in a secret. */
+  /** Rejects duplicate keys, which are a mistake in a secret. */
   readonly uniqueKeys?: boolean;
 }
 
@@ -29,7 +29,7 @@ export async function readDataArguments(
   return Object.fromEntries(data);
 }
 
-/** The same as text, for queries. */
+/** The same as strings, for queries. */
 export async function readTextArguments(
   terminal: Terminal,
   words: readonly string[],

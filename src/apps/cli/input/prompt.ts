@@ -5,12 +5,12 @@ import { decodeText } from "#lib/base/text-file.ts";
 import type { Call } from "../call.ts";
 import { CliError } from "../cli-error.ts";
 
-/** For a key, token or code: trims the answer. @throws CliError as `askPassword` */
+/** Prompts for a key, token or code, and trims it. @throws CliError as `promptPassword` */
 export async function promptHidden(call: Call<FlagSet>, text: string, otherwise: string): Promise<string> {
   return (await promptPassword(call, text, otherwise)).trim();
 }
 
-/** Returns the answer unchanged. @throws CliError without a prompt; `otherwise` says what to do instead */
+/** Returns the input unchanged. @throws CliError without a prompt; `otherwise` names the alternative */
 export async function promptPassword(call: Call<FlagSet>, text: string, otherwise: string): Promise<string> {
   const forbids = call.shared["non-interactive"] === true;
   if (forbids || !call.terminal.stdinIsTty) {
@@ -21,7 +21,7 @@ export async function promptPassword(call: Call<FlagSet>, text: string, otherwis
   return await call.terminal.ask({ text, hidden: true });
 }
 
-/** One hidden answer after the other. @param text begins each question, such as `Unseal Key` */
+/** Prompts for hidden values in turn. @param text begins each prompt, such as `Unseal Key` */
 export async function promptKeys(
   call: Call<FlagSet>,
   count: number,
@@ -53,7 +53,7 @@ export function warnOfSecretInArguments(call: Call<FlagSet>, what: string): void
   );
 }
 
-/** @param text asks to type `word`, the `what` of a message. @throws CliError after another answer */
+/** @param text asks the user to type `word`, called `what` in errors. @throws CliError on other input */
 export async function requireTyped(
   call: Call<FlagSet>,
   text: string,
@@ -70,7 +70,7 @@ interface Confirmation {
   readonly plan: boolean;
 }
 
-/** To be called before long work that ends with a question. @throws CliError if nobody could answer it */
+/** Call before long work that needs confirmation. @throws CliError if prompting is impossible */
 export function requireSomebody(call: Call<FlagSet>, { yes, plan }: Confirmation): void {
   if (!yes && !plan && !call.terminal.stdinIsTty)
     throw new CliError("cannot ask for confirmation: use -yes to confirm, or -plan to show the changes only");

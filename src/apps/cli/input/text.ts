@@ -25,7 +25,7 @@ export async function readTextFile(
   throw new CliError(`Error reading ${what}: ${path === "-" ? "standard input" : path} ${fault}`, exitCode);
 }
 
-/** @throws what `failure` makes of the reason: "open me.txt: no such file or directory" */
+/** @throws the result of `failure` for a reason such as "open me.txt: no such file or directory" */
 export async function readFileOr(path: string, failure: (reason: string) => CliError): Promise<Buffer> {
   return await readFile(path).catch((error: Error) => {
     throw failure(`open ${path}: ${fileFault(error)}`);

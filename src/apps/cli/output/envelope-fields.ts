@@ -1,4 +1,4 @@
-// The fields of an answer: all as the rows of a table, or one by the name that the table shows.
+// The fields of a response: all as table rows, or one by its name in the table.
 import type { AuthInfo, Envelope, WrapInfo } from "#lib/client/envelope.ts";
 import { type Json, type JsonObject, numberOf } from "#lib/client/json-text.ts";
 import { mfaMethodsOf } from "../mfa.ts";
@@ -90,7 +90,7 @@ function goTime(text: string): string {
   return match === null ? text : `${match[1]} ${match[2]} +0000 UTC`;
 }
 
-/** The value that -field asks for. @returns `undefined` when the answer has no such field */
+/** The value for -field. @returns `undefined` if the response has no such field */
 export function fieldValue(envelope: Envelope, field: string): Json | undefined {
   return (
     envelopeField(envelope, field) ??
@@ -100,7 +100,7 @@ export function fieldValue(envelope: Envelope, field: string): Json | undefined 
   );
 }
 
-/** Every answer with data has these fields, in scripts too that read one without a lease. */
+/** Every response with data has these fields, because scripts read them even without a lease. */
 function emptyField({ auth, wrapInfo, renewable }: Envelope, field: string): Json | undefined {
   if (auth !== undefined || wrapInfo !== undefined) return undefined;
   if (field === "lease_id") return "";

@@ -1,4 +1,4 @@
-// The output of -format=json: values with two spaces of indentation, and answers with Vault's member names.
+// -format=json: two-space indentation, and responses with Vault's field names.
 import type { AuthInfo, Envelope, WrapInfo } from "#lib/client/envelope.ts";
 import { isJsonObject, type Json, type JsonObject, stringifyJson } from "#lib/client/json-text.ts";
 
@@ -6,7 +6,7 @@ export function jsonOutput(value: Json): string {
   return stringifyJson(value, 2);
 }
 
-/** The members of all maps in order of their names, as Go prints maps. */
+/** Sorts the keys of all maps, as Go does. */
 export function sortedMembers(value: Json): Json {
   if (Array.isArray(value)) return value.map(sortedMembers);
   if (!isJsonObject(value)) return value;
@@ -17,7 +17,7 @@ export function sortedMembers(value: Json): Json {
   );
 }
 
-/** An answer with its members in Vault's order. */
+/** A response with its fields in Vault's order. */
 export function envelopeJson(envelope: Envelope): JsonObject {
   return {
     request_id: envelope.requestId,

@@ -8,10 +8,10 @@ import { table } from "./table.ts";
 import { escapeControls, plainText } from "./text.ts";
 
 type AnyCall = Call<FlagSet>;
-/** Order of the members in JSON: `fixed` keeps it. */
+/** Field order in JSON: `fixed` keeps it. */
 type Order = "sorted" | "fixed";
 
-/** A whole answer; with -field, one value of it. */
+/** Prints a response, or one value with -field. */
 export async function printEnvelope(call: AnyCall, envelope: Envelope): Promise<undefined> {
   if (call.field !== undefined) {
     const { fieldValue } = await import("./envelope-fields.ts");
@@ -26,7 +26,7 @@ export async function printEnvelope(call: AnyCall, envelope: Envelope): Promise<
   printWarnings(call, envelope.warnings);
 }
 
-/** The members of an object; with -field, one of them. */
+/** Prints an object, or one value with -field. */
 export async function printData(
   call: AnyCall,
   data: JsonObject,
@@ -69,7 +69,7 @@ type IsProblem = (row: readonly string[]) => boolean;
 
 /**
  * @param rows the first one is the heading
- * @param isProblem for rows that need attention: they are coloured on a terminal
+ * @param isProblem selects rows to color on a terminal
  */
 export function printTable(
   { terminal }: AnyCall,
@@ -106,7 +106,7 @@ export function printSuccess(call: AnyCall, response: Envelope | undefined, sent
   call.say(sentence);
 }
 
-/** For commands with -format: the answer to a write, or what was done without one. */
+/** For commands with -format: prints the response to a write, or what was done if there is none. */
 export async function printResult(
   call: AnyCall,
   response: Envelope | undefined,
@@ -116,7 +116,7 @@ export async function printResult(
   printDone(call, sentence);
 }
 
-/** A sentence for people; formats for programs print nothing. */
+/** Prints a sentence, except in machine-readable formats. */
 export function printDone(call: AnyCall, sentence: string): void {
   if (call.format === "table") call.say(sentence);
 }
@@ -132,8 +132,8 @@ async function rendered(value: Json, format: OutputFormat, order: Order): Promis
 }
 
 /**
- * The answer to a LIST: names, with `detailed` also their details.
- * @throws CliError for an answer without names
+ * Prints the names of a LIST response, with details if `detailed`.
+ * @throws CliError for a response without names
  */
 export async function printListing(
   call: Call<FlagSet>,
@@ -149,7 +149,7 @@ export async function printListing(
   if (call.format === "table") printWarnings(call, envelope.warnings);
 }
 
-/** An empty list: a sentence in a table's place, `{}` for programs; the exit code is 2 either way. */
+/** Reports an empty list as a sentence, or as `{}` in machine-readable formats. The exit code is 2. */
 export function nothingListed(call: Call<FlagSet>, sentence: string): CliError {
   if (call.format === "table") return new CliError(sentence, 2);
   call.say("{}");

@@ -16,7 +16,7 @@ export class Progress implements Disposable {
   readonly #timer: NodeJS.Timeout | undefined;
   #isShown = false;
 
-  /** @param text asked for at every refresh */
+  /** @param text called at every refresh */
   constructor(terminal: Terminal, text: () => string) {
     this.#terminal = terminal;
     this.#text = text;

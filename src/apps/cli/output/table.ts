@@ -8,9 +8,9 @@ type Rows = readonly (readonly string[])[];
 export interface TableOptions {
   /** Columns of the terminal. Without them, as for a pipe, each row is one line. */
   readonly width?: number | undefined;
-  /** Gives the names of the columns a style. */
+  /** Styles the column names. */
   readonly styleName?: (text: string) => string;
-  /** Gives a whole row a style. */
+  /** Styles a whole row. */
   readonly styleRow?: (text: string, row: readonly string[]) => string;
 }
 

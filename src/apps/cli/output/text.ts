@@ -1,4 +1,4 @@
-// Formats values for people: JSON values and durations, with control characters escaped.
+// Formats JSON values and durations for display, with control characters escaped.
 import { isRawNumber, type Json, type JsonObject } from "#lib/client/json-text.ts";
 
 /** A JSON value as Vault's tables show it, which is how Go prints it: map[a:1 b:2], [x y], <nil>. */
@@ -18,7 +18,7 @@ export function quotedList(names: readonly string[] | undefined): string {
   return `[${(names ?? []).map((name) => JSON.stringify(name)).join(" ")}]`;
 }
 
-/** Seconds as people write them: 768h, 1h30m, 45s, 0s. */
+/** Formats seconds as 768h, 1h30m, 45s or 0s. */
 export function humanDuration(seconds: number): string {
   const whole = Math.trunc(Math.abs(seconds));
   const parts: [number, string][] = [

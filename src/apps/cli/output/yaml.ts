@@ -1,9 +1,9 @@
-// -format=yaml, apart from other commands, which need no `yaml` package. Texts that YAML 1.1 would read as
-// another type ("n", "yes", times) are quoted; members are sorted, as Vault's are.
+// -format=yaml, in a separate file so that other commands do not load `yaml`. Quotes strings that YAML 1.1
+// would read as another type ("n", "yes", times), and sorts keys as Vault does.
 import { Document, Scalar, type ScalarTag, type Tags } from "yaml";
 import { isJsonObject, isRawNumber, type Json } from "#lib/client/json-text.ts";
 
-/** @returns YAML that ends with a line end */
+/** @returns YAML with a trailing newline */
 export function yamlOutput(value: Json): string {
   const document = new Document(withRawNumbers(value), { version: "1.1", sortMapEntries: true, customTags });
   return document.toString({ lineWidth: 0, indentSeq: false, defaultStringType: "PLAIN" });

@@ -1,5 +1,5 @@
-// The command `csi`: reads flags and environment, and serves the driver until a signal ends it. Flags are
-// those of HashiCorp's provider, so that charts need no change.
+// The `csi` command: serves the driver until a signal stops it. It takes the flags of HashiCorp's provider,
+// so that charts need no change.
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { Agent } from "node:https";

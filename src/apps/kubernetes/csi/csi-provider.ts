@@ -1,5 +1,5 @@
-// The gRPC service that the Secrets Store CSI driver calls on a unix socket, for each volume when its pod
-// starts and, with rotation on, again from time to time.
+// The gRPC service that the Secrets Store CSI driver calls on a Unix socket for each volume: when its pod
+// starts, and periodically if rotation is enabled.
 import { lstatSync, rmSync } from "node:fs";
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import { Server, ServerCredentials, type ServerUnaryCall, type sendUnaryData, status } from "@grpc/grpc-js";
@@ -65,11 +65,11 @@ export class CsiProvider {
     );
   }
 
-  /** @throws Error when something else than an old socket is at the path */
+  /** @throws Error if the path holds anything but a stale socket */
   async listen(): Promise<void> {
     const { endpoint } = this.#options;
     const found = lstatSync(endpoint, { throwIfNoEntry: false });
-    // A killed provider leaves its socket behind, on a folder of the machine.
+    // A killed provider leaves its socket behind in the host directory.
     if (found?.isSocket()) rmSync(endpoint);
     else if (found) throw new Error(`-endpoint: ${endpoint} is not a socket: choose another path`);
     await new Promise<void>((resolve, reject) => {
@@ -79,7 +79,7 @@ export class CsiProvider {
     });
   }
 
-  /** Lets requests that are under way end. */
+  /** Lets in-flight requests finish. */
   async close(deadlineMs: number): Promise<void> {
     const timer = setTimeout(() => this.#server.forceShutdown(), deadlineMs);
     await new Promise<void>((resolve) => this.#server.tryShutdown(() => resolve()));
@@ -116,7 +116,7 @@ export class CsiProvider {
   }
 }
 
-/** The driver asks again at once for what is unavailable; all others are shown at the pod. */
+/** The driver retries UNAVAILABLE immediately; other codes are shown on the pod. */
 function codeOf(error: unknown): status {
   if (error instanceof UnfitRequest) return status.INVALID_ARGUMENT;
   if (error instanceof TransportError) return status.UNAVAILABLE;

@@ -1,5 +1,5 @@
-// Reads what the driver sends for a volume: the parameters of the SecretProviderClass and the facts of the
-// pod. The names are those of https://developer.hashicorp.com/vault/docs/platform/k8s/csi/configurations
+// Parses the driver's mount request: SecretProviderClass parameters and pod information
+// (https://developer.hashicorp.com/vault/docs/platform/k8s/csi/configurations).
 import { parse } from "yaml";
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { authMountOf } from "#lib/base/slashes.ts";
@@ -20,7 +20,7 @@ export interface WantedFile {
   /** Relative to the volume. */
   readonly path: string;
   readonly question: SecretQuestion;
-  /** A field of the secret; empty for the whole answer as JSON. */
+  /** A field of the secret; empty for the whole response as JSON. */
   readonly field: string;
   readonly encoding: SecretEncoding;
   readonly mode: number;
@@ -34,24 +34,24 @@ export interface DriverToken {
 export interface MountRequest {
   readonly pod: PodFacts;
   readonly role: string;
-  /** Those that are not set here are the provider's own. */
+  /** Unset values default to the provider's. */
   readonly address: string | undefined;
   readonly namespace: string | undefined;
   readonly authMount: string | undefined;
   readonly tls: TlsSettings | undefined;
   readonly audience: string;
-  /** The token that Kubernetes made for this audience; `undefined` when the driver asks for none. */
+  /** The token that Kubernetes issued for this audience; `undefined` if the driver requests none. */
   readonly token: DriverToken | undefined;
   readonly files: readonly WantedFile[];
 }
 
-/** What is wrong, with the parameter to change. */
+/** The message names the parameter to change. */
 export class UnfitRequest extends Error {}
 
 const STANDARD_AUDIENCE = "vault";
 const MAX_MODE = 0o777;
 
-/** @param attributes JSON. @param permission JSON: the mode of files that name none. @throws UnfitRequest */
+/** @param attributes JSON. @param permission JSON: the default file mode. @throws UnfitRequest */
 export function readMountRequest(attributes: string, permission: string): MountRequest {
   const given = textsIn(attributes);
   const text = (name: string): string | undefined => given[name] || undefined;
@@ -117,7 +117,7 @@ interface SentToken {
   readonly expirationTimestamp?: unknown;
 }
 
-/** The driver sends the tokens by audience, as JSON in a text. */
+/** The driver sends the tokens as a JSON string, keyed by audience. */
 function tokenFor(audience: string, tokens: string | undefined): DriverToken | undefined {
   if (tokens === undefined) return undefined;
   const byAudience = jsonOf(tokens) as Readonly<Record<string, SentToken | undefined>> | undefined;
@@ -131,7 +131,7 @@ function tokenFor(audience: string, tokens: string | undefined): DriverToken | u
 function filesIn(objects: string, standardMode: number): WantedFile[] {
   let list: unknown;
   try {
-    // Every value stays the text that people wrote: 0600 is a mode, and `yes` may be a name.
+    // Every value stays a string: 0600 is a mode, and `yes` may be a name.
     list = parse(objects, { schema: "failsafe", maxAliasCount: 100 });
   } catch (error) {
     throw new UnfitRequest(`objects is not valid YAML: ${(error as Error).message.split("\n")[0]}`);

@@ -1,5 +1,5 @@
-// Keeps the files of one mounted volume up to date while its pod runs: when a secret changes, and when an
-// account or certificate is due. The driver alone would ask again after minutes, or, without rotation, never.
+// Updates one mounted volume while its pod runs: when a secret changes, and when a credential or certificate
+// is due. The driver alone would refresh only after minutes, or never without rotation.
 import { stat } from "node:fs/promises";
 import { Backoff } from "#apps/agent/process/backoff.ts";
 import { ChangeWatch } from "#apps/agent/secrets/change-watch.ts";
@@ -17,31 +17,31 @@ export interface MountedVolumeOptions {
   readonly logins: PodLogins;
   readonly versionKey: HmacSha256Key;
   readonly logger: Logger;
-  /** The login or its accounts may have changed. */
+  /** The login or its credentials may have changed. */
   readonly onLooked: () => void;
   readonly onEnded: () => void;
 }
 
-/** Where the server has no events, or the role no right there. Also how soon the end of a pod is noticed. */
+/** The poll interval if events are unavailable or denied. Also bounds how late a deleted pod is noticed. */
 const LOOK_MS = 60_000;
-/** The driver writes the first files after it has the answer. */
+/** The driver writes the first files after it gets the response. */
 const FIRST_WAIT_MS = 500;
-/** The driver may write older files after this process has written, if it had read them before. */
+/** The driver may overwrite this process's files with older ones that it fetched earlier. */
 const CROSSED_MS = 2000;
 
 export class MountedVolume implements Disposable {
   readonly #options: MountedVolumeOptions;
-  /** As the driver sees it, and this process too where the folder of pods is mounted. */
+  /** The driver's path, which this process shares if the pods directory is mounted. */
   readonly #path: string;
   readonly #watch: ChangeWatch;
   #request: MountRequest;
   #versions: readonly FileVersion[];
-  /** Of the files that the driver got last. */
+  /** The versions last sent to the driver. */
   #sent: readonly FileVersion[];
   /** What this process wrote last. */
   #written: { readonly folder: string; readonly versions: readonly FileVersion[] } | undefined;
   readonly #backoff = new Backoff(FIRST_WAIT_MS, LOOK_MS);
-  /** When to look whether the driver has written older files. */
+  /** When to check whether the driver has written older files. */
   #checkAtMs = Number.POSITIVE_INFINITY;
   #isRunning = false;
   #isAsked = false;
@@ -79,12 +79,12 @@ export class MountedVolume implements Disposable {
     return this.#request;
   }
 
-  /** Of the files that are there. */
+  /** The versions of the current files. */
   get versions(): readonly FileVersion[] {
     return this.#versions;
   }
 
-  /** The driver has asked again, and writes these files. */
+  /** Records a new request from the driver, which will write these files. */
   use(request: MountRequest, files: readonly FileVersion[]): void {
     this.#request = request;
     this.#versions = versionsOf(files);
@@ -107,7 +107,7 @@ export class MountedVolume implements Disposable {
     return this.#options.logins.of(this.#request);
   }
 
-  /** Events end with the token. */
+  /** A subscription lasts only as long as its token. */
   async #follow(): Promise<void> {
     try {
       const client = await this.#login.kept.client();
@@ -133,7 +133,7 @@ export class MountedVolume implements Disposable {
     this.#lookIn(waitMs);
   }
 
-  /** @returns when to look again. Never rejects */
+  /** @returns when to check again. Never rejects */
   async #try(): Promise<number> {
     const { logins, versionKey, logger, onEnded, onLooked } = this.#options;
     const { pod } = this.#request;
@@ -163,7 +163,7 @@ export class MountedVolume implements Disposable {
     }
   }
 
-  /** @returns whether they differ from those there; `undefined` while the driver has written none */
+  /** @returns whether the files changed; `undefined` until the driver has written any */
   async #update(files: readonly VolumeFile[]): Promise<boolean | undefined> {
     if (this.#written) {
       const isOwn = (await shownFolder(this.#path)) === this.#written.folder;
@@ -193,7 +193,7 @@ export class MountedVolume implements Disposable {
   }
 }
 
-/** Only a missing folder means that the pod has ended. @throws Error for an unreadable disk, for example */
+/** Only a missing directory means that the pod is gone. @throws Error for an unreadable disk, for example */
 async function isGone(path: string): Promise<boolean> {
   try {
     await stat(path);

@@ -1,5 +1,5 @@
-// The volumes of a machine's pods, and what a restarted provider goes on with. Tokens of pods lie in a file
-// for that, beside the socket: only where that folder is memory, and root's alone.
+// The volumes of a node's pods, and the state that a restarted provider resumes. Pod tokens are saved in a
+// file next to the socket, but only if that directory is in memory and accessible only to root.
 import { lstatSync, readFileSync, renameSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
@@ -41,7 +41,7 @@ export class MountedVolumes implements Disposable {
   readonly #resuming = new Map<string, { readonly saved: SavedVolume; readonly done: Promise<void> }>();
   #hasEnded = false;
   readonly #file: string;
-  /** Text of the file. */
+  /** The content of the state file. */
   #saved = "";
   #timer: NodeJS.Timeout | undefined;
 
@@ -50,7 +50,7 @@ export class MountedVolumes implements Disposable {
     this.#file = join(dirname(options.endpoint), FILE);
   }
 
-  /** The driver writes these files now. Volumes that this process does not see are left to it. */
+  /** Tracks the files that the driver is writing. Volumes that this process cannot see are left to it. */
   keep(mount: Mount, request: MountRequest, files: readonly FileVersion[]): MountedVolume | undefined {
     if (!isDirectory(mount.path)) return undefined;
     const known = this.#volumes.get(mount.path)?.volume;
@@ -67,7 +67,7 @@ export class MountedVolumes implements Disposable {
     return volume;
   }
 
-  /** Continues with what the provider before this one held. */
+  /** Resumes the previous provider's state. */
   resume(): void {
     for (const saved of this.#read()) {
       const done = this.#resume(saved).finally(() => this.#resuming.delete(saved.path));
@@ -75,7 +75,7 @@ export class MountedVolumes implements Disposable {
     }
   }
 
-  /** Before that, a pod would get another login, and other accounts. */
+  /** Callers wait for this, or a pod would get a new login and new credentials. */
   async resumed(path: string): Promise<void> {
     await this.#resuming.get(path)?.done;
   }
@@ -112,7 +112,7 @@ export class MountedVolumes implements Disposable {
     }, SAVE_MS);
   }
 
-  /** A full file system, for example, must not end the provider. */
+  /** A failure, such as a full file system, must not crash the provider. */
   #save(): void {
     try {
       this.#write();
@@ -155,7 +155,7 @@ function isDirectory(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
-/** Kubernetes makes new ones. */
+/** Kubernetes issues new ones. */
 function withoutTokens({ path, attributes, permission }: Mount): Mount {
   const { [TOKENS]: _tokens, ...others } = JSON.parse(attributes) as Record<string, string>;
   return { path, attributes: JSON.stringify(others), permission };

@@ -1,4 +1,4 @@
-// One login a pod: what the server made for a pod is held and renewed, and no other pod gets it.
+// One login per pod: its token and credentials are kept and renewed, and never shared with another pod.
 
 import {
   callKubernetes,
@@ -22,7 +22,7 @@ export interface ServerDefaults {
 export interface PodLoginsOptions {
   readonly server: ServerDefaults;
   readonly endpoint: KubernetesEndpoint | undefined;
-  /** Pods whose login is kept. */
+  /** The maximum number of logins kept. */
   readonly most: number;
 }
 
@@ -34,7 +34,7 @@ export interface PodLogin {
   readonly client: VaultClient;
 }
 
-/** What the next provider on this machine goes on with. */
+/** The state that the next provider on this node resumes. */
 export interface SavedPodLogin {
   readonly login: SavedLogin;
   readonly secrets: readonly SavedSecret[];
@@ -46,14 +46,14 @@ const TOKEN_SECONDS = 900;
 
 export class PodLogins implements Disposable {
   readonly #options: PodLoginsOptions;
-  /** The pod that asked last is the last one. */
+  /** Ordered by last request. */
   readonly #logins = new Map<string, PodLogin>();
 
   constructor(options: PodLoginsOptions) {
     this.#options = options;
   }
 
-  /** That of the request's pod, role and server. */
+  /** The login for the request's pod, role and server. */
   of(request: MountRequest): PodLogin {
     const key = keyOf(request);
     const login = this.#logins.get(key) ?? this.#newLogin(request);
@@ -68,7 +68,7 @@ export class PodLogins implements Disposable {
     return login;
   }
 
-  /** For the provider after this one; `undefined` while the pod has no login. */
+  /** For the next provider; `undefined` while the pod has no login. */
   savedOf(request: MountRequest): SavedPodLogin | undefined {
     const login = this.#logins.get(keyOf(request));
     const saved = login?.kept.saved;
@@ -81,7 +81,7 @@ export class PodLogins implements Disposable {
     if (client) held.resume(secrets, client);
   }
 
-  /** The pod is gone: its token ends, and with it all that the server made for it. */
+  /** Revokes a deleted pod's token, and with it all of its leases. */
   async end(request: MountRequest): Promise<void> {
     const key = keyOf(request);
     const login = this.#logins.get(key);
@@ -90,7 +90,7 @@ export class PodLogins implements Disposable {
     try {
       if (login.kept.saved) await (await login.kept.client()).post("auth/token/revoke-self", {});
     } catch {
-      // It ends by itself.
+      // The token will expire.
     } finally {
       login.client.close();
     }
@@ -120,7 +120,7 @@ export class PodLogins implements Disposable {
     return login;
   }
 
-  /** For drivers that are not told to bring tokens, or bring them only once. */
+  /** For drivers that are not configured to send tokens, or send them only once. */
   async #tokenOf({ pod, audience, token }: MountRequest): Promise<string> {
     const { endpoint } = this.#options;
     const missing = new UnfitRequest(

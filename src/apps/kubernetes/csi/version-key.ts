@@ -1,6 +1,6 @@
-// The key by which versions of files are made. Everybody who may see the volume's status sees the versions,
-// so they must not tell of the content; and they should be the same on each node. So the key is a Secret,
-// made by the first provider that needs it.
+// The key from which file versions are derived. Versions appear in the volume's status, so they must not
+// reveal the content, and they should match across nodes. The key is therefore a Secret, created by the first
+// provider that needs it.
 
 import {
   callKubernetes,
@@ -16,14 +16,14 @@ const KEY_BYTES = 32;
 const FIELD = "key";
 
 export interface VersionKeyOptions {
-  /** `undefined` outside of pods: then each provider has a key of its own. */
+  /** `undefined` outside a pod: each provider then has a separate key. */
   readonly endpoint: KubernetesEndpoint | undefined;
   readonly namespace: string;
   readonly secretName: string;
   readonly logger: Logger;
 }
 
-/** Where Kubernetes gives none, a key of this process: versions then change with each start, harmlessly. */
+/** Falls back to a per-process key: versions then change at each start, which is harmless. */
 export async function loadVersionKey(options: VersionKeyOptions): Promise<HmacSha256Key> {
   const own = secureRandom.bytes(KEY_BYTES);
   if (options.endpoint === undefined) return new HmacSha256Key(own);

@@ -1,4 +1,4 @@
-// The files of a pod's volume, made of the secrets that it asks for.
+// Builds a volume's files from the requested secrets.
 import { concatBytes, decodeBase64, decodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { isJsonObject, stringifyJson } from "#lib/client/json-text.ts";
@@ -11,7 +11,7 @@ export interface VolumeFile {
   readonly path: string;
   readonly mode: number;
   readonly contents: Uint8Array;
-  /** Changes with the content, and tells nothing of it. */
+  /** Changes with the content, without revealing it. */
   readonly version: string;
 }
 
@@ -24,7 +24,7 @@ export function readFiles(
   const read = async (wanted: WantedFile): Promise<VolumeFile> => {
     const { path, mode } = wanted;
     const contents = contentOf(wanted, (await secrets.read(wanted.question)).envelope);
-    // Files of the same content get different versions: nobody shall see that two secrets are equal.
+    // Files with equal content get different versions, to hide that two secrets are equal.
     const version = versionKey.hex(concatBytes(utf8(JSON.stringify(wanted)), contents));
     return { path, mode, contents, version };
   };
@@ -56,7 +56,7 @@ function decoded(text: string, encoding: WantedFile["encoding"]): Uint8Array | u
   return encoding === "hex" ? decodeHex(text) : utf8(text);
 }
 
-/** With the members that Vault's clients write. The request's id is empty: same secret, same file. */
+/** Has the fields that Vault's clients write. The request ID is empty, so that the file is stable. */
 function responseOf({ leaseId, leaseDurationSeconds, renewable, data, warnings }: Envelope) {
   return {
     request_id: "",

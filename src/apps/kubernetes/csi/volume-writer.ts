@@ -1,5 +1,5 @@
-// Replaces the files of a mounted volume all at once, in the layout that the driver and Kubernetes' own
-// volumes have: the visible files lead through the link `..data` into a folder that is never changed.
+// Replaces a volume's files atomically, in the layout of the driver and of Kubernetes' own volumes: visible
+// files link through `..data` to an immutable directory.
 import {
   chmod,
   lstat,
@@ -31,14 +31,14 @@ async function haveAll(folder: string, files: readonly VolumeFile[]): Promise<bo
   return found.every(Boolean);
 }
 
-/** The folder that the volume shows; `undefined` while the driver has not written there. */
+/** The volume's current directory; `undefined` until the driver has written it. */
 export function shownFolder(volume: string): Promise<string | undefined> {
   return readlink(join(volume, DATA)).catch(() => undefined);
 }
 
 /**
- * Files come and go with the driver's next look only. @returns the folder that the volume shows now;
- * `undefined` while the driver has not written there
+ * Only the driver's next refresh adds or removes files.
+ * @returns the volume's current directory; `undefined` until the driver has written it
  */
 export async function replaceFiles(
   volume: string,
@@ -59,8 +59,7 @@ export async function replaceFiles(
   await symlink(shown, join(volume, NEXT));
   await rename(join(volume, NEXT), join(volume, DATA));
   await rm(join(volume, before), { recursive: true, force: true });
-  // The driver asks again only when this folder has been unchanged for its interval, and until then its
-  // Secrets are old:
+  // The driver refreshes its Secrets only after this directory has been unchanged for its interval:
   // https://github.com/kubernetes-sigs/secrets-store-csi-driver/blob/v1.6.0/pkg/secrets-store/nodeserver.go
   await utimes(volume, LONG_AGO, LONG_AGO);
   return shown;

@@ -1,4 +1,4 @@
-// The command `agent-inject`: reads flags and environment, and runs the injector until a signal ends it.
+// The `agent-inject` command: runs the injector until a signal stops it.
 import { ProgramLog } from "#lib/logging/program-log.ts";
 import { runProgram } from "#lib/logging/run-program.ts";
 import { Injector } from "./injector.ts";

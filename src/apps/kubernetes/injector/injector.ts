@@ -1,4 +1,4 @@
-// The running injector: its server, and the certificate that is kept good and trusted.
+// The running injector: its server, and the loop that keeps its certificate valid and trusted.
 import { setTimeout as delay } from "node:timers/promises";
 import { type KubernetesEndpoint, kubernetesEndpoint } from "#integrations/kubernetes/call-kubernetes.ts";
 import type { Logger } from "#lib/base/logger.ts";
@@ -14,7 +14,7 @@ import type { InjectorSettings } from "./settings/injector-settings.ts";
 import { Reviewer } from "./webhook/review.ts";
 import { WebhookServer } from "./webhook/webhook-server.ts";
 
-/** Without it the API does not trust the injector, and pods lack secrets. `helm upgrade` empties it. */
+/** Short, since `helm upgrade` empties the CA bundle, and pods get no secrets until it is refilled. */
 const CHECK_INTERVAL_MS = 1000;
 const CLOSE_MS = 3000;
 
@@ -22,7 +22,7 @@ export interface InjectorOptions {
   readonly settings: InjectorSettings;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly logger: Logger;
-  /** The folder of the pod's service account, if it is not where Kubernetes mounts it. */
+  /** The service account directory, if it is not the Kubernetes default. */
   readonly serviceAccount?: string;
 }
 
@@ -32,7 +32,7 @@ export class Injector {
   readonly #ended = new AbortController();
   #hasFailed = false;
 
-  /** @throws Error when the settings need the Kubernetes API, and this process runs in no pod */
+  /** @throws Error if the settings need the Kubernetes API outside a pod */
   constructor(options: InjectorOptions) {
     this.#options = options;
     const { files, hosts, webhookName } = options.settings.tls;
@@ -44,7 +44,7 @@ export class Injector {
     this.#ended.abort();
   }
 
-  /** Ends after `stop`. @throws the system's error when the address is taken */
+  /** Runs until `stop`. @throws the system's error if the address is in use */
   async run(): Promise<void> {
     const { settings, logger } = this.#options;
     let served = await this.#firstCertificate();
@@ -86,7 +86,7 @@ export class Injector {
     }
   }
 
-  /** @returns false once the injector is to end */
+  /** @returns false once the injector is stopping */
   async #pause(): Promise<boolean> {
     const { signal } = this.#ended;
     await delay(CHECK_INTERVAL_MS, undefined, { signal }).catch(() => undefined);
@@ -102,7 +102,7 @@ function endpointOf({ environment, serviceAccount }: InjectorOptions): Kubernete
   );
 }
 
-/** The library takes time to load, and few want it. */
+/** The library is slow to load and rarely needed. */
 async function loadMetrics(): Promise<InjectionMetrics> {
   const { InjectionMetrics: Loaded } = await import("#lib/metrics/injection-metrics.ts");
   return new Loaded();

@@ -1,5 +1,4 @@
-// The command `secrets-operator`: reads flags and environment, waits for the leader lease, and works until it
-// is lost or a signal comes.
+// The `secrets-operator` command: waits for the leader lease, and runs until it is lost or a signal arrives.
 import { readFileSync } from "node:fs";
 import { Agent } from "node:https";
 import { hostname } from "node:os";
@@ -21,9 +20,9 @@ import { legacySettings } from "./legacy/legacy-settings.ts";
 import { Operator, type OperatorOptions } from "./operator.ts";
 
 const CLOSE_MS = 3000;
-/** A lease is soon too old. */
+/** Short, since the lease expires quickly. */
 const LEASE_CALL_MS = 5000;
-/** For syncs that are under way. Kubernetes kills a pod 30 seconds after the signal. */
+/** For in-flight syncs. Kubernetes kills a pod 30 seconds after the signal. */
 const FINISH_MS = 20_000;
 const DEFAULT_ADDRESS = "https://vault.vault.svc:8200";
 
@@ -86,7 +85,7 @@ async function work(values: Values, environment: Environment): Promise<void> {
   options.cluster.endpoint.connections?.destroy();
 }
 
-/** Works until the lease is lost, or `stop` aborted and what was begun has ended. */
+/** Runs until the lease is lost, or `stop` has aborted and in-flight work has finished. */
 async function lead(operator: Operator, election: LeaderElection, stop: AbortSignal): Promise<void> {
   const finished = new AbortController();
   const finish = () => void operator.finish(FINISH_MS).then(() => finished.abort());

@@ -44,7 +44,7 @@ export class Operator implements Disposable, References {
   readonly #options: OperatorOptions;
   readonly #references = new Map<ReferenceKind, readonly AnyWatch[]>();
   readonly #watches: AnyWatch[] = [];
-  /** Of the Secrets that operators made. */
+  /** Watches of the Secrets that operators created. */
   readonly #secrets: AnyWatch[] = [];
   readonly #workers = new Map<string, SyncWorker>();
   readonly #tools: WorkerTools;
@@ -66,10 +66,10 @@ export class Operator implements Disposable, References {
     };
   }
 
-  /** Resolves when all resources are listed, or when the operator has ended. */
+  /** Resolves when all resources are listed, or when the operator has stopped. */
   async start(): Promise<void> {
     const { namespaces, logger } = this.#options;
-    // Referenced resources first: without them the others would be refused for a moment.
+    // Referenced resources first: without them the others would briefly be rejected.
     let isListed = false;
     const withOwn = namespaces.length === 0 ? [] : [...new Set([...namespaces, this.ownNamespace])];
     for (const name of Object.keys(REFERENCE_KINDS) as ReferenceKind[]) {
@@ -111,9 +111,8 @@ export class Operator implements Disposable, References {
   }
 
   /**
-   * Waits for the syncs that are under way, since nobody would know of the accounts that they have created.
-   * Then no other one begins.
-   * @param limitMs after which it no longer waits
+   * Starts no more syncs and waits for those in flight, whose new credentials would otherwise be lost.
+   * @param limitMs the maximum wait
    */
   async finish(limitMs: number): Promise<void> {
     const done = new AbortController();
@@ -124,14 +123,14 @@ export class Operator implements Disposable, References {
 
   [Symbol.dispose](): void {
     this.#endWatches();
-    // Before the workers, which would otherwise delete the saved accounts.
+    // Before the workers, which would otherwise delete the saved credentials.
     this.#tools.sessions[Symbol.dispose]();
     for (const worker of this.#workers.values()) worker[Symbol.dispose]();
     this.#workers.clear();
   }
 
   async #finishAll(): Promise<void> {
-    // A certificate may take seconds. The Secrets of others follow the server meanwhile.
+    // Issuing a certificate may take seconds. Other resources keep syncing meanwhile.
     const slow = this.#workers.values().filter(({ isRunning }) => isRunning);
     await Promise.all(slow.map((worker) => worker.finish()));
     this.#endWatches();

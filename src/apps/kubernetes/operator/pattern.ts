@@ -1,5 +1,5 @@
-// Regular expressions in resources, in Go's syntax. They are matched in linear time, since anybody with a
-// namespace may write them.
+// Regular expressions in resources, in Go's syntax. Matching takes linear time, since any namespace's users
+// may write them.
 import { fromBytes, toBytes } from "#lib/templates/text/byte-text.ts";
 import { PatternLimitError, RegularExpression } from "#lib/templates/text/regular-expression.ts";
 import { Rejection } from "./rejection.ts";

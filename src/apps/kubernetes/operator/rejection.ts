@@ -3,7 +3,7 @@
 /** The reason if another operator handles the resource. That one writes the status. */
 export const OTHER_CONTROLLER = "OtherController";
 
-/** @param reason one word in CamelCase, as conditions and events of Kubernetes have it */
+/** @param reason one CamelCase word, as in Kubernetes conditions and events */
 export class Rejection extends Error {
   readonly reason: string;
 

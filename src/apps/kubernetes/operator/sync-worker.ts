@@ -38,11 +38,11 @@ export interface WorkerTools extends AccessSources {
 
 const FIRST_WAIT_MS = 1000;
 const MAX_WAIT_MS = 60_000;
-/** A server that was away should not be missed for long when it is back. */
+/** Keeps recovery quick after an outage. */
 const MAX_OUTAGE_WAIT_MS = 5000;
 /** Until it is certain again which operator is the leader. */
 const POSTPONED_MS = 1000;
-/** A longer sync, as of a silent server, no longer counts for the limit, so that others need not wait. */
+/** A longer sync, as with an unresponsive server, frees its slot so that others need not wait. */
 const COUNTED_MS = 1000;
 /** Resources that were created together should not be synced together. */
 const SPREAD = 0.05;
@@ -72,14 +72,14 @@ export class SyncWorker implements Disposable {
   #hasFailed = false;
   /** The result of a sync that could not be written into the status of the resource yet. */
   #unreported: { readonly owner: KubernetesObject; readonly outcome: Outcome } | undefined;
-  /** It begins no further sync. */
+  /** No further sync starts. */
   #isFinishing = false;
   readonly #end = new AbortController();
   /** `resourceVersion` of the Secret that this worker wrote. */
   #writtenVersion = "";
   /** See `ResourceCall.lastly`. */
   readonly #found = new Map<string, unknown>();
-  /** How often somebody else changed the Secret, and how many of these changes were handled. */
+  /** How often another client changed the Secret, and how many of these changes were handled. */
   #secretChanges = 0;
   #handledChanges = 0;
 
@@ -103,10 +103,10 @@ export class SyncWorker implements Disposable {
     if (fingerprintOf(before) !== fingerprintOf(object)) this.requestSync();
   }
 
-  /** Somebody else, or this worker, has changed the Secret. */
+  /** Called when any client, including this worker, has changed the Secret. */
   secretChanged({ name, version, isNew }: SecretChange): void {
     if (version === this.#writtenVersion) return;
-    // One with the name that the resource had before is deleted by the next sync.
+    // A Secret with the previous name is deleted by the next sync.
     const isCurrent = name === secretNameOf(this.#latest);
     if (!isCurrent && version === undefined) return;
     if (isCurrent && !isNew) this.#secretChanges++;
@@ -123,7 +123,7 @@ export class SyncWorker implements Disposable {
     return this.#isRunning;
   }
 
-  /** Resolves when the sync that is under way has ended. No other one begins. */
+  /** Resolves when the in-flight sync has finished. No other one starts. */
   async finish(): Promise<void> {
     this.#isFinishing = true;
     clearTimeout(this.#timer);
@@ -188,7 +188,7 @@ export class SyncWorker implements Disposable {
     if (!isLeading()) return POSTPONED_MS;
     try {
       owner = await this.#current();
-      // The watch tells whether it was deleted. An API server that starts may not know the kind yet.
+      // The watch reports deletion. An API server that is starting may not know the kind yet.
       if (!owner) return this.#backoff.next();
       const { outcome, resyncAfterMs } = await this.#sync(owner);
       this.#unreported = outcome && { owner, outcome };
@@ -213,7 +213,7 @@ export class SyncWorker implements Disposable {
     }
   }
 
-  /** The resource with what was done in its status. A certificate, for example, would be made again. */
+  /** The resource with its latest status. Without that, a certificate would be issued again. */
   async #current(): Promise<KubernetesObject | undefined> {
     const { cluster, reporter } = this.#tools;
     const path = this.#path(this.#latest);
@@ -247,7 +247,7 @@ export class SyncWorker implements Disposable {
     const response = await this.#resource.read(call);
     this.#paths = paths;
     this.#logins.closeUnused();
-    // Another operator may have taken over meanwhile. If not, what the server made for it is still needed.
+    // Another operator may have become the leader. If not, the new credentials are still needed.
     while (!this.#hasEnded && !isLeading()) await pause(POSTPONED_MS, this.#end.signal);
     if (this.#hasEnded) return { resyncAfterMs: undefined };
     const written = await this.#write(owner, response);
@@ -317,7 +317,7 @@ export class SyncWorker implements Disposable {
         (error: unknown) => reporter.event(owner, failureOf(error)),
       );
     }
-    // It ends by itself, too: no reason to make another one.
+    // The old credentials expire anyway, so a failure is no reason to create new ones.
     await endReplaced?.().catch((error: unknown) => reporter.event(owner, failureOf(error)));
     const facts = { ...status, ...secretMac(owner, written.hasChanged) };
     return { outcome: { ...SYNCED, ...(Object.keys(facts).length > 0 && { status: facts }) } };
@@ -328,7 +328,7 @@ function needOf(path: string): VaultDependency {
   return path.endsWith("/") ? { kind: "list", path: path.slice(0, -1) } : { kind: "read", path, query: "" };
 }
 
-/** Everything that people write. Labels and annotations count, since templates may use them. */
+/** Covers all user-written parts. Labels and annotations count, since templates may use them. */
 function fingerprintOf({ metadata }: KubernetesObject): string {
   const { uid, generation, deletionTimestamp, labels, annotations } = metadata;
   return JSON.stringify([uid, generation, deletionTimestamp, labels, annotations]);
@@ -338,7 +338,7 @@ function secretNameOf({ spec, metadata }: KubernetesObject): string {
   return spec?.destination?.name ?? (spec?.target?.name || metadata.name);
 }
 
-/** Whether a server was away or busy. Otherwise people have to change something first. */
+/** Whether a server was unreachable or busy. Other errors need a change by the user. */
 function isOutage(error: unknown): boolean {
   if (error instanceof ApiError || error instanceof KubernetesError) return error.status >= 500;
   return !(error instanceof Rejection || error instanceof TemplateError);

@@ -14,27 +14,25 @@ export interface Call extends RepeatableRequest {
   readonly token?: string;
   /** Not an action of the user, so it is not shown as a shell command. */
   readonly isQuiet?: boolean;
-  /** A background read: repeated until a node responds, and not shown as a shell command. */
+  /** A background read: retried until a node responds, and not shown as a shell command. */
   readonly isBackground?: boolean | undefined;
-  /** A second execution is refused or changes nothing, so the write can be repeated when in doubt. */
+  /** A duplicate is rejected or has no effect, so the write can be retried if its outcome is unknown. */
   readonly isRepeatable?: boolean;
-  /** Timeout for one node. Whoever sets it polls anyway: each node is tried once. */
+  /** Timeout per node, for callers that poll: each node is tried once. */
   readonly limitMs?: number;
-  /** The node to ask, instead of the current one. */
+  /** Overrides the current node. */
   readonly address?: string;
-  /** The namespace to ask, instead of the current one: path with trailing slash; "": the root. */
+  /** Overrides the current namespace: path with trailing slash; "": the root. */
   readonly at?: string;
 }
 
 export interface ApiResponse {
   readonly status: number;
-  /** The whole response body. */
   readonly body: JsonObject;
   readonly data: JsonObject;
   readonly warnings: readonly string[];
-  /** The response body as text. */
   readonly text: string;
-  /** The content of a response that is not JSON, such as a revocation list. */
+  /** A response that is not JSON, such as a CRL. */
   readonly file?: Blob;
 }
 
@@ -52,17 +50,17 @@ export class ApiError extends Error {
   }
 }
 
-/** Thrown if somebody else has changed the same thing in the meantime. */
+/** Whether the error reports a concurrent change. */
 export function isConflict(error: unknown): boolean {
   return error instanceof ApiError && error.message.startsWith("check-and-set parameter did not match");
 }
 
-/** How the session takes part in requests; set after the login. */
+/** The session's hooks into requests; set after login. */
 interface SessionPart {
   token(): string | undefined;
   /** The namespace of the token. */
   home(): string;
-  /** Called after a 403. @returns whether the session had expired and the same person has logged in again */
+  /** Called after a 403. @returns whether the session had expired and the same user logged in again */
   rejected(token: string | undefined): Promise<boolean>;
 }
 

@@ -1,5 +1,4 @@
-// Shows a request as shell commands: for the `vault` program and for curl. Values that may be secret are left
-// for the user to fill in.
+// Shows a request as `vault` and curl commands, with placeholders for values that may be secret.
 import { shellWord } from "#lib/base/shell-word.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
 import { isObject, type JsonObject, objectOf, textOf } from "./json.ts";

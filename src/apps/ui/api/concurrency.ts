@@ -1,10 +1,10 @@
-// Sends several requests at the same time, so that long work does not wait for one response after another.
+// Runs requests with bounded concurrency.
 
 const CONCURRENT_REQUESTS = 6;
 
 /**
- * Calls `act` for each item. After an error no further item is begun. @throws the first error, after all
- * calls have ended
+ * Calls `act` for each item, starting no more after an error. @throws the first error, once all calls have
+ * finished
  */
 export async function forEachParallel<T>(
   items: Iterable<T>,

@@ -1,17 +1,17 @@
-// Which requests of the page go to the current namespace.
+// Decides which requests go to the current namespace.
 
-/** What each namespace has of its own below `sys/`. The rest concerns the cluster. */
+/** Per-namespace paths under `sys/`. The rest are cluster-wide. */
 const OWN_SETTINGS =
   /^sys\/(?:auth|mounts|polic|capabilities|leases|renew|revoke|remount|internal\/(?:ui|specs)|namespaces|wrapping|tools|events|locked-users|mfa|plugins\/(?:catalog$|reload\/))/;
 
-/** What belongs to the session. Its own policies allow it in the namespace of its token only. */
+/** Session paths, which its policies allow only in the token's namespace. */
 const OF_SESSION = /^(?:sys\/(?:wrapping|tools|capabilities-self$)|auth\/token\/[a-z]+-self$)/;
 
 /** Paths of namespaces with trailing slash; "": the root. */
 interface Whereabouts {
-  /** The current one. */
+  /** The current namespace. */
   readonly namespace: string;
-  /** That of the session's token. */
+  /** The token's namespace. */
   readonly home: string;
 }
 

@@ -1,4 +1,4 @@
-// Chooses the node to ask after one that did not respond.
+// Chooses the next node after one did not respond.
 
 /** Prefers nodes that are not known to be down, since a write to a node that is down is not repeated. */
 export function nextAddress(

@@ -1,21 +1,20 @@
-// The nodes that this page can ask: the one that served it, and the others that its server reports. One of
-// them is used for all requests; if it fails, the next one is used. The token is sent only to members of the
-// cluster, as reported by an unsealed node.
+// The nodes that the web UI can use: the one that served it, and those that it reports. All requests go to
+// one node until it fails. The token is sent only to members reported by an unsealed node.
 import { Store } from "../state/store.ts";
 import { isObject, type JsonObject, parseJson, textsOf } from "./json.ts";
 import { nextAddress } from "./next-address.ts";
 
-/** The node or load balancer that served this page. */
+/** The node or load balancer that served the web UI. */
 const HOME = "";
 
-/** Origins of nodes that may still be joining. They get questions and unseal keys, but no token. */
+/** Origins of nodes that may still be joining. They get status requests and unseal keys, but no token. */
 let nodes: readonly string[] = [];
 let members: readonly string[] = [];
 let current = HOME;
 /** When a node stopped responding, by `performance.now()`; `undefined` if it responds. */
 export const contacts = new Store<ReadonlyMap<string, number | undefined>>(new Map());
 
-/** The browser lets the page contact only the nodes that were known when it was loaded. */
+/** The browser allows only the nodes that were known when the web UI loaded. */
 let reachable: readonly string[] | undefined;
 /** Members that have joined since. */
 export const joinedLater = new Store<readonly string[]>([]);
@@ -24,7 +23,7 @@ export function allAddresses(): readonly string[] {
   return [HOME, ...nodes];
 }
 
-/** The page's own origin, and the others that may receive the token. */
+/** The web UI's origin, and the others that may receive the token. */
 export function memberAddresses(): readonly string[] {
   return [HOME, ...members];
 }
@@ -43,7 +42,7 @@ export function shownAddress(address: string): string {
   return address || window.location.origin;
 }
 
-/** The prefix for `fetch`: empty for the page's own origin. */
+/** The prefix for `fetch`: empty for the web UI's origin. */
 export function addressOfNode(apiAddress: string): string {
   const origin = URL.parse(apiAddress)?.origin ?? "";
   return origin === window.location.origin ? HOME : origin;
@@ -66,7 +65,7 @@ export function withoutContactMs(address: string): number | undefined {
 const REFRESH_MS = 2000;
 let learnedAtMs = Number.NEGATIVE_INFINITY;
 
-/** Updates the list if `addresses` contains a member that this page does not know yet. */
+/** Updates the list if `addresses` contains an unknown member. */
 export function expectNodes(addresses: readonly string[]): void {
   const known = memberAddresses();
   if (addresses.some((address) => !known.includes(address)) && performance.now() - learnedAtMs > REFRESH_MS)
@@ -82,7 +81,7 @@ export async function updateNodes(): Promise<void> {
     const result = parseJson(await response.text());
     if (response.ok && isObject(result)) take(result, asked);
   } catch {
-    // The requests of the page find out which node responds.
+    // Later requests find out which node responds.
   }
 }
 

@@ -1,4 +1,4 @@
-// Reads for which something absent is an answer, too.
+// Reads for which a missing resource is not an error.
 import { ApiError, type ApiResponse, type Call, send } from "./client.ts";
 import { type JsonObject, textsOf } from "./json.ts";
 
@@ -6,7 +6,7 @@ export function hasStatus(error: unknown, ...statuses: readonly number[]): error
   return error instanceof ApiError && statuses.includes(error.status);
 }
 
-/** @returns `undefined` if the server answers with one of `statuses` */
+/** @returns `undefined` if the server responds with one of `statuses` */
 export async function unless<T>(statuses: readonly number[], asked: Promise<T>): Promise<T | undefined> {
   try {
     return await asked;
@@ -16,12 +16,12 @@ export async function unless<T>(statuses: readonly number[], asked: Promise<T>):
   }
 }
 
-/** For what the page wants to know itself: it is not shown as a shell command. */
+/** An internal read, which is not shown as a shell command. */
 export async function dataAt(path: string, more: Partial<Call> = {}): Promise<JsonObject> {
   return (await send({ method: "GET", path, isQuiet: true, ...more })).data;
 }
 
-/** For lists: the API answers with 404 if they are empty. */
+/** The API returns 404 for an empty list. */
 export async function fetchList(call: Call): Promise<JsonObject> {
   return (await unless([404], send(call)))?.data ?? {};
 }
@@ -35,7 +35,7 @@ export async function namesAt(path: string): Promise<readonly string[]> {
   return textsOf((await listAt(path)).keys);
 }
 
-/** For parts of a screen that come only if there is something in them and the user may read it. */
+/** For sections that appear only if they have content that the user may read. */
 export async function orEmpty(asked: Promise<Pick<ApiResponse, "data">>): Promise<JsonObject> {
   return (await unless([403, 404], asked))?.data ?? {};
 }

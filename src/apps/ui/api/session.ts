@@ -1,5 +1,4 @@
-// The current login. The token is kept in the memory of this module only, unless the user wants it to survive
-// a reload.
+// The current login. The token stays in this module's memory unless the user opts to keep it across reloads.
 import { idleMinutes } from "../state/idle-lock.ts";
 import { chooseNamespace, loadNamespace, namespace, suggestNamespace } from "../state/namespace.ts";
 import { clearTabStorage, shownOnce } from "../state/shown-once.ts";
@@ -12,7 +11,7 @@ import { hasStatus } from "./read.ts";
 export interface Session {
   readonly token: string;
   readonly name: string;
-  /** Stays the same if the same person logs in again. */
+  /** Unchanged if the same user logs in again. */
   readonly identity: string;
   /** The path of the login, such as "auth/userpass/login/ann". */
   readonly createdAt: string;
@@ -28,7 +27,7 @@ export interface Session {
   readonly isRenewable: boolean;
   /** Whether the token has expired. The screen is kept until the user logs in again. */
   readonly isOver: boolean;
-  /** Whether the session has ended because the page was idle. */
+  /** Whether the idle timeout locked the session. */
   readonly isLocked: boolean;
 }
 
@@ -37,9 +36,9 @@ export const session = new Store<Session | undefined>(undefined);
 const STORAGE_KEY = "coffer-session";
 /** Set while a session is stored for a single reload. */
 const ONCE = "coffer-session-once";
-/** Changes with each logout: a tab that is opened again has its storage still, but no session. */
+/** Changes with each logout, so that a reopened tab cannot resume from its old storage. */
 const LOGOUTS = "coffer-logouts";
-/** Set by a logout for the next page of this tab, which then does not ask the other tabs for a session. */
+/** Set at logout, so that this tab's next page load does not request a session from other tabs. */
 const LEFT = "coffer-left";
 let again: PromiseWithResolvers<boolean> | undefined;
 /** Whether other tabs share this session. */
@@ -126,7 +125,7 @@ export async function resume(): Promise<boolean> {
   }
 }
 
-/** Connects the tabs of this page. Other origins cannot listen. */
+/** Connects the web UI's tabs. Other origins cannot listen. */
 const tabs = new BroadcastChannel("coffer-tabs");
 const RESPONSE_MS = 2000;
 /** A lock that is held by each tab that shares its session. */
@@ -150,7 +149,7 @@ interface TabMessage {
   readonly token?: string;
   /** The namespace of the token. */
   readonly home?: string | undefined;
-  /** The page is being used in that tab. */
+  /** That tab is in use. */
   readonly isUsed?: true;
   /** The token that was logged out there. */
   readonly left?: string;
@@ -171,7 +170,7 @@ async function askOtherTabs(): Promise<string | undefined> {
   tabs.postMessage({ wants: true } satisfies TabMessage);
   const response = await promise;
   clearTimeout(timer);
-  // Later logins are those of other people, and concern other tabs.
+  // Later logins belong to other users and tabs.
   tabs.removeEventListener("message", take);
   if (response) suggestNamespace(response.home ?? "");
   return response?.token;
@@ -187,7 +186,7 @@ tabs.addEventListener("message", ({ data }: MessageEvent<TabMessage>) => {
     leaveWithOther();
 });
 
-/** The same person has logged in again in another tab, which also applies to this tab. */
+/** Adopts the same user's new login from another tab. */
 async function follow(token: string): Promise<void> {
   const { value } = session;
   if (!value?.isOver || !isShared) return;
@@ -216,8 +215,8 @@ export async function renew(): Promise<void> {
 }
 
 /**
- * Logs out all tabs that share the session, and discards all data of the page. @param revokes whether the
- * token ends, too
+ * Logs out all tabs that share the session and discards loaded data. @param revokes whether to revoke the
+ * token
  */
 export async function logOut(revokes: boolean): Promise<void> {
   const { token = "", home = namespace.value } = session.value ?? {};
@@ -227,7 +226,7 @@ export async function logOut(revokes: boolean): Promise<void> {
   try {
     if (revokes) await send({ method: "POST", path: "auth/token/revoke-self", isQuiet: true });
   } finally {
-    // Where the same person can log in again.
+    // The namespace in which the user can log in again.
     loadNamespace(home);
   }
 }
@@ -239,8 +238,8 @@ function forget(): void {
 }
 
 /**
- * The screen is hidden at once. It is kept only if something on it would be lost; the same person can then
- * log in and go on.
+ * Hides the screen immediately. It is kept only if it has unsaved content, so that the same user can log in
+ * and continue.
  */
 function leaveWithOther(): void {
   const { value } = session;
@@ -288,7 +287,7 @@ async function isAlive(token: string): Promise<boolean> {
 
 let isSeeing = false;
 
-/** Another tab or program may have renewed the token, so the server is asked when it expires. */
+/** Another tab or client may have renewed the token, so the server has the final say on expiry. */
 async function checkExpiry({ token }: Session): Promise<void> {
   if (isSeeing) return;
   isSeeing = true;
@@ -307,7 +306,7 @@ let usedAtMs = Date.now();
 const NOTIFY_MS = 10_000;
 let notifiedAtMs = 0;
 
-/** Called every second by the clock on the page. */
+/** Called every second by the session clock. */
 export function watchTime(): void {
   const { value } = session;
   if (!value || value.isOver) return;

@@ -1,5 +1,4 @@
-// Transfers files that are too large for the tab's memory, in parts between the browser's disk and the
-// server.
+// Streams files that are too large for the tab's memory between the browser's disk and the server.
 import { ApiError, apiPath, send } from "./client.ts";
 import { objectOf, parseJson, textOf, textsOf } from "./json.ts";
 import { addressOfNode, currentAddress, memberAddresses } from "./nodes.ts";
@@ -47,7 +46,7 @@ export async function downloadFile(transfer: FileTransfer): Promise<Blob> {
 
 const NAME = "download";
 
-/** In the browser's private storage for this page; `undefined` if it has none, as on HTTP pages. */
+/** A file in the origin's private storage; `undefined` if there is none, as over HTTP. */
 async function placeOnDisk(): Promise<FileSystemFileHandle | undefined> {
   try {
     const folder = await navigator.storage.getDirectory();
@@ -74,7 +73,7 @@ export async function uploadFile(file: File, transfer: FileTransfer): Promise<vo
   // Only XMLHttpRequest reports the progress of an upload.
   const request = new XMLHttpRequest();
   request.open("POST", (await leaderAddress()) + apiPath(path));
-  // Somebody may have cancelled it by now.
+  // The user may have canceled by now.
   signal.throwIfAborted();
   request.setRequestHeader("X-Vault-Token", session.value?.token ?? "");
   request.upload.onprogress = ({ loaded, total }) => progress(loaded, total);

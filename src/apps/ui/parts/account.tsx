@@ -1,4 +1,4 @@
-// The current user, the remaining time of the session, and the settings of the page.
+// The current user, the session's remaining time, and UI preferences.
 import { useEffect, useReducer, useState } from "preact/hooks";
 import { keepForReload, logOut, renew, type Session, session, watchTime } from "../api/session.ts";
 import type { Destination } from "../state/destination.ts";
@@ -114,7 +114,7 @@ function LanguageChoice() {
   const choose = (language: Language | ""): void => {
     chooseLanguage(language);
     keepForReload();
-    // All texts are loaded when the page starts.
+    // Translations are loaded only at startup.
     window.location.reload();
   };
   return <Choice label={t.language} value={chosenLanguage()} options={OPTIONS} onValue={choose} />;

@@ -1,4 +1,4 @@
-// A button in a row of its own, and below it what went wrong.
+// A button in a separate row, with its error below.
 import type { ComponentProps } from "preact";
 import { useAction } from "../state/use-loaded.ts";
 import { Button } from "./button.tsx";

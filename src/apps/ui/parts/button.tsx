@@ -7,7 +7,7 @@ interface ButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
   icon?: IconName;
 }
 
-/** Sends no form, unless its type says so. */
+/** Does not submit a form unless `type` says so. */
 export function Button({ text, icon, type = "button", ...more }: ButtonProps) {
   return (
     <button type={type} {...more}>
@@ -19,7 +19,7 @@ export function Button({ text, icon, type = "button", ...more }: ButtonProps) {
 
 interface IconButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
   icon: IconName;
-  /** For those who do not see it. */
+  /** For screen readers. */
   label: string;
 }
 

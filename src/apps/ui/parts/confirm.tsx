@@ -45,7 +45,7 @@ export function useDialog(isOpen: boolean) {
   return dialog;
 }
 
-/** Rendered once on the page. */
+/** Rendered only once. */
 export function Confirmation() {
   const asked = useStore(question);
   return (

@@ -9,7 +9,7 @@ const SHOWN_MS = 1500;
 
 let clearing: ReturnType<typeof setTimeout> | undefined;
 
-/** @returns false if the browser does not allow it, which a message then says */
+/** @returns false, after showing a message, if the browser denies access */
 export async function copy(text: string, isSecret: boolean): Promise<boolean> {
   try {
     await write(text);
@@ -46,7 +46,7 @@ interface CopyButtonProps {
   /** What is copied, for the label. */
   label: string;
   isSecret?: boolean;
-  /** Whether it is what was just made, so that copying it is the next step. */
+  /** Whether the value was just created, so that copying it is the next step. */
   isResult?: boolean | undefined;
 }
 

@@ -1,4 +1,4 @@
-// Saves a file that the page has created.
+// Saves a file generated in the browser.
 const TAKEN_MS = 10_000;
 
 export function download(name: string, content: string | Blob): void {

@@ -3,7 +3,7 @@ import type { ComponentChildren, InputHTMLAttributes, TargetedEvent, TextareaHTM
 import { useEffect, useId, useRef } from "preact/hooks";
 import { Button } from "./button.tsx";
 
-/** The properties of the fields for the parts of `input`. */
+/** Returns the props that bind a field to a property of `input`. */
 export function fieldsFor<T extends object>(input: T, change: (part: Partial<T>) => void) {
   return <K extends keyof T>(name: K) => ({
     value: input[name],
@@ -27,7 +27,7 @@ interface FieldProps {
   min?: number;
   max?: number;
   isCode?: boolean;
-  /** Whether it has a row of a form for itself. */
+  /** Whether it spans a whole row. */
   isWide?: boolean;
   /** Hides the text without `type=password`, which would make browsers offer to save it as a login. */
   isConcealed?: boolean;
@@ -91,7 +91,7 @@ export function Hints({ id, hint, error }: HintsProps) {
   );
 }
 
-/** As a `ref`: browsers heed `autofocus` only where a dialog opens. */
+/** Used as a `ref`, because browsers honor `autofocus` only when a dialog opens. */
 export function focusOnce(element: HTMLElement | null): void {
   if (!element || element.dataset.focused) return;
   element.dataset.focused = "yes";
@@ -222,10 +222,7 @@ function useOpenedForm(isOpened: boolean) {
   return ref;
 }
 
-/**
- * The button that opens the form is the first one in the place of the form, after the star that pins a
- * secret.
- */
+/** The form's opening button is the first one in its place, not counting the pin button. */
 function returnTo(places: readonly string[]): void {
   if (document.activeElement !== document.body) return;
   const found = places.map((place) =>

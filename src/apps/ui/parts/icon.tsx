@@ -1,4 +1,4 @@
-// The icons of the page, as lines on a grid of 24.
+// Line icons on a 24-unit grid.
 const LINES = {
   add: "M12 5v14M5 12h14",
   back: "M15 6l-6 6 6 6",

@@ -1,4 +1,4 @@
-// Links within the page. Links to a new tab or window are left to the browser.
+// Internal links. Links to a new tab or window are left to the browser.
 import type { ComponentChildren } from "preact";
 import { addressOf, forgetScreen, go, guardHistory } from "../state/place.ts";
 import { hasUnsaved } from "../state/unsaved.ts";

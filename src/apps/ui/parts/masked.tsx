@@ -9,7 +9,7 @@ interface MaskedProps {
   name: string;
   value: string;
   isShown?: boolean;
-  /** Whether it was just made. */
+  /** Whether it was just created. */
   isResult?: boolean | undefined;
 }
 

@@ -1,4 +1,4 @@
-// What only those see who have the permissions for it: buttons, questions, and any other content.
+// Components that are shown only to users with the required capabilities.
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { session } from "../api/session.ts";
@@ -26,7 +26,7 @@ export function useMay(to: MayProps["to"], at: string): boolean | undefined {
 }
 
 interface AddButtonProps {
-  /** The API path that creates something: whoever may not write there has no button. */
+  /** The API path that creates the item. The button requires write access to it. */
   at: string;
   text: string;
   /** Whether it is the main button of the screen. */
@@ -45,7 +45,7 @@ export function AddButton({ at, isMain = false, ...button }: AddButtonProps) {
 
 interface QuestionProps {
   title: string;
-  /** The API path that answers it, and what it takes to read that. */
+  /** The API path that provides the data, and the capabilities needed to read it. */
   at: string;
   to?: Parameters<typeof May>[0]["to"];
   children(): preact.JSX.Element;

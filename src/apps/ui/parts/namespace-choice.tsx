@@ -1,4 +1,4 @@
-// Where somebody without a login says in which namespace it is, and where everybody else goes to another one.
+// Namespace selection, at login and afterward.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { textsOf } from "../api/json.ts";
@@ -31,7 +31,7 @@ export function NamespaceField({ value, onValue }: NamespaceFieldProps) {
   );
 }
 
-/** Loads the page again, since nothing that was loaded is valid there. */
+/** Reloads the web UI, since loaded data is not valid in another namespace. */
 export function openNamespace(path: string, screen?: string): void {
   keepForReload();
   loadNamespace(path, screen);
@@ -42,7 +42,7 @@ interface NamespaceLinkProps {
   path: string;
   class: string;
   isCurrent?: boolean;
-  /** Default: to its first screen. */
+  /** Default: opens its home screen. */
   onOpen?(path: string): void;
   children: ComponentChildren;
 }
@@ -75,10 +75,10 @@ export function useNamespacesBelow(above: string): readonly string[] {
   return below.value ?? [];
 }
 
-/** More of them are in the header. */
+/** The header lists the rest. */
 const MAX_LINKS = 12;
 
-/** For people whose engines are in namespaces below this one. */
+/** For users whose engines are in child namespaces. */
 export function NamespaceLinks() {
   const below = useNamespacesBelow(useStore(namespace));
   if (below.length === 0) return null;

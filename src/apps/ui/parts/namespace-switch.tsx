@@ -1,4 +1,4 @@
-// The namespace in the header, and the way to another one.
+// The namespace switcher in the header.
 import { useState } from "preact/hooks";
 import { objectOf } from "../api/json.ts";
 import { dataAt } from "../api/read.ts";
@@ -13,7 +13,7 @@ import { Icon } from "./icon.tsx";
 import { useClosing } from "./menu.tsx";
 import { NamespaceLink, openNamespace, useNamespacesBelow } from "./namespace-choice.tsx";
 
-/** With more of them there is a filter. */
+/** Longer lists get a filter. */
 const FEW = 8;
 
 export function NamespaceSwitch() {
@@ -67,11 +67,11 @@ function nameOf(path: string): string {
   return path.slice(0, -1) || "root";
 }
 
-/** Screens that are in each namespace. What follows are names, which another one may not have. */
+/** Screens that every namespace has. Further segments are names, which another namespace may lack. */
 const SCREENS =
   /^(?:access\/(?:tokens|namespaces|identity\/(?:mfa|oidc|\w+\/name))|cluster\/\w+|\w+)(?:\/|$)/;
 
-/** As much of the current screen as the other namespace has. */
+/** The closest match for the current screen in another namespace. */
 async function sameScreenIn(path: string): Promise<string> {
   const here = place.value.segments.join("/");
   const [screen = ""] = SCREENS.exec(here) ?? [];

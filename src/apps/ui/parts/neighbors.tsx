@@ -1,17 +1,17 @@
-// On wide screens, the list beside what was opened from it.
+// On wide screens, shows a list next to the item that was opened from it.
 import { useChanges, useLoaded } from "../state/use-loaded.ts";
 import { useMedia } from "../state/use-media.ts";
 import { Link } from "./link.tsx";
 
 /** As in wide.css. */
 const WIDE = "(min-width: 104rem)";
-/** They fit on most screens. The whole list is one level up. */
+/** Fits most screens. The full list is one level up. */
 const MAX_SHOWN = 25;
 
 interface NeighborsProps {
   /** URL of the list below /ui/. */
   to: string;
-  /** Name of the opened one. */
+  /** Name of the open item. */
   current: string;
   load(): Promise<readonly string[]>;
 }

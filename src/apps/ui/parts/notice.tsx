@@ -1,4 +1,4 @@
-// Messages about success and failure, with what to do next, and the warnings of the server.
+// Success and error messages with next steps, and server warnings.
 import type { ComponentChildren } from "preact";
 import { isPlainDenial } from "#lib/base/permission-denied.ts";
 import { ApiError } from "../api/client.ts";
@@ -27,7 +27,7 @@ export function Failure({ error }: { error: unknown }) {
   );
 }
 
-/** After a refusal: why, and how to get the right. */
+/** After a denial: offers the reason and an access request. */
 export function WayOn({ error }: { error: unknown }) {
   if (!(error instanceof ApiError) || error.status !== 403 || !isPlainDenial(error.message)) return null;
   const { call: request } = error;

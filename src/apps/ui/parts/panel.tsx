@@ -1,4 +1,4 @@
-// Parts of a screen with a title of their own.
+// Titled sections of a screen.
 import type { ComponentChildren } from "preact";
 
 interface PartProps {

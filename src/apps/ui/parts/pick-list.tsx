@@ -105,7 +105,7 @@ export function PickList({ found, label, icon, empty, question, revoke }: PickLi
   );
 }
 
-/** By name as soon as the list is complete. Before that, the rows would jump with each part. */
+/** Sorts by name only when the list is complete, or rows would jump with each page. */
 function useMatching(found: Pages<PickItem>, typed: string) {
   const { items = [], isWhole } = found;
   const words = typed.toLowerCase().split(/\s+/).filter(Boolean);

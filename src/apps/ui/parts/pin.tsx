@@ -1,4 +1,4 @@
-// A star that pins a secret to the first screen.
+// A star that pins a secret to the home screen.
 import { useEffect } from "preact/hooks";
 import { bookmarks, canPin, loadBookmarks, togglePin } from "../state/bookmarks.ts";
 import { useStore } from "../state/store.ts";

@@ -1,4 +1,4 @@
-// A secret that cannot be read again. It is kept on the page until the user confirms that it is stored.
+// A secret that cannot be read again. It stays visible until the user confirms that it is stored.
 import { useLayoutEffect } from "preact/hooks";
 import { session } from "../api/session.ts";
 import { addShownOnce, removeShownOnce, type ShownOnce, shownOnce } from "../state/shown-once.ts";
@@ -9,7 +9,7 @@ import { download } from "./download.ts";
 import { NamedSecret } from "./masked.tsx";
 import { Panel } from "./panel.tsx";
 
-/** Those that a screen shows in its own place. */
+/** Secrets that the current screen shows inline. */
 const inPlace = new Store<readonly string[]>([]);
 
 export function ShownOnceSecret({ name, value, file }: Omit<ShownOnce, "owner">) {

@@ -1,4 +1,4 @@
-// A form that runs its action when it is sent, and tells what went wrong.
+// A form that runs an action on submit and shows its error.
 import type { ComponentChildren } from "preact";
 import { useAction } from "../state/use-loaded.ts";
 import { t } from "../texts/texts.ts";
@@ -29,7 +29,7 @@ export function SubmitForm({ submit, onSubmit, onCancel, children, isOpened = fa
 interface SubmitRowProps {
   submit: string;
   isBusy: boolean;
-  /** Without it there is no way out. */
+  /** Without it, the form cannot be canceled. */
   onCancel?: (() => void) | undefined;
   children?: ComponentChildren;
 }

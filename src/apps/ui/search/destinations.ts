@@ -1,6 +1,5 @@
-// Screens and actions as the search finds them: by their texts in the user's language and in English, by
-// other words that people use for them, and by the names of the API. The buttons, fields and parts of the
-// current screen are found by their labels.
+// Makes screens and actions searchable by localized and English labels, synonyms and API names. The current
+// screen's buttons, fields and sections are found by their labels.
 import { useEffect, useMemo } from "preact/hooks";
 import { session } from "../api/session.ts";
 import { leave } from "../parts/link.tsx";
@@ -13,7 +12,7 @@ import { whenLoaded } from "../state/when-loaded.ts";
 import { english, t } from "../texts/texts.ts";
 import type { NameGroup } from "./find.ts";
 
-/** @param isOpen whether somebody is searching: only then are rights asked for, and the screen looked at */
+/** @param isOpen whether a search is active: only then are capabilities checked and the screen scanned */
 export function useDestinations(all: readonly Destination[], isOpen: boolean): NameGroup {
   const [known, person, places] = [useStore(rights), useStore(session), useStore(mounts)];
   useEffect(() => {
@@ -36,7 +35,7 @@ function isOffered(one: Destination): boolean {
 /** @param buttons what else can be done on the current screen, such as "Copy password" */
 function groupOf(all: readonly Destination[], buttons: readonly string[]): NameGroup {
   const byName = new Map(all.map((one) => [t[one.text], one]));
-  /** The name of its area, without that of areas themselves. */
+  /** The name of its area; areas themselves have none. */
   const areaOf = ({ to, Screen }: Destination): string => {
     const area = all.find((one) => one.Screen && one.to === to?.slice(0, to.indexOf("/") + 1));
     return area && area.Screen !== Screen ? t[area.text] : "";
@@ -65,12 +64,12 @@ function wordsOf({ text, icon, to = "", needs }: Destination): string {
   return ` ${texts.join(" ")} ${paths} ${paths.replaceAll("/", " ")}`.toLowerCase();
 }
 
-/** What the current screen has too is used there, such as "New secret" in a folder. */
+/** Prefers the current screen's own action, such as "New secret" in a folder. */
 async function use({ run, to, text, isExpectedHere }: Destination): Promise<void> {
   if (run) return run();
   if (to !== undefined && !isOnPage(t[text]) && !isExpectedHere?.()) {
     await leave(addressOf(to));
-    // Somebody prefers to save first.
+    // The user stayed to save changes.
     if (!isCurrent(to)) return;
   }
   activate(t[text]);
@@ -86,7 +85,7 @@ function labelled(label: string): HTMLElement | undefined {
   return [...document.querySelectorAll<HTMLElement>(LABELLED)].find((one) => labelOf(one) === label);
 }
 
-/** Of the buttons of the current screen, without those of each name in a list. */
+/** The current screen's button labels, except those of list rows. */
 function labelsOnPage(): readonly string[] {
   const buttons = document.querySelectorAll<HTMLElement>("main :is(button, summary):not(:disabled, .pick *)");
   return [...new Set([...buttons].map(labelOf))];
@@ -98,7 +97,7 @@ function isOnPage(label: string): boolean {
 
 /** Presses the button, or moves the focus to the field or part, as soon as the screen has it. */
 function activate(label: string): void {
-  // The key or click that chose it must not count as something else that the user does.
+  // Deferred, so that the selecting key or click does not count as new user input.
   setTimeout(() =>
     whenLoaded(() => {
       const found = labelled(label);
@@ -106,7 +105,7 @@ function activate(label: string): void {
       const folded = found.closest("details");
       if (folded) folded.open = true;
       if (found.matches("button, a")) {
-        // Tab goes on from there.
+        // Tab continues from there.
         found.focus();
         found.click();
       } else {

@@ -20,7 +20,7 @@ export interface NameGroup {
   readonly names: readonly string[];
   /** Additional searchable text by name: custom metadata and descriptions. */
   readonly more?: ReadonlyMap<string, string>;
-  /** Other words for a name, in small letters and each after a space. */
+  /** Synonyms by name, in lowercase and each preceded by a space. */
   readonly words?: ReadonlyMap<string, string>;
   /** The URL below /ui/. */
   toOf(name: string): string;

@@ -1,4 +1,4 @@
-// What was opened or done last, for the search: in this tab, and before that the secrets of earlier days.
+// Recent items for the search: those of this tab, then secrets from earlier visits.
 import { useEffect } from "preact/hooks";
 import { isKv } from "../screens/secrets/kv.ts";
 import { bookmarks, loadBookmarks } from "../state/bookmarks.ts";

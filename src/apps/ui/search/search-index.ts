@@ -122,7 +122,7 @@ class IndexUpdate {
     for (const { path, to, isLong } of open) if (!isLong) await this.#list("part", path, to, `${path}/`);
   }
 
-  /** Of the cluster, by their names in the API. */
+  /** Cluster settings, by their API names. */
   async #settings(): Promise<void> {
     await ignoringRejections(async () => {
       const all = (await pathsOf("sys/")).flatMap(({ template, summary, read, write, list }) => {

@@ -1,14 +1,14 @@
-// Who did what in the cluster, as the audit logs of all nodes tell it.
+// Reads cluster activity from the audit logs of all nodes.
 import { listOf, numberOf, objectOf, textOf } from "../api/json.ts";
 import { dataAt } from "../api/read.ts";
 import { findMount } from "./find-mount.ts";
 import { knownMounts, type Mount } from "./mounts.ts";
 
 export const ACTIVITY = "sys/internal/ui/activity";
-/** The capabilities that it takes to see activity. */
+/** The capabilities required to see activity. */
 export const SEES_ACTIVITY = ["read", "sudo"] as const;
 
-/** All as in the server's API. */
+/** Same fields as in the API. */
 export interface ActivityFilter {
   readonly path?: string;
   /** An entity's ID or name, a display name, or an accessor. */
@@ -27,11 +27,11 @@ export interface Activity {
   /** Empty: not known. */
   readonly who: string;
   readonly entityId: string;
-  /** As people write it: without `data/` and the like. */
+  /** The display path, without segments such as `data/`. */
   readonly path: string;
-  /** Only the description of a secret was used, not its values. */
+  /** Only a secret's metadata was accessed, not its values. */
   readonly isAboutDetails: boolean;
-  /** Its screen, below /ui/; `undefined` if this page has none in the current namespace. */
+  /** Its screen below /ui/; `undefined` if there is none in the current namespace. */
   readonly to: string | undefined;
   /** Path of a namespace below the current one; empty: the current one. */
   readonly namespace: string;

@@ -1,6 +1,5 @@
-// The secrets that this person has pinned or opened lately. Names can be confidential: they are kept in the
-// cluster, from where they follow the person, and not in the browser. Root tokens and others without an
-// entity keep them as long as the page.
+// The user's pinned and recent secrets. Names can be confidential, so they are stored in the cluster, not in
+// the browser. Tokens without an entity, such as root, keep them only until the next page load.
 import { send } from "../api/client.ts";
 import { textsOf } from "../api/json.ts";
 import { dataAt } from "../api/read.ts";
@@ -17,14 +16,14 @@ interface Bookmarks {
 const PATH = "sys/internal/ui/bookmarks";
 const NONE: Bookmarks = { pinned: [], recent: [] };
 const MAX_RECENT = 12;
-/** Whoever looks through many secrets causes one write. */
+/** Batches quick successive visits into one write. */
 const PAUSE_MS = 2000;
 
 /** `undefined` until they are loaded. */
 export const bookmarks = new Store<Bookmarks | undefined>(undefined);
 
 let loading: Promise<void> | undefined;
-/** Whether the cluster keeps them. What could not be read must not be replaced either. */
+/** Whether the cluster stores them. Bookmarks that could not be read must not be overwritten. */
 let isKept = false;
 let writing: ReturnType<typeof setTimeout> | undefined;
 
@@ -46,7 +45,7 @@ async function load(): Promise<void> {
       return bookmarks.set(kept);
     }
   } catch {
-    // The page works without them.
+    // The web UI works without them.
   }
   bookmarks.set(NONE);
 }
@@ -72,7 +71,7 @@ export async function recordVisit(path: string, isThere: boolean): Promise<void>
   if (isKept) writing = setTimeout(() => void write({ recent: now }).catch(() => {}), PAUSE_MS);
 }
 
-/** Pins the secret, or takes the pin off. What was pinned in another tab stays. */
+/** Pins or unpins the secret, keeping pins from other tabs. */
 export async function togglePin(path: string): Promise<void> {
   const { pinned } = await read();
   const { pinned: shown, recent } = bookmarks.value ?? NONE;

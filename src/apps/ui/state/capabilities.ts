@@ -57,7 +57,7 @@ async function askAll(): Promise<void> {
   );
 }
 
-/** Asks before a request that would be refused: the audit log is for refusals that matter. */
+/** Checks before a request that might be denied, to keep noise out of the audit log. */
 export function isAllowed(at: string, needed: readonly Capability[]): Promise<boolean> {
   loadCapabilities(at);
   return new Promise((resolve) => {

@@ -1,11 +1,10 @@
-// What people can go to or do. Each screen and action is declared once, with its area: the cards, the choice
-// of the screen for an address, and the search are made from that.
+// Screens and actions. Each is declared once, with its area; cards, routing and search derive from that.
 import type { FunctionComponent } from "preact";
 import type { IconName } from "../parts/icon.tsx";
 import type { Texts } from "../texts/texts.ts";
 import type { Capability } from "./capabilities.ts";
 
-/** @param segments those of the address that follow the screen's own */
+/** @param segments the URL segments after the screen's own */
 export type Screen = FunctionComponent<{ segments: readonly string[] }>;
 
 export interface Right {
@@ -14,15 +13,15 @@ export interface Right {
 }
 
 export interface Destination {
-  /** In the list of texts, where `find_…` has other words for it. */
+  /** The UI text key; `find_…` holds its synonyms. */
   readonly text: keyof Texts;
   readonly icon: IconName;
-  /** Below /ui/. Absent for what is on each screen, such as the account's menu. */
+  /** Below /ui/. Absent for elements on every screen, such as the account menu. */
   readonly to?: string;
   readonly hint?: keyof Texts;
-  /** The right without which it is of no use. */
+  /** The required capability. */
   readonly needs?: Right;
-  /** The same for what is possible in several places: one of these is enough. */
+  /** Alternative capabilities, one of which is enough. */
   needsOne?(): readonly Right[];
   /** Whether only the root namespace has it. */
   readonly isOfRoot?: true;
@@ -30,21 +29,21 @@ export interface Destination {
   readonly Screen?: Screen;
   /** Whether the current screen will have the button once it has loaded. */
   isExpectedHere?(): boolean;
-  /** Instead of going anywhere. */
+  /** Runs instead of navigating. */
   run?(): void;
 }
 
-/** The button on the screen at `to` with which those who may write to `at` create something. */
+/** The create button on the screen at `to`, for users who may write to `at`. */
 export function creationAt(text: keyof Texts, to: string, at: string): Destination {
   return { text, icon: "add", to, needs: { at, to: ["write"] } };
 }
 
-/** @param segments those of the address below the area */
+/** @param segments the URL segments below the area */
 export function screenIn(all: readonly Destination[], segments: readonly string[]): Screen | undefined {
   return all.find(({ to, Screen }) => Screen && to?.split("/")[1] === segments[0])?.Screen;
 }
 
-/** `undefined`: anybody can use it. */
+/** `undefined`: no capability is required. */
 export function accessFor({ needs, needsOne }: Destination): readonly Right[] | undefined {
   return needs ? [needs] : needsOne?.();
 }

@@ -22,7 +22,7 @@ export function loadMounts(): Promise<void> {
 
 let loading: Promise<void> | undefined;
 
-/** Loaded only once, whoever asks for them. */
+/** Loaded only once for all callers. */
 export async function knownMounts(): Promise<readonly Mount[]> {
   if (!mounts.value) {
     loading ??= loadMounts().finally(() => {

@@ -13,7 +13,7 @@ function paths(): Promise<readonly string[]> {
   if (loaded?.token !== token || !loaded) {
     const current = { token, paths: load() };
     loaded = current;
-    // A failure, such as an election, must not last longer than its cause.
+    // Does not cache failures, such as those during an election.
     current.paths.catch(() => {
       if (loaded === current) loaded = undefined;
     });
@@ -22,7 +22,7 @@ function paths(): Promise<readonly string[]> {
 }
 
 async function load(): Promise<readonly string[]> {
-  // The policies of the session see the current namespace from that of the token.
+  // The session's policy paths are relative to the token's namespace.
   const home = session.value?.home ?? "";
   const path = "sys/internal/ui/resultant-acl";
   const data = await dataAt(path, { at: home });

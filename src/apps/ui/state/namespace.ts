@@ -1,5 +1,4 @@
-// The namespace in which this tab works. Each address contains it, as in Vault's UI, so that links lead
-// everybody to the same place.
+// This tab's namespace. Every URL contains it, as in Vault's UI, so that links can be shared.
 import { encodedPath, withoutSlashes } from "#lib/base/slashes.ts";
 import { Store } from "./store.ts";
 
@@ -7,10 +6,10 @@ const START = "/ui/";
 const PARAMETER = "namespace";
 /** The last one in this tab, for an address without a screen. */
 const STORAGE_KEY = "coffer-namespace";
-/** The applications of a namespace send people to an address with its path. */
+/** A namespace's OIDC clients redirect users to a URL that contains its path. */
 const OF_APPLICATION = /^\/ui\/vault\/(.+)\/identity\/oidc\/provider\/[^/]+\/authorize\/?$/;
 
-/** @returns `undefined` for the address of the page itself */
+/** @returns `undefined` for the web UI's base URL */
 function namedIn({ pathname, search }: Location): string | undefined {
   const named = new URLSearchParams(search).get(PARAMETER) ?? OF_APPLICATION.exec(pathname)?.[1];
   if (named !== undefined) return decodeURIComponent(named);
@@ -31,7 +30,7 @@ export function namespacePath(typed: string): string {
   return path === "" || path === "root" ? "" : `${path}/`;
 }
 
-/** The parameters of an address in a namespace. */
+/** The query parameters of a URL in a namespace. */
 export function withNamespace(
   query: Readonly<Record<string, string>> = {},
   path: string = namespace.value,
@@ -41,7 +40,7 @@ export function withNamespace(
   return asked && `?${asked}`;
 }
 
-/** The address of a screen in a namespace, by default the page's first one. */
+/** The URL of a screen in a namespace, by default the home screen. */
 export function startAddress(path: string = namespace.value, screen = ""): string {
   return START + encodedPath(screen) + withNamespace({}, path);
 }
@@ -51,7 +50,7 @@ function remember(path: string): void {
   else window.sessionStorage.setItem(STORAGE_KEY, path);
 }
 
-/** Leaves this page for a screen of a namespace. */
+/** Reloads the web UI at a screen of a namespace. */
 export function loadNamespace(path: string, screen?: string): void {
   remember(path);
   window.location.assign(startAddress(path, screen));
@@ -66,7 +65,7 @@ export function chooseNamespace(path: string): void {
   window.history.replaceState(window.history.state, "", pathname + withNamespace(query) + hash);
 }
 
-/** Called when another tab shares its session. An address that somebody has opened is kept. */
+/** Called when another tab shares its session. A URL that the user opened explicitly is kept. */
 export function suggestNamespace(path: string): void {
   if (named === undefined) chooseNamespace(path);
 }

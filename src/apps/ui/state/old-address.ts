@@ -44,7 +44,7 @@ const ROUTES: Routes = {
 
 /**
  * @param segments below /ui/, decoded
- * @returns the path of this page; `undefined` if the URL is not one of Vault's UI
+ * @returns the equivalent path; `undefined` if the URL is not one of Vault's UI
  */
 export function redirectedPath([first, area = "", ...rest]: readonly string[]): string | undefined {
   if (first !== "vault" || UNCHANGED.test([area, ...rest].join("/"))) return undefined;

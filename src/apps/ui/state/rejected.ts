@@ -1,4 +1,4 @@
-// A refused request about which the user wants to know more, or for which he asks.
+// The denied request that the user wants explained, or requests access for.
 import type { RepeatableRequest } from "../api/repeatable-request.ts";
 import { Store } from "./store.ts";
 

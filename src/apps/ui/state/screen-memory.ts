@@ -1,5 +1,5 @@
-// What the browser's back button brings back: the filter of a list, the scroll position and the focus. This
-// is kept in memory only, since names can be confidential.
+// State that the back button restores: list filter, scroll position and focus. It is kept in memory only,
+// since names can be confidential.
 import { useState } from "preact/hooks";
 import { whenLoaded } from "./when-loaded.ts";
 

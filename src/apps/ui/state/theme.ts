@@ -22,7 +22,7 @@ export function useTheme(): void {
   }, [chosen]);
 }
 
-/** For elements that style sheets cannot colour. */
+/** For elements that style sheets cannot color. */
 export function useIsDark(): boolean {
   const chosen = useStore(theme);
   const isSystemDark = useMedia("(prefers-color-scheme: dark)");

@@ -67,7 +67,7 @@ export function usePages<T>(
   };
 }
 
-/** Loads all pages while there is a filter. A failure ends that: it would come again at once. */
+/** Loads all pages while there is a filter. Stops on failure, which would only repeat. */
 export function useAllPages(pages: Pages<unknown>, isFiltered: boolean): void {
   const { isWhole, isLoading, error, loadMore } = pages;
   useEffect(() => {

@@ -1,5 +1,4 @@
-// Long work with progress, such as copying a folder. It ends when the user cancels it or leaves the screen,
-// after a confirmation.
+// Long work with progress, such as copying a folder. It stops when the user cancels or confirms leaving.
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useUnsaved } from "./unsaved.ts";
 import { useAction } from "./use-loaded.ts";
@@ -21,7 +20,7 @@ const SHOWN_EACH_MS = 100;
 /** Only one transfer at a time. */
 export function useTransfer() {
   const [progress, setProgress] = useState<Progress | undefined>(undefined);
-  /** How far the last transfer had come when the user cancelled it. */
+  /** The progress of the last transfer when it was canceled. */
   const [cancelled, setCancelled] = useState<Progress | undefined>(undefined);
   const { isBusy, error, run } = useAction();
   const underWay = useRef<AbortController | undefined>(undefined);

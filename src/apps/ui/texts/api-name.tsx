@@ -1,9 +1,9 @@
-// Words for the fields of the API. Their names, which scripts need, come with the pointer.
+// Labels for API fields. The field names, which scripts need, appear on hover.
 import { language } from "./language.ts";
 
 let labels: Readonly<Record<string, string>> = {};
 
-/** Loaded while somebody logs in. Forms wait for it; elsewhere a name without a label is shown in words. */
+/** Loaded during login. Forms wait for it; elsewhere a name without a label is shown in words. */
 export const loadedLabels: Promise<void> = load();
 
 async function load(): Promise<void> {
@@ -34,7 +34,7 @@ function inWords(name: string): string {
 interface ApiNameProps {
   /** Of the API field; other names are left as they are. */
   name: string;
-  /** Type of the mount: some engines mean something of their own by a name. */
+  /** The mount type, since a name's meaning can depend on the engine. */
   type?: string | undefined;
 }
 

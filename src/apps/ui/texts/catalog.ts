@@ -1,12 +1,11 @@
-// The descriptions of engines and auth methods in the language of the page. The catalog contains them in
-// English.
+// Translates the catalog's English descriptions of engines and auth methods.
 import { CATALOG as ENGLISH } from "#config/builtins/catalog.ts";
 import type { Description, FieldGroupDescription, LoginDescription } from "#sdk/logical/description.ts";
 import { english, t } from "./texts.ts";
 
 const KEYS = new Map(Object.entries(english).map(([key, text]) => [text, key]));
 
-/** The files in `catalog/` have the English texts as keys, except for those that the page has, too. */
+/** The files in `catalog/` are keyed by the English text, and omit texts that the UI already has. */
 function translated(text: string): string {
   const texts: Readonly<Record<string, string>> = t;
   return texts[text] ?? texts[KEYS.get(text) ?? ""] ?? text;

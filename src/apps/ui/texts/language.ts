@@ -1,4 +1,4 @@
-// The language of the page: that of the browser, or the user's choice.
+// The UI language: the browser's, or the user's choice.
 
 /** Names in their own language. Each but English has a file of texts that is loaded when needed. */
 export const LANGUAGES = {

@@ -1,5 +1,4 @@
-// The texts of the page. en.json contains the English ones; each other language has a file with the same
-// keys.
+// UI texts. en.json has the English ones; every other language has a file with the same keys.
 import en from "./en.json";
 import { language, locale } from "./language.ts";
 
@@ -16,10 +15,10 @@ async function load(): Promise<Texts> {
   }
 }
 
-/** Loaded before the rest of the page, since many modules read their texts only once. */
+/** Loaded before the rest of the UI, since many modules read their texts only once. */
 export const t: Texts = await load();
 
-/** People also look for English words. */
+/** Search also matches English words. */
 export const english: Texts = en;
 
 /** Replaces placeholders such as `{name}`. */
@@ -46,7 +45,7 @@ const days = once(() => new Intl.DateTimeFormat(locale, { dateStyle: "medium" })
 const relativeFormat = once(() => new Intl.RelativeTimeFormat(locale, { numeric: "auto" }));
 const clocks = once(() => new Intl.DateTimeFormat(locale, { timeStyle: "medium", hourCycle: "h23" }));
 
-/** Sorts as people expect it: "node-2" before "node-10". */
+/** Natural sort order: "node-2" before "node-10". */
 export function byName(one: string, other: string): number {
   return collator().compare(one, other);
 }

@@ -1,5 +1,5 @@
-// `broker`: programs use secrets that they never see. `broker add` keeps a credential and describes the API
-// that takes it. The engine and the mount for credentials are enabled when they are missing.
+// `broker`: lets applications use secrets without seeing them. `broker add` stores a credential and describes
+// the API that accepts it, enabling the engine and the credential mount if needed.
 import { type FlagSet, textFlag } from "#lib/base/flags/flag.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { isJsonObject, type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
@@ -83,7 +83,7 @@ async function enable(call: AddCall, path: string, body: JsonObject): Promise<vo
   call.say(`Enabled ${path}/`);
 }
 
-/** @returns `undefined` for an API of one's own */
+/** @returns `undefined` for a custom API */
 async function knownTemplate(call: AddCall, mount: string, name: string): Promise<string | undefined> {
   const { data } = (await call.list("Error listing service templates", `${mount}/templates`)) ?? {};
   return Array.isArray(data?.keys) && data.keys.includes(name) ? name : undefined;
@@ -114,7 +114,8 @@ async function writeService(call: Call<FlagSet>, { mount, name, settings }: NewS
 }
 
 /**
- * Overwrites a credential only for the same service and hosts. Otherwise the service moves to a new secret.
+ * Overwrites a credential only for the same service and hosts. Otherwise the service moves to a new secret,
+ * so that neither a failure nor a request between the two writes sends it to the wrong hosts.
  */
 async function writeWithCredential(
   call: Call<FlagSet>,
@@ -149,7 +150,7 @@ function isRejection(error: unknown): boolean {
   );
 }
 
-/** @returns whether the caller was allowed to */
+/** @returns whether the deletion was allowed */
 async function deleteSecret(call: Call<FlagSet>, source: string): Promise<boolean> {
   const deleting = call.delete("", source.replace("/data/", "/metadata/"));
   return (await deleting.then(() => true, ignoreFailure)) ?? false;

@@ -1,5 +1,5 @@
-// The policies of everybody who takes part: programs, their proxies, and people who start programs. A token
-// gets only policies that its maker has, or root.
+// Policies for applications, their proxies, and the users who start them. Unless it is root, a token can only
+// create tokens with its own policies.
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { textOf, textsOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
@@ -12,14 +12,14 @@ export function usePolicyOf(service: string): string {
   return `broker-use-${service}`;
 }
 
-/** They keep a token alive and end it, and say nothing of secrets. */
+/** Paths to renew and revoke a token. They expose no secrets. */
 const OF_OWN_TOKEN = {
   "auth/token/lookup-self": "read",
   "auth/token/renew-self": "update",
   "auth/token/revoke-self": "update",
 };
 
-/** A policy's name if its usual name belongs to another mount. */
+/** The policy name to use if the usual one belongs to another mount. */
 function scopedName(name: string, mount: string): string {
   return `${name}@${mount.replaceAll("/", "-")}`.toLowerCase();
 }

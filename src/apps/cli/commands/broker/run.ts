@@ -1,5 +1,5 @@
-// `broker run`: starts a program that uses secrets without seeing them. Its proxy runs beside it, or is one
-// that others share.
+// `broker run`: starts an application that uses secrets without seeing them, through a dedicated or shared
+// proxy on loopback. Tokens are renewed while it runs and revoked when it exits.
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
@@ -107,7 +107,7 @@ function warnOf(call: RunCall, given: Environment, services: readonly UsableServ
     call.warn(`Warning: NO_PROXY bypasses the proxy for ${past.join(", ")}: use a different host name.`);
 }
 
-/** By their names. */
+/** Keyed by name. */
 async function usableServices(call: RunCall, mount: string): Promise<ReadonlyMap<string, UsableService>> {
   const response = await call.read("Error reading the services", `${mount}/usable`);
   const all = new Map(
@@ -142,7 +142,7 @@ async function brokerAuthority(call: RunCall, mount: string): Promise<string> {
   return String(data?.certificate);
 }
 
-/** Together with the public ones, which most programs replace by such a file. */
+/** Includes the public CAs, because most applications use this file instead of them. */
 async function writeAuthorities(stack: AsyncDisposableStack, further: readonly string[]) {
   const folder = await mkdtemp(join(tmpdir(), "coffer-broker-"));
   stack.defer(() => rm(folder, { recursive: true }));
@@ -162,14 +162,14 @@ function loggerOf(call: RunCall): Logger {
 
 interface ProgramProxyOptions {
   readonly environment: Environment;
-  /** Of the program. */
+  /** The application's token. */
   readonly token: string;
-  /** PEM, or "": authorities besides the system's. */
+  /** Additional CA certificates as PEM, or "". */
   readonly furtherCa: string;
   readonly logger: Logger;
 }
 
-/** @param address of the shared one. @returns the port. @throws CliError */
+/** @param address of the shared proxy. @returns the local port. @throws CliError */
 async function reachSharedProxy(
   stack: AsyncDisposableStack,
   address: string,
@@ -201,7 +201,7 @@ async function startOwnProxy(
     port: 0,
     cluster,
     origins,
-    // The program reaches them without the proxy too.
+    // The application can reach them without the proxy anyway.
     otherHosts: "all",
     logger,
     token,
@@ -216,23 +216,23 @@ const TTL_SECONDS = 3600;
 const RENEWAL_MS = (TTL_SECONDS * 1000) / 3;
 
 interface TokenSpec {
-  /** In the message when it cannot be made. */
+  /** Shown in the error if creation fails. */
   readonly purpose: string;
-  /** In the audit log. */
+  /** Shown in the audit log. */
   readonly name: string;
   readonly policies: readonly string[];
 }
 
 class OwnToken implements AsyncDisposable {
   readonly text: string;
-  /** With this token. */
+  /** Uses this token. */
   readonly client: VaultClient;
   readonly #renewal: NodeJS.Timeout;
 
   private constructor(text: string, client: VaultClient) {
     this.text = text;
     this.client = client;
-    // A failed renewal is followed by another before the token ends.
+    // A failed renewal is retried before the token expires.
     const renew = () => void client.post("auth/token/renew-self", {}).catch(() => undefined);
     this.#renewal = setInterval(renew, RENEWAL_MS).unref();
   }
@@ -269,7 +269,7 @@ class OwnToken implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     clearInterval(this.#renewal);
-    // Without it the token ends after its time.
+    // If revocation fails, the token still expires.
     await this.client.post("auth/token/revoke-self", {}).catch(() => undefined);
   }
 }

@@ -1,5 +1,5 @@
-// An export of Apollo's portal, unpacked: `OWNER/APP/ENVIRONMENT/APP+CLUSTER+NAMESPACE.properties` with the
-// items as JSON, and next to the folders a file for each namespace of an application.
+// Reads an unpacked Apollo portal export: `OWNER/APP/ENVIRONMENT/APP+CLUSTER+NAMESPACE.properties` with the
+// items as JSON, and a top-level file for each namespace of an application.
 import { readdir, readFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { readProperties } from "#lib/base/properties.ts";
@@ -63,7 +63,7 @@ async function readItems(path: string): Promise<Pick<ExportedNamespace, "items" 
   };
 }
 
-/** Without the parser's reason, which quotes the text. */
+/** Omits the parser's error, which quotes the input. */
 function jsonOf(text: string, path: string) {
   try {
     return JSON.parse(text);

@@ -1,4 +1,4 @@
-// `config`: settings of applications.
+// `config`: application settings.
 import { type CommandGroup, lazyCommand } from "../../command.ts";
 
 export const group: CommandGroup = {

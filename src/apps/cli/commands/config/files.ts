@@ -17,7 +17,7 @@ import { FILE_FORMATS, fileFormatOf, readSettings, writeSettings } from "./setti
 const asFlag = {
   as: textFlag("File format. The default is derived from the file name.", { choices: [...FILE_FORMATS] }),
 };
-/** Namespaces that contain a text instead of items. */
+/** Namespaces that contain a document instead of items. */
 const TEXT = /\.(?:json|ya?ml|toml|xml|txt)$/i;
 
 export const importSettings = defineCommand({

@@ -1,4 +1,4 @@
-// `config release` and `rollback`: change the settings that programs receive.
+// `config release` and `rollback`: change the settings that applications receive.
 import { integerFlag, namesFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { defineCommand } from "../../command.ts";
 import { printEnvelope } from "../../output/print.ts";

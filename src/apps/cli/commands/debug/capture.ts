@@ -9,12 +9,12 @@ interface Target {
   /** Its file in the archive. */
   readonly file: string;
   readonly often: "once" | "interval" | "metrics-interval";
-  /** One path, whose answer is the sample, or several by the names of their members in it. */
+  /** One path whose response is the sample, or several paths keyed by their field in the sample. */
   readonly paths: string | Readonly<Record<string, string>>;
   readonly query?: Query;
 }
 
-/** Health in every state is an answer, not an error. */
+/** Makes every health state a response rather than an error. */
 const ANY_HEALTH = [
   "activecode",
   "standbycode",
@@ -50,7 +50,7 @@ export interface Intervals {
 export interface CaptureOptions {
   readonly client: VaultClient;
   readonly intervalsMs: Intervals;
-  /** Aborts when the collection ends. */
+  /** Aborts when the collection is over. */
   readonly over: AbortSignal;
   readonly failed: (target: string, error: Error) => void;
 }
@@ -84,7 +84,7 @@ async function sampleOf({ paths, query }: Target, client: VaultClient): Promise<
   return Object.fromEntries(await Promise.all(members));
 }
 
-/** @returns whether the time is not over yet */
+/** @returns whether time remains */
 async function hasWaited(intervalMs: number, over: AbortSignal): Promise<boolean> {
   const waitMs = Math.min(Math.max(intervalMs, LEAST_INTERVAL_MS), MAX_TIMER_MS);
   return await delay(waitMs, !over.aborted, { signal: over }).catch(() => false);

@@ -132,7 +132,7 @@ const PROFILES = ["profile", "heap", "allocs"];
 /** The server's limit. */
 const MAX_PROFILE_SECONDS = 60;
 
-/** One file for each, for `go tool pprof`. */
+/** Saves one file per profile, for `go tool pprof`. */
 async function saveProfiles(
   client: VaultClient,
   folder: string,
@@ -154,7 +154,7 @@ async function writeJson(folder: string, file: string, value: Json): Promise<voi
   await writeFile(join(folder, file), `${jsonOutput(value)}\n`, { mode: 0o600 });
 }
 
-/** Puts the folder's files into an archive, and removes the folder. @returns the archive's path */
+/** Archives and removes the directory. @returns the archive's path */
 async function pack(folder: string): Promise<string> {
   const archive = `${folder}.tar.gz`;
   const tar = async function* (): AsyncGenerator<Uint8Array> {
@@ -170,7 +170,7 @@ async function pack(folder: string): Promise<string> {
   return archive;
 }
 
-/** The end of a collection that may take months: a single timer waits at most 24 days. */
+/** A deadline that may be months away: a single timer waits at most 24 days. */
 export class TimeLimit implements Disposable {
   readonly #over = new AbortController();
   #timer: NodeJS.Timeout | undefined;

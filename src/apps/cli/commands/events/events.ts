@@ -1,4 +1,4 @@
-// `events subscribe`: what changes on the server, one line of JSON an event.
+// `events subscribe`: prints each event as one line of JSON.
 import { setTimeout as delay } from "node:timers/promises";
 import { parseDurationSeconds } from "#lib/base/duration.ts";
 import { durationFlag, namesFlag, textFlag } from "#lib/base/flags/flag.ts";
@@ -31,7 +31,7 @@ interface ServerResponse {
   readonly nodes: readonly string[];
 }
 
-/** Polls with the last cursor, which is valid on all nodes: if one is lost, the next is asked. */
+/** Polls with the last cursor, which is valid on all nodes, and tries the next node if one is lost. */
 class EventSource {
   readonly #options: EventSourceOptions;
   /** The current node first, then the nodes to try if it is lost. */
@@ -50,7 +50,7 @@ class EventSource {
     signal.addEventListener("abort", abort, { once: true });
     try {
       const asked = this.#retryUntilResponse(waitSeconds, signal);
-      // After an interruption nothing awaits this promise, and an unhandled rejection would end the process.
+      // Nothing awaits this after an interruption, and an unhandled rejection would crash the process.
       asked.catch(() => undefined);
       return (await Promise.race([asked, aborted.promise])) ?? [];
     } finally {
@@ -97,7 +97,7 @@ class EventSource {
     const { client } = this.#options;
     const [address = ""] = this.#addresses;
     const scheme = address.slice(0, address.indexOf(":") + 1);
-    // Without a token the command is talking to an agent that adds one. Other nodes would refuse it.
+    // Without a token, the command is talking to an agent that adds one. Other nodes would deny it.
     const others = client.hasToken ? nodes.filter((node) => node !== address && node.startsWith(scheme)) : [];
     this.#addresses = [...new Set([address, client.origin, ...others])];
     this.#cursor = cursor;

@@ -4,7 +4,7 @@ import { type Json, type JsonObject, stringifyJson, textsOf } from "#lib/client/
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { sortedMembers } from "../../output/json.ts";
 
-/** A request to the other server. */
+/** A request to the target server. */
 export interface TargetWrite {
   readonly method: "POST" | "PUT";
   readonly path: string;
@@ -16,7 +16,7 @@ export interface ExportItem {
   readonly kind: string;
   /** Its kind and name, never a value. */
   readonly what: string;
-  /** What it replaces on the other server. */
+  /** What it replaces on the target server. */
   readonly replaces?: string;
   /** Why it is not exported. Either this or `writes` is set. */
   readonly reason?: string;
@@ -29,9 +29,9 @@ export interface ExportItem {
 export interface ExportRoute {
   readonly source: VaultClient;
   readonly target: VaultClient;
-  /** With a slash at its end. */
+  /** With a trailing slash. */
   readonly path: string;
-  /** The mount is made by this export, so there is nothing in it yet. */
+  /** This export creates the mount, so it is empty. */
   readonly isNew: boolean;
 }
 
@@ -39,7 +39,7 @@ export function put(path: string, json: JsonObject): TargetWrite {
   return { method: "PUT", path, json };
 }
 
-/** The same for the same content: servers differ in the order of its members. */
+/** A canonical form: servers order fields differently. */
 export function contentText(data: Json): string {
   return stringifyJson(sortedMembers(data));
 }

@@ -31,7 +31,7 @@ const flags = {
   only: textsFlag("Path of a mount to export, such as secret/. The default is to export everything."),
 };
 type ExportCall = Call<typeof flags & FlagSet>;
-/** More lines than anybody reads. */
+/** Keeps each list in the plan readable. */
 const MAX_LINES = 1000;
 
 export const exportData = defineCommand({
@@ -188,7 +188,7 @@ class ExportSpool implements AsyncDisposable {
     this.#end += LENGTH_BYTES + sealed.length;
   }
 
-  /** In the order in which they came. */
+  /** In insertion order. */
   async *all(): AsyncGenerator<readonly TargetWrite[]> {
     for (let at = 0; at < this.#end; ) {
       const length = uint32At(await this.#read(at, LENGTH_BYTES), 0);

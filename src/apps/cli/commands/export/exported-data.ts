@@ -161,7 +161,7 @@ async function* certificates({ source, path }: ExportRoute): AsyncGenerator<Expo
   }
   for (const name of await namesAt(source, `${path}roles`)) {
     const role = dataOf(await source.read(`${path}roles/${name}`));
-    // Ids of issuers differ between the servers.
+    // Issuer IDs differ between the servers.
     const copied = { ...role, issuer_ref: "default" };
     yield {
       kind: "certificate roles",

@@ -1,5 +1,5 @@
-// Secrets of kv version 2 with all versions that are left, in order. The API writes no version numbers:
-// destroyed versions take the places of those that were dropped or deleted.
+// Exports KV v2 secrets with all remaining versions, in order. The API cannot set version numbers, so
+// destroyed placeholders stand in for dropped or deleted versions.
 import { isJsonObject, type JsonObject, objectOf, parseJson } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import {
@@ -16,7 +16,7 @@ export async function* versionedSecrets(route: ExportRoute): AsyncGenerator<Expo
   const { source, path, isNew } = route;
   const config = isNew ? dataOf(await source.read(`${path}config`)) : {};
   const settings = { kind: "settings", what: `the settings of ${path}` };
-  // Before the secrets, or versions get lost; and what would hinder or delete them after these.
+  // Set before the secrets, or versions get lost. Settings that block or delete writes come last.
   if (config.max_versions)
     yield { ...settings, writes: [put(`${path}config`, { max_versions: config.max_versions })] };
   for await (const name of pathsBelow(source, `${path}metadata/`)) {
@@ -38,7 +38,7 @@ function given(settings: JsonObject, names: readonly string[]): JsonObject | und
 /** The content as text; `undefined`: deleted or destroyed. */
 type Version = string | undefined;
 
-/** `undefined`: the other server has the same newest version. */
+/** `undefined`: the target already has the same latest version. */
 async function secretAt(
   { source, target, path, isNew }: ExportRoute,
   name: string,
@@ -83,13 +83,13 @@ async function versionAt(client: VaultClient, path: string, number: number): Pro
 interface Place {
   readonly path: string;
   readonly name: string;
-  /** Which the version gets there. */
+  /** The version's number on the target. */
   readonly number: number;
 }
 
 function writesOf(version: Version, { path, name, number }: Place): TargetWrite[] {
   const data = version === undefined ? {} : (parseJson(version) as JsonObject);
-  // The number lets the write pass where it is demanded, and fail where somebody else has written meanwhile.
+  // Check-and-set satisfies `cas_required` and detects concurrent writes.
   const write = put(`${path}data/${name}`, { data, options: { cas: number - 1 } });
   return version === undefined ? [write, put(`${path}destroy/${name}`, { versions: [number] })] : [write];
 }

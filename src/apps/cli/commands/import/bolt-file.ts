@@ -1,5 +1,5 @@
-// Reads a bucket of a bbolt file, in which Vault's raft storage keeps its entries, once the server is
-// stopped. Of two meta pages the newer whole one names the root of the buckets (bbolt, page.go, meta.go).
+// Reads a bucket from the bbolt file of a stopped Vault server with Raft storage. The newer valid one of the
+// two meta pages points to the root bucket (bbolt's page.go and meta.go).
 import { type FileHandle, open } from "node:fs/promises";
 
 const MAGIC = 0xed0cdaed;
@@ -27,12 +27,12 @@ export class BoltFile implements AsyncDisposable {
     return new BoltFile(await open(path, "r"));
   }
 
-  /** The pairs of a bucket in the order of their keys. @throws Error when the file is no such database */
+  /** Yields a bucket's pairs in key order. @throws Error if the file is not a bbolt database */
   async *bucket(name: string): AsyncGenerator<readonly [key: Buffer, value: Buffer]> {
     for await (const { flags, key, value } of this.#walk(await this.#root())) {
       if ((flags & IS_BUCKET) === 0 || key.toString() !== name) continue;
       const root = Number(value.readBigUInt64LE(0));
-      // A small bucket lies in its own entry.
+      // A small bucket is stored inline.
       const inside = root === 0 ? this.#elements(value.subarray(PAGE_HEADER_BYTES)) : this.#walk(root);
       for await (const element of inside) yield [element.key, element.value];
       return;
@@ -94,7 +94,7 @@ export class BoltFile implements AsyncDisposable {
   }
 }
 
-/** FNV-1a of 64 bits. */
+/** 64-bit FNV-1a. */
 function checksum(bytes: Uint8Array): bigint {
   let hash = 0xcbf29ce484222325n;
   for (const byte of bytes) hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n);

@@ -1,4 +1,4 @@
-// The source of the old server's data: a snapshot, the folder of a stopped server, or its configured storage.
+// Import sources: a snapshot, a stopped server's data directory, or its storage backend.
 import { createReadStream } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -23,7 +23,7 @@ import type { StorageAccess } from "./storages/storage-settings.ts";
 export interface ImportSource {
   /** `snapshot` is an archive, `entries` its content alone. */
   readonly format: "snapshot" | "entries";
-  /** `undefined`: nobody knows it before the end. */
+  /** `undefined`: not known in advance. */
   readonly totalBytes: number | undefined;
   /** The Raft index of `entries`, if they have one. */
   readonly index?: number | undefined;
@@ -84,7 +84,7 @@ export async function findStorage(
   );
 }
 
-/** @throws Error for a storage where nobody has written */
+/** @throws Error if the storage is empty */
 async function* notEmpty(found: AsyncIterable<VaultEntry>): AsyncGenerator<VaultEntry> {
   let isEmpty = true;
   for await (const entry of found) {
@@ -102,7 +102,7 @@ function entries(read: () => AsyncIterable<VaultEntry>): ImportSource {
   };
 }
 
-/** A write to the connection costs more than a small entry. */
+/** Entries are batched, because a socket write costs more than a small entry. */
 const PART_BYTES = 256 * 1024;
 
 async function* inParts(found: AsyncIterable<VaultEntry>): AsyncGenerator<Uint8Array> {
@@ -120,7 +120,7 @@ async function* inParts(found: AsyncIterable<VaultEntry>): AsyncGenerator<Uint8A
   yield concatBytes(...parts);
 }
 
-/** `storage "file"`: a file for each entry, named `_…`, in a folder for each part of its key. */
+/** `storage "file"`: one file per entry, named `_…`, and one directory per key segment. */
 async function* fileEntries(folder: string, prefix = ""): AsyncGenerator<VaultEntry> {
   for (const item of await readdir(join(folder, prefix), { withFileTypes: true })) {
     if (item.isDirectory()) yield* fileEntries(folder, `${prefix}${item.name}/`);

@@ -1,4 +1,4 @@
-// `import`: imports the data of a Vault or an OpenBao, once its plan is confirmed.
+// `import`: imports data from Vault or OpenBao after the user confirms the plan.
 import { statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { Readable } from "node:stream";
@@ -92,7 +92,7 @@ export const importData = defineCommand({
       );
     }
     const isWanted = await isAccepted(call, id).catch(async (error: unknown) => {
-      // After Ctrl-C too, the servers need not keep what was converted.
+      // Lets the servers discard the converted data, even after Ctrl-C.
       await decide(call, id, false);
       throw error;
     });
@@ -139,7 +139,7 @@ async function sourceOf(call: ImportCall, config: OldConfig | undefined): Promis
   return await findStorage(config, { environment, warn: (line) => call.warn(line) });
 }
 
-/** Hidden answers until an empty one, unless flags give them. */
+/** Prompts for key shares until an empty line, unless flags provide them. */
 async function sharesOf(call: ImportCall): Promise<string[]> {
   const given = await Promise.all(call.flags.share.map(sharesIn));
   if (given.length > 0) return given.flat();
@@ -157,7 +157,7 @@ async function sharesIn(text: string): Promise<string[]> {
   return await keysInFile(await readText(text.slice(1), "the unseal keys"));
 }
 
-/** @param path as the old server takes it: of a file, or of a folder with several */
+/** @param path of the old server's configuration file or directory */
 async function sealIn(path: string): Promise<string> {
   if (!statSync(path, { throwIfNoEntry: false })?.isDirectory())
     return await readText(path, "the seal's configuration");
@@ -219,7 +219,7 @@ async function prepare(call: ImportCall, source: ImportSource, given: JsonObject
     }),
   );
   const response = await request.catch((error: unknown) => {
-    // The request only says that its body has ended early.
+    // The request's own error only reports a truncated body.
     throw fault ? new CliError(`Error reading the old server's data: ${fault.message}`, 2, fault) : error;
   });
   const data = isJsonObject(response) ? response.data : undefined;
@@ -272,7 +272,7 @@ function printCounts(call: ImportCall, title: string, counts: Readonly<Record<st
 }
 
 const POLL_MS = 1000;
-/** Before that, an estimate would jump. */
+/** Estimates are unstable below this fraction. */
 const MIN_SHARE = 0.01;
 
 const STEPS: Readonly<Record<string, string>> = {
@@ -298,7 +298,7 @@ class ServerProgress implements Disposable {
     this.#timer.unref();
   }
 
-  /** `undefined`: the server has not said anything yet. */
+  /** `undefined`: the server has not reported progress yet. */
   get text(): string | undefined {
     const step = STEPS[this.#step];
     if (!step || this.#share < MIN_SHARE) return step;
@@ -327,7 +327,7 @@ class ServerProgress implements Disposable {
   }
 }
 
-/** `, about 3 min left`; nothing for work that has just begun. @param share of the work that is done */
+/** `, about 3 min left`; empty if work has just begun. @param share fraction completed */
 function timeLeft(sinceMs: number, share: number): string {
   if (share < MIN_SHARE) return "";
   const seconds = ((Date.now() - sinceMs) / 1000) * (1 / share - 1);
@@ -337,7 +337,10 @@ function timeLeft(sinceMs: number, share: number): string {
 const FIELDS = ["unseal_keys_b64", "keys_base64", "unseal_keys_hex", "keys"];
 const ANY_FIELD = /^[\s{"]*(?:(?:unseal|recovery)_keys_(?:b64|hex)|keys_base64|keys)"?\s*:/m;
 
-/** @throws CliError when the file has recovery keys only */
+/**
+ * Parses unseal keys: one per line, or the output of `operator init` or sys/init.
+ * @throws CliError if the file has only recovery keys
+ */
 export async function keysInFile(text: string): Promise<string[]> {
   const keys = ANY_FIELD.test(text) ? await keysInFields(text) : keysInLines(text);
   if (keys.length === 0 && /recovery[ _]key/i.test(text))
@@ -349,7 +352,7 @@ export async function keysInFile(text: string): Promise<string[]> {
 
 function keysInLines(text: string): string[] {
   const lines = text.split("\n").filter((line) => pastedKey(line) !== "");
-  // What `operator init` printed has more lines than those of the keys.
+  // The output of `operator init` contains other lines, too.
   const labelled = lines.filter((line) => /(?:unseal|recovery) key \d+:/i.test(line));
   return labelled.length > 0 ? labelled.filter((line) => /unseal/i.test(line)) : lines;
 }

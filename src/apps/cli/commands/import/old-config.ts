@@ -10,13 +10,13 @@ import { CliError } from "../../cli-error.ts";
 import type { StorageSettings } from "./storages/storage-settings.ts";
 
 export interface OldConfig {
-  /** `undefined`: the files name none. */
+  /** `undefined`: not configured. */
   readonly storage: { readonly type: string; readonly settings: StorageSettings } | undefined;
   /** The seal blocks alone, as JSON; `undefined`: the server needs unseal keys. */
   readonly seal: string | undefined;
 }
 
-/** @param path of a file, or of a folder with several @throws CliError */
+/** @param path of a file or directory @throws CliError */
 export function readOldConfig(path: string): OldConfig {
   const problems = new ProblemList();
   const object = parseSources(readConfigSources([path], nodeFiles, problems), problems);
@@ -32,7 +32,7 @@ export function readOldConfig(path: string): OldConfig {
 
 function configIn(object: HclObject): OldConfig {
   const reader = new HclReader(object);
-  // `backend` is the name that early versions had for it.
+  // `backend` is the legacy name of `storage`.
   const [storage] = [...reader.blocks("storage", 1), ...reader.blocks("backend", 1)];
   const seals = reader
     .blocks("seal", 1)
@@ -49,7 +49,7 @@ function configIn(object: HclObject): OldConfig {
   };
 }
 
-/** Arguments of a block. Lists and blocks inside are of no use here. */
+/** A block's attributes, without nested lists and blocks. */
 function textsIn({ items }: HclObject): Map<string, string> {
   const pairs = items.map(({ keys: [{ name }], value }) => [name, textOf(value)] as const);
   return new Map(pairs.filter((pair): pair is [string, string] => pair[1] !== undefined));

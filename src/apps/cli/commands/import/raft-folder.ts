@@ -1,5 +1,5 @@
-// The data folder of a stopped server with raft storage: a database, and the log of writes that lead to it. A
-// killed server has its last writes in the log alone, and takes them over at its start. So does this.
+// Reads the data directory of a stopped server with Raft storage: a database and a log. A killed server has
+// its last writes only in the log and replays them at startup, so this reader does the same.
 import { access, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { Message } from "#sdk/vault-format/message.ts";
@@ -8,10 +8,10 @@ import { BoltFile } from "./bolt-file.ts";
 
 export const RAFT_DATABASE = "vault.db";
 
-/** The content of keys; `undefined`: deleted. */
+/** Values by key; `undefined`: deleted. */
 type Writes = ReadonlyMap<string, Uint8Array | undefined>;
 
-/** @throws Error when the log has something that this version cannot read */
+/** @throws Error for an unsupported log entry */
 export async function* raftEntries(folder: string): AsyncGenerator<VaultEntry> {
   const holder = await processLocking(join(folder, RAFT_DATABASE));
   if (holder !== undefined)
@@ -27,7 +27,7 @@ export async function* raftEntries(folder: string): AsyncGenerator<VaultEntry> {
   for (const [key, value] of late) if (value) yield { key, value };
 }
 
-/** Those that are in the log alone. */
+/** Writes that are only in the log. */
 async function writesNotApplied(folder: string): Promise<Writes> {
   const writes = new Map<string, Uint8Array | undefined>();
   const applied = (await hasLog(folder)) ? await appliedIndex(folder) : undefined;
@@ -46,7 +46,7 @@ async function writesNotApplied(folder: string): Promise<Writes> {
 
 const DELETE = 1;
 const PUT = 2;
-/** Members of an entry in MessagePack: `Data`, `Extensions` without content, and `Type` 0 for a write. */
+/** MessagePack fields of an entry: `Data`, empty `Extensions`, and `Type` 0 for a write. */
 const DATA = Buffer.from([0xa4, ...Buffer.from("Data")]);
 const WHOLE = Buffer.from([0xaa, ...Buffer.from("Extensions"), 0xc0]);
 const WRITE = Buffer.from([0xa4, ...Buffer.from("Type"), 0]);
@@ -55,7 +55,7 @@ function operationsIn(entry: Buffer): Message[] {
   const start = entry.indexOf(DATA) + DATA.length;
   const { from, to } = start < DATA.length ? { from: 0, to: 0 } : bytesAt(entry, start);
   const rest = entry.subarray(to);
-  // Changes of the leader or the members.
+  // Skips leader and membership changes.
   if (!rest.includes(WRITE)) return [];
   if (!rest.includes(WHOLE))
     throw new Error(
@@ -64,7 +64,7 @@ function operationsIn(entry: Buffer): Message[] {
   return new Message(entry.subarray(from, to)).messages(1);
 }
 
-/** Lengths of bytes and texts, old and new (https://github.com/msgpack/msgpack/blob/master/spec.md). */
+/** Reads old and new bin and str formats (https://github.com/msgpack/msgpack/blob/master/spec.md). */
 function bytesAt(entry: Buffer, at: number): { from: number; to: number } {
   const type = entry[at] ?? 0;
   const found = (width: number, length: number) => ({ from: at + 1 + width, to: at + 1 + width + length });

@@ -33,7 +33,7 @@ export function accessChange(wanted: WantedAccess, present: PresentAccess): Acce
   return { policy: changedPolicy(wanted.paths, present.policy), role };
 }
 
-/** Otherwise the pod would get all of another policy, and that policy's holders would get the new paths. */
+/** Otherwise the pod would gain an unrelated policy, and that policy's users would gain the new paths. */
 function requireOwnPolicy({ name, isNamed, paths }: WantedAccess, { policy, role }: PresentAccess): void {
   if (name === "default")
     throw new Error("every token has the policy default: choose another name with -name");

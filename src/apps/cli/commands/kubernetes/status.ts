@@ -68,7 +68,7 @@ export const status = defineCommand({
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Adds the reason from the logs of the first agents without secrets, and for others the command for it. */
+/** Adds errors from the logs of the first failing agents, and the log command for the rest. */
 async function withReasons(
   secrets: readonly PodSecrets[],
   where: readonly string[],

@@ -1,4 +1,4 @@
-// `kv import`: the secrets of a file of another program, shown before they are written.
+// `kv import`: previews and imports secrets from another product's file.
 import { stat } from "node:fs/promises";
 import { basename } from "node:path";
 import { type FlagSet, maybeFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
@@ -23,7 +23,7 @@ import { readFileOr } from "../../input/text.ts";
 import { printTable } from "../../output/print.ts";
 import { findSecret, mountFlag, type SecretPath } from "./secret-path.ts";
 
-/** What to do about it; without an entry, the fault says enough. */
+/** Advice for faults whose message is not enough. */
 const ADVICE: Partial<Record<Fault, string>> = {
   "KeePass database": "export its entries as XML, or from KeePassXC as CSV",
   "needs quotes":
@@ -151,7 +151,7 @@ interface NewSecret {
   readonly replace: boolean;
 }
 
-/** @returns why it was not written. Failures that concern all secrets end the command. */
+/** @returns why it was not written. Failures that affect all secrets abort the command. */
 async function write(
   call: Call<FlagSet>,
   { isVersioned }: SecretPath,

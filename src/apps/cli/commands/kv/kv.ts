@@ -1,4 +1,4 @@
-// `kv`: secrets of a key-value engine. Commands for versions and metadata are in files of their own.
+// `kv`: secrets of a KV engine. The version and metadata commands are in separate files.
 import { type FlagSet, integerFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { isJsonObject, type Json, type JsonObject, numberOf } from "#lib/client/json-text.ts";

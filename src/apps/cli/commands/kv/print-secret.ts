@@ -1,4 +1,4 @@
-// Prints the answers of the kv commands: sections for path, metadata and data, each with a heading.
+// Prints KV responses in sections for path, metadata and data.
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
@@ -7,7 +7,7 @@ import { dataRows } from "../../output/envelope-fields.ts";
 import { printEnvelope, printTable, printWarnings } from "../../output/print.ts";
 import { escapeControls } from "../../output/text.ts";
 
-/** The answer to a write: metadata of the new version. */
+/** Prints the metadata of a newly written version. */
 export async function printWritten(
   call: Call<FlagSet>,
   envelope: Envelope,
@@ -19,7 +19,6 @@ export async function printWritten(
   printWarnings(call, envelope.warnings);
 }
 
-/** The answer to a read of a versioned secret. */
 export async function printVersion(
   call: Call<FlagSet>,
   envelope: Envelope,

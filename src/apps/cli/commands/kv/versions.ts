@@ -57,7 +57,7 @@ export const undelete = versionsCommand("undelete", {
   examples: [["Restore version 3:", "kv undelete -mount=secret -versions=3 app"]],
 });
 
-/** A command that sends the numbers of -versions to the endpoint of its own name. */
+/** A command that sends -versions to the endpoint of the same name. */
 function versionsCommand(
   word: "destroy" | "undelete",
   texts: Pick<Command, "summary" | "description" | "examples">,

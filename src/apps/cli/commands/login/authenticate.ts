@@ -1,4 +1,4 @@
-// Logs in with an auth method: asks for missing data, sends the login, and passes a second factor.
+// Logs in with an auth method: prompts for missing data, sends the login, and completes MFA.
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { type Envelope, readEnvelope } from "#lib/client/envelope.ts";
@@ -18,7 +18,7 @@ export interface LoginRequest {
   readonly data: JsonObject;
 }
 
-/** @throws CliError when data are missing (exit 1) or refused (exit 2) */
+/** @throws CliError if data is missing (exit 1) or rejected (exit 2) */
 export async function logIn(call: Call<FlagSet>, request: LoginRequest): Promise<Envelope> {
   const { method } = request;
   const data = await completeData(call, method, request.data);
@@ -70,7 +70,7 @@ async function lookUpToken(call: Call<FlagSet>, token: string): Promise<Envelope
   return loginWith(token, found);
 }
 
-/** An existing token in the form of a login's answer. @param found what the server tells of it */
+/** Presents an existing token as a login response. @param found its lookup data */
 export function loginWith(token: string, found: JsonObject = {}): Envelope {
   const { meta = null, ttl = 0 } = found;
   const own = textsOf(found.policies);
@@ -79,7 +79,7 @@ export function loginWith(token: string, found: JsonObject = {}): Envelope {
   return readEnvelope({ auth: { ...found, ...known, orphan: false } });
 }
 
-/** Variables that spare the question for a secret, by type of method. */
+/** Environment variables that replace the secret prompt, by method type. */
 const SECRET_VARIABLES: Readonly<Record<string, string>> = {
   github: "AUTH_GITHUB_TOKEN",
   ldap: "LDAP_PASSWORD",
@@ -106,8 +106,8 @@ function namesUserInPath({ fields }: LoginMethod): boolean {
 }
 
 /**
- * Asks for the passcode when the login needs exactly one factor.
- * @returns the validated login, or `undefined` when the user must choose a factor and validate it
+ * Prompts for the passcode if the login needs exactly one MFA method.
+ * @returns the validated login, or `undefined` if the user must choose a method and validate it
  */
 export async function completeMfa(
   call: Call<FlagSet>,

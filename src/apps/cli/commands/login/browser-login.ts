@@ -136,13 +136,13 @@ async function showAddress(call: Call<FlagSet>, settings: BrowserSettings, url: 
   call.warn(`The browser could not be opened (${reason}): open the URL above manually.`);
 }
 
-/** The program that opens addresses; `undefined` without a display, as in an SSH session. */
+/** The program that opens URLs; `undefined` without a display, as in an SSH session. */
 function openerOf({ environment }: Terminal): string | undefined {
   if (process.platform === "darwin") return "open";
   return environment.DISPLAY || environment.WAYLAND_DISPLAY ? "xdg-open" : undefined;
 }
 
-/** @returns why it does not start */
+/** @returns the error if it fails to start */
 async function open(program: string, url: string): Promise<string | undefined> {
   // The URL comes from the provider, so only http and https may be passed to a program.
   if (!/^https?:\/\//i.test(url)) return "it is not an http or https URL";

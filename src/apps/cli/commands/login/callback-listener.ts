@@ -27,7 +27,7 @@ interface Arrival {
 
 export class CallbackListener {
   readonly #server: Server;
-  /** Created at the start: if the user is already logged in at the provider, the browser returns at once. */
+  /** Created early: if the user is already logged in at the provider, the browser returns immediately. */
   readonly #arrival: Promise<Arrival>;
 
   private constructor(server: Server) {

@@ -1,4 +1,4 @@
-// The methods that `login` supports: those of the catalog, and those that only other servers have.
+// The methods that `login` supports: those in the catalog, and those that only Vault or OpenBao has.
 import { descriptionOf } from "#config/builtins/catalog.ts";
 import type { LoginDescription, LoginField } from "#sdk/logical/description.ts";
 

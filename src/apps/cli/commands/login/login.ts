@@ -93,7 +93,7 @@ function holdsSecret(word: string, method: LoginMethod): boolean {
   return name !== "" && [secretOf(method)?.name, ...CLOUD_SECRETS].includes(name);
 }
 
-/** Completes a second factor, or unwraps the token, if necessary. */
+/** Completes MFA and unwraps the token, if necessary. */
 async function completeLogin(call: Call<FlagSet>, envelope: Envelope, store: boolean): Promise<Envelope> {
   const requirement = envelope.auth?.mfaRequirement;
   if (requirement !== undefined) {
@@ -102,7 +102,7 @@ async function completeLogin(call: Call<FlagSet>, envelope: Envelope, store: boo
   if (envelope.wrapInfo === undefined || !store) return envelope;
   const { unwrapToken } = await import("../data.ts");
   const { openClient } = await import("../../open-client.ts");
-  // With -wrap-ttl the server would wrap this answer, too.
+  // With -wrap-ttl the server would wrap this response, too.
   using client = await openClient(call.terminal, { ...call.shared, "wrap-ttl": "" }, "without token");
   const unwrapping = unwrapToken(client, envelope.wrapInfo.token);
   const unwrapped = await call.attempt("Error unwrapping token", unwrapping);

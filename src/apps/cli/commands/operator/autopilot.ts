@@ -23,7 +23,7 @@ const state = defineCommand({
   },
 });
 
-/** The output for programs. It has the member names of Vault's client, which differ from the API's. */
+/** Machine-readable output, with the field names of Vault's client, which differ from the API's. */
 function stateMembers(state: JsonObject): JsonObject {
   const servers = objectOf(state.servers);
   return {
@@ -98,7 +98,7 @@ function serverLines(server: Json | undefined): string[] {
   return present.map(([title, value]) => `      ${`${title}:`.padEnd(19)}${plainText(value)}`);
 }
 
-/** In the order in which they are shown, by their titles. */
+/** In display order, with their titles. */
 const SETTINGS = [
   "Cleanup Dead Servers",
   "Last Contact Threshold",

@@ -12,8 +12,8 @@ import { JsonServer, rejection } from "../import/storages/json-server.ts";
 import type { StorageAccess } from "../import/storages/storage-settings.ts";
 
 /**
- * Tells which servers there are.
- * @returns the one to initialise; `undefined`: one is already, or the user must choose
+ * Prints the discovered servers.
+ * @returns the one to initialize; `undefined` if one already is, or the user must choose
  */
 export async function discoverServer(call: Call<FlagSet>, service: string): Promise<string | undefined> {
   const client = await call.preflightClient("without token");
@@ -47,7 +47,7 @@ function explain(call: Call<FlagSet>, sentence: string, addresses: readonly stri
   for (const address of addresses) call.say(`    $ export VAULT_ADDR=${doubleQuotedWord(address)}`);
 }
 
-/** A server that does not answer is left to the user. */
+/** Unreachable servers are left to the user. */
 async function isInitialized(call: Call<FlagSet>, client: VaultClient): Promise<boolean> {
   try {
     const status = await call.attempt("", client.json({ method: "GET", path: "sys/init" }));
@@ -68,7 +68,7 @@ async function placesOf(call: Call<FlagSet>, service: string): Promise<string[]>
   return (response.json as readonly Json[]).filter(isJsonObject).map(placeOf);
 }
 
-/** A service without an address of its own has that of its node. */
+/** A service without an address uses that of its node. */
 function placeOf({ ServiceAddress, Address, ServicePort }: JsonObject): string {
   const host = String(ServiceAddress || Address);
   return `${host.includes(":") ? `[${host}]` : host}:${ServicePort}`;

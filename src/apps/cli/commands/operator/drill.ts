@@ -12,7 +12,7 @@ import { megabytes } from "../../output/progress.ts";
 import { humanDuration } from "../../output/text.ts";
 import { findFile } from "./snapshot-file.ts";
 
-/** Three nodes that shared two busy cores took so many times as long as the drill writes. */
+/** Measured ratio of restore time (three nodes on two busy cores) to the drill's write time. */
 const RESTORE_FACTOR = 15;
 
 export const drill = defineCommand({

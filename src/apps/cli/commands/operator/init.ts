@@ -79,7 +79,7 @@ async function printInitStatus(call: Call<FlagSet>): Promise<number> {
   return initialized ? 0 : 2;
 }
 
-/** @returns the address, if it is another than the usual one */
+/** @returns the address, if it differs from the configured one */
 async function serverToInitialize(
   call: Call<FlagSet>,
   values: FlagValues<typeof flags>,
@@ -122,7 +122,7 @@ async function initRequest(values: FlagValues<typeof flags>, usesRecoveryKeys: b
   };
 }
 
-/** The output for programs, with the member names of Vault's client. */
+/** Machine-readable output, with the field names of Vault's client. */
 function initMembers(made: JsonObject, request: JsonObject) {
   return {
     unseal_keys_b64: textsOf(made.keys_base64),
@@ -139,7 +139,7 @@ function initMembers(made: JsonObject, request: JsonObject) {
 
 type InitResponse = ReturnType<typeof initMembers>;
 
-/** For people. Scripts look for "Unseal Key N:", "Recovery Key N:" and "Initial Root Token:" in it. */
+/** Scripts search this output for "Unseal Key N:", "Recovery Key N:" and "Initial Root Token:". */
 function printInitResponse(call: Call<FlagSet>, response: InitResponse, recoveryUnseals: boolean): void {
   const { unseal_keys_b64: unsealKeys, recovery_keys_b64: recoveryKeys } = response;
   for (const [index, key] of unsealKeys.entries()) call.say(`Unseal Key ${index + 1}: ${key}`);

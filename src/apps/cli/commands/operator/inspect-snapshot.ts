@@ -1,5 +1,5 @@
-// `operator raft snapshot inspect`: what a snapshot file holds, with the members and columns of Vault's
-// client. Only the names of records are readable; their values stay encrypted.
+// `operator raft snapshot inspect`: summarizes a snapshot file with the fields and columns of Vault's client.
+// Only record names are readable; values stay encrypted.
 import { createReadStream } from "node:fs";
 import { integerFlag, maybeFlag, textFlag } from "#lib/base/flags/flag.ts";
 import type { Json, JsonObject } from "#lib/client/json-text.ts";
@@ -60,7 +60,7 @@ export const inspect = defineCommand({
       call.terminal.out(tableOf({ ...shown, groups }));
       return;
     }
-    // Vault's members come first. The others are those of Coffer's earlier releases.
+    // Vault's fields come first, then those of earlier Coffer releases.
     const data = { ...membersOf(shown), ...meta, StateBytes: stateBytes, SealedSums: hasSealedSums };
     if (call.field !== undefined) return await printData(call, data);
     return await printValue(call, data, "fixed");
@@ -129,14 +129,14 @@ const ROWS_TO_READ = 100;
 interface RecordGroup {
   readonly name: string;
   count: number;
-  /** With names and values. */
+  /** Includes names and values. */
   bytes: number;
 }
 
 interface Wanted {
-  /** Segments of a name that make a group; 0: all. */
+  /** The number of name segments to group by; 0: all. */
   readonly depth: number;
-  /** Beginning of the names that count. */
+  /** Only names with this prefix are counted. */
   readonly filter: string;
 }
 
@@ -152,7 +152,7 @@ class RecordGroups {
 
   readonly visitor: ArchiveVisitor = {
     meta: (text) => {
-      // Archives of earlier releases have a form of their own.
+      // Archives of earlier releases have a different format.
       if (text.includes(`"${CONTENT_NAME}/`)) this.#reader = new ContentReader();
     },
     state: (part) => {
@@ -187,7 +187,7 @@ class RecordGroups {
   }
 }
 
-/** By the first segment of their names where a table would be longer than anybody reads. */
+/** Groups by the first name segment if the table would be too long to read. */
 export function condensed(groups: RecordGroup[]): RecordGroup[] {
   if (groups.length <= ROWS_TO_READ) return groups;
   const fewer = new Map<string, RecordGroup>();

@@ -1,4 +1,4 @@
-// `operator migrate`: moves the data of a stopped cluster to another storage.
+// `operator migrate`: moves a stopped cluster's data to another storage backend.
 import { integerFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";

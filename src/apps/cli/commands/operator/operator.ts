@@ -1,5 +1,4 @@
-// `operator`: commands for running servers. Here are seal, unseal, step-down and members; larger subjects
-// have files of their own.
+// `operator`: seal, unseal, step-down and members. Larger subcommands have separate files.
 import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { pastedKey } from "#lib/base/pasted-key.ts";
 import { isJsonObject, type JsonObject, objectsIn } from "#lib/client/json-text.ts";

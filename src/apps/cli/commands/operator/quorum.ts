@@ -1,6 +1,6 @@
-// Requests of operations that need a quorum of key holders: rekey and generate-root. They have two sets of
-// API paths: Vault's, with bare answers, and those of newer servers, which need a token and answer with
-// envelopes. A server may have closed the first set.
+// Requests for rekey and generate-root, which need a quorum of key holders. There are two sets of API paths:
+// Vault's, with bare responses, and newer ones that need a token and return envelopes. A server may have
+// disabled the first set.
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { pastedKey } from "#lib/base/pasted-key.ts";
 import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
@@ -48,7 +48,7 @@ export class QuorumRoute {
     return new QuorumRoute(call, isEnveloped ? routes.enveloped : routes.bare, isEnveloped);
   }
 
-  /** @returns the answer's members, without an envelope; `{}` when it has none */
+  /** @returns the response fields without an envelope; `{}` if there are none */
   async ask({ method, step, body }: QuorumRequest, what: string): Promise<JsonObject> {
     const response = await this.#call.request(what, (client) =>
       client.json({

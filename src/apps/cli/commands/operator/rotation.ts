@@ -1,4 +1,4 @@
-// `operator rotation`: what is old, and the command that renews it.
+// `operator rotation`: lists old keys and credentials, with the command that rotates each.
 import { integerFlag } from "#lib/base/flags/flag.ts";
 import { commandLine } from "#lib/base/shell-word.ts";
 import { type JsonObject, objectsIn } from "#lib/client/json-text.ts";
@@ -48,7 +48,7 @@ function withAddress(command: string, address: string | undefined): string {
   return command.replace(/^vault(?: [a-z]+)+/, (start) => commandLine(start, { address }));
 }
 
-/** In milliseconds; what is not known is oldest. */
+/** In milliseconds; an unknown age sorts as oldest. */
 function ageOf({ changed }: JsonObject): number {
   return typeof changed === "string" ? Date.now() - Date.parse(changed) : Number.POSITIVE_INFINITY;
 }

@@ -110,7 +110,7 @@ function responseOf(response: Json | undefined): Awaited<ReturnType<Ask>> {
   return { data, warnings: textsOf(warnings) };
 }
 
-/** As many as the cluster asks for. */
+/** Reads as many keys as the cluster requires. */
 async function readKeys(call: Call<FlagSet>): Promise<string[]> {
   const client = await call.clientWithoutToken();
   const status = await call.attempt(

@@ -46,7 +46,7 @@ const save = defineCommand({
 
 async function saveToFile(call: Call<FlagSet>, path: string): Promise<{ index: string; bytes: number }> {
   const stream = await download(call);
-  // From here on there is a file to remove, so Ctrl-C must not end the program at once.
+  // From here on, Ctrl-C must remove the file before the process exits.
   const signal = call.terminal.interrupted;
   const temporary = `${path}.part`;
   try {
@@ -131,7 +131,7 @@ const restore = defineCommand({
     const to = `sys/storage/raft/snapshot${call.flags.force ? "-force" : ""}`;
     await upload(call, path, { size: found.size, to, action: "installing" });
     call.say(`Success! Restored the snapshot: ${path}`);
-    // The server cannot be asked: it may be sealed now, and the token may not exist in the restored data.
+    // The server cannot be queried: it may be sealed, and the token may not exist in the restored data.
     if (call.flags.force) call.warn(RELEASE_NOTICE);
   },
 });

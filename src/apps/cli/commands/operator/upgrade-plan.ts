@@ -1,11 +1,11 @@
-// Whether a program may join a cluster or take the place of its members, and in which order.
+// Decides whether a build may join a cluster or replace its members, and in which order.
 import type { Check } from "#lib/base/check.ts";
 import { FEATURES } from "#lib/base/feature-levels.ts";
 
 export interface ProgramVersion {
   /** With the commit, as in `0.1.0+30824c2d1f0a`. */
   readonly version: string;
-  /** The highest format that it reads. `undefined`: the leader's release is older than this question. */
+  /** The highest format that it reads. `undefined`: the leader's release does not report it. */
   readonly featureLevel: number | undefined;
 }
 
@@ -76,7 +76,7 @@ function order(others: readonly RunningMember[]): Check {
   return { name: "order", status: "ok", message, advice };
 }
 
-/** What this version can do and must not yet. */
+/** Features that this version supports but must not use yet. */
 function waiting(others: readonly RunningMember[], level: number): Check[] {
   const lowest = Math.min(...others.map(({ featureLevel = level }) => featureLevel));
   const missing = [...FEATURES]

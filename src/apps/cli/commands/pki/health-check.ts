@@ -66,7 +66,7 @@ export const healthCheck = defineCommand({
     if (mount === "") throw new CliError("Not enough arguments (expected the path of a mount)");
     const reading = call.request(`Error reading ${mount}`, (client) => readMount(client, mount, Date.now()));
     const data = await reading.catch((error: unknown) => {
-      // Its usual exit code, 2, is that of a finding here.
+      // The usual exit code, 2, means a finding here.
       throw error instanceof CliError ? new CliError(error.message, 1, error.cause) : error;
     });
     const limits = limitsIn(settings);

@@ -1,4 +1,4 @@
-// `pki`: certificate authorities. Here is which certificate has issued which others.
+// `pki`: the command group, and the commands that show which issuer signed which.
 import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import type { Call } from "../../call.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";

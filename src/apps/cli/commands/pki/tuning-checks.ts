@@ -8,9 +8,9 @@ export interface MountTuning {
   readonly mount: string;
   /** Flags for suggested commands. */
   readonly target?: Readonly<Record<string, string | undefined>>;
-  /** The answer of `sys/mounts/<mount>/tune`. */
+  /** The response of `sys/mounts/<mount>/tune`. */
   readonly tuning: JsonObject;
-  /** Lower-case names of headers in the answers of two paths. */
+  /** Lowercase response header names of two paths. */
   readonly caHeaders: readonly string[];
   readonly nonceHeaders: readonly string[];
 }

@@ -1,5 +1,5 @@
-// Formats HCL: two spaces a level, one item a line, the = of neighbouring lines in one column. Comments,
-// values and the order of items are kept.
+// Formats HCL: two spaces per level, one item per line, and aligned = signs on adjacent lines. Keeps
+// comments, values and the order of items.
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import { withLineFeeds } from "#lib/base/text-file.ts";
@@ -10,13 +10,13 @@ import { checkPolicy } from "./check-policy.ts";
 interface Line {
   readonly depth: number;
   readonly blankBefore: boolean;
-  /** Key of an assignment on one line. Its = is aligned with those of its neighbours. */
+  /** The key of a one-line assignment, whose = is aligned with its neighbors. */
   readonly key: string | undefined;
   text: string;
   comment: string;
 }
 
-/** @throws CliError that names line and column when `text` is no policy */
+/** @throws CliError with line and column if `text` is not a policy */
 export function formatPolicy(text: string): string {
   try {
     checkPolicy(parseHcl(text));
@@ -170,7 +170,7 @@ interface HclPiece {
   readonly kind: HclPieceKind;
   /** As written, but without spaces at the end of a comment. */
   readonly text: string;
-  /** Line ends between the piece before and this one. */
+  /** Newlines since the previous token. */
   readonly linesBefore: number;
 }
 

@@ -7,7 +7,7 @@ export interface ClusterResponses {
   readonly machines: readonly string[];
   /** Further names for clients, such as that of a load balancer. */
   readonly clientNames: readonly string[];
-  /** `keys`: people enter unseal keys; `file`: a key file on each machine; else the text of `seal` blocks. */
+  /** `keys`: operators enter unseal keys; `file`: a key file on each machine; otherwise `seal` blocks. */
   readonly unsealing: "keys" | "file" | { readonly blocks: string };
   /** Adds a listener for metrics without a token. */
   readonly hasMetrics: boolean;
@@ -73,7 +73,7 @@ listener "tcp" {
   );
 }
 
-/** Of several packages for its machine the last one that was copied there. Only npm's needs a network. */
+/** Picks the most recently copied package for this machine. Only the npm package needs a network. */
 const PROGRAM = `machine="$(uname -m)"
 case "$machine" in x86_64) debian=amd64 node=x64 ;; *) debian=arm64 node=arm64 ;; esac
 command -v apt-get > /dev/null && own="coffer_*_$debian.deb" || own="coffer-*.$machine.rpm"
@@ -102,12 +102,12 @@ elif [ ! -x /usr/local/bin/coffer ]; then
 fi
 `;
 
-/** A shell script that installs the files of its folder. It can be run again. */
+/** An idempotent shell script that installs the files in its directory. */
 export function installScript(machine: string, hasSealKey: boolean): string {
   return `#!/bin/sh\n# Installs this node. Run it as root on ${machine}; run it again to install changed files.\nset -eu\ncd "$(dirname "$0")"\nchange=reload-or-restart\n${PROGRAM}id coffer > /dev/null 2>&1 || useradd --system --home-dir /var/lib/coffer --shell /usr/sbin/nologin coffer\ninstall -D -m 0640 -g coffer coffer.hcl /etc/coffer/coffer.hcl\ninstall -D -m 0644 -t /etc/coffer/tls ca.crt node.crt\ninstall -m 0400 -o coffer node.key /etc/coffer/tls/node.key\n${hasSealKey ? `install -m 0400 -o coffer seal.key ${SEAL_KEY_FILE}\n` : ""}install -D -m 0644 coffer.service /etc/systemd/system/coffer.service\nsystemctl daemon-reload\nsystemctl enable coffer\nsystemctl "$change" coffer\necho "Coffer is running at ${urlOf(machine)}"\n`;
 }
 
-/** Adds a folder for snapshots to the service. */
+/** Adds a snapshot directory to the service. */
 export function serviceUnit(unit: string): string {
   return unit.replace(/^(#.*\n)+/, "").replace(/^StateDirectory=coffer$/m, "$& coffer-snapshots");
 }

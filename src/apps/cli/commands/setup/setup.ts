@@ -1,4 +1,4 @@
-// `setup`: asks some questions, then writes each node's configuration, certificates and service.
+// `setup`: prompts for settings, then writes each node's configuration, certificates and service.
 
 import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";

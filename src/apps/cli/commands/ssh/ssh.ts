@@ -213,7 +213,7 @@ async function runSsh(args: readonly string[], run: SshRun): Promise<number> {
       writeFileSync(path, content, { mode: 0o600 });
       return [option, path];
     });
-    // With a CA for host keys, all other hosts are refused.
+    // With a CA for host keys, all other hosts are rejected.
     const strict = run.files.UserKnownHostsFile ? { StrictHostKeyChecking: "yes" } : {};
     const options = { ...run.options, ...Object.fromEntries(paths), ...strict };
     const all = [...Object.entries(options).flatMap(([name, value]) => ["-o", `${name}=${value}`]), ...args];
@@ -246,7 +246,10 @@ interface Destination {
 /** Options of ssh that take a value, either directly after the letter or as the next argument. */
 const WITH_VALUE = "BbcDEeFIiJLlmOoPpQRSWw";
 
-/** @param args of ssh; everything after the destination is a command for the host. @throws CliError */
+/**
+ * Parses `[user@]host` or `ssh://[user@]host[:port]` in ssh's arguments. What follows is the remote command.
+ * @throws CliError
+ */
 export function destinationOf(args: readonly string[]): Destination {
   const options = new Map<string, string>();
   for (let at = 0; at < args.length; at++) {

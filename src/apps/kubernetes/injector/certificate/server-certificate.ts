@@ -1,4 +1,4 @@
-// The injector's certificate: its own, which is its own authority and only in memory, or one from files.
+// The injector's certificate: self-signed and kept in memory, or loaded from files.
 import { readFile } from "node:fs/promises";
 import { cleanPem } from "#lib/base/pem.ts";
 import { inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
@@ -13,7 +13,7 @@ export interface ServerCertificate {
 }
 
 export interface CertificateSource {
-  /** Called again and again. @returns what to serve with from now on. @throws Error with the cause */
+  /** Called periodically. @returns the certificate to serve. @throws Error with the cause */
   current(nowMs: number): Promise<ServerCertificate>;
 }
 
@@ -23,13 +23,13 @@ const RENEWED_AFTER_MS = 20 * DAY_MS;
 
 export interface OwnCertificateOptions {
   readonly hosts: readonly string[];
-  /** `undefined`: nobody is told, for trying things by hand. */
+  /** `undefined`: the certificate is not published, for manual testing. */
   readonly trust: Pick<WebhookTrust, "add"> | undefined;
 }
 
 /**
- * Every replica has its own, and adds it to those that the API trusts. So replicas need neither a leader nor
- * a shared Secret, and no key is ever written anywhere.
+ * Each replica generates a certificate and adds it to the API's CA bundle, so replicas need neither a leader
+ * nor a shared Secret, and no key is ever stored.
  */
 export class OwnCertificate implements CertificateSource {
   readonly #options: OwnCertificateOptions;
@@ -48,13 +48,13 @@ export class OwnCertificate implements CertificateSource {
         names: hosts,
         addresses: [],
         validDays: VALID_DAYS,
-        // OpenSSL takes the first authority with the right name, so no two may share one.
+        // OpenSSL takes the first CA with a matching name, so names must be unique.
         commonName: `coffer-agent-inject ${randomUuid()}`,
       });
       this.#madeAtMs = nowMs;
     }
     const wasMissing = await trust?.add(this.#next.certificatePem, nowMs);
-    // API servers learn of a changed bundle a moment later: a new certificate takes over at the next call.
+    // API servers see a changed bundle with a delay, so a new certificate is served from the next call.
     if (!this.#served || !wasMissing) this.#served = this.#next;
     return this.#served;
   }

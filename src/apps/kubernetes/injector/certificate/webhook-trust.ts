@@ -1,15 +1,14 @@
-// The certificates by which the Kubernetes API knows its injectors: `caBundle` of a
-// MutatingWebhookConfiguration.
+// Maintains a MutatingWebhookConfiguration's `caBundle`, by which the Kubernetes API trusts the injectors.
 
 import { callKubernetes, type KubernetesEndpoint } from "#integrations/kubernetes/call-kubernetes.ts";
 import { type Certificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 
 const API = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations";
-/** Each restart adds one, and they end by themselves. Running replicas put theirs back if pushed out. */
+/** Each restart adds one until it expires. Running replicas add theirs again if it is evicted. */
 const MAX_CERTIFICATES = 16;
 /** Other replicas write at the same time. */
 const TRIES = 5;
-/** The name under which Kubernetes notes what the injector has written. */
+/** The injector's field manager name. */
 const MANAGER = "coffer-agent-inject";
 
 interface Webhooks {
@@ -50,9 +49,8 @@ export class WebhookTrust {
   }
 
   /**
-   * Helm 4 upgrades no object with a field that another program manages and its chart sets too. So nobody
-   * manages the bundle: Helm may empty it, and the next call of `add` fills it again. Never rejects: that
-   * call tries this again too.
+   * Helm 4 cannot upgrade an object if its chart sets a field that has another manager. So the bundle has no
+   * manager: Helm may empty it, and the next `add` refills it. Never rejects: that call retries this too.
    */
   async #disown(webhooks: Webhooks): Promise<void> {
     const managers = webhooks.metadata?.managedFields ?? [];

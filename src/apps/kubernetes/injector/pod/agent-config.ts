@@ -14,7 +14,7 @@ export interface AgentConfigOptions {
   readonly files: readonly SecretFile[];
   /** Path of the service account's token. */
   readonly tokenPath: string;
-  /** Whether it is for the container that ends. */
+  /** Whether it is for the init container. */
   readonly isInit: boolean;
 }
 
@@ -155,7 +155,10 @@ const KINDS: Readonly<Record<string, Kind>> = {
   stackdriver_debug_logs: "switch",
 };
 
-/** Values are JSON where they are no text. Misfits are left out: metrics are no reason to stop a pod. */
+/**
+ * Builds `telemetry` from `agent-telemetry-…`, whose values are strings or JSON. Invalid ones are omitted:
+ * metrics must not block a pod.
+ */
 function telemetryOf(annotations: Annotations): Readonly<Record<string, unknown>> | undefined {
   const given = annotations.below("agent-telemetry-");
   if (given.length === 0) return undefined;

@@ -21,7 +21,7 @@ export interface AgentOptions {
   readonly serverCa: string;
 }
 
-/** @param isInit for the container that ends when all files are there. @throws Rejection */
+/** @param isInit for the container that exits once all files are written. @throws Rejection */
 export function agentContainer(options: AgentOptions, isInit: boolean): object {
   const { annotations, pod, serverCa, mode } = options;
   const hasConfigMap = annotations.text("agent-configmap") !== "";
@@ -120,12 +120,12 @@ function securityContext(annotations: Annotations, pod: Pod): object {
   };
 }
 
-/** Namespaces that demand a profile take it from the pod or from each container: agents then need one too. */
+/** Namespaces that require a profile accept it on the pod or on every container, including the agents. */
 function namesProfileAtContainers({ securityContext, containers }: Pod): boolean {
   return !securityContext.seccompProfile && containers.some((one) => one.securityContext?.seccompProfile);
 }
 
-/** @throws Rejection when it should be that of the first container, and neither it nor the pod names one */
+/** @throws Rejection if the first container's user is requested, but neither it nor the pod sets one */
 export function userOf(annotations: Annotations, pod: Pod): number {
   if (!annotations.flag("agent-run-as-same-user")) return annotations.wholeNumber("agent-run-as-user");
   const user = pod.containers[0]?.securityContext?.runAsUser ?? pod.securityContext.runAsUser;
@@ -170,9 +170,9 @@ const AWS_VARIABLES = ["AWS_ROLE_ARN", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_DEFAU
 interface EnvironmentOptions {
   readonly annotations: Annotations;
   readonly pod: Pod;
-  /** PEM of the authorities that signed the server's certificate. */
+  /** PEM of the CAs that signed the server's certificate. */
   readonly serverCa: string;
-  /** `undefined`: it is in files of a configmap. */
+  /** `undefined`: the configuration is in a ConfigMap. */
   readonly config: object | undefined;
 }
 
@@ -201,7 +201,7 @@ function agentEnvironment(options: EnvironmentOptions): EnvironmentVariable[] {
   ];
 }
 
-/** The files of a configmap need not say which server there is. */
+/** A ConfigMap's files need not specify the server. */
 function serverVariables(annotations: Annotations): Readonly<Record<string, string>> {
   return {
     ...nonEmpty({
@@ -216,7 +216,7 @@ function serverVariables(annotations: Annotations): Readonly<Record<string, stri
   };
 }
 
-/** The variables by which EKS gives a pod a role of AWS. Each comes from the first container that has it. */
+/** The variables by which EKS assigns an AWS role, each from the first container that has it. */
 function awsVariables(annotations: Annotations, pod: Pod): Readonly<Record<string, string>> {
   const known = pod.containers
     .flatMap(({ env }) => env ?? [])

@@ -1,4 +1,4 @@
-// The annotations of a pod that concern the injector, filled up with the injector's own settings.
+// A pod's injector annotations, with defaults from the injector's settings.
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { describeDurationFault, parseDurationMs } from "#lib/base/duration.ts";
 import { canonicalQuantity } from "./quantity.ts";
@@ -6,13 +6,13 @@ import { Rejection, type Stage } from "./rejection.ts";
 
 export const PREFIX = "vault.hashicorp.com/";
 
-/** A value is shown up to this length: it may be a text that landed in the wrong annotation. */
+/** Truncates values in messages, since content may have landed in the wrong annotation. */
 const SHOWN_CHARACTERS = 40;
 
 export class Annotations {
   readonly #texts: ReadonlyMap<string, string>;
 
-  /** @param texts by the name after the prefix */
+  /** @param texts keyed by the name after the prefix */
   constructor(texts: ReadonlyMap<string, string>) {
     this.#texts = texts;
   }
@@ -22,7 +22,7 @@ export class Annotations {
     return new Annotations(new Map(own.map(([name, text]) => [name.slice(PREFIX.length), text])));
   }
 
-  /** The same with `defaults` for those that the pod does not have. */
+  /** Returns a copy with `defaults` for missing annotations. */
   withDefaults(defaults: Readonly<Record<string, string>>): Annotations {
     return new Annotations(new Map([...Object.entries(defaults), ...this.#texts]));
   }
@@ -36,7 +36,7 @@ export class Annotations {
     return this.#texts.get(name) ?? "";
   }
 
-  /** The texts whose names begin with `beginning`, by the rest of the name. */
+  /** The values whose names start with `beginning`, keyed by the rest of the name. */
   below(beginning: string): [rest: string, text: string][] {
     return [...this.#texts].flatMap(([name, text]) =>
       name.startsWith(beginning) ? [[name.slice(beginning.length), text]] : [],
@@ -72,7 +72,7 @@ export class Annotations {
     throw this.#unfit(name, "write a number, such as 0.9");
   }
 
-  /** @returns the text as it stands. @throws Rejection */
+  /** @returns the value unchanged. @throws Rejection */
   duration(name: string): string {
     const fault = parseDurationMs(this.text(name));
     if (typeof fault === "number") return this.text(name);
@@ -81,7 +81,7 @@ export class Annotations {
     throw new Rejection("defaults", `error parsing ${which} backoff as duration: ${reason}`);
   }
 
-  /** As Kubernetes writes it; `undefined` if the text is empty. @throws Rejection */
+  /** In canonical form; `undefined` if empty. @throws Rejection */
   quantity(name: string): string | undefined {
     const text = this.text(name);
     if (text === "") return undefined;
@@ -97,7 +97,7 @@ export class Annotations {
   }
 }
 
-/** Without the members that are empty, as those of absent annotations are. */
+/** Omits empty fields, such as those of absent annotations. */
 export function nonEmpty(members: Readonly<Record<string, string>>): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(members).filter(([, text]) => text !== ""));
 }

@@ -1,4 +1,4 @@
-// Decides whether a pod gets agents, and makes the patch that adds them.
+// Decides whether a pod gets agents, and builds the patch that adds them.
 import { type AgentOptions, agentContainer, patchOf, userOf } from "./agent-container.ts";
 import { Annotations, PREFIX } from "./annotations.ts";
 import { unknownAnnotations } from "./known-annotations.ts";
@@ -15,7 +15,7 @@ const PROTECTED_NAMESPACES = new Set(["kube-system", "kube-public", "kube-node-l
 export interface InjectionDefaults {
   /** The keys are names without the prefix. */
   readonly annotations: Readonly<Record<string, string>>;
-  /** PEM of the authorities that signed the server's certificate; empty for those of the system. */
+  /** PEM of the CAs that signed the server's certificate; empty for the system's CAs. */
   readonly serverCa: string;
 }
 
@@ -33,7 +33,7 @@ export interface Injection {
   readonly warnings: readonly string[];
 }
 
-/** @returns `undefined` for a pod that wants none, or has them. @throws Rejection */
+/** @returns `undefined` if the pod requests no agents or already has them. @throws Rejection */
 export function injectAgent(pod: Pod, namespace: string, defaults: InjectionDefaults): Injection | undefined {
   const own = Annotations.of(pod.annotations);
   const isEarly = pod.phase === "" || pod.phase === "Pending";
@@ -79,7 +79,7 @@ function defaultsFor(pod: Pod, own: Annotations, { annotations }: InjectionDefau
   return {
     ...annotations,
     "agent-inject-containers": pod.containers.map(({ name }) => name).join(","),
-    // A user is only heeded as part of a security context.
+    // A user takes effect only as part of a security context.
     ...(namesUser && { "agent-set-security-context": "true" }),
   };
 }
@@ -149,7 +149,7 @@ function mounted(
   );
 }
 
-/** An absent list has to be made. */
+/** Creates the list if it is absent. */
 function appended(path: string, present: readonly unknown[], values: readonly unknown[]): AddOperation[] {
   if (values.length === 0) return [];
   return present.length === 0 ? [add(path, values)] : values.map((value) => add(`${path}/-`, value));

@@ -1,5 +1,5 @@
-// Annotations that nobody reads: a misspelt name would change nothing, and its pod would start with another
-// file than was meant.
+// Warns about unknown annotations: a misspelled name would otherwise be ignored, and the pod would start with
+// the wrong file.
 import { MAX_TYPOS, typosBetween } from "#lib/config-reader/unknown-key.ts";
 import { type Annotations, PREFIX } from "./annotations.ts";
 
@@ -15,12 +15,11 @@ const EXACT =
   go-max-procs log-format log-level namespace preserve-secret-case proxy-address role secret-volume-path service
   template-config-exit-on-retry-failure template-lease-renewal-threshold template-max-connections-per-host
   template-static-secret-render-interval tls-secret tls-server-name tls-skip-verify`.split(/\s+/);
-/** Beginnings of annotations that end with a name chosen by the pod's author. */
+/** Prefixes of annotations whose suffix the pod's author chooses. */
 const BEGINNINGS =
   `agent-inject-command- agent-inject-file- agent-inject-perms- agent-inject-secret- agent-inject-template-file-
   agent-inject-template- agent-telemetry- agent-template-left-delim- agent-template-right-delim- auth-config- error-on-missing-key-
   preserve-secret-case- secret-volume-path-`.split(/\s+/);
-/** Nobody reads a longer list. */
 const MAX_WARNINGS = 10;
 
 /** One line for each annotation that has no effect. */
@@ -36,7 +35,7 @@ export function unknownAnnotations(annotations: Annotations): string[] {
 
 function nearest(name: string): string | undefined {
   const beginnings = BEGINNINGS.map((beginning) => {
-    // The rest is the author's own: it begins behind as many words.
+    // The author's suffix starts after the same number of words.
     const words = beginning.split("-").length - 1;
     const given = name.split("-", words).join("-");
     return { known: beginning + name.slice(given.length + 1), typos: typosBetween(`${given}-`, beginning) };

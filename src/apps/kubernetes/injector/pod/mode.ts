@@ -2,13 +2,13 @@
 import type { Annotations } from "./annotations.ts";
 
 export interface Mode {
-  /** An init container that ends when all files are there. */
+  /** An init container that exits once all files are written. */
   readonly hasInit: boolean;
-  /** A container that stays and keeps them up to date. */
+  /** A sidecar that keeps them up to date. */
   readonly hasResident: boolean;
-  /** The resident one is an init container without a wait: it starts before others and lets jobs end. */
+  /** The sidecar is a native one: it starts before other containers and lets jobs complete. */
   readonly isNativeSidecar: boolean;
-  /** The resident container takes over the token and leases of the init container. */
+  /** The sidecar inherits the init container's token and leases. */
   readonly sharesCache: boolean;
 }
 

@@ -1,4 +1,4 @@
-// The parts of a pod that the injector looks at. All others stay as they are, since the pod is only patched.
+// The pod fields that the injector reads. All others are preserved, since the pod is only patched.
 
 export interface VolumeMount {
   readonly name: string;
@@ -19,7 +19,7 @@ export interface Container {
   readonly securityContext?: SecurityContext;
 }
 
-/** Of a container, or of the pod for all that name none. */
+/** Of a container, or the pod's default. */
 export interface SecurityContext {
   readonly runAsUser?: number;
   readonly seccompProfile?: object;
@@ -48,7 +48,7 @@ export class MalformedReview extends Error {}
 
 type Members = Readonly<Record<string, unknown>>;
 
-/** @throws MalformedReview naming the field that no pod has in this form */
+/** @throws MalformedReview naming the invalid field */
 export function podOf(value: unknown): Pod {
   const pod = membersOf(value, "the object");
   const metadata = membersOf(pod.metadata, "metadata");
@@ -76,7 +76,7 @@ function containersOf(value: unknown, field: string): Container[] {
   });
 }
 
-/** A list that is absent is an empty one. */
+/** An absent list counts as empty. */
 function namedOf(value: unknown, field: string): (Members & { name: string })[] {
   if (value === undefined || value === null) return [];
   if (!Array.isArray(value)) throw new MalformedReview(`${field} is not a list`);

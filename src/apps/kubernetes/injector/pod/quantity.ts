@@ -1,4 +1,4 @@
-// Amounts of resources: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/
+// Resource quantities: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/
 
 const FORM = /^([+-]?)(\d+\.?\d*|\.\d+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?\d+)?$/;
 const DECIMAL = ["n", "u", "m", "", "k", "M", "G", "T", "P", "E"];
@@ -7,8 +7,8 @@ const BINARY = ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];
 const MAX_LENGTH = 64;
 
 /**
- * The form in which Kubernetes keeps a quantity: no fraction, and the largest unit that allows it. `0.5` is
- * `500m`, `1024Mi` is `1Gi`. @returns `undefined` if the text is none
+ * The canonical form: no fraction, and the largest unit that allows it. `0.5` is `500m`, `1024Mi` is `1Gi`.
+ * @returns `undefined` if `text` is not a quantity
  */
 export function canonicalQuantity(text: string): string | undefined {
   const [found, sign = "", digits = "", unit = ""] = (text.length <= MAX_LENGTH && FORM.exec(text)) || [];

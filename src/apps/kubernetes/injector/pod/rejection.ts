@@ -1,6 +1,6 @@
 // Why a pod is not admitted. Its event shows the message, so each one says what to change.
 
-/** The beginnings are those of vault-k8s: alerts and runbooks look for them. */
+/** The prefixes are those of vault-k8s: alerts and runbooks match them. */
 const STAGES = {
   switch: "error checking if should inject agent",
   namespace: "error with request namespace",

@@ -1,5 +1,4 @@
-// The files that the annotations ask for, one for each name after `agent-inject-secret-` or
-// `agent-inject-template-`.
+// The files that annotations request, one per name after `agent-inject-secret-` or `agent-inject-template-`.
 import { posix } from "node:path";
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { type Annotations, nonEmpty, PREFIX } from "./annotations.ts";
@@ -11,7 +10,7 @@ const NAMING = ["agent-inject-secret-", "agent-inject-template-file-", "agent-in
 const KEEPS_CASE = "preserve-secret-case";
 
 export interface SecretFile {
-  /** The folder, which is a volume. */
+  /** The directory, which is a volume. */
   readonly folder: string;
   /** The block `template` for the agent's configuration. */
   readonly template: object;
@@ -29,7 +28,7 @@ export function secretFiles(annotations: Annotations): SecretFile[] {
   return [...names].map((name) => secretFile(annotations, name, contentsOf));
 }
 
-/** vault-k8s takes any other value for "false", and pods that rely on its file names must go on. */
+/** vault-k8s treats any other value as "false", and pods that rely on its file names must keep working. */
 export function unclearCases(annotations: Annotations): string[] {
   return annotations.below(KEEPS_CASE).flatMap(([rest, text]) => {
     if (text === "" || parseBoolean(text) !== undefined) return [];
@@ -75,7 +74,7 @@ function secretFile(
   };
 }
 
-/** @returns what writes the template for a path */
+/** @returns a function that generates the template for a path */
 function defaultTemplate(kind: string): (path: string) => string {
   switch (kind.toLowerCase()) {
     case "map":

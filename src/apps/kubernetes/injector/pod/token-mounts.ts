@@ -5,7 +5,7 @@ import type { Pod, Volume, VolumeMount } from "./pod.ts";
 import { Rejection } from "./rejection.ts";
 
 const DEFAULT_FOLDER = "/var/run/secrets/vault.hashicorp.com/serviceaccount";
-/** Part of the folder at which EKS mounts the token for AWS. */
+/** Part of the path at which EKS mounts the AWS token. */
 const AWS_FOLDER = "eks.amazonaws.com";
 
 export interface ServiceAccountToken {

@@ -7,14 +7,14 @@ import type { SecretFile } from "./secret-files.ts";
 
 export const CONFIG_FOLDER = "/vault/configs";
 
-/** A volume in memory, so that no secret gets on a disk. */
+/** In memory, so that no secret reaches a disk. */
 const inMemory = (name: string): object => ({ name, emptyDir: { medium: "Memory" } });
 
 export interface InjectedVolumes {
   readonly volumes: readonly object[];
   /** With the files that the pod's own containers read. */
   readonly shared: readonly VolumeMount[];
-  /** For the agents alone, beside the shared ones and their homes. */
+  /** Mounted only in the agents, in addition to the shared and home volumes. */
   readonly forAgents: readonly VolumeMount[];
 }
 
@@ -54,7 +54,7 @@ export function homeMount(isInit: boolean): VolumeMount {
   return { name: isInit ? "home-init" : "home-sidecar", mountPath: HOME };
 }
 
-/** A configmap or secret that an annotation names; unwanted while the name is empty. */
+/** A ConfigMap or Secret that an annotation names; omitted if the name is empty. */
 function mounted(name: string, mountPath: string, kind: string, source: Readonly<Record<string, string>>) {
   return {
     isWanted: Object.values(source).every((text) => text !== ""),

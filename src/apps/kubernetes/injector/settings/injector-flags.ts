@@ -1,4 +1,4 @@
-// The flags of `agent-inject`, with the variables that beat them: those of vault-k8s, as charts set them.
+// The flags of `agent-inject`, and the variables that override them: those of vault-k8s, as charts set them.
 import { flagSection } from "#lib/base/flags/describe-flags.ts";
 import { type Flag, maybeFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { parseOnlyFlags } from "#lib/base/flags/parse-flags.ts";
@@ -84,7 +84,7 @@ export function readFlags(
   words: readonly string[],
   environment: Readonly<Record<string, string | undefined>>,
 ): GivenFlags {
-  // Charts give `2>&1` as a word, which no shell reads there.
+  // Charts pass `2>&1` as an argument, although there is no shell to interpret it.
   const { values, given, wantsHelp } = parseOnlyFlags(
     flagSet(),
     words.filter((word) => word !== "2>&1"),

@@ -1,4 +1,4 @@
-// The injector's settings, checked: a mistake should end its start, not the start of everybody's pods.
+// Validates the injector's settings, so that a mistake fails its startup rather than every pod's.
 
 import type { TlsVersion } from "#config/listener/tls.ts";
 import { type HostPort, parseHostPort } from "#lib/address/host-port.ts";
@@ -114,7 +114,7 @@ function tlsSettings(texts: FlagTexts): InjectorSettings["tls"] {
       certificate === ""
         ? undefined
         : { certificate, key, authority: texts["tls-ca-cert-file"] || undefined },
-    // Node has no older versions than 1.2; whoever allows them loses nothing.
+    // Node supports nothing older than TLS 1.2, which also satisfies lower minimums.
     minVersion: version === "tls13" ? "TLSv1.3" : "TLSv1.2",
     ciphers,
   };
@@ -158,7 +158,7 @@ function defaultAnnotations(texts: FlagTexts): Readonly<Record<string, string>> 
   };
 }
 
-/** Environment variables of charts are easier to write in one line, so Base64 of the PEM is taken too. */
+/** Also accepts base64-encoded PEM, which is easier to set in a chart. */
 function serverCa(text: string): string {
   if (text === "" || holdsCertificates(text)) return cleanPem(text);
   throw wrong("vault-cacert-bytes", "contains no certificate: set it to PEM, or PEM in Base64");

@@ -1,4 +1,4 @@
-// Answers an AdmissionReview:
+// Responds to an AdmissionReview:
 // https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/
 import type { Logger } from "#lib/base/logger.ts";
 import type { InjectionMetrics } from "#lib/metrics/injection-metrics.ts";
@@ -27,12 +27,12 @@ export class Reviewer {
     this.#options = options;
   }
 
-  /** @returns the answer to send. @throws MalformedReview for what is no review */
+  /** @returns the response to send. @throws MalformedReview */
   respond(review: unknown): object {
     const { kind, apiVersion, request } = membersOf(review, "the review");
     const asked = membersOf(request, "request");
     const response = { uid: textOf(asked.uid), ...this.#evaluate(asked) };
-    // The version that was asked is one that the API server knows.
+    // Echoes the request's version, which the API server is sure to support.
     return {
       kind: textOf(kind) || "AdmissionReview",
       apiVersion: textOf(apiVersion) || "admission.k8s.io/v1",

@@ -1,4 +1,4 @@
-// The injector's HTTPS server. It answers reviews, the probes of its pod, and Prometheus.
+// The injector's HTTPS server for admission reviews, probes and Prometheus.
 
 import type { HostPort } from "#lib/address/host-port.ts";
 import type { Logger } from "#lib/base/logger.ts";
@@ -17,7 +17,7 @@ import type { Reviewer } from "./review.ts";
 
 /** The API takes objects of 3 MiB, and a review may hold one twice. */
 const MAX_REVIEW_BYTES = 8 * 1024 * 1024;
-/** The longest time that a webhook may be given. */
+/** The maximum webhook timeout. */
 const REVIEW_MS = 30_000;
 const IDLE_MS = 120_000;
 const STATUSES: Readonly<Partial<Record<VaultError["code"], number>>> = {

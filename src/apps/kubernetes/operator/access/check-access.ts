@@ -1,4 +1,4 @@
-// Whether stores, connections and logins can be used, for their status: deployment tools wait for it.
+// Checks stores, connections and logins for their status, which deployment tools wait for.
 import { VaultClient } from "#lib/client/vault-client.ts";
 import { Rejection } from "../rejection.ts";
 import type { ResourceCall, SourceResponse } from "../sources/source.ts";
@@ -33,7 +33,7 @@ export async function checkConnection({ owner, cluster }: ResourceCall): Promise
   return usable("Accepted", "VaultConnection accepted");
 }
 
-/** Each namespace has accounts of its own, so only what the resource says is checked. @throws Rejection */
+/** Service accounts differ by namespace, so only the resource itself is validated. @throws Rejection */
 export async function checkAuth({ owner }: ResourceCall, sources: AccessSources): Promise<SourceResponse> {
   await hashicorpAccess(sources, { metadata: owner.metadata, spec: { vaultAuthRef: owner.metadata.name } });
   return usable("Accepted", "VaultAuth accepted");

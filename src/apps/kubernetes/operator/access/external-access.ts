@@ -79,7 +79,7 @@ export async function storeAt(context: StoreContext, provider: Settings): Promis
       provider,
       authority,
       certificateText,
-      // A resource of the whole cluster logs in with the accounts and Secrets of each namespace.
+      // A cluster-scoped resource logs in with each namespace's service accounts and Secrets.
       ...(store.metadata.namespace === undefined ? [namespace] : []),
     ]),
     logIn: externalLogin(context, auth),

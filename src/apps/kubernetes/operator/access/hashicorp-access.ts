@@ -12,7 +12,7 @@ import { type Credential, loginAt, type ServerAccess, secretField, secretFields 
 
 const DEFAULT_NAME = "default";
 
-// biome-ignore lint/suspicious/noExplicitAny: as people wrote it
+// biome-ignore lint/suspicious/noExplicitAny: unvalidated user input
 type Settings = any;
 
 /** @throws Rejection if it does not exist */
@@ -32,7 +32,7 @@ function globalAuthOf(references: References, auth: KubernetesObject): Kubernete
   );
 }
 
-/** Settings of the VaultAuth take precedence. @returns its `spec` with the shared settings */
+/** Merges a VaultAuthGlobal's shared settings into `spec`. Those of the VaultAuth take precedence. */
 export function withGlobalAuth(spec: Settings, common: Settings): Settings {
   const method: string = spec.method || common.defaultAuthMethod || "";
   const { mount, namespace, params, headers, ...login } = common[method] ?? {};

@@ -6,9 +6,9 @@ import type { ServerSession, ServerSessions, SessionUser } from "./server-sessio
 
 /** How a resource calls one server. */
 export interface ServerCall {
-  /** With its login; a refused token is replaced once. */
+  /** Runs a task with the login; a denied token is replaced once. */
   readonly withClient: <T>(task: (client: VaultClient) => Promise<T>) => Promise<T>;
-  /** Accounts that the server created for this resource. */
+  /** Dynamic credentials of this resource. */
   readonly cache: SecretCache;
 }
 
@@ -33,7 +33,7 @@ export class ResourceLogins implements Disposable {
     this.#onChanged = onChanged;
   }
 
-  /** @param renewalFraction of the lifetime of accounts. A new fraction or login creates new accounts */
+  /** @param renewalFraction of a credential's lifetime. A new fraction or login creates new credentials */
   async open(access: ServerAccess, renewalFraction: number): Promise<ServerCall> {
     this.#used.add(access.key);
     const known = this.#logins.get(access.key);

@@ -1,7 +1,7 @@
-// Saves logins, and the accounts that were created with them, over a restart of the operator. They are stored
-// in Secrets of the operator's namespace, encrypted by the server's transit engine, if a VaultAuth there has
+// Persists logins and their dynamic credentials across operator restarts. They are stored in Secrets in the
+// operator's namespace, encrypted by the server's transit engine, if a VaultAuth there has
 // `storageEncryption` (https://developer.hashicorp.com/vault/docs/deploy/kubernetes/vso/api-reference).
-// Without it nothing is saved, since people who may read Secrets may not have the rights of these tokens.
+// Otherwise nothing is saved, since users who can read Secrets may lack these tokens' permissions.
 import { decodeBase64, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { LoginSession, type SavedLogin } from "#lib/client/login-session.ts";
@@ -14,7 +14,7 @@ import { type AccessSources, hashicorpAccess } from "./hashicorp-access.ts";
 
 export interface SavedSession {
   readonly login: SavedLogin;
-  /** Of each resource, by its uid. */
+  /** Keyed by resource UID. */
   readonly accounts: Readonly<Record<string, readonly SavedSecret[]>>;
 }
 

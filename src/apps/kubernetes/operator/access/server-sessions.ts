@@ -1,4 +1,4 @@
-// Logins that resources share. Each follows the events of its server, so changes are synced at once.
+// Logins that resources share. Each subscribes to its server's events, so changes sync immediately.
 import { ChangeWatch } from "#apps/agent/secrets/change-watch.ts";
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import type { Logger } from "#lib/base/logger.ts";
@@ -30,8 +30,8 @@ export class ServerSession implements Disposable {
   readonly #saved: SavedSessions;
   readonly #key: string;
   readonly #cache = new Map<string, SecretCache>();
-  /** Accounts of the operator before this one, by the uids of resources that have not read them yet. */
   readonly #resumed: Promise<VaultClient | undefined>;
+  /** The previous operator's credentials, keyed by the UIDs of resources that have not read them yet. */
   readonly #savedAccounts = new Map<string, readonly SavedSecret[]>();
   #lastSaved = "";
   #saving: Promise<unknown> = Promise.resolve();
@@ -71,7 +71,7 @@ export class ServerSession implements Disposable {
     await this.#watch.use(client);
   }
 
-  /** For accounts that the server creates for a resource, with those from before a restart. */
+  /** A resource's dynamic credentials, including those from before a restart. */
   async cacheFor(uid: string, renewalFraction: number): Promise<SecretCache> {
     const client = await this.#resumed;
     const cache = new SecretCache(this.login, renewalFraction);
@@ -100,7 +100,7 @@ export class ServerSession implements Disposable {
     if (text === this.#lastSaved || this.#isClosed) return;
     const before = this.#lastSaved;
     this.#lastSaved = text;
-    // One after another, so that the last state is the one that stays.
+    // Serialized, so that the latest state wins.
     const saving = this.#saving.then(() => this.#saved.save(this.#key, session));
     this.#saving = saving;
     if (!(await saving) && this.#lastSaved === text) this.#lastSaved = before;
@@ -126,7 +126,7 @@ export class ServerSession implements Disposable {
     return client;
   }
 
-  /** Leases and events end with the token, so it is renewed while a resource uses it. */
+  /** Leases and subscriptions expire with the token, so it is renewed while a resource uses it. */
   #schedule(waitMs = (this.login.renewAtMs ?? 0) - Date.now()): void {
     clearTimeout(this.#timer);
     if (this.#isClosed || waitMs === Number.POSITIVE_INFINITY) return;

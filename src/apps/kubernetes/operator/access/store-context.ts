@@ -4,13 +4,13 @@ import { Rejection } from "../rejection.ts";
 import type { AccessSources } from "./hashicorp-access.ts";
 import { type Credential, secretField } from "./server-access.ts";
 
-// biome-ignore lint/suspicious/noExplicitAny: a part of a resource as people wrote it
+// biome-ignore lint/suspicious/noExplicitAny: unvalidated user input
 export type Settings = any;
 
 export interface StoreContext {
   readonly sources: AccessSources;
   readonly store: KubernetesObject;
-  /** Of the resource that reads from the store. Empty: of none. */
+  /** Of the resource that reads from the store; empty if there is none. */
   readonly namespace: string;
 }
 
@@ -18,7 +18,7 @@ export function storeError({ kind, metadata }: KubernetesObject, reason: string)
   return new Rejection("InvalidProviderConfig", `${kind} ${metadata.name}: ${reason}`);
 }
 
-/** The reason if a store of the cluster logs in with what each namespace has, and was asked for none. */
+/** The reason if a cluster store logs in per namespace, but no namespace was given. */
 export const OF_EACH_NAMESPACE = "OfEachNamespace";
 
 /** Only a ClusterSecretStore may refer to other namespaces. */

@@ -30,7 +30,7 @@ export const SYNCED_KINDS = {
   },
   /** Not supported, which its status says. */
   ClusterExternalSecret: { ...external("ClusterExternalSecret"), isClusterScoped: true },
-  /** Left by External Secrets. Only its finalizer matters, which would keep its namespace undeleted. */
+  /** Left by External Secrets. Only its finalizer matters, which would block deleting the namespace. */
   GeneratorState: {
     kind: "GeneratorState",
     group: "generators.external-secrets.io",
@@ -39,7 +39,7 @@ export const SYNCED_KINDS = {
   },
 } as const satisfies Readonly<Record<string, ResourceKind>>;
 
-/** Ways to the server. Their status says whether they can be used. */
+/** Connection and login resources. Their status says whether they can be used. */
 const ACCESS_KINDS = {
   VaultConnection: hashicorp("VaultConnection"),
   VaultAuth: hashicorp("VaultAuth"),
@@ -54,7 +54,7 @@ export const REFERENCE_KINDS = {
   SecretTransformation: hashicorp("SecretTransformation"),
 } as const satisfies Readonly<Record<string, ResourceKind>>;
 
-/** Those that have a worker each. */
+/** Kinds with one worker per resource. */
 export const WORKED_KINDS = { ...ACCESS_KINDS, ...SYNCED_KINDS } as const;
 
 export type SyncedKind = keyof typeof SYNCED_KINDS;
@@ -76,6 +76,6 @@ export interface References {
   /** @param namespace absent for cluster-scoped kinds */
   find(kind: ReferenceKind, name: string, namespace?: string): KubernetesObject | undefined;
   list(kind: ReferenceKind): readonly KubernetesObject[];
-  /** Of the operator. Resources named `default` there are for everybody. */
+  /** The operator's namespace. Resources named `default` there are available to all namespaces. */
   readonly ownNamespace: string;
 }

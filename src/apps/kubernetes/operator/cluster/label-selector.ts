@@ -1,4 +1,4 @@
-// Selectors of labels
+// Label selectors
 // (https://kubernetes.io/docs/concepts/overview/working-with-objects/labels/#label-selectors).
 
 interface Requirement {

@@ -27,7 +27,7 @@ interface LeaseSpec {
   readonly leaseTransitions?: number;
 }
 
-/** `unknown`: the API did not answer, or somebody else wrote at the same time. */
+/** `unknown`: the API did not respond, or a concurrent write won. */
 type Holder = "this" | "other" | "unknown";
 
 type Lease = KubernetesObject & { readonly spec?: LeaseSpec };
@@ -98,7 +98,7 @@ export class LeaderElection {
       if (!isOwn && this.#isAlive(lease)) return "other";
       const transitions = (lease.spec?.leaseTransitions ?? 0) + (isOwn ? 0 : 1);
       const taken = isOwn ? {} : { acquireTime: now, leaseTransitions: transitions };
-      // `metadata.resourceVersion` makes the API refuse all but the first of several writers.
+      // `metadata.resourceVersion` makes the API reject all but the first of several writers.
       this.#renewed = await client.replace<Lease>(`${this.#path}/${leaseName}`, {
         ...LEASE,
         metadata: lease.metadata,

@@ -32,7 +32,7 @@ export interface ObjectMetadata {
   readonly managedFields?: readonly ManagedFields[];
 }
 
-/** What one program has set, by names with `f:` before them (server-side apply, `managedFields`). */
+/** The fields that one manager has set, prefixed with `f:` (server-side apply, `managedFields`). */
 export interface ManagedFields {
   readonly manager?: string;
   // biome-ignore lint/suspicious/noExplicitAny: the shape belongs to the resource's kind
@@ -80,9 +80,9 @@ export function pathTo(kind: ResourceKind, { apiVersion = "", metadata }: Kubern
 }
 
 const MERGE_PATCH = "application/merge-patch+json";
-/** More at the same time would make a busy API server slower for all its clients. */
+/** More concurrency would slow a busy API server for all its clients. */
 const MAX_CALLS = 8;
-/** A call that is given up early is repeated, which does not help a busy API server. */
+/** A call that times out is retried, which does not help a busy API server. */
 const TIMEOUT_MS = 30_000;
 
 export class ClusterClient {

@@ -25,11 +25,11 @@ export interface WatchOptions<T extends KubernetesObject> {
 }
 
 const PAGE = 200;
-/** An API server under load answers late. */
+/** An API server under load responds slowly. */
 const LIST_MS = 60_000;
 /** Pages get smaller by this factor while one is too large. An object has at most 1.5 MiB. */
 const SMALLER = 10;
-/** The API ends watches after some minutes. This ends those that hang. */
+/** The API closes watches after some minutes. This limit closes those that hang. */
 const WATCH_SECONDS = 300;
 const FIRST_WAIT_MS = 200;
 const MAX_WAIT_MS = 5000;
@@ -37,9 +37,9 @@ const MAX_WAIT_MS = 5000;
 const MISSING_MS = 15_000;
 const GONE = 410;
 const FORBIDDEN = 403;
-/** Failed lists after which others wait no longer for this kind. An API server starts in some seconds. */
+/** Failed lists after which others stop waiting for this kind. An API server starts in seconds. */
 const AWAITED_FAILURES = 5;
-/** A watch that ended earlier, without an event, has failed. */
+/** A watch that closes sooner, without an event, has failed. */
 const SHORTEST_WATCH_MS = 1000;
 
 interface ListResponse<T> {
@@ -121,7 +121,7 @@ export class ResourceWatch<T extends KubernetesObject> implements Disposable {
       return MISSING_MS;
     }
     const waitMs = this.#backoff.next();
-    // The changes since the last event are forgotten, which is usual: the next list shows them.
+    // The resource version has expired, which is normal: the next list catches up.
     if (error instanceof KubernetesError && error.status === GONE) return waitMs;
     if (error instanceof TooLargeResponseError && this.#pageSize > 1) {
       this.#pageSize = Math.ceil(this.#pageSize / SMALLER);
@@ -129,7 +129,7 @@ export class ResourceWatch<T extends KubernetesObject> implements Disposable {
     }
     const isForbidden = error instanceof KubernetesError && error.status === FORBIDDEN;
     if (isForbidden || ++this.#failures >= AWAITED_FAILURES) this.#listed();
-    // An outage may be long: each reason is said once.
+    // An outage may be long, so each reason is reported once.
     const level = error.message === this.#reason ? "debug" : "warn";
     this.#reason = error.message;
     logger[level]("cannot watch resources, will try again", { kind: kind.kind, reason: error.message });

@@ -24,7 +24,7 @@ export class SourceSecrets implements Disposable {
     this.#options = options;
   }
 
-  /** Replaces the selection before. */
+  /** Replaces the previous selection. */
   follow(namespace: string | undefined, selection: SecretSelection): void {
     const text = JSON.stringify(selection);
     if (text === this.#selection) return;

@@ -39,7 +39,7 @@ export async function readLegacySecret(call: SourceCall): Promise<SourceResponse
 class PathReader {
   readonly #call: SourceCall;
   readonly #read = new Map<string, Promise<JsonObject>>();
-  /** When the first of the accounts among them is renewed or replaced. */
+  /** When the first of their credentials is renewed or replaced. */
   dueAtMs = Number.POSITIVE_INFINITY;
 
   constructor(call: SourceCall) {
@@ -86,7 +86,7 @@ async function itemBytes(reader: PathReader, { key, property, isBinary }: Item):
   throw new Rejection("InvalidSpec", `"${property}" of ${key} is not Base64: see isBinary`);
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: as people wrote it
+// biome-ignore lint/suspicious/noExplicitAny: unvalidated user input
 type Settings = any;
 
 /** The template has the fields of a Secret. Values from the server take precedence over its `data`. */

@@ -14,7 +14,7 @@ import { parse, stringify } from "yaml";
 import { Rejection } from "../rejection.ts";
 import { scriptOf } from "./script-template.ts";
 
-/** The engine's own limit does not count all that it takes. */
+/** The engine's own limit does not count all of its memory. */
 const MEMORY_PAGES = { initial: 256, maximum: 768 };
 const STACK_BYTES = 512 * 1024;
 /** For all templates of a resource together. */
@@ -50,7 +50,7 @@ function encodingOf(name: string): BufferEncoding {
   throw new TypeError(`"${name}" is not an encoding`);
 }
 
-/** Node has it, its types do not. */
+/** Missing from Node's type definitions. */
 const { WebAssembly: wasm } = globalThis as unknown as {
   readonly WebAssembly: { readonly Memory: new (pages: typeof MEMORY_PAGES) => object };
 };
@@ -86,7 +86,7 @@ export class ScriptEngine implements Disposable {
     return new ScriptEngine((await engine).newRuntime(), data);
   }
 
-  /** @param place where the text stands, for messages. @throws Rejection without a value of `data` */
+  /** @param place the template's location, for messages. @throws Rejection without a value of `data` */
   render(text: string, place: string): string {
     const context = this.#context;
     const compiled = context.evalCode(scriptOf(text));

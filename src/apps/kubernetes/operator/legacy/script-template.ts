@@ -18,7 +18,7 @@ export function scriptOf(text: string): string {
   for (const part of text.matchAll(PARTS)) {
     literal(part.index);
     const [whole, mark, code = "", value = code] = part;
-    // Line ends around it, since it may end with a comment.
+    // Surrounded by newlines, since it may end with a comment.
     if (mark === "") lines.push(`\n${code}\n;`);
     else lines.push(`__out += __text(\n${value}\n${mark === "-" ? ", _.escape" : ""});`);
     end = part.index + whole.length;

@@ -50,7 +50,7 @@ export class KvWriter {
     await this.#write(remoteKey, fields, stored);
   }
 
-  /** Leaves secrets that somebody else created. */
+  /** Deletes only secrets that an operator created. */
   async remove({ match }: PushEntry): Promise<void> {
     const { remoteKey, property = "" } = match.remoteRef;
     const stored = await this.#read(remoteKey);
@@ -104,7 +104,7 @@ export class KvWriter {
       const metadata = kvPath(this.#store, key, "metadata");
       await this.#withClient((client) => client.write(metadata, { [METADATA_FIELD]: MANAGED }));
     }
-    // A change that somebody else made in between is not overwritten.
+    // Concurrent changes are not overwritten.
     const cas = stored?.version ?? (this.#store.needsVersion ? await this.#lastVersion(key) : undefined);
     const options = cas === undefined ? {} : { options: { cas } };
     await this.#withClient((client) => client.write(path, { data: fields, ...options }));

@@ -122,7 +122,7 @@ async function removePushed(call: ResourceCall, sources: AccessSources, pushed: 
   }
 }
 
-/** What was sent before, and is not sent any more. */
+/** Entries that were pushed before, but no longer are. */
 function without(before: Pushed, now: Pushed): Pushed {
   return Object.fromEntries(
     Object.entries(before).map(([store, places]) => [

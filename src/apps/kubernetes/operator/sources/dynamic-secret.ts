@@ -1,4 +1,4 @@
-// VaultDynamicSecret: an account that the server creates for the resource, or one whose password it rotates.
+// VaultDynamicSecret: dynamic credentials, or a static role's rotated password.
 import { type JsonObject, numberOf } from "#lib/client/json-text.ts";
 import { intervalMs, type SourceCall, type SourceResponse } from "./source.ts";
 import { transformed } from "./transformation.ts";
@@ -8,7 +8,7 @@ export async function readDynamicSecret(call: SourceCall): Promise<SourceRespons
   const hasParameters = Object.keys(params ?? {}).length > 0;
   const writes = hasParameters || requestHTTPMethod === "PUT" || requestHTTPMethod === "POST";
   const full = `${mount}/${path}`.replace(/\/{2,}/g, "/").replace(/^\//, "");
-  // Events tell of passwords that somebody rotates before their time.
+  // Events report passwords that are rotated early.
   call.follow(full);
   const { envelope, dueAtMs } = await call.cache.read({
     method: writes ? "PUT" : "GET",

@@ -24,7 +24,7 @@ const NOTHING_FOUND: Outcome = {
   message: "The server has no data for this resource, so the Secret is unchanged",
 };
 
-// biome-ignore lint/suspicious/noExplicitAny: parts of a resource as people wrote them
+// biome-ignore lint/suspicious/noExplicitAny: unvalidated user input
 type Settings = any;
 
 interface Origins {
@@ -65,7 +65,7 @@ function deletionPolicyOf({ target }: Settings): string {
   return target?.deletionPolicy ?? "Retain";
 }
 
-/** All that the resource names, without secrets deleted on the server, unless the Secret must then stay. */
+/** All referenced data. Secrets deleted on the server are omitted, unless the Secret must be retained. */
 async function dataFrom(origins: Origins, spec: Settings): Promise<SecretData> {
   const present = async <T>(reading: Promise<T>): Promise<T | undefined> => {
     try {
@@ -131,7 +131,7 @@ function fieldsOf(value: Json, { key, property }: Settings): JsonObject {
     const parsed = typeof value === "string" ? parseJson(value) : value;
     if (isJsonObject(parsed)) return parsed;
   } catch {
-    // Not JSON: refused below.
+    // Not JSON: rejected below.
   }
   throw new Rejection("SecretSyncedError", `"${property}" of the secret "${key}" is not a JSON object`);
 }
@@ -147,7 +147,7 @@ function plain(bytes: Uint8Array, { decodingStrategy, nullBytePolicy }: Decoding
   throw new Rejection("SecretSyncedError", "a value contains a null byte: see nullBytePolicy");
 }
 
-/** Those that one ExternalSecret reads from: its own store, and those in `sourceRef` of its parts. */
+/** The stores that one ExternalSecret reads: its own, and those in each `sourceRef`. */
 class StoreReaders {
   readonly #call: ResourceCall;
   readonly #sources: AccessSources;
@@ -183,7 +183,7 @@ interface Search {
 /** A Kubernetes Secret holds 1 MiB. */
 const MAX_FOUND = 1000;
 
-/** @returns each secret as JSON, by its path. @throws Rejection */
+/** Searches by name or custom metadata. @returns each secret as JSON, by its path. @throws Rejection */
 async function findSecrets(reader: KvReader, search: Search = {}): Promise<SecretData> {
   const { path = "", name, tags } = search;
   if (!name?.regexp && !tags)

@@ -3,17 +3,17 @@
 import { isJsonObject, type Json, type JsonObject, numberOf } from "#lib/client/json-text.ts";
 import { matchesPattern } from "../pattern.ts";
 
-/** Longer ones are names of fields at most: anybody with a namespace may write them, and others wait. */
+/** Longer paths match only literal field names, so that one namespace cannot stall the others. */
 const MAX_PATH = 500;
-/** A name or a query, the separator behind it, and the rest. */
+/** A name or query, the following separator, and the rest. */
 const STEP = /^(#\((?:[^"]|"(?:[^"\\]|\\.)*")*?\)#?|(?:[^.|\\]|\\.)*)(?:([.|])(.*))?$/s;
 const CONDITION =
   /^((?:#\((?:[^")]|"(?:[^"\\]|\\.)*")*\)|(?!#\()[^\\=!<>%"]|\\.)*)(==?|!=|<=?|>=?|!?%)(.*)$/s;
 
 /**
- * @param path names with dots between, which may contain `*` and `?`, and numbers for places in lists; `\.`
- * is a dot in a name. `#` is the length of a list, `#.name` that field of all its items, `#(name=="x")` the
- * first such item, with `#` behind it all. A field of that whole name comes first
+ * @param path dot-separated names, which may contain `*` and `?`, and list indexes; `\.` is a literal dot.
+ * `#` is a list's length, `#.name` that field of every item, `#(name=="x")` the first match, and a trailing
+ * `#` all matches. A field with the literal name takes precedence
  */
 export function fieldAt(fields: JsonObject, path: string): Json | undefined {
   if (Object.hasOwn(fields, path)) return fields[path];
@@ -29,7 +29,7 @@ function valueAt(value: Json | undefined, path: string): Json | undefined {
   const query = /^#\((.*)\)(#?)$/s.exec(step);
   if (query?.[2] === "") return inside(value.find((item) => satisfies(item, query[1] ?? "")));
   const items = query ? value.filter((item) => satisfies(item, query[1] ?? "")) : value;
-  // Behind a dot the path goes on in each item, behind `|` in the list of them.
+  // After a dot the path applies to each item, after `|` to the list.
   if (separator === ".") return items.map(inside).filter((found) => found !== undefined);
   return query || separator ? inside(items) : items.length;
 }

@@ -1,5 +1,5 @@
-// Generators of External Secrets that create accounts on the server: VaultDynamicSecret, also as a
-// ClusterGenerator (https://external-secrets.io/latest/api/generator/vault/).
+// External Secrets generators for dynamic credentials: VaultDynamicSecret, also as a ClusterGenerator
+// (https://external-secrets.io/latest/api/generator/vault/).
 import type { Envelope } from "#lib/client/envelope.ts";
 import type { JsonObject } from "#lib/client/json-text.ts";
 import { storeAt } from "../access/external-access.ts";
@@ -16,7 +16,7 @@ const KIND = "VaultDynamicSecret";
 export class Generators {
   readonly #call: ResourceCall;
   readonly #sources: AccessSources;
-  /** When the first of their accounts is renewed or replaced. */
+  /** When the first of their credentials is renewed or replaced. */
   dueAtMs = Number.POSITIVE_INFINITY;
 
   constructor(call: ResourceCall, sources: AccessSources) {
@@ -24,7 +24,7 @@ export class Generators {
     this.#sources = sources;
   }
 
-  /** The same account until it expires; the original operator makes one at each refresh. @throws Rejection */
+  /** Reuses credentials until they expire, unlike the original operator. @throws Rejection */
   async read(reference: { readonly kind?: string; readonly name: string }): Promise<SecretData> {
     const generator = await this.#find(reference);
     const { spec } = generator;

@@ -6,7 +6,7 @@ import { kvPath } from "./kv-path.ts";
 import type { SourceCall } from "./source.ts";
 
 const MISSING_SECRET = "MissingProviderSecret";
-/** What `metadataPolicy` shows beside the custom metadata. */
+/** What `metadataPolicy` shows in addition to the custom metadata. */
 const SYSTEM_METADATA = ["created_time", "current_version", "delete_version_after"];
 
 /** Whether a read failed because the secret does not exist, or was deleted. */

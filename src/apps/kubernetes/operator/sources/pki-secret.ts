@@ -57,7 +57,7 @@ function dueAtMs(offset: string | undefined, madeSeconds: number, endSeconds: nu
   return (madeSeconds + (endSeconds - madeSeconds) * RENEWAL_FRACTION) * 1000;
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: as people wrote it
+// biome-ignore lint/suspicious/noExplicitAny: unvalidated user input
 function parametersOf(spec: any): JsonObject {
   const list = (values: readonly string[] | undefined) => (values ?? []).join(",");
   const given = {

@@ -1,6 +1,6 @@
-// ExternalSecrets can keep the content that their Secret has got first
-// (https://external-secrets.io/latest/api/externalsecret/). Neither a change on the server nor a restart of
-// the operator then updates it.
+// ExternalSecrets can keep their Secret's initial content
+// (https://external-secrets.io/latest/api/externalsecret/). Neither a change on the server nor an operator
+// restart then updates it.
 import { sha256 } from "#lib/crypto/sha256.ts";
 import type { KubernetesObject } from "../cluster/objects.ts";
 import { targetOf } from "../target/target-of.ts";
@@ -17,7 +17,7 @@ export function refreshMsOf({ spec }: KubernetesObject): number | undefined {
   return refreshPolicy === "Periodic" && everyMs > 0 ? everyMs : undefined;
 }
 
-/** What people wrote into the resource, for `status.syncedResourceVersion`. */
+/** Identifies the user-written parts, for `status.syncedResourceVersion`. */
 export function writtenVersionOf({ metadata }: KubernetesObject): string {
   const { generation, labels, annotations } = metadata;
   return `${generation}-${sha256(JSON.stringify([labels, annotations]))
@@ -28,7 +28,7 @@ export function writtenVersionOf({ metadata }: KubernetesObject): string {
 /** Whether the Secret has to stay as it is. @throws KubernetesError */
 export async function isKept({ owner, cluster, isSecretChanged }: ResourceCall): Promise<boolean> {
   const synced: string = owner.status?.syncedResourceVersion ?? "";
-  // Accounts that were generated have to be renewed.
+  // Generated credentials must be renewed.
   const generates = (owner.spec.dataFrom ?? []).some(
     ({ sourceRef }: { readonly sourceRef?: { readonly generatorRef?: unknown } }) => sourceRef?.generatorRef,
   );

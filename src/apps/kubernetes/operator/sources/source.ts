@@ -15,16 +15,16 @@ export interface ResourceCall {
   readonly owner: KubernetesObject;
   readonly cluster: ClusterClient;
   readonly references: References;
-  /** Somebody else has changed or deleted the Secret that the resource describes. */
+  /** Another client has changed or deleted the resource's Secret. */
   readonly isSecretChanged: boolean;
-  /** Events of this path start a sync, even if it is empty yet. With a slash at its end: new names there. */
+  /** Syncs on events for this path, even if it does not exist yet. A trailing slash watches for new names. */
   readonly follow: (path: string) => void;
   /** Changes of these Secrets in its namespace start another sync, too. */
   readonly followSecrets: (selection: SecretSelection) => void;
   readonly open: (access: ServerAccess) => Promise<ServerCall>;
   /**
-   * Finds out how to reach the server. While the resource is being deleted, what was found last serves: a
-   * store or a Secret may be gone already, as in a deleted namespace. @param name of what is looked for
+   * Resolves how to reach the server. During deletion it reuses the last result, since a store or Secret may
+   * already be gone, as in a deleted namespace. @param name of what is resolved
    */
   readonly lastly: <T>(name: string, find: () => Promise<T>) => Promise<T>;
 }
@@ -41,7 +41,7 @@ export interface SourceResponse {
   readonly resyncAfterMs: number | undefined;
   /** Further fields of the resource's status. */
   readonly status?: Readonly<Record<string, unknown>>;
-  /** Called when the Secret has the new content: ends what the server created for the content before. */
+  /** Called once the Secret has the new content: revokes the credentials that it replaced. */
   readonly endReplaced?: (() => Promise<void>) | undefined;
   /** Overrides what the resource describes. */
   readonly target?: Partial<Target>;

@@ -1,6 +1,5 @@
-// Ends what the templates and patterns of a resource compute when it takes too long: anybody with a namespace
-// may write them, and all other resources wait meanwhile. Their own limits count steps, of which some take
-// much longer than others.
+// Limits the time that a resource's templates and patterns may take: any namespace's users may write them,
+// and all other resources wait meanwhile. Their own limits count steps, whose cost varies widely.
 import { createContext, Script } from "node:vm";
 import { Rejection } from "../rejection.ts";
 
@@ -11,7 +10,7 @@ const place: { task?: () => void } = {};
 const context = createContext(place);
 const script = new Script("task()");
 
-/** @param task can end anywhere, without `finally` blocks: it only computes. @throws Rejection after it */
+/** @param task must be pure: it can be aborted anywhere, skipping `finally`. @throws Rejection on timeout */
 export function withinTimeLimit<T>(task: () => T, limitMs = LIMIT_MS): T {
   let result: { readonly value: T } | undefined;
   place.task = () => {

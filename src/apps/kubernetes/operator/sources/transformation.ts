@@ -36,9 +36,9 @@ interface TransformationReference {
 }
 
 export interface TransformedSecret {
-  /** The fields that people wrote or the server made. */
+  /** The secret's own fields. */
   readonly fields: JsonObject;
-  /** The whole data of the answer: for kv version 2 with `metadata`. */
+  /** The response's whole `data`, which for KV v2 includes `metadata`. */
   readonly whole: JsonObject;
 }
 

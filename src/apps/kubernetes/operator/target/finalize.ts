@@ -44,7 +44,7 @@ export interface Ending {
   readonly owner: KubernetesObject;
   /** Of the resource. */
   readonly path: string;
-  /** On the server. */
+  /** Cleans up on the server. */
   readonly cleanUp: () => Promise<void>;
   readonly logger: Logger;
 }
@@ -73,7 +73,7 @@ export async function finalize({ cluster, owner, path, cleanUp, logger }: Ending
   await cluster.merge(path, { metadata: { resourceVersion, finalizers: others } });
 }
 
-/** For one that has changed, lags or is busy. */
+/** Conflict, lag and overload. */
 const TEMPORARY = [409, 412, 429];
 
 /** As when the login's account was deleted with the namespace. */
@@ -83,7 +83,7 @@ function isPermanent(error: unknown): boolean {
   return error instanceof Rejection;
 }
 
-/** Revokes the account or certificate that the server created for the resource. */
+/** Revokes the credentials or certificate that the server created for the resource. */
 export async function revokeCreated(call: SourceCall): Promise<void> {
   const { owner, withClient } = call;
   const { serialNumber: serial = "", secretLease } = owner.status ?? {};

@@ -56,7 +56,7 @@ export class Reporter {
   }
 
   async #createEvent(owner: KubernetesObject, { isSuccess, reason, message }: Outcome): Promise<void> {
-    // Those of the whole cluster have their events there.
+    // Events of cluster-scoped resources go to `default`.
     const { name, namespace = "default", uid, resourceVersion } = owner.metadata;
     const now = nowText();
     await this.#cluster.create(`/api/v1/namespaces/${namespace}/events`, {

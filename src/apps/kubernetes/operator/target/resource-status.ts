@@ -24,9 +24,8 @@ interface Condition {
 }
 
 /**
- * As Vault Secrets Operator has it, and deployment tools look for it: a value that changes with the content
- * of the Secret. This one is random, so that nobody can test guesses of the content with it. @returns nothing
- * while it can stay
+ * A value that changes with the Secret's content, which deployment tools expect from Vault Secrets Operator.
+ * It is random, so that it cannot be used to test guesses. @returns nothing if it is unchanged
  */
 export function secretMac(
   { kind, spec, status }: KubernetesObject,
@@ -47,7 +46,7 @@ export function statusOf(owner: KubernetesObject, outcome: Outcome): object {
   return { ...form.fields(owner, outcome), ...outcome.status, ...(conditions && { conditions }) };
 }
 
-/** Whether the status already says so, for example from the operator before this one. */
+/** Whether the status already says so, for example from the previous operator. */
 export function isShown(owner: KubernetesObject, outcome: Outcome): boolean {
   const { status, metadata } = owner;
   if (workedKindOf(owner) === "LegacyExternalSecret")

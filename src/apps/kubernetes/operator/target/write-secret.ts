@@ -20,9 +20,9 @@ export interface WrittenSecret {
 }
 
 const ATTEMPTS = 5;
-/** The resource, as the API notes who has set which part of an object. */
+/** The resource's field manager name. */
 const managerOf = ({ metadata }: KubernetesObject): string => `coffer-${metadata.uid}`;
-/** The same of the operators before this one. */
+/** The field manager name that the replaced operators used. */
 const formerManagerOf = ({ kind, metadata }: KubernetesObject): string =>
   kind === "ExternalSecret"
     ? `externalsecrets.external-secrets.io/${metadata.name}`
@@ -40,7 +40,7 @@ export async function writeSecret(
       if (!present) return await create(cluster, owner, target, data);
       return await update(cluster, { owner, target, data, present });
     } catch (error) {
-      // Somebody else changed it at the same time.
+      // A concurrent change.
       if (!(error instanceof KubernetesError) || error.status !== 409 || attempt === ATTEMPTS) throw error;
     }
   }
@@ -105,7 +105,7 @@ async function update(cluster: ClusterClient, change: Update): Promise<WrittenSe
     ...(merges ? without(before, setBy(owner, present, "f:data")) : {}),
     ...encoded(data),
   };
-  // People who want that say so in the resource: its Secret then keeps its first content.
+  // Only if the resource requests immutability does its Secret keep its initial content.
   const isKept = target.isImmutable === true;
   const hasChanged = !isKept && !isSame(before, wanted);
   if (hasChanged && present.immutable)
@@ -137,7 +137,7 @@ function managedPath(owner: KubernetesObject, name?: string): string {
   return `${secretPath(owner.metadata.namespace ?? "", name)}?fieldManager=${managerOf(owner)}`;
 }
 
-/** The names below a part of the Secret that this resource has set, and nobody has changed since. */
+/** The keys in a part of the Secret that this resource set and still manages. */
 function setBy(owner: KubernetesObject, { metadata }: SecretObject, part: string): ReadonlySet<string> {
   const names = [managerOf(owner), formerManagerOf(owner)];
   const own = (metadata.managedFields ?? []).filter(({ manager = "" }) => names.includes(manager));

@@ -1,4 +1,4 @@
-// Requests for access, as the page shows them to those who ask and to those who decide.
+// Loads and formats access requests for requesters and approvers.
 import { send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { orEmpty } from "../../api/read.ts";
@@ -43,7 +43,7 @@ export function stateOf({ state }: JsonObject): NonNullable<NamedItem["tag"]> {
   return STATES[textOf(state)] ?? { text: textOf(state), kind: "plain" };
 }
 
-/** The server answers 404 if there is none. */
+/** The server returns 404 if there are none. */
 async function listed(path: string, query: Record<string, string> = {}): Promise<readonly JsonObject[]> {
   const { keys, key_info: info } = await orEmpty(send({ method: "LIST", path, query, isQuiet: true }));
   return textsOf(keys).map((id) => objectOf(objectOf(info)[id]));
@@ -59,7 +59,7 @@ export async function ownRequests(): Promise<readonly NamedItem[]> {
   }));
 }
 
-/** What others ask for and the user may decide. Empty for those who decide nothing. */
+/** Other users' requests that this user may decide. */
 export async function waitingRequests(): Promise<readonly NamedItem[]> {
   if (!(await isAllowed(`${ALL_REQUESTS}/`, ["write"]))) return [];
   const all = await listed(ALL_REQUESTS, { open: "true" });

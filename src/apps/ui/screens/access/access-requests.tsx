@@ -1,4 +1,4 @@
-// Requests for access: those that wait for the user's decision, and what became of his own.
+// Access requests: those that await the user's decision, and the user's own.
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { type JsonObject, textOf, textsOf } from "../../api/json.ts";

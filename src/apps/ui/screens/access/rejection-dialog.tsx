@@ -1,5 +1,5 @@
-// What leads on from a refusal: the rule that decides, and a request for access. It opens above the screen,
-// so that unsaved input is not lost.
+// Follows up on a denial with the deciding rule and an access request form. It is a dialog, so that unsaved
+// input is kept.
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import type { RepeatableRequest } from "../../api/repeatable-request.ts";
@@ -17,7 +17,7 @@ import { AccessCheck } from "../policies/access-check.tsx";
 import { KINDS } from "../policies/kv-paths.ts";
 import { accessText, LENGTHS, OWN_REQUESTS } from "./access-request.ts";
 
-/** Rendered once on the page. */
+/** Rendered only once. */
 export function RejectionDialog() {
   const about = useStore(rejected);
   const close = (): void => rejected.set(undefined);
@@ -95,7 +95,7 @@ const NEEDED = {
   DELETE: ["delete"],
 };
 
-/** What the user wanted to do: to see a folder means to open what is in it. */
+/** Derives an access request from the denied one. Listing a folder implies reading its contents. */
 function draftOf({ method, path }: RepeatableRequest, known: readonly Mount[]): Draft {
   const capabilities = NEEDED[method];
   const isRead = capabilities.includes("read");
@@ -103,7 +103,7 @@ function draftOf({ method, path }: RepeatableRequest, known: readonly Mount[]): 
   const mount = known.find(({ version, path: at }) => version === 2 && place.startsWith(at))?.path ?? "";
   const kind = KINDS.find((one) => place.startsWith(mount + one));
   if (mount === "" || !isRead || !kind) return { paths: [place], capabilities };
-  // Values and names of kv version 2 have paths of their own.
+  // KV v2 has separate paths for values and names.
   const rest = place.slice(mount.length + kind.length);
   return { paths: [`${mount}data/${rest}`, `${mount}metadata/${rest}`], capabilities };
 }

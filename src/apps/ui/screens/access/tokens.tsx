@@ -56,7 +56,7 @@ function isUnused({ issue_time, last_use_time }: JsonObject): boolean {
   return Date.now() - Date.parse(textOf(last_use_time) || textOf(issue_time)) > UNUSED_MS;
 }
 
-/** From all parts of the list, since most of them contain none. */
+/** Reads all pages, since most contain no unused token. */
 async function readUnused(after: string): Promise<PartOfList<PickItem>> {
   const items: PickItem[] = [];
   for (let next: string | undefined = after; next !== undefined; ) {

@@ -1,4 +1,4 @@
-// What people and programs did, the newest first. Requests of one kind are one line.
+// Lists activity, newest first. Similar requests share a line.
 import { useState } from "preact/hooks";
 import { Button } from "../../parts/button.tsx";
 import { Link } from "../../parts/link.tsx";
@@ -17,7 +17,7 @@ import { useLoaded } from "../../state/use-loaded.ts";
 import { type PartOfList, usePages } from "../../state/use-pages.ts";
 import { agoText, fill, momentText, numberText, t } from "../../texts/texts.ts";
 
-/** Shown below a secret or a person, and loaded when it is expanded. */
+/** Shown below a secret or entity, and loaded when expanded. */
 export function ActivityOf({ title, filter }: { title: string; filter: ActivityFilter }) {
   return (
     <Question title={title} at={ACTIVITY} to={SEES_ACTIVITY}>
@@ -34,7 +34,7 @@ interface LatestProps {
   kind: string;
 }
 
-/** For the first screen: the newest of the last day. Nothing if there are none. */
+/** For the home screen: the latest activity of the past day, if any. */
 export function LatestActivity(props: LatestProps) {
   return (
     <May to={SEES_ACTIVITY} at={ACTIVITY}>

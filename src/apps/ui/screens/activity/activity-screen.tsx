@@ -1,4 +1,4 @@
-// Activity in the whole cluster. The filters are part of the address, so that a search can be shared.
+// Cluster-wide activity. The filters are in the URL, so that a search can be shared.
 import { useState } from "preact/hooks";
 import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";

@@ -1,5 +1,5 @@
-// Arranges the fields of a form that matter after the choices made so far: first what everybody fills in,
-// then what has good defaults. Descriptions say of which choice a field is: "MySQL, MongoDB: PEM of a client
+// Arranges the fields that apply to a form's current choices: essential ones first, then those with good
+// defaults. A description names the choice that its field belongs to: "MySQL, MongoDB: PEM of a client
 // certificate", "otp: port of sshd", "With auto_rebuild: …".
 import type { Description, FormDescription } from "#sdk/logical/description.ts";
 import { textOf } from "../../api/json.ts";
@@ -14,7 +14,7 @@ export interface FieldGroup {
   readonly isOpen: boolean;
 }
 
-/** By the last or the first word of the path. */
+/** Matches the last or first segment of the path. */
 export function formFor(template: string, forms: Description["forms"]): FormDescription | undefined {
   const words = template.split("/");
   return forms?.[words.at(-1) ?? ""] ?? forms?.[words[0] ?? ""];
@@ -56,13 +56,13 @@ const CONDITION = /^(?:With |Type )?([\w -]+(?:, [\w -]+)*): (.)/;
 /** Several choices may each have a sentence. */
 const SENTENCES = /(?<=\. )(?=[A-Z][\w ]+: )/;
 
-/** The choices that the form offers, by the words that descriptions use, and whether each is made. */
+/** The form's choices, keyed by the words that descriptions use, and whether each is selected. */
 function choicesOf(fields: readonly ApiField[], typed: Typed): ReadonlyMap<string, boolean> {
   const choices = new Map<string, boolean>();
   for (const { name, options } of fields) {
     const value = typed[name] ?? "";
     choices.set(name, value !== "" && value !== "false");
-    // Of a value that is not listed, nobody knows what it needs.
+    // The needs of an unlisted value are unknown.
     if (!options.includes(value)) continue;
     for (const option of options) {
       const kind = databaseKind(option);
@@ -85,7 +85,7 @@ function descriptionFor(description: string, choices: ReadonlyMap<string, boolea
   return text === "" || IDLE.test(text) ? undefined : text;
 }
 
-/** Fields with a value of their own stay, whatever was chosen. */
+/** Fields that have a value stay, whatever is selected. */
 function fittingFields(fields: readonly ApiField[], typed: Typed): readonly ApiField[] {
   const choices = choicesOf(fields, typed);
   return fields.flatMap((field) => {

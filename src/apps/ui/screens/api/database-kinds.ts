@@ -1,12 +1,12 @@
-// What a form proposes for each kind of database, and what people call it.
+// Display names and suggested form values for each database type.
 
 interface DatabaseKind {
   readonly name: string;
-  /** Descriptions of fields call it by this name instead. */
+  /** The name that field descriptions use, if different. */
   readonly described?: string;
-  /** A connection URL to begin with. Without one, `fields` specify the server. */
+  /** An initial connection URL. Without one, `fields` specify the server. */
   readonly address?: string;
-  /** Names with spaces between them. */
+  /** Space-separated names. */
   readonly fields?: string;
   /** Creates an account. */
   readonly statements?: string;
@@ -15,7 +15,7 @@ interface DatabaseKind {
 const POSTGRESQL = `CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}'`;
 const REDIS = { described: "Redis", fields: "host port tls", statements: '["~*", "+@read"]' };
 
-/** By the beginning of the plugin's name. */
+/** Keyed by plugin name prefix. */
 const KINDS: Readonly<Record<string, DatabaseKind>> = {
   postgresql: {
     name: "PostgreSQL",
@@ -83,7 +83,7 @@ const KINDS: Readonly<Record<string, DatabaseKind>> = {
   },
 };
 
-/** @returns `undefined` for plugins that somebody has added */
+/** @returns `undefined` for external plugins */
 export function databaseKind(plugin: string): DatabaseKind | undefined {
   const name = plugin.replace(/-database-plugin$/, "");
   if (Object.hasOwn(KINDS, name)) return KINDS[name];
@@ -97,7 +97,7 @@ export const FIRST_DATABASE = {
   connection_url: KINDS.postgresql?.address ?? "",
 };
 
-/** Whether nobody has typed it: it is empty, or was proposed for another kind. */
+/** Whether the value is empty or a suggestion for another type, rather than user input. */
 export function isProposed(what: "address" | "statements", text: string): boolean {
   return text === "" || Object.values(KINDS).some((kind) => kind[what] === text);
 }

@@ -16,7 +16,7 @@ export function pathsOf(mount: string): Promise<readonly ApiPath[]> {
   if (known) return known;
   const paths = describe(mount);
   loaded.set(key, paths);
-  // A failure, such as an election, must not last longer than its cause.
+  // Does not cache failures, such as those during an election.
   paths.catch(() => loaded.delete(key));
   return paths;
 }

@@ -1,4 +1,4 @@
-// The groups of a form with their titles, and what its fields contain at first.
+// The titled groups of a form, and its initial values.
 import type { Description, FormDescription } from "#sdk/logical/description.ts";
 import { descriptionOf } from "../../texts/catalog.ts";
 import { t } from "../../texts/texts.ts";
@@ -36,7 +36,7 @@ const FOLLOWING: Readonly<Record<string, Typed>> = { "database config": FIRST_DA
 /** @param mount path of the new mount */
 export function firstOf(type: string, template: string, mount: string): Typed {
   const path = `${type} ${template.split("/")[0]}`;
-  // The redirect URI of this page for OIDC logins.
+  // The web UI's redirect URI for OIDC logins.
   if (path === "oidc role")
     return {
       user_claim: "sub",
@@ -46,8 +46,8 @@ export function firstOf(type: string, template: string, mount: string): Typed {
 }
 
 /**
- * @param typed current input: which fields there are depends on it
- * @param mount its path
+ * @param typed current input, which determines the fields
+ * @param mount the mount's path
  */
 export function groupsOf(
   type: string,

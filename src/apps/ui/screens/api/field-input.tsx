@@ -26,13 +26,13 @@ interface TextInputProps extends Omit<FieldInputProps, "mount"> {
 
 const LONG = /PEM|HCL|\btemplate\b|statement|document/i;
 const POLICIES = /^(token_)?policies$/;
-/** Lists below the mount, one of whose names a field has. */
+/** For fields that name an item, the list in the mount that contains it. */
 const LISTS: Readonly<Record<string, string>> = { db_name: "config" };
 /** Values of such fields are long, though they have one line. */
 const WIDE = /(ur[il]s?|dn|filter|arns?|cidrs|claims|bindings|scopes)$/;
 /** Parts of a certificate subject. */
 const WITH_COMMAS = /^(organization|ou|locality|province|street_address|allowed_organizational_units)$/;
-/** Of more values, the description is mostly their list. */
+/** With more values, the description mostly just lists them. */
 const FEW = 4;
 
 function formOfList({ name, description }: ApiField): string {
@@ -142,7 +142,7 @@ interface FieldGroupsProps {
   type: string;
   groups: readonly FieldGroup[];
   typed: Typed;
-  /** The field that the server has refused, and why. */
+  /** The field that the server rejected, and why. */
   wrong: { readonly name: string; readonly error: string } | undefined;
   onTyped(name: string, value: string): void;
 }

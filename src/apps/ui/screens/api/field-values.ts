@@ -1,8 +1,8 @@
-// Converts between the texts of form fields and the values that are sent.
+// Converts between form input and API values.
 import { isObject, type JsonObject, parseJson, textOf } from "../../api/json.ts";
 import type { ApiField } from "./open-api.ts";
 
-/** Texts by field name; a list has one line for each item. */
+/** Input by field name; a list has one item per line. */
 export type Typed = Readonly<Record<string, string>>;
 
 const UNITS = [
@@ -20,7 +20,7 @@ export function durationText(seconds: number): string {
   return `${seconds / size}${unit}`;
 }
 
-/** Multi-line texts that are sent unchanged, since the server splits them. */
+/** Multiline values that are sent unchanged, since the server splits them. */
 export const STATEMENTS = /_statements$/;
 
 function typedValue({ name, type, isDuration }: ApiField, value: unknown): string {
@@ -34,7 +34,7 @@ function typedValue({ name, type, isDuration }: ApiField, value: unknown): strin
   return textOf(value);
 }
 
-/** Initial texts: the stored values, or else the defaults. */
+/** Initial input: the stored values, or the defaults. */
 export function typedOf(fields: readonly ApiField[], stored: JsonObject | undefined): Typed {
   const known = fields.map((field) => {
     const value = stored ? stored[field.name] : field.byDefault;

@@ -44,7 +44,7 @@ export function PathPage({ mount, type, paths, found, base, children }: PathPage
   const isStored = path.write !== undefined || path.delete !== undefined || !path.template.includes("{");
   const readsAtOnce = path.read !== undefined && address !== undefined && isStored && !MAKES.test(address);
   const stored = useLoaded(
-    // Without an answer it does not exist yet: the form creates it.
+    // A 404 means that it does not exist yet: the form creates it.
     async () => (readsAtOnce ? unless([404], send({ method: "GET", path: mount + address })) : undefined),
     [mount, address],
   );

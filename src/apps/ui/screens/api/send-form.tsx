@@ -95,7 +95,7 @@ export function SendForm(props: SendFormProps) {
       }
       if (!(await confirmDroppedSecrets(props, typed))) return;
       const wrapped = wrapTtl === undefined ? {} : { wrapTtl };
-      // Settings are the same after a second execution. Other actions may create something each time.
+      // Writing settings is idempotent. Other actions may create something each time.
       const isRepeatable = wrapTtl === undefined && (stored !== undefined || props.makesNew === true);
       const sent = { method: "POST", path: mount + address, body: body(), open, isRepeatable } as const;
       const given = await send({ ...sent, ...wrapped });
@@ -170,7 +170,7 @@ interface PathNamesProps {
   onNames(names: Typed): void;
 }
 
-/** The label says it already. */
+/** Descriptions that only repeat the label. */
 const SAYS_NOTHING = /^Name of the [\w ]+\.\s*/;
 
 /** The missing path parameters, such as the name of a new role. */

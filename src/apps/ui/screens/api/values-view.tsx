@@ -30,12 +30,12 @@ interface ValuesViewProps {
   areSecret?: boolean;
   /** Shows the API's names instead of labels. */
   isPlain?: boolean;
-  /** Whether they were just made: the first secret is what people came for. */
+  /** Whether they were just created, so that the first secret is the main result. */
   areResult?: boolean;
 }
 
 export function ValuesView({ data, areSecret = false, isPlain = false, areResult }: ValuesViewProps) {
-  // Secrets have names of their own.
+  // Secret keys are user-defined, so they get no labels.
   const hasOwnNames = isPlain || areSecret;
   const entries = Object.entries(data).filter(([, value]) => value !== null && value !== "");
   if (entries.length === 0) return <p class="muted">{t.emptyAnswer}</p>;

@@ -153,7 +153,7 @@ function optionsOf(within: HTMLElement, { names, format, chosen }: Drawing): UPl
   };
 }
 
-/** A canvas cannot use CSS variables, so the colours are read from the style. */
+/** A canvas cannot use CSS variables, so colors are read from the computed style. */
 function resolvedColour(within: HTMLElement, name: string): string {
   const probe = document.createElement("span");
   probe.style.color = `var(${name})`;

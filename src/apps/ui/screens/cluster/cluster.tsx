@@ -43,7 +43,7 @@ function AllSettings({ segments }: { segments: readonly string[] }) {
   return <ApiScreen mount="sys/" type="system" rest={segments.join("/")} area={[t.cluster, "cluster/"]} />;
 }
 
-/** For the people of a namespace: all that concerns nodes is refused to them. */
+/** For users in a namespace, who are denied all node information. */
 function PartOfCluster() {
   return (
     <>
@@ -67,7 +67,7 @@ function Overview() {
         <ClusterMenu nodes={nodes} state={node} run={run} />
       </Head>
       <Failure error={error ?? (mayNotSee ? undefined : cluster?.error)} />
-      {/* Others look after the nodes: nothing is wrong. */}
+      {/* A denial is expected for users who do not operate the nodes. */}
       {mayNotSee && <Notice kind="plain">{messageOf(cluster?.error)}</Notice>}
       {!cluster && <Waiting />}
       <Failover />

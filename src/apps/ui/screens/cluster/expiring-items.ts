@@ -14,7 +14,7 @@ export interface ExpiringItem {
   readonly ends: string;
 }
 
-/** `login`: an engine itself logs in with it. `account`: of an account on another server. */
+/** `login`: the engine's own credential. `account`: an account on an external system. */
 export type RotatedKind = "login" | "account" | "barrier" | "unseal" | "recovery" | "key" | "token";
 
 export interface KeptCredential {
@@ -29,7 +29,7 @@ export interface KeptCredential {
   readonly isRejected: boolean;
 }
 
-/** Certificates of one response. */
+/** Certificates per response. */
 const PAGE = 1000;
 
 /** Certificates of all mounts that expire within 30 days. */
@@ -75,7 +75,7 @@ const YEAR_MS = 365 * 86_400_000;
 
 export interface DatedSecrets {
   readonly items: readonly ExpiringItem[];
-  /** Nobody has changed them for a year. */
+  /** Unchanged for a year. */
   readonly old: readonly OldSecret[];
   readonly checked: number;
 }
@@ -85,8 +85,7 @@ const SHOWN_GROWTH = 0.1;
 
 /**
  * Secrets with an expiry date in their custom metadata, and old ones.
- *
- * @param show called again and again with everything that was found so far
+ * @param show called repeatedly with all results so far
  */
 export async function datedSecrets(
   signal: AbortSignal,
@@ -111,8 +110,7 @@ export async function datedSecrets(
 }
 
 /**
- * Names and metadata of all secrets, some thousand at a time. An election does not end it.
- *
+ * Yields the names and metadata of all secrets, a few thousand at a time, even across an election.
  * @param more further parameters of the next request
  */
 export async function* partsOfSecrets(

@@ -63,7 +63,7 @@ const ABSENT_MS = 90 * DAY_MS;
 /** Their screens can disable or delete them. */
 function AbsentUsers() {
   const { value } = useIdentities("entity");
-  // Others may not list them.
+  // The user may lack permission to list them.
   if (!value) return null;
   const absent = value
     .filter(({ lastLogin }) => Date.now() - Date.parse(lastLogin) > ABSENT_MS)
@@ -77,7 +77,7 @@ function AbsentUsers() {
   );
 }
 
-/** The page goes on below them. */
+/** Keeps the sections below within reach. */
 const MAX_OLD = 20;
 
 function oldItem({ path, changed }: OldSecret): NamedItem {
@@ -135,7 +135,7 @@ const ABOUT = {
   token: t.rotatedToken,
 } as const satisfies Record<RotatedKind, string>;
 
-/** Whether somebody should renew it, or see why that fails. */
+/** Whether an operator should rotate it, or check why rotation fails. */
 export function isOverdue({ changed, next, isRejected }: KeptCredential): boolean {
   return isRejected || (next === "" && Date.now() - Date.parse(changed) > OLD_MS);
 }

@@ -1,5 +1,5 @@
-// The main site is lost, and this one can take over. Nobody can log in without a leader, so this is on the
-// login screen too, and takes a prepared token or the keys of their holders.
+// Fails over to this DR secondary after the primary is lost. Logins need a leader, so the form is also on the
+// login screen and takes a DR operation token or key shares.
 import { useState } from "preact/hooks";
 import { pastedKey } from "#lib/base/pasted-key.ts";
 import { type ApiResponse, send } from "../../api/client.ts";
@@ -17,10 +17,10 @@ import { nodeState } from "../start/node-state.ts";
 const PATH = "sys/site/take-over";
 const COMMAND = "coffer operator site failover";
 const POLL_MS = 2000;
-/** An election is over by then. */
+/** Longer than an election. */
 const SILENCE_MS = 3000;
 
-/** Looks at the site, or lets it take over without the nodes that are `lost`. */
+/** Inspects the site, or fails over without the `lost` nodes. */
 type Caller = (lost?: readonly string[]) => Promise<ApiResponse>;
 
 export function Failover() {
@@ -40,7 +40,7 @@ export function Failover() {
   );
 }
 
-/** Whether the site of the node that this page asks follows another one, and hears nobody there. */
+/** Whether the current node is in a DR secondary that has lost contact with the primary. */
 async function hearsNoLeader(): Promise<boolean> {
   const query = { drsecondarycode: "200", haunhealthycode: "200", standbycode: "200", sealedcode: "200" };
   const { data } = await send({
@@ -57,7 +57,7 @@ async function hearsNoLeader(): Promise<boolean> {
   return isSilent && data.replication_dr_mode === "secondary";
 }
 
-/** The whole of it happens at one node, whose site is the one that the person sees. */
+/** Sends all requests to one node, whose site is the one that the user sees. */
 function callerWith(token: string): Caller {
   const here = { path: PATH, address: currentAddress(), at: "", token };
   return (lost) =>
@@ -110,7 +110,7 @@ function Identification({ onCaller }: { onCaller(call: Caller): Promise<void> })
   );
 }
 
-/** What this site has, and what may be missing, before the name of the site confirms it. */
+/** Shows what this site has and may be missing. The user confirms by typing its name. */
 function Decision({ data, call, onDone }: { data: JsonObject; call: Caller; onDone(): void }) {
   const [lost, setLost] = useState<readonly string[]>([]);
   const [typed, setTyped] = useState("");

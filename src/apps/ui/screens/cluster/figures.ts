@@ -55,7 +55,7 @@ export function ratesBetween(before: Figures, after: Figures): Pace | undefined 
 export interface NodeFigures {
   /** `undefined`: the node did not respond. */
   readonly latest: Figures | undefined;
-  /** The last ones that came. The next rates count from there. */
+  /** The last successful reading, from which the next rates are computed. */
   readonly known: Figures | undefined;
   /** One value for each time; `undefined` if the node did not respond or had just started. */
   readonly paces: readonly (Pace | undefined)[];

@@ -38,7 +38,7 @@ async function readPart(path: string, after: string): Promise<PartOfList<PickIte
   const read = (method: "SCAN" | "LIST"): Promise<JsonObject> =>
     fetchList({ method, path: `sys/leases/lookup/${path}`, query });
   const data = await read("SCAN").catch((error: unknown) => {
-    // Vault's policies have no such capability: they allow one folder after the other.
+    // Vault's policies have no `scan` capability, so this lists one prefix at a time.
     if (hasStatus(error, 403)) return read("LIST");
     throw error;
   });
@@ -59,8 +59,8 @@ async function readPart(path: string, after: string): Promise<PartOfList<PickIte
 }
 
 /**
- * All leases. The policy `default` has a rule for this one folder, which hides it even from those whose own
- * policies allow everything: they get the leases of one mount after the other.
+ * Reads all leases. A rule of the `default` policy hides the top-level prefix even from users whose other
+ * policies allow everything, so they read one mount at a time.
  */
 async function readAll(after: string): Promise<PartOfList<PickItem>> {
   const paths = (await knownMounts()).filter((mount) => !isKv(mount)).map(({ path }) => path);

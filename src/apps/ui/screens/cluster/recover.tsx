@@ -1,5 +1,4 @@
-// Brings single things back from a snapshot that is loaded beside the cluster's data: what differs is shown
-// without its values.
+// Recovers individual items from a loaded snapshot. Differences are shown without their values.
 
 import { useState } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";

@@ -12,14 +12,14 @@ export interface ClusterNode {
   readonly id: string;
   /** The address for other members. */
   readonly address: string;
-  /** The address for this page; empty for the page's own origin. */
+  /** The address for this browser; empty for the web UI's origin. */
   readonly from: string;
   readonly isLeader: boolean;
   readonly isVoter: boolean;
-  /** Empty: the cluster is in one place. */
+  /** Empty without DR sites. */
   readonly site: string;
   readonly roundTripMs: number;
-  /** Since its last response to the leader or to this page; `undefined` if it responds. */
+  /** Since its last response to the leader or this browser; `undefined` if it responds. */
   readonly withoutContactMs: number | undefined;
   /** Log entries that it has not received yet. */
   readonly lag: number;

@@ -1,5 +1,5 @@
-// The first screen: what somebody was working on, and what has happened since. Each part comes only if it has
-// something to say to this person. Nothing is asked again while the screen is open.
+// The home screen: the user's recent work and what has happened since. Empty sections are hidden, and nothing
+// is polled.
 import { useEffect } from "preact/hooks";
 import { Card } from "../../parts/cards.tsx";
 import { Head } from "../../parts/crumbs.tsx";
@@ -21,7 +21,7 @@ import { readRecent } from "./recent.ts";
 import { readWatched } from "./watched.ts";
 
 export function Home() {
-  // Somebody may have enabled others since they were loaded.
+  // Other users may have enabled mounts since the last load.
   const { error } = useLoaded<unknown>(() => (mounts.value ? loadMounts() : knownMounts()), []);
   const { buttons, form } = useCreation(false);
   return (
@@ -29,7 +29,7 @@ export function Home() {
       <Head title={t.home}>{buttons}</Head>
       {form}
       <Failure error={error} />
-      {/* They are those of the cluster: a login in another namespace is no substitute for the root token. */}
+      {/* The steps are cluster-wide: a login in another namespace cannot replace the root token. */}
       {namespace.value === "" && <FirstSteps />}
       <OwnSecrets />
       <NamespaceLinks />

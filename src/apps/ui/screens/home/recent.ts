@@ -1,5 +1,4 @@
-// What ends soon, and what others have changed in the last days. All secrets are looked through for that, so
-// the result is kept for a while.
+// Upcoming expirations and recent changes by other users. This scans all secrets, so the result is cached.
 import { type JsonObject, objectOf, textOf } from "../../api/json.ts";
 import { session } from "../../api/session.ts";
 import type { NamedItem } from "../../parts/name-list.tsx";
@@ -21,7 +20,7 @@ const DAY_MS = 86_400_000;
 const SOON_MS = 30 * DAY_MS;
 const RECENT_MS = 7 * DAY_MS;
 const FRESH_MS = 300_000;
-/** Of some thousand secrets each: whoever has more looks at "Expiry and rotation", where all of them are. */
+/** Each has a few thousand secrets. The "Expiry and rotation" screen covers all of them. */
 const MAX_PARTS = 10;
 const MAX_SHOWN = 12;
 
@@ -48,7 +47,7 @@ async function readSecrets(signal: AbortSignal) {
   let changes: readonly Change[] = [];
   let parts = 0;
   const begin = new Date(Date.now() - RECENT_MS).toISOString();
-  // Only later changes than those that were found can still be shown.
+  // Only changes newer than those already found can still be shown.
   const since = (): string => changes[MAX_SHOWN - 1]?.time ?? begin;
   for await (const { mounts } of partsOfSecrets(signal, () => ({ changed_since: since() }))) {
     for (const [mount, info] of mounts) {
@@ -67,7 +66,7 @@ function byEnd(a: ExpiringItem, b: ExpiringItem): number {
   return Date.parse(a.ends) - Date.parse(b.ends);
 }
 
-/** People know their own changes. */
+/** Omits the user's own changes. */
 function changeOf(path: string, { time, by }: JsonObject): readonly Change[] {
   const { actor, client_id } = objectOf(by);
   const { entityId, name } = session.value ?? {};

@@ -1,5 +1,5 @@
-// What those who look after the cluster want to know first: requests that wait for them, what is out of
-// order, and the state of nodes and snapshots. Each part is read only with the right to it.
+// The operator's summary: pending requests, problems, and the state of nodes and snapshots. Each part is read
+// only with permission.
 import { send } from "../../api/client.ts";
 import { listOf, objectOf, textOf } from "../../api/json.ts";
 import { orEmpty } from "../../api/read.ts";
@@ -17,7 +17,7 @@ import { requestText } from "../mounts/broker.tsx";
 
 interface Watched {
   readonly attention: readonly NamedItem[];
-  /** `undefined`: not known, or not for this person. */
+  /** `undefined`: unknown, or not visible to this user. */
   readonly nodes: string | undefined;
   readonly snapshots: string | undefined;
 }

@@ -1,4 +1,4 @@
-// What an application needs to let people log in here, and who they are.
+// An OIDC client's connection settings, and who may log in to it.
 import { send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
@@ -26,7 +26,7 @@ export function ApplicationScreen({ name }: { name: string }) {
 
 const ADDRESSES = ["authorization_endpoint", "token_endpoint", "userinfo_endpoint", "jwks_uri"];
 
-/** By the names that applications have for it, too. */
+/** Labeled with the names that applications use, too. */
 async function connectionOf({ client_id, client_secret }: JsonObject): Promise<JsonObject | undefined> {
   const query = { allowed_client_id: textOf(client_id) };
   const providers = await infoOf(`${OIDC}provider`, query);

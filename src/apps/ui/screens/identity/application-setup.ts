@@ -4,7 +4,7 @@ import { type JsonObject, textsOf } from "../../api/json.ts";
 import { dataAt, namesAt, unless } from "../../api/read.ts";
 
 export const OIDC = "identity/oidc/";
-/** The assignment that exists from the start. */
+/** The built-in assignment. */
 export const EVERYBODY = "allow_all";
 const PROFILE = "profile";
 /** As most applications expect them. */
@@ -17,7 +17,7 @@ const CLAIMS = `{
 export interface Wanted {
   readonly name: string;
   readonly redirectUris: readonly string[];
-  /** Ids. Without any of them or of `people`, everybody may log in. */
+  /** IDs. If this and `people` are empty, all users may log in. */
   readonly groups: readonly string[];
   readonly people: readonly string[];
   readonly key: string;
@@ -50,7 +50,7 @@ export async function assign(name: string, body: JsonObject): Promise<string> {
   return free;
 }
 
-/** Without this scope, applications learn only the ID of a person. */
+/** Without this scope, applications learn only a user's ID. */
 async function offerProfile(): Promise<void> {
   const provider = `${OIDC}provider/default`;
   const scope = `${OIDC}scope/${PROFILE}`;

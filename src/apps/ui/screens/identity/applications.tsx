@@ -1,4 +1,4 @@
-// The applications to which people log in with their account here, and the form for a new one.
+// Lists and creates the applications that use this server as their OIDC provider.
 import { useState } from "preact/hooks";
 import { objectOf, textsOf } from "../../api/json.ts";
 import { Head } from "../../parts/crumbs.tsx";

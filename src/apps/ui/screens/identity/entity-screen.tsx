@@ -103,7 +103,7 @@ interface MergeProps {
   onClose(): void;
 }
 
-/** Two entities that belong to the same person become one. */
+/** Merges two entities of the same user. */
 function Merge({ id, name, onDone, onClose }: MergeProps) {
   const everybody = useIdentities("entity");
   const { isBusy, error, run } = useAction();

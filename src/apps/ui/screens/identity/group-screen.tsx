@@ -48,7 +48,7 @@ interface GroupMembersProps {
 function GroupMembers({ id, data, isExternal, onChange }: GroupMembersProps) {
   const at = `identity/group/id/${id}`;
   const [entities, groups] = [useIdentities("entity"), useIdentities("group")];
-  /** The list that somebody else had changed before the last change. */
+  /** The list that another user had changed before the last change. */
   const [overtaken, setOvertaken] = useState<MemberField | undefined>(undefined);
   const membersOf = (field: MemberField) => {
     const ids = textsOf(data[field]);

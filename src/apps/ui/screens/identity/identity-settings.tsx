@@ -1,5 +1,5 @@
-// What entities and groups have in common: the head of their screen with the way to delete them, and their
-// name, policies and metadata with the form for changing them.
+// Shared by entities and groups: the screen header with its delete action, and the view and form for name,
+// policies and metadata.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
@@ -116,5 +116,5 @@ export function IdentitySettings({ kind, data, onChange }: EntitySettingsProps) 
   );
 }
 
-/** Fields that are shown in other panels, and one that is for programs. */
+/** Fields that other panels show, and one that only API clients need. */
 const HIDDEN = ["member_entity_ids", "member_group_ids", "type", "cas"];

@@ -1,5 +1,5 @@
-// The lists of entities and groups, and the screen of each of them, of second factors and of applications.
-// All other paths of identity/ use the generic screens.
+// Lists entities and groups, and routes to their screens and those for MFA and applications. Other paths
+// under identity/ use the generic screens.
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { Head } from "../../parts/crumbs.tsx";

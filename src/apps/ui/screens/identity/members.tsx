@@ -1,5 +1,5 @@
-// The members of a group, or the groups of an entity, with buttons to add and remove them. The API replaces
-// whole lists, so the group is read first, and again if somebody else was faster.
+// Edits the members of a group, or the groups of an entity. The API replaces whole lists, so the group is
+// read first, and again after a conflict.
 import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
 import { isConflict, send } from "../../api/client.ts";
@@ -137,12 +137,12 @@ interface Change {
   readonly isMember: boolean;
 }
 
-/** Only a script could be faster again and again. */
+/** Only a script could cause this many conflicts. */
 const MAX_TRIES = 10;
 
 /**
  * @param shown the members on the screen
- * @returns whether somebody else had changed others of them before
+ * @returns whether another user had changed other members
  */
 export async function changeMembers(
   group: string,

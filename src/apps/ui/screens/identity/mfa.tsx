@@ -1,4 +1,4 @@
-// Second factors: which logins require one, and the authenticator app of an entity.
+// Login MFA: enforcements, and an entity's authenticator app.
 import { Fragment } from "preact";
 import { useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
@@ -112,7 +112,7 @@ function titlesOf(services: readonly Service[], { mfa_method_ids }: JsonObject):
 interface NewRuleProps {
   /** Accessors of auth methods. */
   logins: readonly string[];
-  /** Ids. */
+  /** IDs. */
   groups: readonly string[];
   services: readonly Service[];
   nameOf(id: string): string;

@@ -38,7 +38,7 @@ export function identityOf(id: string, info: JsonObject): Identity {
   return { id, name: textOf(info.name) || id, aliases: aliases.map(aliasOf), lastLogin };
 }
 
-/** What a list tells about each name. */
+/** The `key_info` of a list. */
 export async function infoOf(
   path: string,
   query: Readonly<Record<string, string>> = {},
@@ -66,7 +66,7 @@ export function nameIn(all: readonly Identity[] | undefined, id: string): string
 /** The generated name of an entity that was created by its first login. */
 const GENERATED_NAME = /^entity_[\da-f]+$/;
 
-/** Texts besides the displayed name. */
+/** Names other than the displayed one. */
 export function otherNames(identity: Identity): readonly string[] {
   const { name, aliases } = identity;
   const names = GENERATED_NAME.test(name) ? [] : [name];

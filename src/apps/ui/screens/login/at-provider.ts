@@ -1,5 +1,5 @@
-// Logs in at an OpenID Connect provider in a popup window, so that this page keeps its state. The provider
-// redirects the popup to this page's origin, where it passes the response on.
+// Logs in at an OIDC provider in a popup, so that this tab keeps its state. The provider redirects the popup
+// to the web UI's origin, where it forwards the response.
 import { ApiError, type Call, send } from "../../api/client.ts";
 import { type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { withNamespace } from "../../state/namespace.ts";
@@ -15,7 +15,6 @@ export interface AtProvider {
   readonly code: string;
 }
 
-/** A random text. */
 export function newNonce(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
@@ -59,7 +58,7 @@ export async function logInAtProvider({ at, mount, role, show, signal }: Login):
   return objectOf((await response).body.auth);
 }
 
-/** In a namespace also the one that Vault's UI uses there, which roles and providers may know. */
+/** In a namespace, includes the URI of Vault's UI, which roles and providers may have registered. */
 function redirectsTo(mount: string, at: string): readonly string[] {
   const address = `${window.location.origin}/ui/vault/auth/${mount}/oidc/callback`;
   return at === "" ? [address] : [address, address + withNamespace({}, at)];
@@ -95,7 +94,7 @@ async function poll(
   }
 }
 
-/** The provider's answers until the user has logged in. */
+/** The provider's responses until the user has logged in. */
 const PENDING = /authorization_pending|slow_down/;
 
 const CALLBACK = /^\/ui\/vault\/auth\/.+\/oidc\/callback$/;

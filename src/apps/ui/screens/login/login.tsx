@@ -30,12 +30,12 @@ const KEEPS = "coffer-keeps";
 export function Login() {
   const current = useStore(namespace);
   const person = session.value;
-  /** After the end of a session the screen stays in its namespace, but its user may belong to one above. */
+  /** After a session expires, the screen keeps its namespace, but the user may belong to a parent. */
   const [at, setAt] = useState(person?.isOver ? person.home : current);
   const loginMounts = useLoaded((signal) => findLoginMounts(at, signal), [at]);
   const [chosen, setChosen] = useState<string | undefined>(undefined);
   const known = loginMounts.value ?? [tokenLogin(at)];
-  // Without a response it is loaded again and again, during which the form keeps what was typed.
+  // The list is retried until a node responds; the form keeps its input meanwhile.
   if (!loginMounts.value && loginMounts.error === undefined) return <Waiting />;
   const tabs = [
     ...known.map(({ mount, name }) => ({ value: mount, text: name })),
@@ -157,7 +157,7 @@ function LoginForm({ loginMount, username = "" }: { loginMount: LoginMount; user
   );
 }
 
-/** At once, so that the form of another method has it too. */
+/** Stored immediately, so that the forms of other methods see it. */
 function rememberKeeping(isOn: boolean): boolean {
   if (isOn) window.localStorage.setItem(KEEPS, "");
   else window.localStorage.removeItem(KEEPS);

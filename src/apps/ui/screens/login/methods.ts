@@ -1,5 +1,4 @@
-// The supported auth methods with their fields and requests. Listed mounts are shown first. Some logins
-// require a second factor.
+// The supported auth methods with their fields, requests and MFA. Listed mounts are shown first.
 import { isPlainDenial } from "#lib/base/permission-denied.ts";
 import type { LoginDescription } from "#sdk/logical/description.ts";
 import { send } from "../../api/client.ts";
@@ -21,7 +20,7 @@ const TOKEN: Method = {
   example: "",
 };
 
-/** Methods for people first. */
+/** Interactive methods come first. */
 export const METHODS: readonly Method[] = CATALOG.flatMap(({ type, login }) =>
   login ? [{ type, ...login }] : [],
 ).sort((a, b) => Number(b.isForPeople ?? false) - Number(a.isForPeople ?? false));

@@ -1,5 +1,4 @@
-// What programs do with secrets that they never see: who used which service, and requests that wait for a
-// person.
+// Credential broker usage: who used which service, and requests that await approval.
 import { send } from "../../api/client.ts";
 import { type JsonObject, listOf, objectOf, textOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
@@ -56,7 +55,7 @@ const MAX_SHOWN = 10;
 export function LastUses({ mount, base }: MountPageProps) {
   const { value, reload } = useLoaded(async () => listOf((await dataAt(`${mount}uses`)).uses), [mount]);
   useChanges(reload);
-  // He may not see them, or nobody has used anything.
+  // The user lacks permission, or there is no usage.
   if (!value?.length) return null;
   const items = value.map(objectOf).map((use) => ({
     name: textOf(use.display_name) || textOf(use.accessor),

@@ -13,7 +13,7 @@ import { ExpiringSoon } from "./pki.tsx";
 import { SshAuthority } from "./ssh.tsx";
 import { QrCode } from "./totp.tsx";
 
-/** A list of the catalog, with the page's own actions for it. */
+/** A list from the catalog, with UI-specific actions. */
 interface List extends ListDescription, Pick<CollectionProps, "tell" | "showNew"> {}
 
 export interface MountPage extends Pick<Description, "setup"> {

@@ -150,7 +150,7 @@ function actionsFor(
 ): { Part: FunctionComponent<PartProps>; name: string } | undefined {
   const [, folder, name = ""] = /^([^/]+)\/([^/]+)$/.exec(rest) ?? [];
   const Part = PARTS[`${type} ${folder}`];
-  // `cert/` also contains the CA and the revocation list.
+  // `cert/` also contains the CA and the CRL.
   if (Part === CertificateScreen && !SERIAL.test(name)) return undefined;
   return Part && { Part, name };
 }

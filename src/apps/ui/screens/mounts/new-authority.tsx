@@ -1,5 +1,4 @@
-// The first CA of a pki mount: a root, an intermediate signed by another CA of this server, or one that is
-// brought along.
+// The first CA of a PKI mount: a root, an intermediate signed by another CA on this server, or an import.
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { textOf, textsOf } from "../../api/json.ts";

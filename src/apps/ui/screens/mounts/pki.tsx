@@ -27,7 +27,7 @@ export function ExpiringSoon({ mount, base }: MountPageProps) {
   const ending = useLoaded(() => listAt(`${mount}certs/ending`), [mount]);
   if (issuers.value && textsOf(issuers.value.keys).length === 0)
     return <NewAuthority mount={mount} base={base} onDone={issuers.reload} />;
-  // The list of all certificates below says so, and who only issues one needs neither.
+  // The full list below already shows the denial, and issuing a certificate needs neither list.
   if (hasStatus(ending.error, 403)) return null;
   const info = objectOf(ending.value?.key_info);
   const items = textsOf(ending.value?.keys).flatMap((serial) => {
@@ -120,7 +120,7 @@ export function CertificateScreen({ mount, name: serial }: PartProps) {
 const P12 =
   "openssl pkcs12 -export -in certificate.pem -inkey key.pem -certfile chain.pem -out certificate.p12";
 
-/** Without a private key if the certificate was issued for a signing request. */
+/** A certificate that was issued for a CSR has no private key. */
 function CertificateFiles({ data }: { data: JsonObject }) {
   const [certificate, key] = [textOf(data.certificate), textOf(data.private_key)];
   const chain = textsOf(data.ca_chain ?? [data.issuing_ca]).join("\n");

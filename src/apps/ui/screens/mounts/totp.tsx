@@ -60,7 +60,7 @@ export function OneTimeCode({ mount, name }: PartProps) {
   );
 }
 
-/** Draws the QR code as SVG, since the page's Content-Security-Policy does not allow generated images. */
+/** Draws the QR code as SVG, since the Content-Security-Policy forbids generated images. */
 export function QrCode({ response }: { response: ApiResponse }) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const [barcode, url] = [textOf(response.data.barcode), textOf(response.data.url)];

@@ -47,7 +47,7 @@ const CAPABILITY_CHOICES = optionsOf(CAPABILITIES.filter((word) => word !== "den
 interface AccessCheckProps {
   /** The preselected policy. */
   chosen?: string;
-  /** Answered at once, for the user himself. */
+  /** A denied request, which is checked immediately for the current user. */
   rejected?: Pick<Question, "path" | "capability">;
 }
 
@@ -152,7 +152,7 @@ function AccessResultView({
       <ul class="rows">
         {reason.map((rule) => (
           <li key={`${rule.policy} ${rule.line}`}>
-            {/* What somebody has granted has no line. */}
+            {/* A granted access request has no policy line. */}
             {rule.line === 0 ? rule.policy : <Link to={`policies/${rule.policy}`}>{rule.policy}</Link>}
             {rule.line > 0 && <span class="muted">{fill(t.atLine, { line: rule.line })}</span>}
             <span class="code">{rule.path}</span>

@@ -1,4 +1,4 @@
-// Reads, edits and deletes a policy. One that somebody else has changed in the meantime is not replaced.
+// Reads, edits and deletes a policy, without overwriting concurrent changes.
 
 import { useState } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
@@ -134,7 +134,7 @@ export async function readPolicy(name: string, isQuiet = false): Promise<StoredP
 
 /**
  * @param replaced the policy that was shown to the user
- * @throws a conflict if it is another one by now
+ * @throws a conflict if it has changed since
  */
 async function writePolicy(name: string, text: string, replaced: StoredPolicy): Promise<StoredPolicy> {
   const { version, settings } = replaced;
@@ -143,7 +143,7 @@ async function writePolicy(name: string, text: string, replaced: StoredPolicy): 
   try {
     await send({ method: "POST", path: `sys/policies/acl/${name}`, body, command, isRepeatable: true });
   } catch (error) {
-    // The request may have been sent twice, so that the second one was refused.
+    // The request may have been sent twice, and the duplicate rejected.
     const stored = isConflict(error) ? await readPolicy(name, true).catch(() => undefined) : undefined;
     if (stored?.version !== version + 1 || stored.text !== text) throw error;
   }

@@ -95,7 +95,7 @@ function foldersOf(type: string): readonly string[] {
     : (descriptionOf(type, "auth")?.lists ?? []).map(({ folder }) => folder);
 }
 
-/** `users`, or `map/users` for GitHub; `undefined` if users of the method have no policies of their own. */
+/** `users`, or `map/users` for GitHub; `undefined` if the method has no per-user policies. */
 function usersFolderOf(type: string): string | undefined {
   return foldersOf(type).find((folder) => /(^|\/)users$/.test(folder));
 }

@@ -66,7 +66,7 @@ function Subjects({ path }: { path: string }) {
   );
 }
 
-/** Those of other namespaces have no links, since the page shows one namespace. */
+/** Subjects in other namespaces have no links, since the web UI shows one namespace. */
 function Subject({ one }: { one: JsonObject }) {
   const [path, name] = [textOf(one.path), one.name === "*" ? t.loginsAt : textOf(one.name)];
   const isHere = one.namespace_path === undefined;
@@ -119,7 +119,7 @@ function EntityAccess({ id }: { id: string }) {
   );
   if (!value) return <LoadingOrFailure error={error} />;
   const rules = [...rulesOf(value.rules)].sort((a, b) => a.path.localeCompare(b.path));
-  // The default policy applies to everybody and is omitted.
+  // The default policy applies to all users and is omitted.
   const own = rules.filter(({ policy }) => policy !== "default");
   return (
     <>

@@ -17,12 +17,12 @@ import { aboutMount, typeText } from "../mounts/about.ts";
 import { isKv, valuesPath } from "./kv.ts";
 import { NewSecret } from "./new-secret.tsx";
 
-/** The right to write something in a mount. */
+/** The capability to write anything in a mount. */
 export function rightToWrite(mount: Mount): Right {
   return { at: valuesPath(mount, ""), to: ["write"] };
 }
 
-/** Where secrets are kept. A cubbyhole ends with the session. */
+/** Mounts for persistent secrets. A cubbyhole is deleted with its token. */
 export function keptMounts(): readonly Mount[] {
   return (mounts.value ?? []).filter(({ type }) => type === "kv");
 }
@@ -43,8 +43,8 @@ function useWritable(): readonly Mount[] {
 }
 
 /**
- * @param isForEngines false where an engine is enabled only to have a first one
- * @returns the buttons for the head of the screen, and the form that they open
+ * @param isForEngines false if only a first engine may be enabled here
+ * @returns the header buttons, and the form that they open
  */
 export function useCreation(isForEngines: boolean) {
   const [open, setOpen] = useState<"engine" | "secret" | undefined>(undefined);

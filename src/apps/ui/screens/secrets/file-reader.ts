@@ -1,11 +1,11 @@
-// Reads a chosen file of secrets. What reads the formats is a script of its own, loaded with the first file.
+// Reads a file of secrets. The parsers are a separate script, loaded on first use.
 import type { AmbiguousFile, ReadOptions, SecretFile } from "#lib/secret-files/secret-file.ts";
 import { fill, t } from "../../texts/texts.ts";
 
 /** Built from `lib/secret-files/read-secret-file.ts` (scripts/build/build-ui.ts). */
 const READER = "/ui/read-secret-file.js";
 
-/** By fault: what to do about it. */
+/** Advice for each fault. */
 const FAULTS = {
   "no text": t.notUtf8,
   "not valid": t.fileDamaged,

@@ -1,4 +1,4 @@
-// Imports the secrets of a file into a folder: first it shows what would be written.
+// Previews and imports a file of secrets into a folder.
 import { useState } from "preact/hooks";
 import type {
   AmbiguousFile,
@@ -48,7 +48,7 @@ export function ImportPanel({ mount, folder, onImported, onClose }: ImportPanelP
       setDecided(options);
       if (chosen !== file) setPassword("");
       const content = await readFile(chosen, { ...options, password: chosen === file ? password : "" });
-      // Whoever may not list the folder still overwrites nothing.
+      // Nothing is overwritten even if the user may not list the folder.
       const names = await listAll(mount, folder).catch(() => []);
       setPlan({ ...content, taken: new Set(names.map((name) => name.slice(folder.length))) });
     });

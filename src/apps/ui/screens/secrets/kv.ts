@@ -66,7 +66,7 @@ export async function readSecret(mount: Mount, path: string, version = 0): Promi
       method: "GET",
       path: valuesPath(mount, path),
       ...(version > 0 && { query: { version: String(version) } }),
-      // The cubbyhole is no engine for `vault kv`.
+      // `vault kv` does not support the cubbyhole.
       ...(mount.type === "kv" && { command: kvCommand(words, mount, path) }),
     }),
   );
@@ -106,7 +106,7 @@ export async function writeSecret(mount: Mount, path: string, data: JsonObject, 
   try {
     await send({ ...request, body: { data, options: { cas } }, isRepeatable: true });
   } catch (error) {
-    // The request may have been sent twice, so that the second one was refused.
+    // The request may have been sent twice, and the duplicate rejected.
     if (!isConflict(error) || !(await isStored(mount, path, { data, version: cas + 1 }))) throw error;
   }
 }

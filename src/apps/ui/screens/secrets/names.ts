@@ -41,7 +41,7 @@ export async function listPage(
 /** Folders that are read concurrently. */
 const CONCURRENT_REQUESTS = 6;
 
-/** Names per response: enough for few requests, and too few to block others of the server. */
+/** Names per response: few requests, yet none large enough to block the server. */
 const SCANNED = 20_000;
 
 interface Scan {

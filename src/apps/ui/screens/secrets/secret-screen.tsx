@@ -75,7 +75,7 @@ function useSecret({ mount, path }: SecretProps) {
   };
 }
 
-/** For the first screen, and for the search before anything is typed. */
+/** Records the visit for the home screen and the empty search. */
 function useVisit({ mount, path }: SecretProps, isThere: boolean, isMissing: boolean): void {
   useEffect(() => {
     if (isThere || isMissing) void recordVisit(mount.path + path, isThere);
@@ -182,7 +182,7 @@ export function SecretScreen({ mount, path }: SecretProps) {
       ) : (
         <Failure error={secret.error} />
       )}
-      {/* The new version itself shows it to others. */}
+      {/* Users with read access see the new version instead. */}
       {mayNotRead && isSaved && !isEditing && <Notice kind="good">{t.saved}</Notice>}
       {secret.isLoading && !secret.value && !secret.error && <Waiting />}
       {isMissing && !isEditing && <p class="empty">{t.noSecret}</p>}

@@ -31,7 +31,7 @@ interface Transfer {
   readonly withHistory: boolean;
 }
 
-/** Several at the same time, until the user cancels it. */
+/** Runs concurrently until done or canceled. */
 async function forEachWithProgress<T>(
   items: readonly T[],
   { signal, progress }: TransferOptions,
@@ -74,7 +74,7 @@ export async function transfer(
   if (left.length > 0) throw new Error(left.join(" "));
 }
 
-/** @returns the secrets that somebody has changed since they were copied, which are not deleted */
+/** @returns the secrets that changed after they were copied, which are not deleted */
 async function removeUnchanged(
   from: Mount,
   copied: ReadonlyMap<string, Secret>,
@@ -170,7 +170,7 @@ export interface Rejected {
 }
 
 interface ImportOptions extends TransferOptions {
-  /** Whether existing secrets get a new version. Otherwise they are refused. */
+  /** Whether existing secrets get a new version. Otherwise they are rejected. */
   readonly replaces: boolean;
 }
 

@@ -31,7 +31,9 @@ export function Versions({ mount, path, metadata, shown, onChange }: VersionsPro
   const { current, versions } = metadata;
   const listed = isWhole ? versions : versions.slice(0, MAX_SHOWN);
   const comparable = versions.filter((one) => !one.deleted && !one.isDestroyed).map((one) => one.number);
-  /** Compares the newest version with the one before, and others with the newest. A second click ends it. */
+  /**
+   * Compares the newest version with the previous one, and others with the newest. A second click closes it.
+   */
   const compare = (version: number): void => {
     const [to = version, previous = version] = comparable;
     const from = version === to ? previous : version;

@@ -1,5 +1,5 @@
-// The settings of an application that are not in use: the draft with a form for another change, and earlier
-// releases with author, time, and the way back to each.
+// An application's inactive settings: the editable draft, and earlier releases with author, time and
+// rollback.
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { listOf, numberOf, objectOf, textOf } from "../../api/json.ts";

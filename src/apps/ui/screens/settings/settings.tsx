@@ -70,7 +70,7 @@ export function Settings({ mount }: MountPageProps) {
   );
 }
 
-/** What programs receive. References to secrets are not resolved. */
+/** The values that applications receive. References to secrets are not resolved. */
 function EffectivePart({ mount, place, changes }: SettingsPartProps) {
   const { value, error, isLoading } = useLoaded(
     () => unless([404], dataAt(`${mount}data/${place}`, { query: { origins: "true", resolve: "false" } })),
@@ -96,7 +96,7 @@ function EffectivePart({ mount, place, changes }: SettingsPartProps) {
   );
 }
 
-/** Values that are not inherited have their own colour. */
+/** Values that are not inherited have a different color. */
 function Origin({ of, place }: { of: Readonly<Record<string, unknown>>; place: string }) {
   const from = [of.application, of.cluster, of.namespace].map(textOf).join("/");
   return (

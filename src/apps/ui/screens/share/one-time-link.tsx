@@ -1,5 +1,4 @@
-// One-time links: the form for a new one, and the screen that opens it. It is opened with a button, since
-// programs that create previews of links would use up the token.
+// Creates and opens one-time links. Opening takes a click, since link previews would consume the token.
 import { useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
 import { isObject, type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";

@@ -1,4 +1,4 @@
-// Initialises a cluster: the number of keys, the keys themselves, and unsealing the nodes.
+// Initializes a cluster: chooses the number of keys, shows them, and unseals the nodes.
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { textOf, textsOf } from "../../api/json.ts";
@@ -16,7 +16,7 @@ export interface NewKeys {
   /** Unseal keys, or recovery keys with auto-unseal. */
   readonly keys: readonly string[];
   readonly rootToken: string;
-  /** Whether the keys are encrypted with PGP, so that this page cannot use them. */
+  /** Whether the keys are PGP-encrypted, so that the web UI cannot use them. */
   readonly areEncrypted: boolean;
   readonly isTokenEncrypted: boolean;
   readonly hasAutoUnseal: boolean;

@@ -1,5 +1,5 @@
-// Whether nodes are initialised and unsealed: the one that the page uses, and all others while a screen shows
-// them. Unseal keys go to all of them.
+// Tracks whether nodes are initialized and unsealed: always the current node, and the others while a screen
+// shows them. Unseal keys go to all of them.
 import { useState } from "preact/hooks";
 import { apiPath, type Call, send } from "../../api/client.ts";
 import { numberOf, textOf } from "../../api/json.ts";
@@ -27,7 +27,7 @@ export const nodeState = new Store<NodeState | undefined>(undefined);
 /** A node that hangs is treated like one that is down. */
 const TIMEOUT_MS = 2500;
 
-/** @param at another node than the one that the page uses */
+/** @param at overrides the current node */
 async function fetchState(at: Pick<Call, "address"> = {}): Promise<NodeState> {
   const data = await dataAt("sys/seal-status", { token: "", limitMs: TIMEOUT_MS, ...at });
   return {
@@ -63,7 +63,7 @@ const POLL_MS = 2000;
 /** The state changes rarely. */
 const REFRESH_MS = 10_000;
 
-/** Runs while the page is open. */
+/** Runs while the web UI is open. */
 export async function watchNode(): Promise<void> {
   let learnedAtMs = Number.NEGATIVE_INFINITY;
   for (;;) {
@@ -80,7 +80,7 @@ export interface ObservedNode {
   readonly address: string;
   /** `undefined` if it does not respond to this browser. */
   readonly state: NodeState | undefined;
-  /** It responds, but not to pages of a node that has not joined its cluster yet. */
+  /** It responds, but not to the origin of a node that has not joined its cluster yet. */
   readonly isClosed?: boolean | undefined;
 }
 
@@ -92,7 +92,7 @@ async function observe(address: string): Promise<ObservedNode> {
   }
 }
 
-/** Whether there is a response at all, which the page may not read. */
+/** Whether the node responds at all, even if the browser hides the response. */
 async function isPublic(address: string): Promise<boolean> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   try {

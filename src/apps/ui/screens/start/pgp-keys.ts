@@ -2,7 +2,7 @@
 
 const ARMOUR = /-----BEGIN PGP PUBLIC KEY BLOCK-----[\s\S]*?-----END PGP PUBLIC KEY BLOCK-----/g;
 
-/** Takes armoured keys, or base64 between empty lines. The server expects base64 without armour. */
+/** Takes armored keys, or base64 separated by empty lines. The server expects base64 without armor. */
 export function pgpKeysOf(text: string): readonly string[] {
   const armoured = text.match(ARMOUR);
   const blocks = armoured ? armoured.map(withoutArmour) : text.split(/\n\s*\n/);

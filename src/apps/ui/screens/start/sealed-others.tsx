@@ -23,7 +23,7 @@ export function SealedOthers() {
   const home = useStore(nodeState);
   const waiting = nodes.filter(waitsForKeys);
   const [{ state } = { state: undefined }] = waiting;
-  // The page's own node has its own unseal screen.
+  // The current node has a separate unseal screen.
   if (!state || home?.isSealed) return null;
   const names = waiting.map(({ address }) => new URL(shownAddress(address)).host).join(", ");
   return (

@@ -28,9 +28,9 @@ const MAX_TOKENS = 1000;
 const ADMINISTRATOR = "administrator";
 
 /**
- * Whether anybody can administer the cluster without the root token. Permission to write policies is
- * sufficient for that.
- * @param methods auth methods for people
+ * Whether any user can administer the cluster without the root token. Permission to write policies is
+ * sufficient.
+ * @param methods interactive auth methods
  */
 async function hasAdministrator(methods: readonly Mount[]): Promise<boolean> {
   const { policies = [], createdAt = "" } = session.value ?? {};

@@ -11,7 +11,7 @@ type Reason =
   | "commandVersion2"
   | "nothingMounted";
 
-/** Thrown for lines that are not a command. The message is the name of a text of the page. */
+/** Thrown for an invalid command. The message is a UI text key. */
 export class CommandError extends Error {
   readonly reason: Reason;
   readonly values: Readonly<Record<string, string>>;
@@ -73,7 +73,7 @@ const KV_1_COMMANDS: readonly string[] = ["get", "put", "list", "delete"];
 const OPTIONS: readonly string[] = ["field", "wrap-ttl", "f", "force"];
 const KV_OPTIONS: readonly string[] = [...OPTIONS, "mount", "version", "versions", "cas"];
 const EXAMPLE = "read secret/data/app/db";
-/** Stands for a value in the commands that the page shows. */
+/** Stands for a value in displayed commands. */
 const PLACEHOLDER = "…";
 
 /** Splits like a shell: at spaces, except within quotes or after a backslash. */

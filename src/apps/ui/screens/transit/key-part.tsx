@@ -1,4 +1,4 @@
-// A transit key: its newest version, its rotation, and a text to encrypt, decrypt or sign with it.
+// A transit key: its latest version, rotation, and a form to encrypt, decrypt or sign.
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";

@@ -1,4 +1,4 @@
-// A storage of a cloud, read with the credentials that the old server has, or those of the operator.
+// Reads cloud storage with the old server's credentials or the operator's.
 import { setTimeout as delay } from "node:timers/promises";
 import { CloudAccount, type CredentialSource } from "#integrations/clouds/cloud-account.ts";
 import { type CloudContext, isAbsent, type ServiceCall } from "#integrations/clouds/service-call.ts";
@@ -8,7 +8,7 @@ import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import type { StorageAccess } from "./storage-settings.ts";
 
 const TIMEOUT_MS = 60_000;
-/** A table with little capacity is read with pauses. */
+/** Allows for throttling on a table with little capacity. */
 const PATIENCE_MS = 300_000;
 
 export class CloudService<Credentials> implements Disposable {
@@ -31,7 +31,7 @@ export class CloudService<Credentials> implements Disposable {
     return (await whileThrottled(repetition, () => this.#account.call(callWith))).bytes;
   }
 
-  /** `undefined`: the service does not know what the call names. @throws as `call` */
+  /** `undefined`: not found. @throws as `call` */
   async callUnlessAbsent(
     callWith: (credentials: Credentials) => ServiceCall,
   ): Promise<Uint8Array | undefined> {

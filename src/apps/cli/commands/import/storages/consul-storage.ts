@@ -1,4 +1,4 @@
-// `storage "consul"`: keys below a folder of Consul's (https://developer.hashicorp.com/consul/api-docs/kv).
+// `storage "consul"`: keys under a prefix (https://developer.hashicorp.com/consul/api-docs/kv).
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
 import { isJsonObject, objectOf } from "#lib/client/json-text.ts";
@@ -6,7 +6,7 @@ import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { JsonServer, rejection } from "./json-server.ts";
 import { type StorageAccess, stillRuns } from "./storage-settings.ts";
 
-/** Operations that a transaction of any version may have. */
+/** The transaction size that every Consul version allows. */
 const CONCURRENCY = 64;
 
 interface Result {
@@ -37,7 +37,7 @@ export function consulAddress({ settings, environment }: StorageAccess): string 
   return `${settings.get("scheme") ?? written ?? (usesTls ? "https" : "http")}://${place}`;
 }
 
-/** Consul lists without pages, so one folder is read at a time. */
+/** Consul does not paginate, so one prefix is listed at a time. */
 async function* keysBelow(server: JsonServer, folder: string): AsyncGenerator<string> {
   const response = await server.ask("GET", `${keyPath(folder)}?keys&separator=/`);
   if (response.status === 404) return;

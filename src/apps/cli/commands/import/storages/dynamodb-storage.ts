@@ -20,7 +20,7 @@ interface Item {
   readonly Key: { readonly S: string };
   /** Folders have none. */
   readonly Value?: { readonly B?: string };
-  /** Of a lock, in nanoseconds since 1970. */
+  /** Lock expiry in Unix nanoseconds. */
   readonly Expires?: { readonly N: string };
 }
 
@@ -29,7 +29,7 @@ interface Page {
   readonly LastEvaluatedKey?: object;
 }
 
-/** Where a DynamoDB record has no folder. */
+/** The `Path` of top-level records. */
 const TOP = " ";
 
 export async function* dynamodbEntries(access: StorageAccess): AsyncGenerator<VaultEntry> {

@@ -13,7 +13,7 @@ interface Pair {
   readonly value?: string;
 }
 
-/** All entries as they were at one moment. */
+/** Reads a consistent snapshot. */
 export async function* etcdEntries(access: StorageAccess): AsyncGenerator<VaultEntry> {
   const { settings, environment } = access;
   if (settings.has("discovery_srv") || environment.ETCD_DISCOVERY_SRV)

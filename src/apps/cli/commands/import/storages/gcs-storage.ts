@@ -15,7 +15,7 @@ interface Page {
 }
 
 const SCOPE = "https://www.googleapis.com/auth/devstorage.read_only";
-/** The active server of several writes it every five seconds. */
+/** With HA, the active server writes this every five seconds. */
 const LOCK = "core/lock";
 const LOCK_MS = 15_000;
 

@@ -1,4 +1,4 @@
-// A storage that answers with JSON over HTTP.
+// A storage backend with a JSON API over HTTP.
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
@@ -23,7 +23,7 @@ export class JsonServer implements Disposable {
   readonly #headers: readonly (readonly [name: string, value: string])[];
   #addresses: readonly ServerAddress[];
 
-  /** @param addresses of one cluster: whichever answers @throws TypeError for one that is none */
+  /** @param addresses of one cluster; any may respond @throws TypeError for an invalid one */
   constructor(
     { settings, environment }: StorageAccess,
     addresses: readonly string[],
@@ -42,7 +42,7 @@ export class JsonServer implements Disposable {
     });
   }
 
-  /** @throws TransportError when no server answers */
+  /** @throws TransportError if no server responds */
   async ask(
     method: string,
     target: string,
@@ -76,7 +76,7 @@ export class JsonServer implements Disposable {
   }
 }
 
-/** Refusals may be plain text. */
+/** Errors may be plain text. */
 function jsonIn(bytes: Uint8Array, asked: Parameters<typeof readJson>[1]): Json {
   try {
     return readJson(bytes, asked);

@@ -12,7 +12,7 @@ interface Row extends RowDataPacket {
   readonly vault_value: Uint8Array;
 }
 
-/** All entries as they were at one moment. */
+/** Reads a consistent snapshot. */
 export async function* mysqlEntries({ settings }: StorageAccess): AsyncGenerator<VaultEntry> {
   const table = [settings.get("database") ?? "vault", settings.get("table") ?? "vault"].map(quoted).join(".");
   const connection = await open(settings);
@@ -45,7 +45,7 @@ async function open(settings: StorageSettings): Promise<Connection> {
     stream: () => namedForMysql(connect(place), place.host),
     ...(ca && { ssl: { ca: trustAnchors(ca), verifyIdentity: true } }),
   });
-  // What ends a connection ends the query too, which reports it.
+  // The query reports connection errors.
   connection.on("error", () => {});
   return connection;
 }

@@ -1,4 +1,4 @@
-// Storages that have an object for each entry, as the buckets of clouds.
+// Storage backends with one object per entry, such as cloud buckets.
 import { withLostSlash } from "#sdk/vault-format/lost-slash.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 
@@ -13,7 +13,7 @@ const CONCURRENCY = 32;
 /** Larger than what any Vault writes. */
 export const MAX_OBJECT_BYTES = 512 * 1024 * 1024;
 
-/** @param prefix with a slash at its end, or empty */
+/** @param prefix with a trailing slash, or empty */
 export async function* objectEntries(reader: ObjectReader, prefix = ""): AsyncGenerator<VaultEntry> {
   for await (const names of reader.names(prefix)) {
     for (let at = 0; at < names.length; at += CONCURRENCY) {

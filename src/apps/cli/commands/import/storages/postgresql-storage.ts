@@ -13,14 +13,14 @@ interface Row {
   readonly value: Uint8Array;
 }
 
-/** Of Vault, and of OpenBao. */
+/** The defaults of Vault and OpenBao. */
 const TABLES = ["vault_kv_store", "openbao_kv_store"];
 
 /** Below the time that the new cluster waits for data, so that the error names the storage. */
 const CONNECT_TIMEOUT_MS = 15_000;
 const QUERY_TIMEOUT_MS = 45_000;
 
-/** All entries as they were at one moment. */
+/** Reads a consistent snapshot. */
 export async function* postgresqlEntries({
   settings,
   environment,
@@ -52,7 +52,7 @@ async function tableIn(client: Client, named: string | undefined): Promise<strin
   throw new Error(`the database has no table ${names.join(" or ")}`);
 }
 
-/** The first server that lets us in. */
+/** Returns the first successful connection. */
 async function open(words: ReadonlyMap<string, string>): Promise<Client> {
   const { Client } = await import("pg");
   const hosts = (words.get("host") || "localhost").split(",");
@@ -63,7 +63,7 @@ async function open(words: ReadonlyMap<string, string>): Promise<Client> {
   let failure: unknown;
   for (const config of configs.flat()) {
     const client = new Client(config);
-    // What ends a connection ends the query too, which reports it.
+    // The query reports connection errors.
     client.on("error", () => {});
     try {
       await client.connect();
@@ -93,7 +93,7 @@ async function configsFor(
     host,
     port,
     user: words.get("user"),
-    // The driver asks the environment and ~/.pgpass for what is missing.
+    // The driver falls back to the environment and ~/.pgpass.
     password: words.get("password"),
     database: words.get("dbname"),
     application_name: "coffer import",
@@ -108,7 +108,7 @@ async function configsFor(
     ssl: {
       ...(authority && trustOnly(authority)),
       ...(certificate && key && { cert: cleanPem(certificate), key: cleanPem(key) }),
-      // As in libpq: with an authority of its own, `require` checks the certificate too.
+      // As in libpq, `require` also verifies the certificate if a CA is configured.
       rejectUnauthorized: mode.startsWith("verify") || (mode === "require" && authority !== undefined),
       ...(mode !== "verify-full" && { checkServerIdentity: () => undefined }),
     },

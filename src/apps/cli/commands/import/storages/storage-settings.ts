@@ -1,4 +1,4 @@
-// The block `storage` of a Vault's configuration.
+// The `storage` block of a Vault configuration.
 import { readFile } from "node:fs/promises";
 import type { StanzaShape } from "#lib/config-reader/key-table.ts";
 import { readValues } from "#lib/config-reader/read-values.ts";
@@ -9,13 +9,13 @@ export type StorageSettings = ReadonlyMap<string, string>;
 
 export interface StorageAccess {
   readonly settings: StorageSettings;
-  /** Some settings come from variables, by the names that Vault knows. */
+  /** For settings that Vault reads from environment variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Tells the operator something that does not stop the import. */
   readonly warn: (line: string) => void;
 }
 
-/** As a server here would read the block. @throws Error that names the setting */
+/** Parses the block as a Coffer server would. @throws Error that names the setting */
 export function readSettings<Key extends string, Options>(
   { settings, environment }: StorageAccess,
   shape: StanzaShape<Key>,
@@ -26,7 +26,7 @@ export function readSettings<Key extends string, Options>(
   return options;
 }
 
-/** Rows or entries in memory at once. Most have a few hundred bytes, the largest a megabyte or two. */
+/** Entries per page. Most have a few hundred bytes, the largest a megabyte or two. */
 export const PAGE_ENTRIES = 100;
 
 /** @throws Error that names the setting */
@@ -38,7 +38,7 @@ export async function fileIn(settings: StorageSettings, name: string): Promise<U
   });
 }
 
-/** A warning for storages that cannot be read as of one moment. */
+/** The warning for backends without consistent reads. */
 export function stillRuns(storage: string): string {
   return `Warning! The old server is still running. ${storage} cannot provide a consistent copy of its data: stop the server before the final import.`;
 }
