@@ -175,8 +175,8 @@ export function namespaceFor(path: string): string {
 
 function urlOf({ method, path, query, address = "", at = namespaceFor(path) }: Call): string {
   const flag = method === "LIST" ? { list: "true" } : method === "SCAN" ? { scan: "true" } : {};
-  const call = new URLSearchParams({ ...flag, ...query }).toString();
-  return address + apiPath(at + path) + (call && `?${call}`);
+  const search = new URLSearchParams({ ...flag, ...query }).toString();
+  return address + apiPath(at + path) + (search && `?${search}`);
 }
 
 function responseOf(status: number, text: string): ApiResponse {
