@@ -12,7 +12,7 @@ function usable(reason: string, message: string): SourceResponse {
   return { data: undefined, resyncAfterMs: AGAIN_MS, outcome: { isSuccess: true, reason, message } };
 }
 
-/** Logs in, and keeps that login for the resources of the store. @throws Rejection, ApiError, TransportError */
+/** Logs in and keeps the login for the store's resources. @throws Rejection, ApiError, TransportError */
 export async function checkStore(
   { owner, open }: ResourceCall,
   sources: AccessSources,

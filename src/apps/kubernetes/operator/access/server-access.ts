@@ -54,7 +54,7 @@ interface SecretReference {
   readonly name: string;
 }
 
-/** @returns a Secret's fields, `undefined` for missing ones. @throws Rejection if the Secret does not exist */
+/** @returns a Secret's fields, `undefined` for missing ones. @throws Rejection if the Secret is absent */
 export async function secretFields(
   cluster: ClusterClient,
   { namespace, name }: SecretReference,
