@@ -90,10 +90,7 @@ export class BrokerProxy {
     return await listen(this.#server, { host, port });
   }
 
-  /**
-   * For new connections. @throws the TLS library's error when certificate and key do not fit; the old ones
-   * stay in use
-   */
+  /** Applies to new connections. @throws if certificate and key do not match; the old ones stay */
   setTls(tls: TlsOptions): void {
     if ("setSecureContext" in this.#server)
       (this.#server as SecureServer).setSecureContext(secureContextOf(tls));

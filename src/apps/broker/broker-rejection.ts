@@ -52,8 +52,7 @@ export function rejectionResponse(
   // Without it git does not send the credentials that it has.
   const asks = status === 401 && { "www-authenticate": 'Basic realm="Coffer broker"' };
   const isJson = headers.accept?.includes("json") ?? false;
-  // GitHub's clients show `message`, those of language models `error.message`, Vault's `errors`. Git shows
-  // plain text.
+  // GitHub clients show `message`, LLM clients `error.message`, Vault's `errors`, and git plain text.
   const body = isJson
     ? JSON.stringify({ message, error: { type: "coffer_broker", message }, errors: [message] })
     : message;

@@ -1,5 +1,4 @@
-// Forwards a request to a service's host: parses it, authorizes it, adds the credential, and redacts the
-// response.
+// Forwards a request to a service: parses and authorizes it, adds the credential, and redacts the response.
 import type { IncomingMessage } from "node:http";
 import { constants, type Http2ServerRequest } from "node:http2";
 import { withoutBrackets } from "#lib/base/host-port.ts";
@@ -133,8 +132,7 @@ export class Forwarder {
       const { status, contentType = "", headers, body } = this.#rejection(incoming, destination, error);
       leaveUnread(incoming, outgoing);
       outgoing.writeHead(status, { ...headers, "content-type": contentType });
-      // Node ends the stream with a separate frame, after which gRPC clients read the status only in
-      // trailers.
+      // Node ends the stream with a separate frame, so gRPC clients read the status only in trailers.
       if (headers?.["grpc-status"] !== undefined) outgoing.addTrailers(headers);
       outgoing.end(body);
     }
@@ -263,10 +261,7 @@ function isS3Part({ target, headers }: RequestHead, fillings: readonly Filling[]
   return isAws && /[?&]partNumber=\d/.test(target) && headers.range === undefined;
 }
 
-/**
- * An API may respond before it has read an upload. Over HTTP/2 the client then waits until the stream is
- * reset (RFC 9113 §8.1).
- */
+/** If an API responds before reading an upload, HTTP/2 clients wait for a stream reset (RFC 9113 §8.1). */
 function stopUploadAfterResponse(incoming: IncomingMessage): void {
   const { stream } = incoming as unknown as Partial<Http2ServerRequest>;
   // Node sends the response's last frame one turn after this event.

@@ -1,5 +1,4 @@
-// `coffer local`: runs a durable three-node test cluster from one directory, without configuration, and stops
-// its nodes on exit.
+// `coffer local`: runs a durable three-node test cluster from one directory, and stops its nodes on exit.
 
 import { readFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
@@ -111,7 +110,6 @@ async function keepRunning(server: LocalServer, isStopping: () => boolean): Prom
 
 interface StartedCluster {
   leader: LocalServer;
-  /** Whether the cluster was created by this start. */
   isNew: boolean;
 }
 
@@ -173,7 +171,6 @@ function parents(): string {
 
 interface RunningCluster {
   readonly leader: LocalNode;
-  /** Whether the cluster was created by this start. */
   readonly isNew: boolean;
   /** Whether the stored root token is valid. */
   readonly hasRootToken: boolean;

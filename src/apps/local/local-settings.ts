@@ -26,7 +26,6 @@ export interface LocalSettings {
 }
 
 export interface LocalOptions {
-  /** The directory for everything durable. */
   data: string;
   nodes: number;
   /** The port of the first node. Each further node uses the next port in steps of ten. */

@@ -56,10 +56,7 @@ function runningOf(pidPaths: readonly string[]): number[] {
   return pidPaths.map((path) => Number(readLine(path))).filter(isCofferProcess);
 }
 
-/**
- * Whether the process is running and belongs to Coffer, according to its title. Process IDs are reused, so
- * the one in a file may belong to another program.
- */
+/** Whether the process is running and has Coffer's title; its ID alone may have been reused. */
 function isCofferProcess(pid: number): boolean {
   if (!Number.isSafeInteger(pid) || pid <= 0) return false;
   return /\b(coffer|vault)\b/.test(commandOf(pid));

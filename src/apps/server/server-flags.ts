@@ -29,7 +29,7 @@ const FLAGS = {
 
 export interface ServerFlags {
   config: readonly string[];
-  /** By name, for the configuration: `log-level` and friends. */
+  /** Overrides of the configuration by name, such as `log-level`. */
   settings: Readonly<Record<string, string | undefined>>;
   dev: boolean;
   devRootTokenId: string | undefined;

@@ -89,7 +89,7 @@ export async function listAccessors(
   return found.flatMap((one) => one?.secretId.accessor ?? []);
 }
 
-/** Also one that has expired. */
+/** Includes expired ones. */
 export function secretIdAt(storage: ReadStorageView, key: string): SecretId | undefined {
   return storage.read(secretIdRecord, key);
 }

@@ -1,5 +1,4 @@
-// Validates a client's signed GetCallerIdentity request for STS. The client cannot choose another address,
-// method or parameters.
+// Validates a client's signed GetCallerIdentity request. Other addresses, methods or parameters are rejected.
 import { decodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { addressOf } from "#sdk/framework/web-address.ts";

@@ -179,10 +179,7 @@ interface Views {
   readonly credentials: ReadCredentials;
 }
 
-/**
- * The configuration with the current secret: the configured one, or that from rotate-root.
- * @throws VaultError invalid_request if there is none
- */
+/** With the current secret, configured or from rotate-root. @throws VaultError invalid_request if none */
 export function currentConfig({ cachedStorage, credentials }: Views): Config {
   const config = requireConfig(cachedStorage);
   const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);

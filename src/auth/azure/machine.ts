@@ -10,7 +10,7 @@ import { CredentialError } from "#sdk/framework/secret-location.ts";
 import type { AzureLogin, Config } from "./config.ts";
 import type { Bounds } from "./role.ts";
 
-/** As the client names it. */
+/** The machine as the client names it. */
 export interface NamedMachine {
   readonly subscription: string;
   readonly group: string;

@@ -20,7 +20,6 @@ const PARTS_AT_ONCE = 8;
 /** The thread yields after this many numbers. */
 const NUMBERS_AT_ONCE = 10_000;
 
-/** Where the numbers are. */
 export interface SerialParts {
   /** Bytes of each number. */
   readonly width: number;

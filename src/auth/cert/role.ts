@@ -30,7 +30,7 @@ export const CONSTRAINT_FIELDS = {
   ),
 };
 
-/** All but the first have an effect only while that is true. */
+/** The others apply only if the first is true. */
 export const OCSP_FIELDS = {
   ocsp_enabled: narrowing(boolean("Check the certificate with OCSP at each login and renewal.")),
   ocsp_ca_certificates: text("PEM of additional CAs that sign OCSP responses."),

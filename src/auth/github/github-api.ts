@@ -110,10 +110,7 @@ export class GithubApi {
   }
 }
 
-/**
- * How long GitHub's rate limit lasts; `undefined`: the error has another cause
- * (docs.github.com/rest/using-the-rest-api).
- */
+/** `undefined` if the error is not a rate limit (docs.github.com/rest/using-the-rest-api). */
 function rateLimitSeconds({ status, headers }: EgressExchangeResponse, message: string): number | undefined {
   const wanted = Number(headers["retry-after"]);
   const isSpent = headers["x-ratelimit-remaining"] === "0";

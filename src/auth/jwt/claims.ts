@@ -1,4 +1,4 @@
-// Claims of a token, and what a role demands of them. Reasons name claims, never their values.
+// Matches a token's claims against a role. Reasons name claims, never their values.
 
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { MatchBudget } from "#lib/base/match-budget.ts";

@@ -12,7 +12,7 @@ export interface JwtConfig {
   jwksCaPem: string;
   /** Several providers in place of one. Absent: none. */
   jwksPairs?: readonly KeySetPlace[];
-  /** None: all that are safe. */
+  /** Empty: all safe algorithms. */
   algorithms: readonly string[];
   boundIssuer: string;
   defaultRole: string;

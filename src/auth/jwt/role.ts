@@ -1,4 +1,4 @@
-// auth/<mount>/role: which tokens of the provider, or which of its users, get which tokens of the server.
+// auth/<mount>/role: maps the provider's tokens or users to Coffer tokens.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
@@ -242,7 +242,7 @@ export interface Jwt {
   /** Those of several, if it names them. */
   readonly keysOfSeveral: KeySets;
   readonly provider: Provider;
-  /** Requests to the provider for logins by browser. */
+  /** Caches provider responses across the attempts of a browser login. */
   readonly asked: OncePerRequest;
   readonly logger: Logger;
   readonly wallMs: () => number;

@@ -44,9 +44,7 @@ export class ClusterApi {
     this.#options = options;
   }
 
-  /**
-   * @returns the parsed answer. @throws VaultError permission_denied, upstream_failed; the log has the reason
-   */
+  /** @returns the parsed response. @throws VaultError permission_denied, upstream_failed (logged) */
   async call(method: EgressRequest["method"], path: string, body?: object): Promise<unknown> {
     const { egress, rejections, config, role } = this.#options;
     const { token, source } = await this.#bearer();

@@ -104,6 +104,6 @@ function saveConfig(
 export interface Kubernetes {
   readonly egress: Egress;
   readonly rejections: RejectionLog;
-  /** Reviews of tokens that the cluster was asked for. */
+  /** Caches TokenReviews across the attempts of one request. */
   readonly asked: OncePerRequest;
 }

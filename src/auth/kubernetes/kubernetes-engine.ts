@@ -37,7 +37,6 @@ const loginPath = definePath<Kubernetes>()(loginFields, {
   operations: { update: writes(login, { summary: "Log in." }) },
 });
 
-/** A login: its token, and the role that it asks for. */
 interface Login {
   readonly config: ClusterConfig;
   readonly role: Role;
@@ -88,10 +87,7 @@ export const kubernetesEngine = defineEngine<Kubernetes>({
   renew: renewLogin,
 });
 
-/**
- * auth/<mount>/login. The cluster reviews the token before the role's bindings are checked, so that a forged
- * token cannot probe them.
- */
+/** auth/<mount>/login. TokenReview comes first, so that a forged token cannot probe a role's bindings. */
 async function login(kubernetes: Kubernetes, call: WriteCall<typeof loginFields>): Promise<Response> {
   const { storage, request } = call;
   const roleName = (call.fields.role ?? "").toLowerCase();

@@ -97,7 +97,7 @@ function aliasSource(given: string): "serviceaccount_uid" | "serviceaccount_name
 }
 
 async function requireBindings({ accountNames, namespaces, namespaceSelector }: Role): Promise<void> {
-  // Vault's words.
+  // Vault's messages.
   if (accountNames.length === 0) throwInvalidRequest('"bound_service_account_names" can not be empty');
   if (namespaces.length === 0 && namespaceSelector === "") {
     throwInvalidRequest(

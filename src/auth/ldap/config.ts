@@ -48,7 +48,7 @@ export function readConfig(cachedStorage: ReadStorageView): Config | undefined {
   return cachedStorage.read(configRecord, CONFIG);
 }
 
-/** @param lower the name at the end of the path, in lower case. @returns the name that counts here */
+/** @param lower the path's last segment, in lowercase. @returns the normalized name */
 export function nameIn(cachedStorage: ReadStorageView, request: { path: string }, lower: string): string {
   const isAsWritten = readConfig(cachedStorage)?.directory.case_sensitive_names === true;
   return isAsWritten ? nameAsWritten(request, lower) : lower;
@@ -121,6 +121,6 @@ export interface Ldap {
   readonly egress: Egress;
   readonly makePassword: MountContext["makePassword"];
   readonly logger: Logger;
-  /** Users that the directory was asked for. */
+  /** Caches directory lookups across the attempts of one request. */
   readonly asked: OncePerRequest;
 }

@@ -35,7 +35,7 @@ export const policyPaths: readonly AnyPath<Ldap>[] = [
     namesPath<Ldap>({
       pattern: folder,
       summary: `Names of ${folder} with policies.`,
-      // A slash belongs to a name as any letter does.
+      // Names may contain slashes.
       list: ({ storage, fields }) => scanNames(storage, `${folder}/`, fields),
     }),
   ),

@@ -96,7 +96,7 @@ export class CloudAccount<C> {
     }
   }
 
-  /** Adopts other credentials. */
+  /** Replaces the source of credentials. */
   reload(source: CredentialSource<C>): void {
     this.#source = source;
     this.#held = undefined;

@@ -9,7 +9,7 @@ import {
   type EgressExchangeResponse,
 } from "#sdk/logical/egress.ts";
 
-/** The surroundings of calls. The context of a mount has them all. */
+/** What cloud calls need. A mount's context provides it. */
 export interface CloudContext {
   readonly egress: EgressExchange;
   readonly pause: Pause;
@@ -62,9 +62,7 @@ export interface ServiceCall {
   readonly request: (nowMs: number) => Promise<EgressExchangeRequest>;
   /** `undefined` if the response is not an error. */
   readonly rejectionOf: (response: EgressExchangeResponse) => ServiceRejection | undefined;
-  /**
-   * Whether the call is idempotent. Others are retried only if the service has certainly not executed them.
-   */
+  /** Whether it is idempotent. Other calls are retried only if they were certainly not executed. */
   readonly isRepeatable: boolean;
   /** Whether an error is transient although its status does not say so. */
   readonly mayPass?: (rejection: ServiceRejection) => boolean;

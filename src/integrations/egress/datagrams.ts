@@ -54,8 +54,7 @@ async function ask(
     shareMs,
   );
   try {
-    // Only datagrams of this server reach a connected socket. Node tells its callback alone that there is no
-    // way to the server.
+    // A connected socket receives only this server's datagrams. Only the callback reports a missing route.
     socket.connect(port, address, (error?: Error) => (error ? failed(error) : send()));
     return await promise;
   } finally {

@@ -16,9 +16,8 @@ import {
 } from "#sdk/logical/egress.ts";
 
 /**
- * Results of a bind that speak of name and password (RFC 4511 appendix A): constraintViolation (too many
- * wrong ones before), noSuchObject, invalidDNSyntax, inappropriateAuthentication (the account has no
- * password), invalidCredentials.
+ * Bind results that mean invalid credentials (RFC 4511 appendix A): constraintViolation (too many failures),
+ * noSuchObject, invalidDNSyntax, inappropriateAuthentication (no password), invalidCredentials.
  */
 const WRONG: readonly number[] = [19, 32, 34, 48, 49];
 /** insufficientAccessRights, unwillingToPerform: said of accounts that are disabled or have expired. */
@@ -112,7 +111,7 @@ class DirectoryConnection implements Directory {
       this.#client.search(base, {
         scope: scope === "entry" ? "base" : "sub",
         filter,
-        // That of the server. The package's own is 10 s.
+        // Uses the server's limit; the package's default is 10 s.
         timeLimit: 0,
         attributes: [...attributes],
         explicitBufferAttributes: [...binary],
@@ -201,7 +200,7 @@ class DirectoryConnection implements Directory {
     this.#socket?.destroy();
   }
 
-  /** The library connects again automatically, then without StartTLS: a password would go in clear. */
+  /** The library would reconnect without StartTLS, and send a password in clear text. */
   #first<S extends Socket>(open: () => S): S {
     if (this.#socket) throw new Error("the connection was lost");
     const socket = open();

@@ -75,14 +75,14 @@ const TIMEOUT_MS = 10_000;
 /** Local services respond immediately, or do not exist. */
 const NEARBY_TIMEOUT_MS = 1000;
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
-/** To one server. Further requests wait for their turn. */
+/** Per server. Further requests wait. */
 const MAX_CONNECTIONS = 64;
 const MAX_WAITING = 2048;
 const IDLE_MS = 30_000;
 const MAX_REDIRECTS = 3;
 /** Some providers' firewalls block requests without it. */
 const USER_AGENT = `Coffer/${COFFER_VERSION}`;
-/** Certificates of a mount change rarely: older pools are given up. */
+/** A mount's certificates rarely change, so older pools are evicted. */
 const MAX_POOLS = 4;
 const NO_PROXY: ProxySettings = {};
 
@@ -268,9 +268,7 @@ function isOnAnotherHost(hostname: string, namedBy: string | undefined): boolean
   return namedBy !== undefined && (namedBy === "" || new URL(namedBy).hostname !== hostname);
 }
 
-/**
- * A response must not choose the server: it could name one that only this node reaches. @throws EgressError
- */
+/** A response must not choose the server: it could name an internal one. @throws EgressError */
 function redirectTarget({ method }: EgressExchangeRequest, from: string, location: string): string {
   const { origin } = new URL(from);
   const target = URL.canParse(location, from) ? new URL(location, from) : undefined;

@@ -27,7 +27,7 @@ const MAKE_MS = 120_000;
 const START_MS = 20_000;
 const IDLE_MS = 300_000;
 const MAX_WAITING = 1000;
-/** Ours, and those that change how Node starts. All others may be the vendor's. */
+/** Coffer's variables and those that affect Node's startup. Any other may be the vendor's. */
 const NOT_INHERITED = /^(VAULT|BAO|COFFER|NODE)_/;
 /** Preloaded for the server (bin/coffer). Vendors have tried their libraries with the system's own malloc. */
 const FOR_SERVERS = /\/libjemalloc\.so/;

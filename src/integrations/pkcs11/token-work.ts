@@ -55,10 +55,7 @@ export interface TokenOperations {
   /** Generates a key that never leaves the token. @returns false if the label already has such a key */
   make(wanted: { readonly label: string; readonly key: NewKey }): boolean;
   publicKey(key: KeyAddress): PublicJwk;
-  /**
-   * A signature of ECDSA is r ‖ s. Signatures are made of digests. An IV that the token chose follows the GCM
-   * tag.
-   */
+  /** Signs digests; an ECDSA signature is r ‖ s. An IV that the token chose follows the GCM tag. */
   use(use: KeyUse): Uint8Array;
 }
 

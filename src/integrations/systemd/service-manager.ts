@@ -1,5 +1,4 @@
-// Reports the server's state to systemd, for units with Type=notify or notify-reload: sd_notify(3). Without
-// NOTIFY_SOCKET nothing is sent.
+// Implements sd_notify(3) for units with Type=notify or notify-reload. Without NOTIFY_SOCKET it does nothing.
 import type { Logger } from "#lib/base/logger.ts";
 import { sendUnixDatagram } from "./unix-datagram.ts";
 

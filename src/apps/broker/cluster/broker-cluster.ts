@@ -11,7 +11,7 @@ export interface Program {
   readonly address: string;
 }
 
-/** Where a program puts the placeholder, and the proxy the credential. */
+/** Where the client puts the placeholder, and the proxy the credential. */
 export type Place = "header" | "basic" | "query" | "path" | "aws";
 
 export interface Service extends RequestRules {
@@ -51,7 +51,7 @@ export interface Use {
   readonly hasOverride?: boolean;
 }
 
-/** All throw BrokerRejection with a text for the program. */
+/** Every method throws BrokerRejection with a message for the client. */
 export type OnWait = (reason: BrokerRejection) => void;
 
 export interface BrokerCluster {

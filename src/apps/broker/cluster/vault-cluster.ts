@@ -101,9 +101,7 @@ export class VaultCluster implements BrokerCluster {
     };
   }
 
-  /**
-   * All calls are safe to retry, even if a lost leader has already recorded the use. @throws BrokerRejection
-   */
+  /** Safe to retry, even if a lost leader has already recorded the use. @throws BrokerRejection */
   async #ask(path: string, json: JsonObject, isRepeated = false): Promise<JsonObject> {
     const { client, mount } = this.#options;
     try {

@@ -30,10 +30,7 @@ export function overrideIn({ target, headers }: RequestHead): string | undefined
     : undefined;
 }
 
-/**
- * @param services those of the request's host
- * @returns those whose placeholders it contains; some APIs take two keys. @throws BrokerRejection
- */
+/** The host's services whose placeholders the request has; some APIs take two. @throws BrokerRejection */
 export function chooseServices(services: readonly Service[], head: RequestHead): readonly Service[] {
   const chosen = services.filter((service) => holdsPlaceholder(head, service));
   if (chosen.length === 0) throw missingPlaceholder(services, head);

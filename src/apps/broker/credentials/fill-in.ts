@@ -6,7 +6,7 @@ import type { Credential, Service } from "../cluster/broker-cluster.ts";
 import { type RequestHead, withCredential } from "./place-credential.ts";
 import { resigned, signsWholeBody } from "./sign-aws-request.ts";
 
-/** What a service adds. */
+/** The credential that a service adds. */
 export interface Filling {
   readonly service: Service;
   readonly credential: Credential;

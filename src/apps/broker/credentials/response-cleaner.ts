@@ -88,9 +88,7 @@ export class ResponseCleaner {
     return new ResponseCleaner(lowercase).text(name) !== name;
   }
 
-  /**
-   * @returns a function that takes a body chunk by chunk, and tells whether a chunk completes a credential
-   */
+  /** @returns a function that takes a body in chunks, and reports whether one completes a credential */
   finder(): (chunk: Buffer) => boolean {
     let rest: Buffer = Buffer.alloc(0);
     return (chunk) => {

@@ -11,10 +11,7 @@ export function signsWholeBody({ headers }: RequestHead): boolean {
   return headers["x-amz-content-sha256"] === undefined;
 }
 
-/**
- * @param body only if `signsWholeBody`. @returns the headers. @throws BrokerRejection for a signature of
- * another kind
- */
+/** @param body only if `signsWholeBody`. @returns headers. @throws BrokerRejection for other signatures */
 export async function resigned(
   { method, target, headers }: RequestHead,
   { origin, body }: { readonly origin: string; readonly body: Uint8Array | undefined },

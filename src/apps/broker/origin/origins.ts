@@ -21,7 +21,7 @@ export interface OriginOptions {
   readonly proxy: ProxySettings;
 }
 
-/** Whose connections are used, and which private networks they may reach. */
+/** Selects the connection pool, and the private networks that it may reach. */
 export interface Owner {
   readonly name: string;
   readonly networks: readonly string[];
@@ -64,7 +64,7 @@ export class Origins {
     });
   }
 
-  /** A connection on which nothing is read. @throws BrokerRejection */
+  /** Opens a raw tunnel. @throws BrokerRejection */
   async dial(target: Target, networks: readonly string[]): Promise<Duplex> {
     const access = accessTo(networks);
     access.require(target.host);

@@ -30,7 +30,7 @@ const REMOVED = [
   ...["VAULT_TOKEN", "BAO_TOKEN", "ALL_PROXY", "all_proxy"],
   ...["COFFER_PROGRAM", "NODE_COMPILE_CACHE", "MALLOC_ARENA_MAX", "GLIBC_TUNABLES"],
 ];
-/** They do not fit the placeholders. */
+/** They would not match the placeholders. */
 const REMOVED_FOR_AWS = ["AWS_SESSION_TOKEN", "AWS_SECURITY_TOKEN", "AWS_PROFILE"];
 
 /** @param environment the user's */

@@ -18,10 +18,7 @@ export async function isOfSameUser({
   return user === own || user === ROOT;
 }
 
-/**
- * Reads proc_net_tcp(5): `0: 0100007F:1F90 0100007F:D2A4 01 … uid`. @param table of this machine's
- * connections
- */
+/** Parses the connection table of proc_net_tcp(5): `0: 0100007F:1F90 0100007F:D2A4 01 … uid`. */
 export function userOf(
   table: string,
   { port, peerPort }: { port: number; peerPort: number },

@@ -1,5 +1,4 @@
-// The progress of a migration, so that a rerun does not read or write a large state twice. The data stays
-// encrypted.
+// Keeps a migration's progress, still encrypted, so that a rerun does not read or write a large state twice.
 import {
   appendFileSync,
   existsSync,

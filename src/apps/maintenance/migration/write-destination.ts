@@ -24,7 +24,7 @@ function newCluster() {
   return { clusterId: randomUuid(), lineageId: randomUuid() };
 }
 
-/** @throws Error when there is a cluster already */
+/** @throws Error if it already holds a cluster */
 export async function requireEmptyStore(store: SharedStore): Promise<void> {
   if ((await store.get(LEASE_KEY)) !== undefined) throw new Error("it already contains a cluster");
 }

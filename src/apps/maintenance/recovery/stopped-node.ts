@@ -70,10 +70,7 @@ export class StoppedNode implements AsyncDisposable {
     return this.#parts.file.record;
   }
 
-  /**
-   * Term and index of the last entry. Of several nodes, the one with the latest term, then the highest index,
-   * holds the most data.
-   */
+  /** The last entry. The node with the latest term, then the highest index, holds the most data. */
   get end(): { readonly term: number; readonly index: number } {
     const { state } = this.#parts.log;
     return { term: state.term(state.lastIndex) ?? 0, index: state.lastIndex };
@@ -105,11 +102,9 @@ export class StoppedNode implements AsyncDisposable {
     const { file, log, membership } = this.#parts;
     const { incarnation, cluster } = file.record;
     assert(cluster !== undefined, "a node without a cluster has no quorum to lose");
-    // Written first: if this process stops before the log is written, the node has no quorum and no peers,
-    // and the command can run again.
+    // Written first: after a crash, the node has no quorum and no peers, and the command can run again.
     const { introduction: _, isRemoved: __, halt: ___, leadsFrom: ____, ...kept } = file.record;
-    // Without the root key, the succession of cluster epochs cannot be signed: former members are rejected
-    // and stay unchanged.
+    // Without the root key, the new epoch cannot be signed: former members are rejected and unchanged.
     const recoveredFrom = [...(cluster.recoveredFrom ?? []), cluster.lineageId];
     file.replace({
       ...kept,

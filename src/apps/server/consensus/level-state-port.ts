@@ -103,7 +103,7 @@ export interface LevelStatePortOptions {
   readonly restore: (entry: RestoreEntry) => Promise<StateMachine>;
   /** Runs the node's turn. Called after each callback. */
   readonly work: () => void;
-  /** For the metrics. */
+  /** Records a write for the metrics. */
   readonly written: (tookMs: number) => void;
   /** The store or a callback failed: the thread must stop. */
   readonly fail: (error: unknown) => void;
@@ -221,7 +221,6 @@ async function compareAll(tables: TableCheck | undefined): Promise<boolean> {
   }
 }
 
-/** The disk of the data directory, as the state store needs to know it. */
 export interface DiskView {
   readonly dataDirectory: string;
   room(): DiskSpaceLevel;

@@ -133,10 +133,7 @@ export class LineageChanges {
     if (!this.isHalted) await this.#options.run();
   }
 
-  /**
-   * Makes this node the first member of the new, already recorded epoch.
-   * @param changes base64; written with the membership changes
-   */
+  /** Starts the new, already recorded epoch. @param changes base64; written with the membership's */
   async lead(changes: string): Promise<void> {
     const { source, threads, cluster, run } = this.#options;
     await source.becomeSoleVoter(Uint8Array.fromBase64(changes));
@@ -304,10 +301,7 @@ function numberOf({ kind }: Halt): number {
   return kind === "follows" || kind === "rival" ? 2 : 1;
 }
 
-/**
- * Called before log and state are opened.
- * @returns whether the state belongs to a new epoch, so that the log must be reset
- */
+/** Runs before log and state open. @returns whether the state is of a new epoch, and needs a new log */
 export async function finishReplacement(dataDirectory: string, halt: Halt | undefined): Promise<boolean> {
   const isReplaced = halt?.kind === "follows" && halt.state === basename(stateDirectory(dataDirectory));
   if (isReplaced) await rm(join(dataDirectory, "log"), { recursive: true, force: true });

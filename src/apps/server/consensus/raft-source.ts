@@ -264,10 +264,7 @@ interface LogWorker {
   close(): Promise<void>;
 }
 
-/**
- * Resolves when the log is open. Errors go to `fail`.
- * @param onGroup called after all waiters of a group of entries are notified
- */
+/** Opens the log; errors go to `fail`. @param onGroup called after a group's waiters are notified */
 async function openLog(
   { dataDirectory, isWhole, fail }: RaftSourceOptions,
   onGroup: (timing: GroupTiming) => void,

@@ -3,10 +3,7 @@ import type { NodeStatus } from "#storage/shared/node-status.ts";
 
 export interface TickerOptions {
   readonly status: Pick<NodeStatus, "announcements" | "changed">;
-  /**
-   * Called in the event loop's check phase, so that waiting messages are received before the clock is read.
-   * `everyMs`: since the last tick
-   */
+  /** Runs in the check phase, so that pending messages arrive first. `everyMs`: since the last tick */
   readonly tick: (everyMs: number) => void;
 }
 

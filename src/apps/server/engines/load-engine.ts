@@ -11,9 +11,7 @@ export function listed(file: string, known: Omit<ListedEngine, "load">): ListedE
   return { ...known, load: () => loadEngine(file, known) };
 }
 
-/**
- * The bundle (scripts/build/bundle.ts) keeps the source directories, but names the engine files differently.
- */
+/** The bundle (scripts/build/bundle.ts) keeps the source directories, but renames the engine files. */
 function loadEngine(file: string, { kind, type }: Omit<ListedEngine, "load">): AnyEngine {
   const module: Record<string, Partial<AnyEngine>> = load(`../../../${file}${extname(import.meta.url)}`);
   const engine = Object.values(module).find((one) => one.kind === kind && one.type === type);

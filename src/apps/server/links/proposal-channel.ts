@@ -35,9 +35,7 @@ const MAX_WAITING = 8192;
 const FOLLOWER_WAIT_MS = 1000;
 /** A batch of this size is sent immediately, so that both threads work in parallel. */
 const PROPOSALS_AT_ONCE = 8;
-/**
- * The largest entry that `extraBytes` permits. It is encrypted without yielding, and must fit the Raft log.
- */
+/** The largest entry that `extraBytes` permits: it is encrypted without yielding, and must fit the log. */
 const MAX_EXTENDED_BYTES = 4 * 1024 * 1024;
 
 export interface RequestProposalsOptions {
@@ -46,10 +44,7 @@ export interface RequestProposalsOptions {
   maxEntryBytes: number;
 }
 
-/**
- * The request thread's end of the channel. All proposals of one turn go out in a few transferred buffers, and
- * their outcomes come back together.
- */
+/** The request thread's end: batches a turn's proposals into transferred buffers, and gets outcomes. */
 export class RequestProposals implements Consensus {
   readonly #options: RequestProposalsOptions;
   readonly #batch = new ProposalBatch();
@@ -189,10 +184,7 @@ interface Waiting {
   readonly patience: NodeJS.Timeout | undefined;
 }
 
-/**
- * Whether reads are linearizable from now on. Those of one turn share a query, and its response also applies
- * to all earlier ones.
- */
+/** Checks that reads are linearizable. A turn's reads share a query, which also resolves earlier ones. */
 class ReadGateQueries {
   readonly #limitMs: number | undefined;
   readonly #waiting = new Map<number, Waiting>();

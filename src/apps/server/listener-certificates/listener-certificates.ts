@@ -28,10 +28,7 @@ const SPREAD = 1 / 20;
 /** If less than this part of its life remains, a failed renewal is an error. */
 const URGENT_AT = 5 / 6;
 
-/**
- * Why the certificate must be replaced now; `undefined`: not yet.
- * @param spread 0 to 1, so that not all nodes renew at once
- */
+/** Why it must be renewed now, if it must. @param spread 0 to 1; staggers the nodes' renewals */
 export function renewalReason(
   current: ListenerCertificate,
   required: RequiredCertificate,

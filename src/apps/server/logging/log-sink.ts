@@ -12,10 +12,7 @@ const CHANNEL = "coffer-log";
 const MAX_LINES = 2000;
 const SECOND_MS = 1000;
 
-/**
- * Sends log lines to the monitors on all threads. It opens its channel with the first line that a monitor
- * wants, and reports when it drops lines.
- */
+/** Sends log lines to the monitors on all threads, over a lazily opened channel. Reports dropped lines. */
 class LogTap {
   #channel: BroadcastChannel | undefined;
   #secondMs = 0;
@@ -53,7 +50,7 @@ export function listenToLog(hear: (line: LogLine) => void): () => void {
 
 export interface LogSinkOptions {
   format: LogFormat;
-  /** Written in addition. */
+  /** Written in addition to standard error. */
   file?: LogFile | undefined;
   /** Shared by all threads. SIGHUP and sys/loggers change them. */
   levels: LogLevels;

@@ -36,7 +36,7 @@ const START_WAIT_MS = 3000;
 const SHARES: SealBackend = { name: "shamir", failingForMs: undefined, isDisabled: false };
 
 export class NodeSeal {
-  /** `undefined`: operators unseal with key shares. */
+  /** `undefined`: Shamir seal. */
   readonly seal: SealSet | undefined;
   /** Moves the root key from another seal to this one, once operators have entered that seal's keys. */
   readonly migration: SealMigration;

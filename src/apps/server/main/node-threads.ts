@@ -1,5 +1,4 @@
-// Starts, connects and stops the threads of a node, and broadcasts calls to the request threads. If a thread
-// exits unexpectedly, so does the process.
+// Starts, connects, calls and stops a node's threads. If one exits unexpectedly, so does the process.
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import type { Initialization } from "#core/sealing/initialize.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
@@ -26,7 +25,6 @@ export interface NodeThreadsOptions extends RequestThreadInput {
 }
 
 export interface ServeOptions {
-  /** The calls that request threads may make. */
   readonly methods: MainMethods;
   /** Everything is ready but no port is open, so that clients find a node that unseals itself unsealed. */
   readonly beforeListening: () => Promise<void>;
@@ -79,10 +77,7 @@ export class NodeThreads {
     this.#load(0);
   }
 
-  /**
-   * Settles when the consensus thread has opened the state, which this thread then opens too.
-   * @throws when the data cannot be opened
-   */
+  /** Waits for the consensus thread to open the state, then opens it here. @throws if that fails */
   async openState<T>(open: () => Promise<T>): Promise<T> {
     await Promise.race([this.#consensus.ready, this.#failedStart.promise]);
     this.#loading[0]?.thread.worker.postMessage("open");

@@ -1,5 +1,4 @@
-// The server as a process of the operating system: it checks its ports, writes its pid file, and lowers its
-// priority when it stops.
+// Process-level duties: checks the ports, writes the PID file, and lowers the priority during shutdown.
 import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { constants, setPriority } from "node:os";
@@ -43,10 +42,7 @@ function placeOf({ host, port }: Address): string {
   return `${host === "" ? "*" : host}:${port}`;
 }
 
-/**
- * Writes the process id for a supervisor. @returns a function that deletes the file. @throws the system's
- * error
- */
+/** Writes the PID file. @returns a function that deletes it. @throws the system's error */
 export function writePidFile(path: string | undefined): () => void {
   if (path === undefined) return () => {};
   writeFileSync(path, `${process.pid}\n`, { mode: 0o644 });

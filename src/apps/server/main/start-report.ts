@@ -1,5 +1,4 @@
-// Messages for the operator: the banner of a start, what a new or sealed node waits for, when it serves, and
-// what a reload changed.
+// Operator messages: the startup banner, what the node waits for, when it serves, and what a reload changed.
 
 import type { ListenerOptions } from "#config/listener.ts";
 import type { ServerConfig } from "#config/server-config.ts";

@@ -1,5 +1,4 @@
-// The requests that this thread is serving. Those that complete within one event loop turn cannot be
-// observed, so they are not recorded.
+// This thread's in-flight requests. Synchronous ones cannot be observed, so they are not recorded.
 import { ChurnMap } from "#lib/base/churn-map.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";

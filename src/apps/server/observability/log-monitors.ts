@@ -49,7 +49,7 @@ export class LogMonitors {
     return monitor.stream;
   }
 
-  /** The node stops. */
+  /** Called when the node stops. */
   close(): void {
     for (const monitor of this.#open) monitor.end();
   }

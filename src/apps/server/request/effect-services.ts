@@ -32,7 +32,7 @@ export interface EffectCollaborators {
   jobs: JobService;
   /** The id of this node's cluster, which a restore does not change. `undefined`: not known yet. */
   clusterId(): string | undefined;
-  /** The same, measured. */
+  /** Wraps the runner with metrics. */
   measuring?(externalCalls: ExternalCallRunner): ExternalCallRunner;
 }
 

@@ -1,5 +1,4 @@
-// Starts key threads on demand for RSA keys, bcrypt hashes and audit log searches, and stops idle ones, since
-// each takes several megabytes.
+// Starts key threads for RSA keys, bcrypt and audit log searches, and stops idle ones to save memory.
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import type { LogFindings } from "#core/activity/found-events.ts";

@@ -48,10 +48,7 @@ export class ListenerAccess {
     this.#openings = openingsOf(access);
   }
 
-  /**
-   * @param isMetricsPath it was received at `metricsPath`
-   * @returns the listener's own response; `undefined`: the request continues, marked if it needs no token
-   */
+  /** @returns the listener's own response; `undefined`: continue, marked if it needs no token */
   respond(request: Request, isMetricsPath = false): MaybePromise<CoreResponse> | undefined {
     const { metrics, metricsPath } = this.#access;
     const path = this.#options.paths.ofSystem(request.path);

@@ -107,7 +107,7 @@ export class ListenerSet {
     return Promise.all(this.#running.map((running) => running.listen()));
   }
 
-  /** By address of the listener. */
+  /** Expiration times, by listener address. */
   get certificateEnds(): ReadonlyMap<string, number> {
     const secured = this.#running.filter(({ certificateEndMs }) => certificateEndMs !== undefined);
     return new Map(secured.map(({ place, certificateEndMs = 0 }) => [place, certificateEndMs]));

@@ -52,7 +52,7 @@ export class RequestHandler {
   readonly #cluster: ServeOrForward<CoreResponse>;
   readonly #warmUp: StandbyWarmUp;
   readonly #leadership: Leadership;
-  /** The core. */
+  /** Runs the core's pipeline. */
   readonly #handle: (request: Request) => MaybePromise<CoreResponse>;
 
   constructor(options: RequestHandlerOptions) {
@@ -95,8 +95,7 @@ export class RequestHandler {
     const path = parts.paths.ofSystem(request.path);
     if (path?.runsOn === "asked")
       return andThen(requireCurrentState(thread, request, path), () => this.#handle(request));
-    // 3. The leader serves the rest: this node (step 4) or, by forwarding, another. A standby may serve
-    // reads.
+    // 3. The leader serves the rest, here (step 4) or by forwarding. A standby may serve reads.
     const { configClients } = this.#options;
     if (configClients.concerns(request)) {
       return configClients.respond(request, () => this.#cluster.handle(request));

@@ -41,10 +41,9 @@ export function loadMountedEngines(
 }
 
 export class RequestServer {
-  /** For the requests of all listeners. */
   readonly life: RequestHandler;
   readonly largeBodies: LargeBodies;
-  /** For those that other members forward. */
+  /** Serves the requests that other members forward. */
   readonly ofMembers: ForwardingService;
   /** Stores the root key as the seal of this node's site has wrapped it. */
   readonly storeSiteRootKey: ReturnType<typeof siteRootKeyWrites>;

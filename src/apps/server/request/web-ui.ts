@@ -14,9 +14,7 @@ import { rawPathOf } from "#lib/http/request-target.ts";
 interface UiNodesOptions {
   /** Origins of the other nodes in this node's configuration. */
   readonly otherNodes: readonly string[];
-  /**
-   * The members' self-reported API addresses; `undefined` while this node is sealed and cannot verify them.
-   */
+  /** The members' self-reported API addresses; `undefined` while sealed and unable to verify them. */
   readonly members: () => readonly string[] | undefined;
   readonly apiAddress: string;
 }

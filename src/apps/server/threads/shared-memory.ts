@@ -41,11 +41,11 @@ export function createSharedMemory() {
     keyWorkSlots: KeyWorkQueue.slotsFor(cores),
     /** Limits concurrent external calls to each external system. */
     connectionSlots: ConnectionSlots.memory(),
-    /** How much large bodies take: a BodyBudget. */
+    /** The memory budget of large bodies: a BodyBudget. */
     bodies: BodyBudget.memory(),
-    /** The same for those of clients without a token. */
+    /** The budget for clients without a token. */
     strangersBodies: BodyBudget.memory(),
-    /** The same for those that come from other nodes. */
+    /** The budget for bodies that other nodes forward. */
     forwardedBodies: BodyBudget.memory(),
     /** Counts requests by client. */
     requestCounters: RequestCounters.memory(),

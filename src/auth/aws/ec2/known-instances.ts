@@ -55,7 +55,7 @@ export function requireSameClient(
 const fields = { instance_id: text("ID of the instance.") };
 type InstanceCall = ReadCall<typeof fields>;
 
-/** The second name is the older one. */
+/** The second name is the legacy one. */
 export const instancePaths: AnyPath<AwsLogin>[] = ["identity-accesslist", "identity-whitelist"].flatMap(
   (list) => [
     namesPath<AwsLogin>({

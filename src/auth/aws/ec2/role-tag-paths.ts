@@ -105,7 +105,7 @@ export function areWithin(allowed: readonly string[], policies: readonly string[
 const deniedFields = { role_tag: text("Value of the tag, or its base64 encoding.") };
 type DeniedCall = ReadCall<typeof deniedFields>;
 
-/** The second name is the older one. */
+/** The second name is the legacy one. */
 export const deniedTagPaths: AnyPath<AwsLogin>[] = ["roletag-denylist", "roletag-blacklist"].flatMap(
   (list) => [
     namesPath<AwsLogin>({

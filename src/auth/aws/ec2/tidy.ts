@@ -18,7 +18,7 @@ interface TidySettings {
 }
 
 interface Tidied {
-  /** Names of its paths; the second one is the older. */
+  /** Its path names; the second is the legacy one. */
   readonly names: readonly [string, string];
   readonly folder: string;
   readonly record: RecordKind<{ readonly expiresAtMs: number }>;
@@ -127,7 +127,7 @@ function tidyPath(kind: Tidied, name: string): AnyPath<AwsLogin> {
         async (_aws, call): Promise<Response> => {
           const { safety_buffer: bufferSeconds = USUAL_BUFFER_SECONDS } = call.fields;
           const beforeMs = call.nowMs - bufferSeconds * 1000;
-          // With few entries that is all.
+          // With few entries, one page completes it.
           const after = await tidyPage(call.storage, kind, { after: "", beforeMs });
           const isNew = after === undefined || call.beginJob(kind.names[0], { after, beforeMs });
           if (!isNew) return { warnings: ["Tidy operation already in progress."] };

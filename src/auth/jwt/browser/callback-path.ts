@@ -1,5 +1,4 @@
-// auth/<mount>/oidc/callback: receives the provider's response from the client or, with a direct callback or
-// form_post, from the user's browser.
+// auth/<mount>/oidc/callback: gets the provider's response from the client or directly from the browser.
 import { utf8 } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";

@@ -10,7 +10,7 @@ import { ProviderRejection, type ProviderTokens } from "../provider.ts";
 import type { Jwt, Role } from "../role.ts";
 import { LOGIN_FAILED, type PendingLogin } from "./pending-login.ts";
 
-/** Brought by the browser, or by the client that polls. */
+/** Sent by the browser or the polling client. */
 export type LoginProof =
   | { readonly kind: "code"; readonly code: string }
   | { readonly kind: "id token"; readonly idToken: string }

@@ -47,10 +47,7 @@ export function nextReplacementMs(
   return current && rotation && nextRotationMs(rotation, { changedAtMs: current.madeAtMs, nowMs });
 }
 
-/**
- * How long an old key stays active, and then disabled: a quarter of the rotation period each, since there can
- * be no third key.
- */
+/** How long an old key stays active, then disabled: 25% of the period each, as there is no third key. */
 export function overlapOf({ current }: KeyRing, rotation: RotationSchedule): number {
   const changedAtMs = current?.madeAtMs ?? 0;
   const next = nextRotationMs(rotation, { changedAtMs, nowMs: changedAtMs });

@@ -9,7 +9,7 @@ export interface AccessKey {
   readonly madeAtMs: number;
 }
 
-/** As it is stored. */
+/** The stored form. */
 export interface KeyRing {
   /** The key that clients get. */
   readonly current?: AccessKey;
@@ -59,7 +59,6 @@ export function nextStep({ candidate, former }: KeyRing, overlapMs: number): Key
     : { kind: "delete", id, atMs: disabledAtMs + overlapMs };
 }
 
-/** The ring after a step. */
 export function afterStep(ring: KeyRing, { kind }: KeyStep, nowMs: number): KeyRing {
   const { current, candidate, former } = ring;
   if (kind === "confirm" && candidate) {

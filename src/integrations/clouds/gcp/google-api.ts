@@ -1,5 +1,4 @@
-// Calls of Google Cloud's APIs: by the key file of a service account, as an account that trusts identity
-// tokens, or as the server itself.
+// Calls Google Cloud APIs with a key file, as an account that trusts identity tokens, or as the server.
 import { utf8 } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

@@ -32,7 +32,7 @@ export type GcpIdentity =
 
 export interface GcpLogin {
   readonly identity: GcpIdentity;
-  /** Of the server. */
+  /** The Coffer role. */
   readonly role: string;
   /** URL of the machine's metadata service. */
   readonly metadataAddress: string;

@@ -19,9 +19,7 @@ export interface NewKey {
 const urlOf = (account: string): string =>
   `${IAM}/${projectOf(account)}/serviceAccounts/${encodeURIComponent(account)}`;
 
-/**
- * With `-` as project, Google returns 403 for missing objects, so it is only for accounts without an email.
- */
+/** `-` is only for accounts without an email: with it, Google returns 403 for missing objects. */
 function projectOf(account: string): string {
   const [, domain = ""] = /@([a-z0-9.-]+)\.iam\.gserviceaccount\.com$/.exec(account) ?? [];
   const [name, ...organization] = domain.split(".");

@@ -6,7 +6,7 @@ export class MessageReader {
   readonly #maxBytes: number;
   #chunks: Uint8Array[] = [];
   #length = 0;
-  /** So many bytes must be there before the next look: small pieces are not joined again and again. */
+  /** Bytes needed before the next parse, so that small chunks are not joined repeatedly. */
   #needed = HEADER_BYTES;
 
   constructor(maxBytes: number) {

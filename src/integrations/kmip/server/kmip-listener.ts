@@ -63,7 +63,7 @@ export class KmipListener {
     this.#server.on("tlsClientError", (error, socket) => options.rejected(reasonOf(error), peerOf(socket)));
   }
 
-  /** Nodes on one machine share the port. @returns it. @throws the system's error when it is taken */
+  /** Nodes on one machine share the port. @returns the port. @throws the system's error if in use */
   listen(): Promise<number> {
     const { host, port } = this.#options;
     return listen(this.#server, { ...(host !== "" && { host }), port, reusePort: true });

@@ -88,10 +88,7 @@ export class TokenSessions {
     this.#cryptoki = cryptoki;
   }
 
-  /**
-   * @param rejectedPins names of PINs
-   * @throws TokenError, CryptokiError
-   */
+  /** @param rejectedPins names of PINs. @throws TokenError, CryptokiError */
   run<T>(access: TokenAccess, rejectedPins: readonly string[], work: (token: OpenToken) => T): T {
     const attempt = (): T => {
       try {

@@ -81,7 +81,7 @@ export class FirstRecords {
     });
   }
 
-  /** The records are stored. */
+  /** Called once the records are stored. */
   async committed(): Promise<void> {
     this.#options.logger.info("initialized the cluster");
     await this.#options.sealManager.unsealItself();

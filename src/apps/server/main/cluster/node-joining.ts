@@ -1,5 +1,4 @@
-// Connects joining to the main thread: this node joins a cluster, finds members that it has lost, and creates
-// the secrets with which other nodes join.
+// Joining, on the main thread: joins a cluster, finds lost members, and creates join secrets for others.
 
 import { ClusterJoiner } from "#cluster/membership/joining/cluster-joiner.ts";
 import type { AutoJoin, JoinTarget } from "#cluster/membership/joining/join-target.ts";

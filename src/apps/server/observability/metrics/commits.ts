@@ -6,7 +6,6 @@ import type { Consensus, Outcome, Proposal } from "#storage/consensus.ts";
 
 const MS_PER_SECOND = 1000;
 
-/** Counts the outcomes of proposals and measures their time. */
 export class MeteredConsensus implements Consensus {
   readonly #consensus: Consensus;
   readonly #outcomes;

@@ -90,7 +90,7 @@ export class ConsensusMeters implements NodeMeter {
     this.#stores.state.written(tookMs);
   }
 
-  /** A whole state was fetched from another member, or could not be. */
+  /** A snapshot transfer from another member has completed or failed. */
   statePulled(tookMs: number): void {
     this.#pulls.observe(tookMs);
   }

@@ -1,4 +1,4 @@
-// Metrics of scheduled snapshots, under Vault's names. The node that takes them has them.
+// Metrics of scheduled snapshots, under Vault's names, on the node that takes them.
 
 import type { NamedSchedule } from "#backup/schedule/schedule-record.ts";
 import type { ScheduleMeter } from "#backup/schedule/snapshot-schedules.ts";

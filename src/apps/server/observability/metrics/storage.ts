@@ -57,7 +57,6 @@ export class MeteredStore implements KvStore {
   }
 }
 
-/** The counts of the thread's cache. */
 export function meterCache(meter: Meter, cache: StateCache): void {
   const hits = meter.counter("cache.hit");
   const misses = meter.counter("cache.miss");

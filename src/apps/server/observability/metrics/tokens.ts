@@ -13,7 +13,6 @@ import type { Meter } from "#lib/metrics/meter.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import type { ThreadMeter } from "../threads/thread-meter.ts";
 
-/** Measures the time to identify a token. */
 export class MeteredTokens implements TokenService {
   readonly #tokens: TokenService;
   readonly #timers;

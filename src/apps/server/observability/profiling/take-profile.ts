@@ -13,7 +13,7 @@ export interface ProfileRequest {
   readonly seconds: number;
 }
 
-/** Between two samples: some seconds of a quiet server show something. */
+/** Sampling interval: small enough that a few seconds on an idle server show something. */
 const HEAP_INTERVAL_BYTES = 16 * 1024;
 
 export async function takeProfile({ kind, seconds }: ProfileRequest): Promise<ThreadProfile> {

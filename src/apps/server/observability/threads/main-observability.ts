@@ -63,7 +63,6 @@ export class MainObservability {
     this.#collector.add(thread);
   }
 
-  /** The readings of all threads. */
   async collect(): Promise<CollectedReadings> {
     const [{ readings, lateThreads }] = await Promise.all([
       this.#collector.collect(),

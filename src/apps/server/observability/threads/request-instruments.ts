@@ -47,7 +47,7 @@ export class RequestInstruments {
     this.onEnded = meterEnded(meter);
   }
 
-  /** The same dependencies, measured. */
+  /** Wraps the dependencies with metrics. */
   measuring<G extends ThreadDependencies>(dependencies: G): G {
     const { meter } = this;
     return {

@@ -176,7 +176,6 @@ export class ThreadMeter extends Meter {
   }
 }
 
-/** Counts the lines that this thread writes to the log. */
 export function meterLog(meter: Meter, logger: Logger): void {
   if (!(logger instanceof LogSink)) return;
   const counters = LOG_LEVELS.map((level) => meter.counter("coffer.log_lines", { level }));

@@ -1,5 +1,4 @@
-// Completes responses to Apollo clients that the leader has started: to those that wait for changes, and to
-// those that request the list of nodes.
+// Completes the leader's responses to Apollo clients that wait for changes or request the list of nodes.
 
 import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import { systemResponse } from "#core/model/core-response.ts";

@@ -12,10 +12,7 @@ import type { EventRingReader, RingPlace } from "#storage/shared/event-ring.ts";
 const COLLECT_MS = 20;
 const PAGE_BYTES = 256 * 1024;
 
-/**
- * Reports changes of this node's data immediately. (core/events batches them for longer, so that many
- * subscribers cost little.)
- */
+/** Reports data changes immediately; core/events batches them for longer to serve many subscribers. */
 class ChangeFeed {
   readonly #ring: EventRingReader;
   readonly #pause: Pause;

@@ -11,10 +11,7 @@ import { namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 
-/**
- * Whether it belongs to a locked namespace, to a deleted one whose name was reused, or to a mount that has
- * moved to a denied path.
- */
+/** Whether its namespace is locked, or was deleted and recreated, or its mount moved to a denied path. */
 export function isHiddenToday(thread: CoreResources, { note, logTimeMs }: EventMessage, acl: Acl): boolean {
   const path = namespacePath(note.namespace);
   if (path !== "" && findLock(thread.cache, path) !== undefined) return true;

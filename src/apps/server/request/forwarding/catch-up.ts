@@ -4,9 +4,7 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 /** A standby that cannot reach the leader uses what it has: the request itself is checked later. */
 const WAIT_MS = 1000;
 
-/**
- * Waits until this standby has applied every acknowledged write. `undefined`: there is nothing to wait for.
- */
+/** Waits until this standby has applied every acknowledged write. `undefined`: no wait is needed. */
 export function catchUpWithLeader({
   status,
   barrier,

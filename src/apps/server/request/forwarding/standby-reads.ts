@@ -10,7 +10,7 @@ import type { Request } from "#sdk/logical/request.ts";
 export interface StandbyReadsOptions {
   /** This node is unsealed, follows a verified leader, and can write audit entries. */
   readonly isReady: () => boolean;
-  /** As the path declares. */
+  /** Whether the path declares the operation as read-only. */
   readonly isRead: (request: Request) => boolean;
   /** Settles once the state is as recent as the leader's was. `false`: this could not be confirmed. */
   readonly gate: () => MaybePromise<boolean>;
@@ -25,10 +25,7 @@ export interface StandbyReadsOptions {
   readonly failed: (error: unknown) => void;
 }
 
-/**
- * Errors that depend only on the request and the state. After any other, the leader serves the read again,
- * since its response may differ.
- */
+/** Errors that depend only on the request and the state. After any other, the leader retries the read. */
 const FINAL: ReadonlySet<ErrorCode> = new Set(["invalid_request", "not_found"]);
 
 /** After a read that timed out, the next ones are forwarded to the leader immediately. */

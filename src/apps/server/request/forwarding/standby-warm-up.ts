@@ -6,7 +6,7 @@ import { sizeOf } from "../large-bodies.ts";
 
 export interface StandbyWarmUpOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
-  /** Without any effect. */
+  /** Runs the request without effects. */
   readonly warmUp: (request: Request) => Promise<void>;
 }
 

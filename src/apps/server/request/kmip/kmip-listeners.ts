@@ -29,10 +29,7 @@ export interface KmipListenersOptions {
   readonly ask: NodeRequester;
   /** A restored copy opens no listeners until an operator releases it. */
   isHeld(): boolean;
-  /**
-   * The server's own ports. A mount must not bind them: the port would be shared, and it would get API
-   * connections.
-   */
+  /** The server's own ports. A mount that shared one would receive API connections. */
   readonly ownPorts: ReadonlySet<number>;
   readonly namespacePorts: readonly PortRange[];
 }

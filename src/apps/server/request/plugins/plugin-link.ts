@@ -29,7 +29,7 @@ type HostMethods = {
 };
 
 export interface PluginLinkOptions {
-  /** Of this thread. */
+  /** This thread's index. */
   readonly index: number;
   /** `undefined`: plugins are disabled. */
   readonly plugins: PluginOptions | undefined;
