@@ -1,17 +1,45 @@
 // The OpenID provider client: discovery and token exchange, by openid-client over the mount's egress.
-import type { Configuration, CustomFetch } from "openid-client";
+import type { ClientAuth, Configuration, CustomFetch, ServerMetadata } from "openid-client";
 import { assert } from "#lib/base/assert.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { KeySetPlace } from "#sdk/framework/jwt/key-set.ts";
 import type { Egress } from "#sdk/logical/egress.ts";
-import { secretMethods, speaksOfClient } from "./client-secret.ts";
 import type { JwtConfig } from "./jwt-config.ts";
 
 type Library = typeof import("openid-client");
 
-/** Loaded when a provider is first asked: few mounts have one. */
+interface SecretMethod {
+  readonly method: string;
+  readonly clientAuth: ClientAuth;
+}
+
+/**
+ * The client authentication methods (RFC 6749 §2.3.1) that the provider supports, starting with the header,
+ * which is the default of registrations (RFC 7591 §2). Empty: there is no secret.
+ */
+function secretMethods(oidc: Library, server: ServerMetadata, secret: string): SecretMethod[] {
+  if (secret === "") return [];
+  const methods = { client_secret_basic: oidc.ClientSecretBasic, client_secret_post: oidc.ClientSecretPost };
+  const names = Object.keys(methods) as (keyof typeof methods)[];
+  const known = server.token_endpoint_auth_methods_supported ?? names;
+  const common = names.filter((name) => known.includes(name));
+  return (common.length > 0 ? common : names).map((method) => ({
+    method,
+    clientAuth: methods[method](secret),
+  }));
+}
+
+/** Errors about the user's grant: the client itself was authenticated. */
+const OF_GRANT: readonly string[] = ["invalid_grant", "authorization_pending", "slow_down", "expired_token"];
+
+/** @param code of RFC 6749 §5.2 or RFC 8628 §3.5: not only `invalid_client` */
+function speaksOfClient(code: string): boolean {
+  return !OF_GRANT.includes(code);
+}
+
+/** Loaded on first use, since few mounts need it. */
 const library = (): Promise<Library> => import("openid-client");
 
 const MAX_AGE_MS = 600_000;

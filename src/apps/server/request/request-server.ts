@@ -3,9 +3,19 @@
 import type { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import {
+  SITE_ROOT_KEY,
+  type SiteRootKey,
+  siteRootKeyBody,
+  writeSiteRootKey,
+} from "#core/sealing/site-root-key.ts";
 import { Transaction } from "#core/state/transaction.ts";
+import { LAST_USES, type NotedUses, writeLastUses } from "#core/tokens/last-uses.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { alignedInterval } from "#raft/grpc/aligned-interval.ts";
+import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
 import type { ServedListener } from "../listener-certificates/served-listener.ts";
 import type { AuditSettings } from "../main/node-settings.ts";
 import { AuditWatch } from "./audit.ts";
@@ -17,7 +27,6 @@ import { NodeTasks } from "./node-tasks.ts";
 import { RequestHandler } from "./request-handler.ts";
 import { internalWrites, requestsOfNode } from "./requests-of-node.ts";
 import type { ThreadCore, ThreadCoreOptions } from "./thread-core.ts";
-import { lastUseWrites, siteRootKeyWrites } from "./writes-of-nodes.ts";
 
 const CHECK_INTERVAL_MS = 250;
 
@@ -126,5 +135,36 @@ export class RequestServer {
     this.#endLoading();
     audit.close();
     keyThreads.close();
+  }
+}
+
+function lastUseWrites(
+  { transactor }: Pick<CoreResources, "transactor">,
+  writeAsNode: WriteAsNode,
+): (uses: NotedUses) => Promise<void> {
+  return (uses) =>
+    hereOrOnLeader(
+      () => transactor.run((transaction) => writeLastUses(transaction, uses)),
+      () => writeAsNode(`sys/${LAST_USES}`, { uses: new RawJson(utf8(JSON.stringify(uses))) }),
+    );
+}
+
+function siteRootKeyWrites(
+  { transactor, store }: Pick<CoreResources, "transactor" | "store">,
+  writeAsNode: WriteAsNode,
+): (made: SiteRootKey) => Promise<void> {
+  return (made) =>
+    hereOrOnLeader(
+      () => transactor.run((transaction) => writeSiteRootKey(transaction, store, made)),
+      () => writeAsNode(`sys/${SITE_ROOT_KEY}`, siteRootKeyBody(made)),
+    );
+}
+
+async function hereOrOnLeader(here: () => Promise<unknown>, there: () => Promise<unknown>): Promise<void> {
+  try {
+    await here();
+  } catch (error) {
+    if (!(error instanceof VaultError && error.code === "standby")) throw error;
+    await there();
   }
 }
