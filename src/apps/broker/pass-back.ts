@@ -91,7 +91,7 @@ async function bodyOf(
 
 const MAX_REJECTED_UPGRADE_MIB = 1;
 
-/** The response of a host that did not upgrade to a WebSocket. It is held in memory. @throws BrokerRejection */
+/** Buffers the response of a host that did not upgrade to a WebSocket. @throws BrokerRejection */
 export async function rejectedUpgrade(
   response: WireResponse,
   cleaner: ResponseCleaner,

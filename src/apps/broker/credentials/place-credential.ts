@@ -71,7 +71,7 @@ const MAX_FILLER_LENGTH = 16;
 
 /**
  * An API that gets two credentials may use the other one, and act for another account.
- * @param services whose placeholders the request holds @returns a header of theirs that has another credential
+ * @param services whose placeholders the request holds @returns their header with another credential
  */
 export function headerWithOtherCredential(
   { headers }: RequestHead,

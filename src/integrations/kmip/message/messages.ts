@@ -141,7 +141,7 @@ export function writeRequest(version: Version, operation: number, content: Conte
   return encodeItem(item.structure("requestMessage", header, entry));
 }
 
-/** @returns the payload of the only operation. @throws KmipRejection with the server's words when it failed */
+/** @returns the payload of the only operation. @throws KmipRejection with the server's error */
 export function readResponse(bytes: Uint8Array): Item {
   const message = decodeItem(bytes);
   if (message.tag !== TAG.responseMessage) rejectKmip("invalidMessage", "the message is not a response");
