@@ -1,5 +1,4 @@
 // An archive's content: a point-in-time state without cluster-specific records, plus a restore ticket.
-
 import { LAST_TICKET_KEY, TICKET_KEY, ticketRecord } from "#cluster/membership/restore-ticket.ts";
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { KEYRING_KEY } from "#core/barrier/keyring.ts";

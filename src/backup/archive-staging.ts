@@ -1,6 +1,5 @@
 // Replicates an archive's state through the log, in pieces that are not read until the switch. A new restore
 // supersedes an earlier one, whose remaining pieces are rejected.
-
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { concatBytes, encodeHex, utf8 } from "#lib/base/bytes.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";

@@ -1,5 +1,4 @@
 // Proposes the writes of a restore or import, waiting out an overloaded log since no client can retry them.
-
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Proposal } from "#storage/consensus.ts";

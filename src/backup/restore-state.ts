@@ -1,5 +1,4 @@
 // Builds the restored state in a separate directory, to which the consensus thread then switches.
-
 import { newStateDirectory } from "#storage/disk/state-directory.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
 import { writeSecondState } from "#storage/level/second-state.ts";

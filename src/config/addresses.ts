@@ -1,5 +1,4 @@
 // The addresses by which clients and members reach this node, derived from the first listener if not set.
-
 import { SOURCES } from "#lib/address/address-template.ts";
 import {
   type HostPort,

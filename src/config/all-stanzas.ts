@@ -1,5 +1,4 @@
 // All types of blocks, for the documentation and for hints on unknown keys.
-
 import type { StanzaShape } from "#lib/config-reader/key-table.ts";
 import { STORE_TYPES } from "#physical/store-types.ts";
 import { SEAL_TYPES } from "#seals/seal-types.ts";

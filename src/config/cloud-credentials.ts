@@ -1,5 +1,4 @@
 // Cloud credentials for commands without a configuration file: explicit values or the cloud's default chain.
-
 import {
   ALICLOUD_CREDENTIAL_KEYS,
   readAliCloudCredentials,

@@ -1,5 +1,4 @@
 // The configuration of `server -dev`: in memory, on a loopback address.
-
 import { parseHostPort } from "#lib/address/host-port.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { ProblemList } from "#lib/config-reader/config-problem.ts";

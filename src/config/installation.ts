@@ -1,5 +1,4 @@
 // The directory where Coffer is installed, and the command that starts it.
-
 import { accessSync, constants, realpathSync } from "node:fs";
 import { findPackageJSON } from "node:module";
 import { delimiter, dirname, join } from "node:path";

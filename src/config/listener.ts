@@ -1,5 +1,4 @@
 // listener "tcp", listener "unix": the addresses of the HTTP API and how it is served there.
-
 import { type HostPort, isLoopbackHost, overlap } from "#lib/address/host-port.ts";
 import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";

@@ -1,5 +1,4 @@
 // The configuration of `operator migrate`: two storage backends, each with the keys of `storage`.
-
 import { ProblemList } from "#lib/config-reader/config-problem.ts";
 import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import { type EnvironmentVariables, foreignContext } from "#lib/config-reader/read-context.ts";

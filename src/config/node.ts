@@ -1,5 +1,4 @@
 // Settings of a node as a whole: threads, pid file, response headers, and paths that need no token.
-
 import type { HclValue } from "#lib/base/hcl/ast.ts";
 import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
 import { toBoundedInteger, toWords } from "#lib/config-reader/convert-value.ts";

@@ -1,5 +1,4 @@
 // Derives a server's configuration from sources, environment and flags. Reads no files.
-
 import { isLoopbackHost } from "#lib/address/host-port.ts";
 import type { NetworkAddress } from "#lib/address/network-address.ts";
 import type { HclObject } from "#lib/base/hcl/ast.ts";

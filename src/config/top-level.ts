@@ -1,5 +1,4 @@
 // The keys and blocks of the top level.
-
 import {
   ignored,
   type KeyTable,

@@ -1,5 +1,4 @@
 // Signed requests of a SharedStore to an AWS or AWS-compatible service.
-
 import { type AwsCredentials, awsRejection, signedRequest } from "#integrations/clouds/aws/aws-request.ts";
 import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";

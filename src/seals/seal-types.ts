@@ -1,6 +1,5 @@
 // The configurable seal types, each with its block's keys, their reader and a constructor. A seal's code is
 // loaded only when it is opened.
-
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
 import type { TokenModules } from "#integrations/pkcs11/token-module.ts";
 import type { Clock } from "#lib/base/clock.ts";

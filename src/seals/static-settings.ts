@@ -1,5 +1,4 @@
 // seal "static": a key from the configuration protects the root key.
-
 import { readSecretSource } from "#integrations/cloud-config/secret-source.ts";
 import { sameBytes, utf8Text } from "#lib/base/bytes.ts";
 import type { Secret } from "#lib/base/secret.ts";

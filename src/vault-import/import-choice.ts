@@ -1,5 +1,4 @@
 // Which mounts of the old server are imported, and to which paths.
-
 import { mountPath, requireFreeName } from "#core/mounts/mount-names.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import type { VaultMount } from "./content/imported-mounts.ts";

@@ -1,5 +1,4 @@
 // sys/import: imports the data of a Vault or an OpenBao into this cluster.
-
 import { systemPath, systemReads } from "#core/model/system-path.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";

@@ -1,5 +1,4 @@
 // What an import contains and what it leaves out: names and numbers, never a value.
-
 import type { NamespaceRecord } from "#core/state/namespace-record.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 

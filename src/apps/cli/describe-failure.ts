@@ -1,5 +1,4 @@
 // Describes a failed request as scripts parse it ("Code: 403. Errors:"), with advice on the next step.
-
 import { INVALID_TOKEN, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { ApiError } from "#lib/client/response.ts";

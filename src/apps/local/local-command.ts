@@ -1,5 +1,4 @@
 // `coffer local`: runs a durable three-node test cluster from one directory, and stops its nodes on exit.
-
 import { readFileSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { createDataDirectory } from "#apps/server/disk/data-directory.ts";

@@ -1,5 +1,4 @@
 // The `server` command: reads the configuration, starts the node, and runs until a signal stops it.
-
 import { type LoadedConfig, loadConfigHere } from "#config/load-config.ts";
 import { sanitizedConfig } from "#config/sanitized.ts";
 import type { ServerConfig } from "#config/server-config.ts";

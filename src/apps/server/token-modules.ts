@@ -1,5 +1,4 @@
 // The HSM libraries of this thread. Seals and managed keys that use one library share its process.
-
 import type { KmsLibrary } from "#config/kms-library.ts";
 import type { AskToken } from "#core/managed-keys/managed-keys.ts";
 import { PinAttempts } from "#integrations/pkcs11/pin-attempts.ts";

@@ -1,5 +1,4 @@
 // Validates a client's signed GetCallerIdentity request, and sends it to Alibaba Cloud.
-
 import { aliCloudRejection } from "#integrations/clouds/alicloud/alicloud-request.ts";
 import { jsonObjectOf } from "#integrations/clouds/metadata-service.ts";
 import { callService, ServiceRejection } from "#integrations/clouds/service-call.ts";

@@ -1,5 +1,4 @@
 // The credentials with which a mount calls AWS: the key of config/client, and roles in other accounts.
-
 import { ROOT, rootKeyCredential } from "#integrations/clouds/access-keys/credentials.ts";
 import { type AccessKey, ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import { iamApi, queryAws, stsApi } from "#integrations/clouds/aws/aws-query.ts";

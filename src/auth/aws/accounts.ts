@@ -1,5 +1,4 @@
 // The identities that call IAM and EC2: the mount's, or a role in another account. Both cache credentials.
-
 import { stsApi } from "#integrations/clouds/aws/aws-query.ts";
 import type { AwsCredentials } from "#integrations/clouds/aws/aws-request.ts";
 import {

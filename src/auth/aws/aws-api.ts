@@ -1,5 +1,4 @@
 // AWS lookups: the signer of a request, and the IDs and paths of users and roles.
-
 import { type AwsApi, iamApi, queryAws } from "#integrations/clouds/aws/aws-query.ts";
 import { awsRejection, endpointOf } from "#integrations/clouds/aws/aws-request.ts";
 import { isCloudFailure } from "#integrations/clouds/rejected-call.ts";

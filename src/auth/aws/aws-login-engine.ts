@@ -1,5 +1,4 @@
 // The aws auth method: IAM principals log in with signed requests, EC2 instances with identity documents.
-
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

@@ -1,5 +1,4 @@
 // auth/<mount>/config/client: the STS endpoint that verifies identities, and the access key for IAM.
-
 import { NO_AUTOMATIC_ROTATION, ROOT } from "#integrations/clouds/access-keys/credentials.ts";
 import { ringOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import {

@@ -1,5 +1,4 @@
 // An instance as EC2 knows it (API_DescribeInstances), and whether a role is bound to it.
-
 import { xmlText } from "#integrations/clouds/xml-text.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 

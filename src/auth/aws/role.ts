@@ -1,5 +1,4 @@
 // A role as it is stored: who logs in with it, and which tokens they get.
-
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { NEW_ROLE_TOKENS, type RoleTokens } from "#sdk/framework/token-settings.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";

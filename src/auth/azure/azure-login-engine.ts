@@ -1,5 +1,4 @@
 // The azure auth method: machines, services and applications log in with tokens of their identities.
-
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";

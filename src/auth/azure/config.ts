@@ -1,5 +1,4 @@
 // auth/<mount>/config: the accepted tokens, and the application that looks up machines.
-
 import {
   NO_AUTOMATIC_ROTATION,
   ROOT,

@@ -1,6 +1,5 @@
 // Looks up the machine of a login in Azure Resource Manager. It must have the identity of the client's token;
 // otherwise the client could name any machine that the role admits.
-
 import { azureClient } from "#integrations/clouds/azure/azure-client.ts";
 import { mountAccount } from "#integrations/clouds/azure/mount-account.ts";
 import { isCloudFailure } from "#integrations/clouds/rejected-call.ts";

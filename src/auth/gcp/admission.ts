@@ -1,5 +1,4 @@
 // Checks at each login and renewal that the principal still exists and meets the role's constraints.
-
 import { GoogleApi, type GoogleCredentials } from "#integrations/clouds/gcp/google-api.ts";
 import { isCloudFailure } from "#integrations/clouds/rejected-call.ts";
 import { ServiceRejection } from "#integrations/clouds/service-call.ts";

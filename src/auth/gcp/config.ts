@@ -1,5 +1,4 @@
 // auth/<mount>/config: access to Google Cloud, aliases and metadata.
-
 import {
   NO_AUTOMATIC_ROTATION,
   ROOT,

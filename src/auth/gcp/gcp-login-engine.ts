@@ -1,5 +1,4 @@
 // The gcp auth method: service accounts and machines log in with self-signed or Google-signed tokens.
-
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { federationOfVault } from "#integrations/clouds/gcp/federation-fields.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";

@@ -1,6 +1,5 @@
 // The token of a login: signed by Google for a machine or an account, or by an account with one of its own
 // keys (https://cloud.google.com/iam/docs/reference/credentials/rest/v1/projects.serviceAccounts/signJwt).
-
 import { type GoogleEndpoints, urlAt } from "#integrations/clouds/gcp/google-endpoints.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

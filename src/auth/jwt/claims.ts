@@ -1,5 +1,4 @@
 // Matches a token's claims against a role. Reasons name claims, never their values.
-
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { MatchBudget } from "#lib/base/match-budget.ts";
 

@@ -1,5 +1,4 @@
 // The settings of a mount for its provider.
-
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { type KeySetPlace, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";

@@ -1,5 +1,4 @@
 // Verifies a password against the directory, and finds the user's groups.
-
 import {
   comparable,
   escapeNameValue,

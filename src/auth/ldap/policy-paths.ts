@@ -1,5 +1,4 @@
 // auth/<mount>/groups and users: policies of the directory's groups and users, and further groups of users.
-
 import { comparable } from "#sdk/framework/directory/names.ts";
 import { mappedLogins } from "#sdk/framework/granted-roles.ts";
 import { namesPath, scanNames } from "#sdk/framework/list-names.ts";

@@ -1,6 +1,5 @@
 // Compares a loaded snapshot with the live data. It reports paths and the names of values, never the values.
 // Every path is read by a sub-request, so callers learn only what they may read.
-
 import type { Requests, Target } from "#core/model/dispatcher.ts";
 import type { DataSource, Route } from "#core/model/route.ts";
 import type { NamespaceRef } from "#core/model/services.ts";

@@ -1,5 +1,4 @@
 // sys/storage/raft/snapshot-load: loads a snapshot alongside the live data, to read and recover single items.
-
 import { bodyOf } from "#cluster/membership/paths/snapshot-paths.ts";
 import { type SystemReadCall, systemPath, systemReads } from "#core/model/system-path.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";

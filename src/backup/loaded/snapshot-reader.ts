@@ -1,6 +1,5 @@
 // The data of a loaded snapshot, with a second router on it. Requests are authorized by the live pipeline,
 // whose handlers read from here (core/model/snapshot-reads.ts).
-
 import type { DataSource, MountRecovery, OpenMount, Route } from "#core/model/route.ts";
 import type { NamespaceRef } from "#core/model/services.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";

@@ -1,5 +1,4 @@
 // Opens the storage that a schedule names, with the given credentials or as the server itself.
-
 import type { SystemReadCall } from "#core/model/system-path.ts";
 import { azureProofs } from "#integrations/clouds/azure/blob-service.ts";
 import type { CredentialSource, Granted } from "#integrations/clouds/cloud-account.ts";

@@ -1,5 +1,4 @@
 // sys/storage/raft/snapshot-auto: snapshots at an interval, with the fields of Vault Enterprise.
-
 import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "#core/model/system-path.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { accountKeyFacts } from "#integrations/clouds/gcp/account-key.ts";

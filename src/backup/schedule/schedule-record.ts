@@ -1,5 +1,4 @@
 // The stored configuration and status of snapshot schedules.
-
 import type { Transaction } from "#core/state/transaction.ts";
 import type { Fields, FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";

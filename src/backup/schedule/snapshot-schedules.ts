@@ -1,5 +1,4 @@
 // Takes the scheduled snapshots while this node leads. The next leader continues from the stored status.
-
 import type { SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
 import type { AuditLog } from "#core/model/audit-log.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";

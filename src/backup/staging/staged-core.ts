@@ -1,6 +1,5 @@
 // A second core that runs on the staged state, so that the regular code writes the imported records and no
 // client sees them until the import commits.
-
 import type { CoreResponse } from "#core/model/core-response.ts";
 import { type CoreResources, createCoreResources } from "#core/pipeline/core-resources.ts";
 import type { CoreServices } from "#core/pipeline/core-services.ts";

@@ -1,7 +1,6 @@
 // A member's record. It is stored in plain text, because sealed nodes replicate and vote too. Its hash is
 // stored separately, encrypted under the barrier. An unsealed node trusts no record whose hash does not
 // match, so write access to a disk is not enough to add a member.
-
 import type { Transaction } from "#core/state/transaction.ts";
 import { sameBytes } from "#lib/base/bytes.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";

@@ -1,5 +1,4 @@
 // Commits changes of the membership: Raft's change of voters and learners, with the members' records.
-
 import { Transaction } from "#core/state/transaction.ts";
 import type { WriteOrigin } from "#core/state/write-note.ts";
 import { VaultError } from "#lib/base/vault-error.ts";

@@ -1,5 +1,4 @@
 // The API operations that list members, report their health, and change them. Runs on the unsealed leader.
-
 import type { Transaction } from "#core/state/transaction.ts";
 import type { WriteOrigin } from "#core/state/write-note.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";

@@ -3,7 +3,6 @@
 // encrypted ticket that permits this: a state with a valid ticket was restored, and its members are not
 // proved yet. Tickets are numbered and the cluster remembers the highest number issued, so a ticket copied to
 // the disk of a running cluster is not valid there.
-
 import type { StateCache } from "#core/state/state-cache.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import type { Transactor } from "#core/state/transactor.ts";

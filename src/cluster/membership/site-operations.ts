@@ -1,6 +1,5 @@
 // Lists the cluster's sites and starts a move of the votes to another one. Runs on the unsealed leader;
 // autopilot carries out the move.
-
 import type { Transaction } from "#core/state/transaction.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

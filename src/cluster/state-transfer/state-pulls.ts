@@ -1,5 +1,4 @@
 // Fetches a whole state from another member into a new directory, which consensus then installs.
-
 import type { NodeCredentials } from "#cluster/membership/network/node-credentials.ts";
 import type { ClusterIds } from "#cluster/membership/node-file.ts";
 import { parseMemberAddress } from "#lib/address/host-port.ts";

@@ -1,5 +1,4 @@
 // retry_join: how a new node finds its cluster, and the certificates that it trusts there.
-
 import { parseAdvertisedUrl } from "#lib/address/host-port.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";

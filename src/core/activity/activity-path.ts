@@ -1,5 +1,4 @@
 // sys/internal/ui/activity: who did what in the cluster, from the audit logs of its nodes.
-
 import { parseDurationMs } from "#lib/base/duration.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";

@@ -1,5 +1,4 @@
 // sys/config/ui/headers: additional HTTP headers for the web UI.
-
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";

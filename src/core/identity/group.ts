@@ -1,5 +1,4 @@
 // A group of entities and groups. Operators set members of an internal group, logins of an external one.
-
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";

@@ -1,6 +1,5 @@
 // Compares leases with the accounts in external systems, read-only and throttled. It lists the accounts where
 // possible, and otherwise looks them up one at a time. A server that does not respond is not queried again.
-
 import { randomBelow } from "#lib/crypto/random-text.ts";
 import type { ExternalSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { EgressError } from "#sdk/logical/egress.ts";

@@ -1,7 +1,6 @@
 // The leader's lease tasks in external systems: drops the accounts of revoked leases, and resends the expiry
 // of live ones after overlapping renewals. Each step is recorded before the server is contacted, so that any
 // leader can continue. effects/effects.ts explains the life cycle.
-
 import type { Logger } from "#lib/base/logger.ts";
 import { type ExternalCall, RejectedCallError, type Rejection } from "#sdk/logical/effects/external-call.ts";
 import { dropAccount, knownAfterMs } from "../model/drop-account.ts";

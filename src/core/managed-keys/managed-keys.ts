@@ -1,5 +1,4 @@
 // Managed keys for engines: each mount finds those that it may use.
-
 import type {
   KeyAddress,
   Mechanism,

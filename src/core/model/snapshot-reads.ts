@@ -1,6 +1,5 @@
 // A loaded snapshot is a data source, not a route: a read of it resolves to the path's real declaration, and
 // is authorized and audited like any request, with the caller's current permissions.
-
 import { deniedByPolicy } from "#lib/base/permission-denied.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { isKvType } from "#sdk/logical/kv-type.ts";

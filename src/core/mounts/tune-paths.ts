@@ -1,5 +1,4 @@
 // sys/mounts/:path/tune and sys/auth/:path/tune: reads and changes the settings of a mount.
-
 import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

@@ -1,5 +1,4 @@
 // Writes the records of a new mount: by path, by accessor, and the generation keys that prevent overlaps.
-
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";

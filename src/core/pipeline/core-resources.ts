@@ -1,5 +1,4 @@
 // The resources that all modules of a request thread share: storage, barrier, cache and proposer.
-
 import type { Clock, Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";

@@ -1,5 +1,4 @@
 // The services of an assembled core, for code that runs a second core on staged data: backup and import.
-
 import type { Effects } from "../effects/effects.ts";
 import type { EffectsOwner } from "../effects/effects-owner.ts";
 import type { LeavingMembers } from "../identity/group-members.ts";

@@ -1,5 +1,4 @@
 // Headers between a client and an engine: those that the mount's settings allow, and never the token.
-
 import type { Request, RequestHeaders } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { MountConfig } from "../state/mount-entry.ts";

@@ -1,6 +1,5 @@
 // Rate limits for clients. If several limits match a request, only the most specific one applies. Each node
 // counts the requests that it serves.
-
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Request } from "#sdk/logical/request.ts";

@@ -1,6 +1,5 @@
 // The event of a change, for subscribers. It is appended to the log entry of the change, so events need no
 // extra write, and every node has them together with the data.
-
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import { utf8Text } from "#lib/base/bytes.ts";

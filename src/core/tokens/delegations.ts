@@ -2,7 +2,6 @@
 // (login-records.ts). The delegator then has the current policies of their entity, groups and user, and those
 // of their token while it is valid and the auth method still assigns them. Every policy that they have or had
 // can restrict the result.
-
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Delegator, DelegatorToken } from "#sdk/logical/delegator.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";

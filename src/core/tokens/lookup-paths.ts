@@ -1,5 +1,4 @@
 // auth/token/lookup, lookup-self, lookup-accessor and accessors.
-
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";

@@ -1,6 +1,5 @@
 // auth/token/revoke, revoke-self, revoke-orphan and revoke-accessor. Once committed, the token is unusable.
 // The response waits up to a minute for its descendants; after that, revocation continues in the background.
-
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";

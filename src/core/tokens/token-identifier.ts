@@ -1,6 +1,5 @@
 // Identifies the token of every request. What is derived from a cached entry stays with it, so that a known
 // token costs one digest and a few lookups, and allocates nothing while its policies are unchanged.
-
 import { utf8 } from "#lib/base/bytes.ts";
 import type { Connection } from "#lib/base/connection.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";

@@ -1,5 +1,4 @@
 // sys/tools: hashes and random bytes for clients without a library for them. Nothing is stored.
-
 import { hashTool, randomTool } from "#sdk/framework/hash-and-random.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { systemPath, systemReads } from "../model/system-path.ts";

@@ -1,5 +1,4 @@
 // alicloud: dynamic RAM users, STS sessions and rotated access keys for Alibaba Cloud.
-
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { staticUserPaths } from "#integrations/clouds/access-keys/static-user-paths.ts";
 import { explainedToSender } from "#integrations/clouds/rejected-call.ts";

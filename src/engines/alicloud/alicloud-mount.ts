@@ -1,5 +1,4 @@
 // alicloud/config, and the RAM and STS clients.
-
 import { ROOT } from "#integrations/clouds/access-keys/credentials.ts";
 import { type AccessKey, ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import { aliCloudCredentialSource } from "#integrations/clouds/alicloud/alicloud-credentials.ts";

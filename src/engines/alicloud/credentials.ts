@@ -1,5 +1,4 @@
 // The access keys of the engine and of static roles.
-
 import { rootKeyCredential, staticUserCredential } from "#integrations/clouds/access-keys/credentials.ts";
 import type { AccessKey } from "#integrations/clouds/access-keys/key-ring.ts";
 import type { UserKeys } from "#integrations/clouds/access-keys/key-rotation.ts";

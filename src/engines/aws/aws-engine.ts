@@ -1,5 +1,4 @@
 // aws: dynamic IAM users, STS sessions and rotated access keys.
-
 import {
   rootKeyCredential,
   rotateRootPath,

@@ -1,5 +1,4 @@
 // Per-thread mount state: IAM and STS clients that use config/root.
-
 import { ROOT } from "#integrations/clouds/access-keys/credentials.ts";
 import { ringOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import { type AwsApi, iamApi, queryAws, stsApi } from "#integrations/clouds/aws/aws-query.ts";

@@ -1,5 +1,4 @@
 // azure: dynamic service principals, and passwords for existing applications.
-
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

@@ -1,5 +1,4 @@
 // azure/config, and the Microsoft Graph and Azure Resource Manager clients.
-
 import { ROOT, rootKeyCredential } from "#integrations/clouds/access-keys/credentials.ts";
 import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import { type AzureClient, type AzurePart, azureClient } from "#integrations/clouds/azure/azure-client.ts";

@@ -1,5 +1,4 @@
 // Leased credentials: a service principal, or an application password.
-
 import { addPassword, passwordsOf, removePassword } from "#integrations/clouds/azure/application.ts";
 import { type AzureClient, filterFor, listAzure } from "#integrations/clouds/azure/azure-client.ts";
 import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";

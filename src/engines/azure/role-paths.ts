@@ -1,5 +1,4 @@
 // azure/roles/:name
-
 import { type AzureClient, filterFor, listAzure } from "#integrations/clouds/azure/azure-client.ts";
 import { explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";

@@ -1,5 +1,4 @@
 // gcp: leased service account keys, and access tokens.
-
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { eventually } from "#integrations/clouds/eventually.ts";
 import { federationOfVault } from "#integrations/clouds/gcp/federation-fields.ts";

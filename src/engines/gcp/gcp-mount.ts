@@ -1,5 +1,4 @@
 // gcp/config, and the Google Cloud client.
-
 import { ROOT, rootKeyCredential } from "#integrations/clouds/access-keys/credentials.ts";
 import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import {

@@ -1,6 +1,5 @@
 // The calls that get and set a resource's IAM policy, for each Google Cloud service
 // (https://cloud.google.com/iam/docs/reference/rest and the services' discovery documents).
-
 import type { GoogleCall } from "#integrations/clouds/gcp/google-api.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

@@ -1,5 +1,4 @@
 // gcp/impersonated-account/:name creates tokens of a service account by impersonation, without a key.
-
 import { findAccount } from "#integrations/clouds/gcp/service-accounts.ts";
 import { explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";

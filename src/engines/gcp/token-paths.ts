@@ -1,5 +1,4 @@
 // Access tokens of role sets and static accounts. They expire after an hour and cannot be revoked.
-
 import type { Granted } from "#integrations/clouds/cloud-account.ts";
 import { eventually } from "#integrations/clouds/eventually.ts";
 import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";

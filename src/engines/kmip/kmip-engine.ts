@@ -1,5 +1,4 @@
 // kmip: serves keys to storage systems, hypervisors and databases over OASIS KMIP 1.0 to 1.4.
-
 import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { caPaths } from "./certificates/ca-paths.ts";

@@ -1,6 +1,5 @@
 // <mount>/message/:serial/:operations: listeners submit each KMIP message here, so it is forwarded, audited,
 // counted and committed like any request.
-
 import { type Result, readRequest, writeResponse } from "#integrations/kmip/message/messages.ts";
 import { KmipRejection, REASON } from "#integrations/kmip/message/rejection.ts";
 import { onlyReads } from "#integrations/kmip/message/vocabulary.ts";

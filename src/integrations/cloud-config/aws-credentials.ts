@@ -1,5 +1,4 @@
 // Sources of credentials for AWS: keys of a block, or those of AWS' own tools.
-
 import type { AwsCredentialSettings } from "#integrations/clouds/aws/aws-settings.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { filledByForeign, type KeyTable, used } from "#lib/config-reader/key-table.ts";

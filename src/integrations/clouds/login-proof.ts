@@ -1,5 +1,4 @@
 // Builds the signed identity request with which a client logs in by its cloud identity.
-
 import { encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { aliCloudCredentialSource } from "./alicloud/alicloud-credentials.ts";
 import { type AliCloudCredentials, aliCloudRequest } from "./alicloud/alicloud-request.ts";

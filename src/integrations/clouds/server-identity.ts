@@ -1,5 +1,4 @@
 // The server's own identity at a cloud, as the credentials of a mount that was given none.
-
 import { CredentialError } from "#sdk/framework/secret-location.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { CredentialSource } from "./cloud-account.ts";

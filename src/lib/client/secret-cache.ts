@@ -1,6 +1,5 @@
 // Secrets that a workload reads repeatedly. Dynamic secrets and certificates are cached and renewed, so that
 // each read does not create another. Static secrets are read each time.
-
 import type { Envelope } from "./envelope.ts";
 import { type JsonObject, numberOf } from "./json-text.ts";
 import type { LoginSession } from "./login-session.ts";

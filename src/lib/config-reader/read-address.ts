@@ -1,5 +1,4 @@
 // Reads keys that hold addresses, and resolves templates in them.
-
 import { resolveAddressTemplate, TemplateError } from "#lib/address/address-template.ts";
 import { type HostPort, parseHostPort } from "#lib/address/host-port.ts";
 import type { NetworkAddress } from "#lib/address/network-address.ts";

@@ -1,6 +1,5 @@
 // Templates in the language of Vault Agent and consul-template. Rendering is synchronous: secrets that have
 // not been read yet are reported as missing, and the template is rendered again when they are available.
-
 import { matchesGlob } from "#lib/base/glob.ts";
 import { FunctionError } from "./function-error.ts";
 import { FUNCTION_NAMES, functionsFor } from "./functions/all.ts";

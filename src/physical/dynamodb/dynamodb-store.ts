@@ -1,5 +1,4 @@
 // The shared log in a table of DynamoDB, with Vault's layout: the keys `Path` and `Key`, bytes in `Value`.
-
 import type { AwsCredentials } from "#integrations/clouds/aws/aws-request.ts";
 import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { PATIENCE_MS, whileThrottled } from "#integrations/clouds/while-throttled.ts";

@@ -1,5 +1,4 @@
 // storage "azure": the log is in a container of Azure Blob Storage. Same keys as in Vault.
-
 import { AZURE_CREDENTIAL_KEYS, readAzureCredentials } from "#integrations/cloud-config/azure-credentials.ts";
 import { readServiceUrl } from "#integrations/cloud-config/secret-source.ts";
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";

@@ -1,5 +1,4 @@
 // Azure Blob Storage (https://learn.microsoft.com/rest/api/storageservices/blob-service-rest-api).
-
 import { type AzureProof, blobHeaders, blobRejection } from "#integrations/clouds/azure/blob-service.ts";
 import type { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";

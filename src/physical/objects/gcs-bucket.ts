@@ -1,6 +1,5 @@
 // A bucket of Google Cloud Storage (https://docs.cloud.google.com/storage/docs/json_api/v1/objects). The
 // generation of an object is its version.
-
 import { jsonRejection } from "#integrations/clouds/bearer-token.ts";
 import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { utf8Text } from "#lib/base/bytes.ts";

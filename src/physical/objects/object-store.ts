@@ -1,5 +1,4 @@
 // The shared log in an object store. What differs between the clouds is behind `ObjectCalls`.
-
 import { PATIENCE_MS, whileThrottled } from "#integrations/clouds/while-throttled.ts";
 import { sameBytes } from "#lib/base/bytes.ts";
 import type { Pause } from "#lib/base/clock.ts";

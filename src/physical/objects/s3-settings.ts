@@ -1,5 +1,4 @@
 // storage "s3": the log is in a bucket. Same keys as in Vault.
-
 import { readAwsCredentials } from "#integrations/cloud-config/aws-credentials.ts";
 import { partitionOf } from "#lib/base/aws-partitions.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";

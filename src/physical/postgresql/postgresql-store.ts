@@ -1,5 +1,4 @@
 // The shared log in PostgreSQL, with Vault's layout: `path` and `key` are the key, `value` is bytes.
-
 import { readFileSync } from "node:fs";
 import type { ConnectionOptions } from "node:tls";
 import type { Pool, PoolConfig } from "pg";

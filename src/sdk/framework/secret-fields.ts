@@ -1,5 +1,4 @@
 // The fields of a secret that an engine reads at another path, for its caller.
-
 import { encodeJson } from "#lib/base/json/json-text.ts";
 import { parseKeepingNumbers } from "#lib/base/json/raw-json.ts";
 import { isKvType } from "#sdk/logical/kv-type.ts";

@@ -1,5 +1,4 @@
 // The Alibaba Cloud KMS seal. A ciphertext names its symmetric key and version; old versions still decrypt.
-
 import { aliCloudCredentialSource } from "#integrations/clouds/alicloud/alicloud-credentials.ts";
 import {
   type AliCloudCredentials,

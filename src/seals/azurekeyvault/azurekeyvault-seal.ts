@@ -1,5 +1,4 @@
 // The Azure Key Vault seal: an RSA key wraps data keys. Its versions work until disabled.
-
 import { azureTokenSource } from "#integrations/clouds/azure/azure-token.ts";
 import { bearerCall } from "#integrations/clouds/bearer-token.ts";
 import { CloudAccount } from "#integrations/clouds/cloud-account.ts";

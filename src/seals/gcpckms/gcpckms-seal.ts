@@ -1,5 +1,4 @@
 // The Google Cloud KMS seal. KMS decrypts with whichever key version encrypted.
-
 import { bearerCall } from "#integrations/clouds/bearer-token.ts";
 import { CloudAccount } from "#integrations/clouds/cloud-account.ts";
 import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";

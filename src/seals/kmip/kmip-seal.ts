@@ -1,5 +1,4 @@
 // The KMIP seal, with an AES key on a KMIP server.
-
 import {
   readResponse,
   VERSIONS,

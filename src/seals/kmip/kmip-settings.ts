@@ -1,5 +1,4 @@
 // seal "kmip": an AES key of a KMIP server protects the root key. The keys of the block are OpenBao's.
-
 import { type HostPort, parseHostPort } from "#lib/address/host-port.ts";
 import { opensslCipherNames } from "#lib/base/cipher-suites.ts";
 import type { TlsSettings } from "#lib/client/tls-settings.ts";

@@ -1,5 +1,4 @@
 // The PKCS#11 (HSM) seal. The token sees only data keys, never the root key.
-
 import type { TokenModules } from "#integrations/pkcs11/token-module.ts";
 import {
   type KeyAddress,

@@ -1,5 +1,4 @@
 // seal "pkcs11": a key in an HSM protects the root key.
-
 import { readSecretSource } from "#integrations/cloud-config/secret-source.ts";
 import type { KeyAddress, TokenAddress, TokenHash } from "#integrations/pkcs11/token-work.ts";
 import type { HclValue } from "#lib/base/hcl/ast.ts";

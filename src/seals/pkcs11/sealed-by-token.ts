@@ -1,6 +1,5 @@
 // The text format of a token's ciphertext, which is self-contained so that settings may change:
 // mechanism.iv.box, plus .hmac.key-of-the-hmac for AES-CBC. All parts but the first are base64.
-
 import type { KeyAddress, TokenHash } from "#integrations/pkcs11/token-work.ts";
 import { decodeBase64, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { isBase64Ciphertext, type WrappedDataKey } from "../remote-key.ts";

@@ -1,5 +1,4 @@
 // Credentials of the transit seal at its peer: a token, or a login that obtains one.
-
 import { readSecretSource } from "#integrations/cloud-config/secret-source.ts";
 import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";
 import { Secret } from "#lib/base/secret.ts";

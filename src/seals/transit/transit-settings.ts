@@ -1,5 +1,4 @@
 // seal "transit": the transit engine of another cluster protects the root key.
-
 import { parseAdvertisedUrl } from "#lib/address/host-port.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import type { TlsSettings } from "#lib/client/tls-settings.ts";

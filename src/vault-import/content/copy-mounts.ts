@@ -1,5 +1,4 @@
 // Adds the mounts of a Vault, and follows what it has disabled, moved or tuned since the last import.
-
 import type { StagedCore } from "#backup/staging/staged-core.ts";
 import { mountAccessorKey } from "#core/mounts/write-mount.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";

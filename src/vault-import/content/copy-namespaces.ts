@@ -1,5 +1,4 @@
 // Imports OpenBao namespaces. They keep their IDs, which are suffixes of their token and lease IDs.
-
 import { writeNewNamespace } from "#core/mounts/namespaces/new-namespace.ts";
 import { writeDefaultPolicy } from "#core/policies/policy-store.ts";
 import { pathFromRoot } from "#core/state/mount-entry.ts";

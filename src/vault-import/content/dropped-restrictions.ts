@@ -1,6 +1,5 @@
 // An import never widens access. These rules decide which parts of a mount may be skipped, and find
 // restrictions in stored records that an engine's importer does not know.
-
 import { isEmpty, mayRestrict } from "#core/model/unknown-parameter.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import type { VaultRecord } from "#sdk/logical/vault-import.ts";

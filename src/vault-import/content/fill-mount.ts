@@ -1,5 +1,4 @@
 // Lets an engine fill a mount with the data that the old server has stored for it.
-
 import { credentialPrefix, writeCredential } from "#core/effects/credential-entry.ts";
 import { canonicalPath } from "#lib/http/request-target.ts";
 import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";

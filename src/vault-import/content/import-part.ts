@@ -1,5 +1,4 @@
 // The context shared by all importers, and helpers that write one item through the API.
-
 import type { StagedCore } from "#backup/staging/staged-core.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { ErrorCode } from "#lib/base/vault-error.ts";

@@ -1,5 +1,4 @@
 // The OIDC provider of the old server. Clients keep their IDs and secrets, so users can still log in to them.
-
 import {
   ALLOW_ALL,
   assignments,

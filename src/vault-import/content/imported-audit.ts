@@ -1,6 +1,5 @@
 // Enables the audit devices that this node can write to, with their old HMAC keys, so that equal values have
 // equal hashes in old and new logs. For other devices, the keys wait until an operator enables them.
-
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { devicePath } from "#core/audit/device-path.ts";

@@ -1,5 +1,4 @@
 // Leases of secrets. They keep their IDs, which clients use to renew and revoke them.
-
 import { type LeaseEntry, leaseKey } from "#core/leases/lease-entry.ts";
 import { addLease, changeLease, findLease, removeLease } from "#core/leases/lease-records.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";

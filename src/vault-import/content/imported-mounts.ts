@@ -1,5 +1,4 @@
 // The mounts of a Vault. They keep their IDs, which policies, aliases and quotas refer to.
-
 import { pathAndAbove } from "#core/mounts/mount-names.ts";
 import { bumpMountsGeneration, writeMountAccessor } from "#core/mounts/write-mount.ts";
 import {

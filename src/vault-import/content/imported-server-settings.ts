@@ -1,5 +1,4 @@
 // Settings of the server itself, such as CORS and autopilot: an old record each, set here through the API.
-
 import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import { KEYRING } from "#sdk/vault-format/vault-barrier.ts";
 import type { StoredJson } from "#vault-import/reader/stored-vault.ts";

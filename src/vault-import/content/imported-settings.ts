@@ -1,5 +1,4 @@
 // Policies, token roles and rate limits of the old server, set here through the API.
-
 import { readForChange } from "#core/policies/policy-store.ts";
 import { RATE_LIMITS_KEY, rateLimitsRecord } from "#core/quotas/rate-limits.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";

@@ -1,5 +1,4 @@
 // Keys for what the old server has signed or encrypted: identity tokens, wrapped responses, batch tokens.
-
 import type { StagedCore } from "#backup/staging/staged-core.ts";
 import { adoptKeys, readKey } from "#core/identity/oidc/signing-key.ts";
 import { viewsOfMount } from "#core/state/mount-view.ts";

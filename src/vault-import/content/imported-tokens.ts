@@ -1,5 +1,4 @@
 // Tokens keep working: the old records contain their IDs, and the tokens' leases their expiry times.
-
 import type { StagedCore } from "#backup/staging/staged-core.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { viewsOfMount } from "#core/state/mount-view.ts";

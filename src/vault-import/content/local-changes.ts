@@ -1,7 +1,6 @@
 // Finds what this cluster has deleted or changed in a mount that is converted again as a whole. The last
 // import is repeated as a dry run: what it would create was deleted here, and what it would replace was
 // changed here. The changed records are discarded, so that the import treats them like the unchanged ones.
-
 import type { DryRun, LocalState } from "#backup/staging/dry-run.ts";
 import { EMPTY_BYTES, sameBytes } from "#lib/base/bytes.ts";
 import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";

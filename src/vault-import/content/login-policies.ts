@@ -1,6 +1,5 @@
 // `-only` imports an auth method without its policies. The import stops if its logins would lose a rule that
 // restricts them on the old server, or would get a different policy of the same name.
-
 import { DEFAULT_POLICY_TEXT } from "#core/policies/built-in-policies.ts";
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import type { Rule } from "#core/policies/document/rule.ts";

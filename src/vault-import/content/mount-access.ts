@@ -1,5 +1,4 @@
 // An importer's access to the old server's data of a mount, and to the storage of the new mount.
-
 import { viewsOfMount } from "#core/state/mount-view.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { ImportViews, VaultMountData, VaultRecord } from "#sdk/logical/vault-import.ts";

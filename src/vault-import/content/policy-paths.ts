@@ -1,6 +1,5 @@
 // Policies are imported unchanged. The import stops if their paths would mean something else in this cluster:
 // because a mount has another path here, or because this cluster has a mount or namespace there.
-
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
 import { pathFromRoot, storedMounts } from "#core/state/mount-entry.ts";

@@ -1,5 +1,4 @@
 // Tells the operator what this cluster loses when an import replaces a mount as a whole.
-
 import { searchedNamesOf } from "#core/mounts/secret-names-path.ts";
 import { mountAccessorKey } from "#core/mounts/write-mount.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";

@@ -1,6 +1,5 @@
 // Keeps an import of selected mounts from rotating credentials that the old server still uses. The hold of a
 // full import is cluster-wide, so it would also stop a live cluster's own mounts.
-
 import type { StagedCore } from "#backup/staging/staged-core.ts";
 import { credentialPrefix, credentialRecord } from "#core/effects/credential-entry.ts";
 import { Transaction } from "#core/state/transaction.ts";

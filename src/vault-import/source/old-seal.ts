@@ -1,5 +1,4 @@
 // Decrypts the root key of an auto-unsealed server with the same KMS or key.
-
 import type { NamedSeal, SealOptions } from "#config/seal.ts";
 import { readSealsOfText } from "#config/seal-text.ts";
 import { decodeBase64, encodeBase64, utf8Text } from "#lib/base/bytes.ts";

@@ -1,5 +1,4 @@
 // Lists what was created or changed since the plan of an import, and the import would overwrite.
-
 import { USER_DATA } from "#backup/staging/staged-store.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import { searchedNamesOf } from "#core/mounts/secret-names-path.ts";

@@ -1,7 +1,6 @@
 // Unchanged records from earlier imports of the same Vault. All records of an import have one version: that
 // of the log entry that committed it. A later import does not see the records that it replaces, so it works
 // like a first import, and records that the old server no longer has are deleted.
-
 import { CLUSTER_KEY, clusterRecord } from "#core/state/cluster-record.ts";
 import type { StateCache } from "#core/state/state-cache.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

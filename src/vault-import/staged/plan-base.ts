@@ -1,7 +1,6 @@
 // A plan is valid only for the state that it was built from. Its base holds the versions of the cluster's
 // records that it depends on, and the commit is rejected if one of them was created, changed or deleted
 // since.
-
 import { CheckFailedError } from "#backup/propose-confirmed.ts";
 import { leaseRecord } from "#core/leases/lease-entry.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";

@@ -1,5 +1,4 @@
 // Commits a small import with a single log entry. Larger ones rebuild the whole state of each node.
-
 import { type ProposalNeeds, proposeConfirmed } from "#backup/propose-confirmed.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { REQUEST_NOTE, type RequestNote } from "#core/state/write-note.ts";

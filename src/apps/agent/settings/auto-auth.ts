@@ -1,5 +1,4 @@
 // auto_auth: the auth method of the agent, and the files that receive the token.
-
 import {
   ALICLOUD_CREDENTIAL_KEYS,
   readAliCloudCredentials,

@@ -1,5 +1,4 @@
 // listener: the addresses at which the agent accepts requests.
-
 import { readTls, TLS_KEYS } from "#config/listener/tls.ts";
 import { TLS_ISSUER_KEYS } from "#config/listener/tls-issuer.ts";
 import { type HostPort, parseHostPort } from "#lib/address/host-port.ts";

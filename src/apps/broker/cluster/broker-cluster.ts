@@ -1,5 +1,4 @@
 // The proxy's interface to the cluster, which stores all services, credentials and permissions.
-
 import type { SecureContext } from "node:tls";
 import type { AwsCredentials } from "#integrations/clouds/aws/aws-request.ts";
 import type { RequestRules } from "#lib/base/request-pattern.ts";

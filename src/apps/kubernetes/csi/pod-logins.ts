@@ -1,5 +1,4 @@
 // One login per pod: its token and credentials are kept and renewed, and never shared with another pod.
-
 import {
   callKubernetes,
   type KubernetesEndpoint,

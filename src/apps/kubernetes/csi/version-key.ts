@@ -1,7 +1,6 @@
 // The key from which file versions are derived. Versions appear in the volume's status, so they must not
 // reveal the content, and they should match across nodes. The key is therefore a Secret, created by the first
 // provider that needs it.
-
 import {
   callKubernetes,
   type KubernetesEndpoint,

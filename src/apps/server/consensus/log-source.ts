@@ -1,5 +1,4 @@
 // The source of this node's log for the consensus thread: Raft, or a store that all nodes share.
-
 import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
 import type { ClusterIds } from "#cluster/membership/node-file.ts";
 import type { Logger } from "#lib/base/logger.ts";

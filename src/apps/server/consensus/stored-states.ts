@@ -1,6 +1,5 @@
 // The leader periodically writes the whole state to the shared store, and then deletes the log up to the
 // previous state. So a node that is reading the log has time until the next one.
-
 import { freezeState } from "#cluster/state-transfer/state-source.ts";
 import { type FoundState, findState, storeState } from "#cluster/state-transfer/stored-state.ts";
 import type { Clock } from "#lib/base/clock.ts";

@@ -1,5 +1,4 @@
 // Calls from the consensus thread. Calls to it are in cluster/membership/consensus-methods.ts.
-
 import type { ClusterView } from "#cluster/membership/cluster-view.ts";
 import type { NodeRecord } from "#cluster/membership/node-file.ts";
 import type { PulledState, SnapshotRequest } from "#cluster/state-transfer/state-pulls.ts";

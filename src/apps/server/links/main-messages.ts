@@ -1,5 +1,4 @@
 // The calls between request threads and the main thread.
-
 import type { JoinTarget } from "#cluster/membership/joining/join-target.ts";
 import type { Rejection } from "#cluster/membership/network/rejection-log.ts";
 import type { NewLineage } from "#cluster/membership/own-membership.ts";

@@ -1,5 +1,4 @@
 // The CA that issues a listener's certificates, read from this node's own copy of the state.
-
 import type { TlsIssuer } from "#config/listener/tls-issuer.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";

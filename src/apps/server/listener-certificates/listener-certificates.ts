@@ -1,6 +1,5 @@
 // Renews the certificates of listeners that a pki mount of the cluster issues. This first request thread only
 // replaces files, which all threads watch; open connections are not affected.
-
 import type { TlsIssuer } from "#config/listener/tls-issuer.ts";
 import { sameBytes } from "#lib/base/bytes.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";

@@ -1,5 +1,4 @@
 // `server -dev`: initializes and unseals a preconfigured cluster, and stores the root token for the CLI.
-
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,5 +1,4 @@
 // This node's auto-unseal seals and their tasks: unsealing, migration, health checks and reloads.
-
 import type { NamedSeal, SealOptions } from "#config/seal.ts";
 import { KeyMemory } from "#core/barrier/key-memory.ts";
 import { AutoUnsealer } from "#core/sealing/auto-unsealer.ts";

@@ -1,5 +1,4 @@
 // The main thread of a running server: it owns the node's own state, and serves neither requests nor Raft.
-
 import type { KmsLibrary } from "#config/kms-library.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import { KeyMemory } from "#core/barrier/key-memory.ts";

@@ -1,5 +1,4 @@
 // Operator messages: the startup banner, what the node waits for, when it serves, and what a reload changed.
-
 import type { ListenerOptions } from "#config/listener.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import { settingChanges } from "#config/setting-changes.ts";

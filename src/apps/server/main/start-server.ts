@@ -1,5 +1,4 @@
 // Starts the parts of a server in the order of their dependencies.
-
 import { RejectionLog } from "#cluster/membership/network/rejection-log.ts";
 import { OwnIdentity } from "#cluster/membership/own-identity.ts";
 import type { ServerConfig } from "#config/server-config.ts";

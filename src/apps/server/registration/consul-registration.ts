@@ -1,6 +1,5 @@
 // Registers this node as a service in Consul, as Vault does: `active.vault.service.consul` finds the leader.
 // The node renews a TTL check, which shows whether it is alive and unsealed.
-
 import type { ServerConfig } from "#config/server-config.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { Pause } from "#lib/base/clock.ts";

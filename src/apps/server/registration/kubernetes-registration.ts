@@ -1,6 +1,5 @@
 // Keeps this pod's labels up to date, so that Kubernetes Services find the active node. Each attempt sets the
 // labels to the state of that moment, so a failed one needs no repetition.
-
 import type { KubernetesRegistrationOptions as Settings } from "#config/service-registration.ts";
 import {
   callKubernetes,

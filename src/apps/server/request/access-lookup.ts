@@ -1,5 +1,4 @@
 // Lists all users, roles, entities and groups that can have policies.
-
 import { type Entity, shownName } from "#core/identity/entity.ts";
 import type { Identity } from "#core/identity/identity.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";

@@ -1,5 +1,4 @@
 // Searches the audit logs of all nodes: each searches its own on a key thread, and this node merges them.
-
 import type { MemberView } from "#cluster/membership/cluster-view.ts";
 import type { NodeFindings } from "#core/activity/activity-path.ts";
 import type { ActivityQuery } from "#core/activity/activity-query.ts";

@@ -1,5 +1,4 @@
 // The audit devices of one request thread: their files, standard output and syslog, and the watch over them.
-
 import { AuditBroker } from "#core/audit/audit-broker.ts";
 import type { AuditMeter, Scheduler } from "#core/audit/audit-device.ts";
 import { AuditPathRules } from "#core/audit/audit-path-policy.ts";

@@ -1,5 +1,4 @@
 // Wires up leases and effects on external systems, which depend on each other.
-
 import { isRestorePendingIn } from "#cluster/membership/restore-ticket.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
 import { CredentialWork } from "#core/effects/credential-work.ts";

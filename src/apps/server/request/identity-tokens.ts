@@ -1,5 +1,4 @@
 // Identity tokens of mounts, which engines and plugins present to clouds instead of a key.
-
 import { mountToken } from "#core/identity/oidc/mount-tokens.ts";
 import { readSettings } from "#core/identity/oidc/signing-key.ts";
 import type { OidcOptions } from "#core/identity/oidc/token-paths.ts";

@@ -1,6 +1,5 @@
 // Large bodies use memory and keep a request thread busy. So the permissions of the sender and the size limit
 // of the path are checked before a large body is read.
-
 import { isAuthorized, rejectionOf } from "#core/model/authorize.ts";
 import { nowOrAfterLoading, withPoliciesLoaded } from "#core/model/policies-loading.ts";
 import type { Principal } from "#core/model/principal.ts";

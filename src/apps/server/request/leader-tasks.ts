@@ -1,5 +1,4 @@
 // The leader's background tasks: jobs, expiration, engine tasks, external calls, autopilot and maintenance.
-
 import type { Autopilot } from "#cluster/membership/autopilot/autopilot.ts";
 import { proveRestoredMembers } from "#cluster/membership/restore-ticket.ts";
 import type { AuditBroker } from "#core/audit/audit-broker.ts";

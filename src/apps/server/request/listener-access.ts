@@ -1,6 +1,5 @@
 // The access rules of one listener: which paths it serves at all, and which without a token. As in Vault,
 // metrics and in-flight requests are served without policies and audit, also on a sealed node.
-
 import type { OpenAccess } from "#config/listener/open-access.ts";
 import { type CoreResponse, systemResponse } from "#core/model/core-response.ts";
 import { isOpened } from "#core/model/tokenless-access.ts";

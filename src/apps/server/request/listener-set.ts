@@ -1,5 +1,4 @@
 // The listeners of one request thread, as configured: each has an app and a port.
-
 import { placeOf } from "#config/listener.ts";
 import type { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
 import type { LargeBodyRules } from "#http-api/request-body.ts";

@@ -1,5 +1,4 @@
 // Reads the storage of a mount from this node's own state, which may be a little behind on a standby.
-
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { type MountEntry, storedAt } from "#core/state/mount-entry.ts";
 import { viewsOfMount } from "#core/state/mount-view.ts";

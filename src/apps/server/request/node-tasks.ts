@@ -1,6 +1,5 @@
 // The background work that only the first request thread of a node does: the tasks of the leader, the
 // certificates of listeners, the listeners for KMIP, and joining through a shared store.
-
 import { SnapshotSchedules } from "#backup/schedule/snapshot-schedules.ts";
 import { Autopilot } from "#cluster/membership/autopilot/autopilot.ts";
 import { admissionTask, StoreApplication } from "#cluster/membership/joining/store-admission.ts";

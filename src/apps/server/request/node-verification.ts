@@ -1,6 +1,5 @@
 // Runs this node's part of the cluster integrity check: every record of its state, and conditions that need
 // an operator. It runs in the background on the first request thread.
-
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { StateCheck } from "#core/verification/state-check.ts";

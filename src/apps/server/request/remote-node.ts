@@ -1,5 +1,4 @@
 // The node's own state for requests, from shared memory, from storage, and from the main thread.
-
 import type { ClusterMembers, MemberView } from "#cluster/membership/cluster-view.ts";
 import type { JoiningPort, JoinTarget } from "#cluster/membership/joining/join-target.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";

@@ -1,6 +1,5 @@
 // Routes an API request on this thread, in four steps. http-api/read-request.ts has parsed it, and
 // http-api/write-response.ts encodes the outcome.
-
 import type { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
 import {

@@ -1,5 +1,4 @@
 // Passes requests of clients and other members to this thread's core, and runs the node's tasks.
-
 import type { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";

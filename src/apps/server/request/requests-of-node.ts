@@ -1,6 +1,5 @@
 // Requests of this node itself. Like those of clients they are sent to the leader and audited, but they need
 // no token, since unsealed members have proved to each other that they have the barrier's keys.
-
 import type { ClusterAddresses } from "#cluster/membership/network/addresses.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { writeOutcome } from "#http-api/write-response.ts";

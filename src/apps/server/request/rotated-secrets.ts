@@ -1,6 +1,5 @@
 // The rows of the rotation overview for the barrier key, the unseal keys, the keys of engines, and tokens
 // that never expire. Each is shown only if the caller may read the path that it comes from.
-
 import type { SystemReadCall } from "#core/model/system-path.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import { ROTATION_KEY, readKeyring, rotationRecord } from "#core/sealing/rotation.ts";

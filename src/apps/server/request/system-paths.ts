@@ -1,5 +1,4 @@
 // The paths of `sys/`, each declared by the part of the core that it belongs to.
-
 import { storedSchedules } from "#backup/schedule/schedule-record.ts";
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
 import { failoverPaths } from "#cluster/membership/paths/failover-paths.ts";

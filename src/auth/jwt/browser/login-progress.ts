@@ -1,5 +1,4 @@
 // The record of a browser login: whether its single-use state is spent, and what the client can fetch.
-
 import { removeOver } from "#sdk/framework/remove-over.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { MountViews, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";

@@ -1,5 +1,4 @@
 // A role defined by a CEL program, as in OpenBao: it gets the claims, and returns the grant.
-
 import type { CelProgram } from "#sdk/framework/cel/cel-program.ts";
 import type { Leeways } from "#sdk/framework/jwt/token-time.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";

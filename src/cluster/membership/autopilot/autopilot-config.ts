@@ -1,6 +1,5 @@
 // Autopilot's settings. They are stored for the whole cluster, and have Vault's names and defaults
 // (https://developer.hashicorp.com/vault/api-docs/system/storage/raftautopilot).
-
 import type { Transaction } from "#core/state/transaction.ts";
 import { formatDuration } from "#lib/base/duration.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";

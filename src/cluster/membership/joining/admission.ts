@@ -1,6 +1,5 @@
 // The cluster's side of joining: issues challenges and verifies the responses. It keeps no state in between,
 // so a leader can verify the response to its predecessor's challenge.
-
 import type { Transaction } from "#core/state/transaction.ts";
 import { parseMemberAddress } from "#lib/address/host-port.ts";
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";

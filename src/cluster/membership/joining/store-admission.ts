@@ -2,7 +2,6 @@
 // keys once it is unsealed. To prove that it has them, it writes its record together with the record's hash,
 // encrypted under the barrier; the leader finds both in the store. Members that are gone are forgotten, since
 // their data directories are gone too.
-
 import { PeriodicLeaderTask } from "#core/state/leader-task.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { ByteReader } from "#lib/base/byte-reader.ts";

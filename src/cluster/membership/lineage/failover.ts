@@ -28,7 +28,6 @@
 // - A node leads only under its latest pledge, so a newer attempt or a cancellation fences off an older one.
 // - The old primary yields only to an authentic lineage (failover-signature.ts). Until it learns of one, it
 //   may keep serving: a failover cannot stop a site that it cannot reach.
-
 import { Transaction } from "#core/state/transaction.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";

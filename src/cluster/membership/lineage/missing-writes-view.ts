@@ -1,5 +1,4 @@
 // The response of sys/site/missing-writes. It reveals no more than the caller's policies allow. Pure.
-
 import type { Acl } from "#core/model/acl.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";

@@ -1,6 +1,5 @@
 // The members that this node knows, and their addresses. There are three sources: the applied records; a list
 // from another member, which may be newer than this node's state; and what each member reports of itself.
-
 import { type HostPort, parseMemberAddress } from "#lib/address/host-port.ts";
 import type { KnownMembers, MemberContact, PeerDescription } from "#raft/grpc/peer-protocol.ts";
 import type { Member } from "../member.ts";

@@ -1,6 +1,5 @@
 // DR failover: sys/site/take-over, and Vault Enterprise's path for it. The node that receives the request
 // serves it, since there is no leader.
-
 import { type SystemReadCall, systemPath, systemReads } from "#core/model/system-path.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";

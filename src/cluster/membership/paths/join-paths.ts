@@ -1,6 +1,5 @@
 // sys/storage/raft/join, which each node serves locally, and sys/storage/raft/bootstrap/*, which a joining
 // node calls on the cluster.
-
 import { type SystemReadCall, systemPath, systemReads } from "#core/model/system-path.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";

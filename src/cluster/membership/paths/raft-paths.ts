@@ -1,6 +1,5 @@
 // The members of the cluster for operators: sys/storage/raft/*, sys/ha-status, sys/step-down and
 // sys/replication/*.
-
 import { redacted } from "#core/model/redacted.ts";
 import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "#core/model/system-path.ts";
 import type { WriteOrigin } from "#core/state/write-note.ts";

@@ -1,5 +1,4 @@
 // sys/site: the sites of the cluster, and a planned move of the votes to another one.
-
 import { systemPath, systemReads, systemWrites } from "#core/model/system-path.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";

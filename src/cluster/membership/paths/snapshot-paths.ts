@@ -1,5 +1,4 @@
 // sys/storage/raft/snapshot and snapshot-force: saves all data of the cluster as an archive, or restores it.
-
 import { systemPath, systemReads } from "#core/model/system-path.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { boolean } from "#sdk/logical/fields/scalars.ts";

@@ -1,5 +1,4 @@
 // sys/namespaces: parts of the cluster with their own mounts, policies, tokens and identities.
-
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { commandLine } from "#lib/base/shell-word.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";

@@ -1,5 +1,4 @@
 // Compiles policies into one ACL: renders templates for the caller and merges rules of the same path.
-
 import type { GivenPaths } from "#sdk/logical/delegator.ts";
 import { type AccessGrant, nameOfGrant } from "../../model/access-grant.ts";
 import type { TemplateContext } from "../../model/caller-identity.ts";

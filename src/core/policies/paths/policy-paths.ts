@@ -1,5 +1,4 @@
 // sys/policies/acl and the older sys/policy.
-
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

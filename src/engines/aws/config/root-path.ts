@@ -1,5 +1,4 @@
 // aws/config/root
-
 import { ROOT } from "#integrations/clouds/access-keys/credentials.ts";
 import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import { describeRole, withRoleFields } from "#integrations/clouds/aws/role-identity.ts";

@@ -1,5 +1,4 @@
 // A leased IAM user.
-
 import { listAws, numbered } from "#integrations/clouds/aws/aws-query.ts";
 import { type AwsClient, createKey, isAbsent, keyWorks } from "#integrations/clouds/aws-user-keys.ts";
 import { eventually } from "#integrations/clouds/eventually.ts";

@@ -1,5 +1,4 @@
 // Temporary STS credentials. They expire and cannot be revoked.
-
 import { listAws, numbered } from "#integrations/clouds/aws/aws-query.ts";
 import { stsCredentials } from "#integrations/clouds/aws/sts-credentials.ts";
 import type { AwsClient } from "#integrations/clouds/aws-user-keys.ts";

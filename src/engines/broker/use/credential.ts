@@ -1,5 +1,4 @@
 // Extracts a service's credential from the fields of its source.
-
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
 import { fieldsIn, type SecretFields } from "#sdk/framework/secret-fields.ts";

@@ -1,7 +1,6 @@
 // A dynamic credential for one application and service. It is revoked with the application's token and reused
 // for 90% of its TTL. Of concurrent first requests, one claims the record and creates the credential while
 // the others wait.
-
 import { fieldsIn } from "#sdk/framework/secret-fields.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";

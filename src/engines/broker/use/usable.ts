@@ -1,5 +1,4 @@
 // Lists the services whose `use/NAME` path the caller may update.
-
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 import type { BrokerMount } from "../broker-mount.ts";

@@ -1,5 +1,4 @@
 // The inherited and direct releases that form a read, in the order in which they apply.
-
 import { addressesIn, holdsAddress } from "#sdk/framework/bound-cidrs.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { DEFAULT_CLUSTER, type Definition, lineageOf } from "../namespaces/definition.ts";

@@ -1,5 +1,4 @@
 // Manages accounts with the role's statements, or else the database's default ones.
-
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { fillEach, type StatementValues } from "../statements/fill-statement.ts";

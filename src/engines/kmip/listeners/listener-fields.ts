@@ -1,5 +1,4 @@
 // Settings and validation shared by all listeners.
-
 import { parseHostPort } from "#lib/address/host-port.ts";
 import { opensslCipherNames } from "#lib/base/cipher-suites.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";

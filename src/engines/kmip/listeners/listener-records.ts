@@ -1,5 +1,4 @@
 // Settings and storage of the named listeners. The mount's first listener is part of its config.
-
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";

@@ -1,6 +1,5 @@
 // KMIP listeners use SO_REUSEPORT, so the kernel would split a port's connections between two of them instead
 // of rejecting the second.
-
 import { parseHostPort } from "#lib/address/host-port.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { addressBytes } from "#lib/crypto/x509/ip-address.ts";

@@ -1,5 +1,4 @@
 // Attributes that follow from an object's content, and so are not stored (KMIP 1.4 §3.8, §3.17).
-
 import type { Version } from "#integrations/kmip/message/messages.ts";
 import type { Item } from "#integrations/kmip/message/ttlv.ts";
 import { find, item, KEY_FORMAT, TAG } from "#integrations/kmip/message/vocabulary.ts";

@@ -1,5 +1,4 @@
 // A KMIP object with its attributes and lifecycle states (KMIP 1.4 §3.22).
-
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { decodeItem, encodeItem, type Item } from "#integrations/kmip/message/ttlv.ts";
 import { find, item, need, numberOf, TAG, textOf } from "#integrations/kmip/message/vocabulary.ts";

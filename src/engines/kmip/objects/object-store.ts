@@ -1,5 +1,4 @@
 // A scope's objects as one batch sees them. Its changes are buffered and written together or not at all.
-
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { encodeItem, numberIn, sameValue, TYPE } from "#integrations/kmip/message/ttlv.ts";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";

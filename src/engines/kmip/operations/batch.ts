@@ -1,5 +1,4 @@
 // What the operations of one message share.
-
 import type { Version } from "#integrations/kmip/message/messages.ts";
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import type { Content, Item } from "#integrations/kmip/message/ttlv.ts";

@@ -1,5 +1,4 @@
 // Encrypt and Decrypt, with AES in the mode that the client chooses.
-
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import type { Content, Item } from "#integrations/kmip/message/ttlv.ts";
 import {

@@ -1,5 +1,4 @@
 // Create, Create Key Pair, Register, Import and Re-key.
-
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { type Content, type Item, numberIn, sameValue } from "#integrations/kmip/message/ttlv.ts";
 import {

@@ -1,5 +1,4 @@
 // Key blocks: a key with its algorithm and length, in the form that a client wants (KMIP 1.4 §2.1.3).
-
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { type Item, itemMaker } from "#integrations/kmip/message/ttlv.ts";
 import { ALGORITHM, find, item, KEY_FORMAT, numberOf, TAG } from "#integrations/kmip/message/vocabulary.ts";

@@ -1,5 +1,4 @@
 // Runs a message's operations in order. Each sees the changes of the previous ones.
-
 import type { KmipRequest, Operation, Result } from "#integrations/kmip/message/messages.ts";
 import { KmipRejection, rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { type Content, encodedSize } from "#integrations/kmip/message/ttlv.ts";

@@ -1,5 +1,4 @@
 // <mount>/scope/:scope/role/:role
-
 import { listFields } from "#sdk/framework/list-names.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, writes } from "#sdk/logical/path.ts";

@@ -1,5 +1,4 @@
 // A role of a scope: which operations its clients may use, and what their certificates are like.
-
 import { OPERATION, type OperationName, wordsOf } from "#integrations/kmip/message/vocabulary.ts";
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";

@@ -1,5 +1,4 @@
 // Orders and authorizations (RFC 8555 §7.1), stored under their account so no other account can find them.
-
 import type { Extension } from "#lib/crypto/x509/certificate.ts";
 import { subjectNamesOf } from "#lib/crypto/x509/general-names.ts";
 import { addressText } from "#lib/crypto/x509/ip-address.ts";

@@ -1,5 +1,4 @@
 // Issues a leaf certificate within the limits of a role.
-
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import type { KeyUsage } from "#lib/crypto/x509/extensions.ts";
 import { addressBytes } from "#lib/crypto/x509/ip-address.ts";

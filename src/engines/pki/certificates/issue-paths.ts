@@ -1,5 +1,4 @@
 // issue/:role generates a key and certificate; sign/:role and sign-verbatim sign a CSR.
-
 import { throwInvalidRequest } from "#lib/base/vault-error.ts";
 import { keyIdOfCa } from "#lib/crypto/x509/signer.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";

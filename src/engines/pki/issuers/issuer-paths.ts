@@ -1,5 +1,4 @@
 // <mount>/issuers, issuer/:issuer_ref, and DELETE root, which deletes all issuers.
-
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";

@@ -1,5 +1,4 @@
 // Removes expired records, one proposal per step. Progress is stored, so a new leader resumes it.
-
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import type { EngineJob, TaskViews } from "#sdk/logical/engine.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";

@@ -1,5 +1,4 @@
 // Static roles: users that exist already, whose access keys the engine replaces.
-
 import type { RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";

@@ -1,5 +1,4 @@
 // `config get`, `set` and `diff`: single settings.
-
 import { integerFlag, switchFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { commandLine } from "#lib/base/shell-word.ts";
 import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";

@@ -1,5 +1,4 @@
 // `config import` and `export`: settings in files.
-
 import { stat } from "node:fs/promises";
 import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { commandLine } from "#lib/base/shell-word.ts";

@@ -1,5 +1,4 @@
 // Reads the storage and the seals from the configuration of the old server.
-
 import { parseSources, readConfigSources } from "#config/files/config-sources.ts";
 import { nodeFiles } from "#config/files/file-access.ts";
 import type { HclObject, HclValue } from "#lib/base/hcl/ast.ts";

@@ -1,5 +1,4 @@
 // Access for the pods of a Kubernetes cluster.
-
 import { durationFlag, type FlagSet, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { commandLine } from "#lib/base/shell-word.ts";
 import type { Call } from "../../call.ts";

@@ -1,5 +1,4 @@
 // `kubernetes status`: which pods of a namespace get which secrets.
-
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { textFlag } from "#lib/base/flags/flag.ts";

@@ -1,6 +1,5 @@
 // `login -method=oidc`: the user logs in at the provider with a browser. The provider sends the browser back
 // to a listener of this command or to the server, or the user enters a code on another device.
-
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";

@@ -1,5 +1,4 @@
 // `operator init -consul-auto`: finds the servers that are registered in Consul, as Vault's client does.
-
 import { readFile } from "node:fs/promises";
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { doubleQuotedWord } from "#lib/base/shell-word.ts";

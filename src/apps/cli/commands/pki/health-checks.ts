@@ -1,5 +1,4 @@
 // The checks of `pki health-check`. Paths that the token cannot read are reported as findings.
-
 import { isJsonObject, type Json, type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";

@@ -1,5 +1,4 @@
 // pki issue, pki reissue: an intermediate CA in one step, from the key to the finished issuer.
-
 import { textFlag } from "#lib/base/flags/flag.ts";
 import { commandLine } from "#lib/base/shell-word.ts";
 import type { Envelope } from "#lib/client/envelope.ts";

@@ -1,5 +1,4 @@
 // `setup`: prompts for settings, then writes each node's configuration, certificates and service.
-
 import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { isIP } from "node:net";

@@ -1,5 +1,4 @@
 // Maintains a MutatingWebhookConfiguration's `caBundle`, by which the Kubernetes API trusts the injectors.
-
 import { callKubernetes, type KubernetesEndpoint } from "#integrations/kubernetes/call-kubernetes.ts";
 import { type Certificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 

@@ -1,5 +1,4 @@
 // Validates the injector's settings, so that a mistake fails its startup rather than every pod's.
-
 import type { TlsVersion } from "#config/listener/tls.ts";
 import { type HostPort, parseHostPort } from "#lib/address/host-port.ts";
 import { opensslCipherNames } from "#lib/base/cipher-suites.ts";

@@ -1,5 +1,4 @@
 // The injector's HTTPS server for admission reviews, probes and Prometheus.
-
 import type { HostPort } from "#lib/address/host-port.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";

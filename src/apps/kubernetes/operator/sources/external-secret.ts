@@ -1,6 +1,5 @@
 // ExternalSecret: combines fields of several kv secrets
 // (https://external-secrets.io/latest/api/externalsecret/).
-
 import { utf8 } from "#lib/base/bytes.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { isJsonObject, type Json, type JsonObject, parseJson, stringifyJson } from "#lib/client/json-text.ts";

@@ -1,6 +1,5 @@
 // Cleans up after a deleted resource. Kubernetes deletes the Secrets that it owns; what was created on the
 // server is revoked here, if the resource says so.
-
 import { KubernetesError } from "#integrations/kubernetes/call-kubernetes.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { ApiError, reasonInOneLine } from "#lib/client/response.ts";

@@ -1,5 +1,4 @@
 // Reports the result of a sync in the status of the resource, and as events, which `kubectl describe` shows.
-
 import { KubernetesError } from "#integrations/kubernetes/call-kubernetes.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { type ClusterClient, type KubernetesObject, pathTo, type ResourceKind } from "../cluster/objects.ts";

@@ -1,5 +1,4 @@
 // Creates or updates the Kubernetes Secret of a resource.
-
 import { KubernetesError } from "#integrations/kubernetes/call-kubernetes.ts";
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import {

@@ -1,5 +1,4 @@
 // Creates the first records of a new cluster, for sys/init and -dev.
-
 import type { OwnMembership } from "#cluster/membership/own-membership.ts";
 import { storeDeclaredSalts } from "#core/audit/declared-salts.ts";
 import type { DeviceRequest } from "#core/audit/device-record.ts";

@@ -1,5 +1,4 @@
 // Joining, on the main thread: joins a cluster, finds lost members, and creates join secrets for others.
-
 import { ClusterJoiner } from "#cluster/membership/joining/cluster-joiner.ts";
 import type { AutoJoin, JoinTarget } from "#cluster/membership/joining/join-target.ts";
 import { MemberSearch } from "#cluster/membership/joining/member-search.ts";

@@ -1,5 +1,4 @@
 // Gauges of the next expiration in each pki mount, read from this node's own copy of the state.
-
 import {
   MOUNTS_GENERATION_KEY,
   type MountEntry,

@@ -1,5 +1,4 @@
 // Measures the duration and failures of external calls. Database metrics have Vault's names.
-
 import type { ExternalCallConditions, ExternalCallRunner } from "#core/model/external-work.ts";
 import type { OpenMount } from "#core/model/route.ts";
 import type { Counter } from "#lib/metrics/counter.ts";

@@ -1,6 +1,5 @@
 // Measures requests by kind, mount and path, and those in flight. This is a hot path: a mount's series are
 // looked up once, and a synchronous response allocates nothing.
-
 import type { CoreResponse } from "#core/model/core-response.ts";
 import type { OpenMount, Route } from "#core/model/route.ts";
 import type { MeteredRequest, RequestMeter } from "#core/model/services.ts";

@@ -1,5 +1,4 @@
 // Metrics of seals, sealing and unsealing under Vault's names. An outage of a remote seal shows here first.
-
 import { type KeyUse, SealManager, type SealManagerOptions } from "#core/sealing/seal-manager.ts";
 import type { Clock } from "#lib/base/clock.ts";
 import type { Secret } from "#lib/base/secret.ts";

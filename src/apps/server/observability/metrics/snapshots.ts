@@ -1,5 +1,4 @@
 // Metrics of scheduled snapshots, under Vault's names, on the node that takes them.
-
 import type { NamedSchedule } from "#backup/schedule/schedule-record.ts";
 import type { ScheduleMeter } from "#backup/schedule/snapshot-schedules.ts";
 import type { Meter } from "#lib/metrics/meter.ts";

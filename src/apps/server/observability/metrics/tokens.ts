@@ -1,5 +1,4 @@
 // Metrics of tokens and leases: lookup time, and how many are issued and expire.
-
 import type { ExpirySweeperOptions } from "#core/jobs/expiry-sweeper.ts";
 import type { CoreResponse } from "#core/model/core-response.ts";
 import type { Principal } from "#core/model/principal.ts";

@@ -1,5 +1,4 @@
 // The instruments of a request thread, created first, so that what they measure can be built with them.
-
 import type { ExpirySweeperOptions } from "#core/jobs/expiry-sweeper.ts";
 import type { ExternalCallRunner } from "#core/model/external-work.ts";
 import type { TokenService } from "#core/model/services.ts";

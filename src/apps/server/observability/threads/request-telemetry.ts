@@ -1,5 +1,4 @@
 // Telemetry of a request thread: the node's API paths, its part of a scrape, and the leader's usage counts.
-
 import type { OpenAccess } from "#config/listener/open-access.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { DeclaredPaths } from "#core/pipeline/declared-paths.ts";

@@ -1,5 +1,4 @@
 // Completes the leader's responses to Apollo clients that wait for changes or request the list of nodes.
-
 import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import { systemResponse } from "#core/model/core-response.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";

@@ -1,6 +1,5 @@
 // Clients that wait for changes of their settings. Clients with the same request share everything except
 // their connection, so a change is looked up once for all of them.
-
 import { dataPathFromRoot, decodeEvents, type EventRecord } from "#core/state/event-record.ts";
 import { type Change, notificationsOf, type Poll } from "#engines/config/apollo/deferred-response.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";

@@ -1,7 +1,6 @@
 // Delivers events on the node that received the subscription, once the leader has accepted it: over a
 // WebSocket, or as response to a long poll. Permissions are checked against this node's own state, which is
 // as recent.
-
 import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";

@@ -1,5 +1,4 @@
 // A cursor can reach events whose path means something else today, or that a namespace lock now covers.
-
 import type { EventMessage } from "#core/events/event-message.ts";
 import type { Acl } from "#core/model/acl.ts";
 import { findLock } from "#core/mounts/namespaces/locate.ts";

@@ -1,5 +1,4 @@
 // A subscriber at the other end of a WebSocket.
-
 import type { Cursor } from "#core/events/cursor.ts";
 import type { EventFeed, Subscribed, Subscriber } from "#core/events/event-feed.ts";
 import type { EventBatch } from "#core/events/event-page.ts";

@@ -1,6 +1,5 @@
 // Tracks when a leader last confirmed this node's state. A disconnected DR secondary keeps serving reads for
 // as long as `stale_reads` allows.
-
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { RequestThreadData } from "../../main/thread-data.ts";

@@ -1,6 +1,5 @@
 // Queries another node, leader or not, over a connection on which both ends have proved that they hold the
 // root key. serve-for-member.ts responds.
-
 import type { Leader } from "#cluster/forwarding/serve-or-forward.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { Clock } from "#lib/base/clock.ts";

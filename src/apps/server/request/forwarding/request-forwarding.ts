@@ -1,5 +1,4 @@
 // Sends the requests of this thread's clients to the leader, if that is another node.
-
 import { LeaderLinks } from "#cluster/forwarding/caller/leader-links.ts";
 import { forwardingProof } from "#cluster/forwarding/handshake.ts";
 import { ForwardError, type RelayedResponse } from "#cluster/forwarding/outcome.ts";

@@ -1,5 +1,4 @@
 // Serves what other members forward, while this node leads. Responses are encoded as for clients.
-
 import { RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import { ForwardingService } from "#cluster/forwarding/receiver/forwarding-service.ts";
 import type { ForwardedResponse } from "#cluster/forwarding/wire/forwarded-response.ts";

@@ -1,7 +1,6 @@
 // Reads that a standby serves itself. It gets the commit index from the leader, once for all waiting reads,
 // and waits until its state has reached it (Raft thesis, section 6.4). In case of doubt the leader serves the
 // read.
-
 import type { CoreResponse } from "#core/model/core-response.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";

@@ -1,5 +1,4 @@
 // Runs the listeners of the `kmip` mounts. A sealed node has none, so clients move on to the next server.
-
 import type { PortRange } from "#config/kmip-ports.ts";
 import { HOLD_KEYS } from "#core/effects/effects-owner.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";

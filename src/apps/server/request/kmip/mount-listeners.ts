@@ -1,5 +1,4 @@
 // The listeners that the KMIP mounts of all namespaces ask for, and which of them gets a contested port.
-
 import type { PortRange } from "#config/kmip-ports.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";

@@ -1,5 +1,4 @@
 // Gives the plugin host access to the mounts.
-
 import { oldestVersion } from "#core/sealing/seal-records.ts";
 import { type MountEntry, pathFromRoot, storedAt } from "#core/state/mount-entry.ts";
 import type { RegisteredPlugin } from "#core/state/plugin-registration.ts";

@@ -1,5 +1,4 @@
 // Services of the server for the plugins of its mounts.
-
 import { entityKey, entityRecord } from "#core/identity/entity.ts";
 import { groupKey, groupRecord, groupsAbove } from "#core/identity/group.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";

@@ -1,5 +1,4 @@
 // The last work of a plugin for a mount that is being disabled.
-
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { type MountEntry, pathFromRoot, storedAt } from "#core/state/mount-entry.ts";
 import { PAUSE_ENDED } from "#lib/base/clock.ts";

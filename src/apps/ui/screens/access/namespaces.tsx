@@ -1,5 +1,4 @@
 // The namespaces directly below the current one.
-
 import { useState } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { send } from "../../api/client.ts";

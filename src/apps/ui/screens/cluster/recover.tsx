@@ -1,5 +1,4 @@
 // Recovers individual items from a loaded snapshot. Differences are shown without their values.
-
 import { useState } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { send } from "../../api/client.ts";

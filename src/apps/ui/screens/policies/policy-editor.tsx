@@ -1,5 +1,4 @@
 // Reads, edits and deletes a policy, without overwriting concurrent changes.
-
 import { useState } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { isConflict, send } from "../../api/client.ts";

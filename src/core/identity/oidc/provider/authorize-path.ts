@@ -1,6 +1,5 @@
 // identity/oidc/provider/<name>/authorize: a user logs in to an application. The web UI calls it, and passes
 // the code on to the application (OpenID Connect Core 1.0 §3.1.2).
-
 import { isAllowedRedirect } from "#sdk/framework/redirect-uris.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";

@@ -1,5 +1,4 @@
 // Amazon ElastiCache for Redis: rotates passwords only, since AWS takes minutes to create a user.
-
 import { type AwsApi, elasticacheApi, numbered, queryAws } from "#integrations/clouds/aws/aws-query.ts";
 import { type StaticKeys, staticAwsAccount } from "#integrations/clouds/aws/static-account.ts";
 import { explained } from "#integrations/clouds/rejected-call.ts";

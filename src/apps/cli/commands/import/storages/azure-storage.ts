@@ -1,5 +1,4 @@
 // `storage "azure"`: a blob for each entry (https://learn.microsoft.com/rest/api/storageservices/list-blobs).
-
 import { azureTokenSource } from "#integrations/clouds/azure/azure-token.ts";
 import {
   type AzureProof,

@@ -1,6 +1,5 @@
 // `storage "dynamodb"`: an item for each entry, with its folder as `Path` and its name as `Key`
 // (https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_Scan.html).
-
 import { awsCredentialSource } from "#integrations/clouds/aws/aws-credentials.ts";
 import {
   type AwsCredentials,

@@ -1,5 +1,4 @@
 // `storage "gcs"`: an object for each entry (https://docs.cloud.google.com/storage/docs/json_api/v1/objects).
-
 import { bearerCall } from "#integrations/clouds/bearer-token.ts";
 import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
