@@ -4,7 +4,7 @@ import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { JsonError, type JsonLimits } from "#lib/base/json/json-limits.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { JsonScanner } from "#lib/base/json/scan-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { percentDecode } from "#lib/http/request-target.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
 import { MAX_QUERY_PARAMETERS } from "./limits.ts";
@@ -17,7 +17,7 @@ export function parseQuery(query: string, what = "query"): ReadonlyMap<string, P
   const parameters = new Map<string, Parameter>();
   const parts = query.split("&", MAX_QUERY_PARAMETERS + 1);
   if (parts.length > MAX_QUERY_PARAMETERS) {
-    throwInvalidRequest(`a ${what} has at most ${MAX_QUERY_PARAMETERS} parameters`);
+    throwInvalid(`a ${what} has at most ${MAX_QUERY_PARAMETERS} parameters`);
   }
   for (const part of parts) {
     if (part === "") continue;
@@ -46,7 +46,7 @@ export function queryFlag(parameters: ReadonlyMap<string, Parameter>, name: stri
   const value = parameters.get(name) ?? "";
   if (value === "") return false;
   const flag = typeof value === "string" ? parseBoolean(value) : undefined;
-  return flag ?? throwInvalidRequest("");
+  return flag ?? throwInvalid("");
 }
 
 const FORM = "application/x-www-form-urlencoded";
@@ -111,7 +111,7 @@ function parseForm(body: Uint8Array): ReadonlyMap<string, Parameter> {
   try {
     text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(body);
   } catch {
-    throwInvalidRequest("the form is not valid UTF-8");
+    throwInvalid("the form is not valid UTF-8");
   }
   return joined(parseQuery(text, "form"));
 }

@@ -3,7 +3,7 @@ import type { IncomingMessage } from "node:http";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Connections } from "#lib/http/client-connection.ts";
 import type { Exchange } from "#lib/http/exchange.ts";
@@ -61,7 +61,7 @@ function operationOf(
 
 function questionOf(query: ReadonlyMap<string, Parameter>): Operation {
   const [isList, isScan] = [queryFlag(query, "list"), queryFlag(query, "scan")];
-  if (isList && isScan) throwInvalidRequest("a request is either a list or a scan");
+  if (isList && isScan) throwInvalid("a request is either a list or a scan");
   return isList ? "list" : isScan ? "scan" : "read";
 }
 

@@ -2,7 +2,7 @@
 // memory budget allows it, and up to the path's limit.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { BodyBudget } from "#lib/http/body-budget.ts";
 import type { Deadlines } from "#lib/http/deadlines.ts";
 import type { Exchange } from "#lib/http/exchange.ts";
@@ -56,7 +56,7 @@ export function readParameters(
 ): MaybePromise<ReadonlyMap<string, Parameter> | "streamed"> {
   const { incoming } = exchange;
   const { path, operation } = request;
-  if (path.endsWith("/")) throwInvalidRequest("cannot write to a path ending in '/'");
+  if (path.endsWith("/")) throwInvalid("cannot write to a path ending in '/'");
   if (headers.contentEncoding !== undefined && headers.contentEncoding.toLowerCase() !== "identity") {
     throw new VaultError("unsupported_media_type", "request bodies must not be compressed");
   }

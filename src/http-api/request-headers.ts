@@ -2,7 +2,7 @@
 // or drops repeated headers, while a repeated single-value header must be rejected.
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { parseDurationSeconds } from "#lib/base/duration.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { FramingError } from "#lib/http/framing.ts";
 import { MAX_HEADERS } from "#lib/http/limits.ts";
 import type { RequestHeaders } from "#sdk/logical/request.ts";
@@ -70,7 +70,7 @@ export function pickHeaders(rawHeaders: readonly string[]): PickedHeaders {
 function pick(picked: PickedHeaders, name: string, value: string): void {
   switch (name as (typeof NAMES)[number]) {
     case "x-vault-token":
-      if (picked.token !== undefined) throwInvalidRequest("multiple tokens: X-Vault-Token is given twice");
+      if (picked.token !== undefined) throwInvalid("multiple tokens: X-Vault-Token is given twice");
       picked.token = value;
       break;
     case "authorization":
@@ -116,7 +116,7 @@ function pick(picked: PickedHeaders, name: string, value: string): void {
 }
 
 function single(before: string | undefined, name: string, value: string): string {
-  return before === undefined ? value : throwInvalidRequest(`multiple ${name} headers`);
+  return before === undefined ? value : throwInvalid(`multiple ${name} headers`);
 }
 
 /** @throws FramingError when the header is repeated, which makes the request's length ambiguous */
@@ -131,7 +131,7 @@ export function wrapTtlOf(header: string): number | undefined {
   const seconds = parseDurationSeconds(header);
   if (typeof seconds === "number") return seconds > 0 ? seconds : undefined;
   const reason = seconds === "negative" ? "requested wrap ttl cannot be negative" : "expected a duration";
-  throwInvalidRequest(`error parsing X-Vault-Wrap-TTL header: ${reason}`);
+  throwInvalid(`error parsing X-Vault-Wrap-TTL header: ${reason}`);
 }
 
 /**
@@ -140,7 +140,7 @@ export function wrapTtlOf(header: string): number | undefined {
  */
 export function checkFurtherHeaders({ mfa, policyOverride }: PickedHeaders): void {
   if (policyOverride && parseBoolean(policyOverride) === undefined) {
-    throwInvalidRequest("failed to parse X-Vault-Policy-Override header: expected a boolean");
+    throwInvalid("failed to parse X-Vault-Policy-Override header: expected a boolean");
   }
   for (const value of mfa) checkMfaHeader(value);
 }
@@ -151,9 +151,7 @@ function checkMfaHeader(value: string): void {
   if (colon < 0) return;
   const what = colon === 0 ? "method name or ID" : "method value";
   if (colon > 0 && colon < value.length - 1) return;
-  throwInvalidRequest(
-    `failed to parse X-Vault-MFA header: invalid data in header "X-Vault-MFA"; missing ${what}`,
-  );
+  throwInvalid(`failed to parse X-Vault-MFA header: invalid data in header "X-Vault-MFA"; missing ${what}`);
 }
 
 const NAMESPACE_PATH = /^[\w-][\w.-]*(?:\/[\w-][\w.-]*)*$/;
@@ -167,7 +165,7 @@ export function askedNamespace(header: string | undefined): string | undefined {
   const name = withoutSlashes(header).replace(ROOT, "");
   if (name === "") return undefined;
   if (NAMESPACE_PATH.test(name)) return name;
-  throwInvalidRequest("X-Vault-Namespace is not a valid namespace path");
+  throwInvalid("X-Vault-Namespace is not a valid namespace path");
 }
 
 /** No regular expression: matching at the end would take quadratic time on many slashes. */

@@ -1,7 +1,7 @@
 // Parses a key or key share that an operator enters, with Vault's formats and error messages.
 import { decodeBase64, decodeHex } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 /** The smallest AES key, for shares of old clusters; and today's 32 bytes with a share's coordinate. */
 const MIN_BYTES = 16;
@@ -15,12 +15,10 @@ const BASE64_ONLY = /^[A-Za-z0-9+/]*={0,2}$/;
  * @throws VaultError invalid_request if it is absent, malformed, too short or too long
  */
 export function decodeKeyText(text: string | undefined): Secret {
-  if (!text) throwInvalidRequest("'key' must be specified in request body as JSON, or 'reset' set to true");
+  if (!text) throwInvalid("'key' must be specified in request body as JSON, or 'reset' set to true");
   const bytes = decodeKeyBytes(text);
-  if (bytes.length < MIN_BYTES)
-    throwInvalidRequest(`invalid key: key is shorter than minimum ${MIN_BYTES} bytes`);
-  if (bytes.length > MAX_BYTES)
-    throwInvalidRequest(`invalid key: key is longer than maximum ${MAX_BYTES} bytes`);
+  if (bytes.length < MIN_BYTES) throwInvalid(`invalid key: key is shorter than minimum ${MIN_BYTES} bytes`);
+  if (bytes.length > MAX_BYTES) throwInvalid(`invalid key: key is longer than maximum ${MAX_BYTES} bytes`);
   return new Secret(bytes);
 }
 
@@ -29,7 +27,7 @@ export function decodeKeyBytes(text: string): Uint8Array {
   const bytes = decodeKeyHex(text) ?? decodeKeyBase64(text);
   if (bytes) return bytes;
   const advice = text.includes(":") ? ": omit the label before the colon" : "";
-  return throwInvalidRequest(`'key' must be a valid hex or base64 string${advice}`);
+  return throwInvalid(`'key' must be a valid hex or base64 string${advice}`);
 }
 
 function decodeKeyHex(text: string): Uint8Array | undefined {

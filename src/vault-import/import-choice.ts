@@ -1,6 +1,6 @@
 // Which mounts of the old server are imported, and to which paths.
 import { mountPath, requireFreeName } from "#core/mounts/mount-names.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { VaultMount } from "./content/imported-mounts.ts";
 
 export interface ImportChoice {
@@ -39,7 +39,7 @@ export function readChoice(given: GivenChoice): ImportChoice {
   const slashed = (path: string): string => (path.endsWith("/") ? path : `${path}/`);
   const pairs = rename.map((pair) => {
     const [from = "", to = ""] = pair.split("=");
-    if (from === "" || to === "") throwInvalidRequest("rename: expected pairs such as old/=new/");
+    if (from === "" || to === "") throwInvalid("rename: expected pairs such as old/=new/");
     return [slashed(from), slashed(to)] as const;
   });
   for (const [from, to] of pairs) requireSameKind(from, to);
@@ -47,10 +47,8 @@ export function readChoice(given: GivenChoice): ImportChoice {
     paths?.map(slashed),
   );
   for (const path of [...replace, ...keep]) {
-    if (replace.includes(path) && keep.includes(path))
-      throwInvalidRequest(`${path} is in both replace and keep`);
-    if (only.length > 0 && !only.includes(path))
-      throwInvalidRequest(`only: add ${path} to replace or keep it`);
+    if (replace.includes(path) && keep.includes(path)) throwInvalid(`${path} is in both replace and keep`);
+    if (only.length > 0 && !only.includes(path)) throwInvalid(`only: add ${path} to replace or keep it`);
   }
   return { only, renamed: new Map(pairs), replace, keep, allowsRotation: allow_rotation === true };
 }
@@ -59,7 +57,7 @@ export function readChoice(given: GivenChoice): ImportChoice {
 function requireSameKind(from: string, to: string): void {
   if (!from.startsWith(AUTH)) requireFreeName(mountPath(to), "mount");
   else if (to.startsWith(AUTH)) mountPath(to.slice(AUTH.length));
-  else throwInvalidRequest(`rename: ${from} is an auth method: its new path must begin with ${AUTH}`);
+  else throwInvalid(`rename: ${from} is an auth method: its new path must begin with ${AUTH}`);
 }
 
 /** @param mounts that can be imported @throws VaultError invalid_request for others, which may be mistyped */
@@ -71,6 +69,6 @@ export function requireKnown(
   for (const [setting, paths] of Object.entries({ only, replace, keep, rename: [...renamed.keys()] })) {
     const unknown = paths.find((path) => !known.has(path));
     if (unknown !== undefined)
-      throwInvalidRequest(`${setting}: the old server has no mount at ${unknown} to import`);
+      throwInvalid(`${setting}: the old server has no mount at ${unknown} to import`);
   }
 }

@@ -11,7 +11,7 @@ import { nameOfDisk } from "#core/pipeline/space-for-writes.ts";
 import { OWNER_KEY } from "#core/state/effects-owner-record.ts";
 import { EMPTY_BYTES, encodeHex } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { isNoSpace } from "#storage/disk/disk-space.ts";
@@ -93,7 +93,7 @@ export class ImportService {
     const before = since ? this.#kept.find(thread.cache) : this.#kept.findIfKept(thread.cache);
     const id = received.keys.id ?? encodeHex(secureRandom.bytes(8));
     await mkdir(this.#plans.path(id), { mode: 0o700 }).catch(() =>
-      throwInvalidRequest("id: an import with this id already exists"),
+      throwInvalid("id: an import with this id already exists"),
     );
     const report = new ImportReport();
     using progress = this.#progressOf(id, request);
@@ -111,7 +111,7 @@ export class ImportService {
       const isWhole = source.choice.only.length === 0;
       const earlier = isWhole ? this.#earlierImport(source.vault) : undefined;
       if (since && !earlier)
-        throwInvalidRequest("since: the last import was from another server, or was not a full import");
+        throwInvalid("since: the last import was from another server, or was not a full import");
       if (since && earlier) requireNotOlder(earlier, source.index);
       const vault = earlier ? source.vault : source.vault.whole;
       const core = StagedCore.of({ thread, staged, assemble, earlier });
@@ -255,9 +255,7 @@ export class ImportService {
     const directory = this.#plans.path(id, suffix);
     return LevelStore.open({ directory, ...IMPORT_STORE, mustExist }).catch((error: unknown) => {
       if (!mustExist) throw error;
-      return throwInvalidRequest(
-        "import not found on this node: the active node may have changed; import again",
-      );
+      return throwInvalid("import not found on this node: the active node may have changed; import again");
     });
   }
 }

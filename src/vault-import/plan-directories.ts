@@ -2,7 +2,7 @@
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 const PLAN = "import-";
 const FOLDER = /^import-[0-9a-f]{16}$/;
@@ -23,7 +23,7 @@ export class PlanDirectories {
   /** @throws VaultError when `id` cannot be that of a plan */
   path(id: string, suffix = ""): string {
     const name = PLAN + id;
-    if (!FOLDER.test(name)) throwInvalidRequest("id: expected the id from the plan");
+    if (!FOLDER.test(name)) throwInvalid("id: expected the id from the plan");
     return join(this.#dataDirectory, suffix ? `${name}.${suffix}` : name);
   }
 

@@ -4,7 +4,7 @@ import type { AskToken } from "#core/managed-keys/managed-keys.ts";
 import { PinAttempts } from "#integrations/pkcs11/pin-attempts.ts";
 import { TokenModules } from "#integrations/pkcs11/token-module.ts";
 import { TokenError } from "#integrations/pkcs11/token-work.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { tokenProgram } from "./threads/worker-threads.ts";
 
 export const tokenModules = new TokenModules({ program: tokenProgram(), environment: process.env });
@@ -15,7 +15,7 @@ export function hsmCaller(server: () => { readonly kmsLibraries: readonly KmsLib
   return async (name, { tenant = "", ...question }) => {
     const { library } = server().kmsLibraries.find((one) => one.name === name) ?? {};
     if (library === undefined)
-      throwInvalidRequest(`this node's configuration has no kms_library named ${JSON.stringify(name)}`);
+      throwInvalid(`this node's configuration has no kms_library named ${JSON.stringify(name)}`);
     const budget = JSON.stringify([library, tenant]);
     const pins = attempts.get(budget) ?? new PinAttempts(() => performance.now());
     attempts.set(budget, pins);

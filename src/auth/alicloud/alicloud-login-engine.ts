@@ -1,6 +1,6 @@
 // The alicloud auth method: RAM roles log in with a signed GetCallerIdentity request.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
@@ -51,8 +51,8 @@ async function login({ context, asked }: AliCloudLogin, call: WriteCall<LoginFie
   const question = questionOf(call.fields.identity_request_url ?? "");
   const session = await asked.run(call.request, () => fetchSigner(context, question));
   const roleName = (call.fields.role || session.roleName).toLowerCase();
-  const role = readRole(call.storage, roleName) ?? throwInvalidRequest("the role does not exist");
-  if (!isBound(role, session)) throwInvalidRequest("the caller's arn does not match the role's arn");
+  const role = readRole(call.storage, roleName) ?? throwInvalid("the role does not exist");
+  if (!isBound(role, session)) throwInvalid("the caller's arn does not match the role's arn");
   return { auth: grantOf({ role, roleName, session }, call) };
 }
 
@@ -78,8 +78,7 @@ function grantOf({ role, roleName, session }: GrantInput, { request }: ReadCall)
 function renewLogin(_cloud: AliCloudLogin, internal: JsonObject, call: ReadCall): AuthGrant {
   const { role: roleName, session } = internal as unknown as { role: string; session: Session };
   const role =
-    readRole(call.storage, roleName) ??
-    throwInvalidRequest("the role of the login no longer exists, not renewing");
-  if (!isBound(role, session)) throwInvalidRequest("the caller's arn does not match the role's arn");
+    readRole(call.storage, roleName) ?? throwInvalid("the role of the login no longer exists, not renewing");
+  if (!isBound(role, session)) throwInvalid("the caller's arn does not match the role's arn");
   return grantOf({ role, roleName, session }, call);
 }

@@ -1,5 +1,5 @@
 // auth/<mount>/role: which RAM roles get which tokens.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
@@ -67,9 +67,9 @@ function saveRole(_cloud: AliCloudLogin, { storage, fields, warn }: WriteCall<Ro
   const before = readRole(storage, name) ?? NEW_ROLE;
   const role = roleSettings.after(before, fields);
   const { arn } = role;
-  if (arn === "") throwInvalidRequest("the arn is required to create a role");
+  if (arn === "") throwInvalid("the arn is required to create a role");
   if (!/^acs:ram:[^:\s]*:[^:\s]+:role\/[^/\s]+$/.test(arn))
-    throwInvalidRequest("arn: expected acs:ram::ACCOUNT:role/NAME");
+    throwInvalid("arn: expected acs:ram::ACCOUNT:role/NAME");
   if (!/^acs:ram::\d+:/.test(arn)) warn("This arn matches no RAM role: expected acs:ram::ACCOUNT:role/NAME");
   storage.write(roleRecord, ROLES + name, { ...role, ...tokensAfter(before, fields) });
 }

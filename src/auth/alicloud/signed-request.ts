@@ -3,7 +3,7 @@ import { aliCloudRejection } from "#integrations/clouds/alicloud/alicloud-reques
 import { jsonObjectOf } from "#integrations/clouds/metadata-service.ts";
 import { callService, ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 
@@ -35,19 +35,19 @@ const PARAMETERS = [
 
 /** @param sent the address with its parameters, in base64. */
 export function questionOf(sent: string): string {
-  if (sent === "") throwInvalidRequest("missing identity_request_url");
-  const bytes = decodeBase64(sent.trim()) ?? throwInvalidRequest("identity_request_url: expected base64");
+  if (sent === "") throwInvalid("missing identity_request_url");
+  const bytes = decodeBase64(sent.trim()) ?? throwInvalid("identity_request_url: expected base64");
   const text = new TextDecoder().decode(bytes);
-  const url = URL.canParse(text) ? new URL(text) : throwInvalidRequest("identity_request_url: not a URL");
+  const url = URL.canParse(text) ? new URL(text) : throwInvalid("identity_request_url: not a URL");
   if (url.protocol !== "https:" || url.port !== "" || !STS_HOST.test(url.hostname) || url.pathname !== "/") {
-    throwInvalidRequest("identity_request_url: expected https://sts.aliyuncs.com/, or the STS of a region");
+    throwInvalid("identity_request_url: expected https://sts.aliyuncs.com/, or the STS of a region");
   }
   const names = [...url.searchParams.keys()];
   if (new Set(names).size < names.length || !names.every((name) => PARAMETERS.includes(name)))
-    throwInvalidRequest("identity_request_url: contains parameters that GetCallerIdentity does not accept");
+    throwInvalid("identity_request_url: contains parameters that GetCallerIdentity does not accept");
   const { Action, Format } = Object.fromEntries(url.searchParams);
-  if (Action !== "GetCallerIdentity") throwInvalidRequest("query Action must be GetCallerIdentity");
-  if (Format !== "JSON") throwInvalidRequest("query Format must be JSON");
+  if (Action !== "GetCallerIdentity") throwInvalid("query Action must be GetCallerIdentity");
+  if (Format !== "JSON") throwInvalid("query Format must be JSON");
   return `https://${url.hostname}/${url.search}`;
 }
 
@@ -69,7 +69,7 @@ export async function fetchSigner(context: MountContext, question: string): Prom
   const read = (name: string) => (typeof response[name] === "string" ? response[name] : "");
   const arn = read("Arn");
   const [, account = "", roleName = ""] = /^acs:ram::(\d+):assumed-role\/([^/]+)\/[^/]+$/.exec(arn) ?? [];
-  if (roleName === "") throwInvalidRequest("the request is not signed by a session of a RAM role");
+  if (roleName === "") throwInvalid("the request is not signed by a session of a RAM role");
   const facts = {
     account_id: read("AccountId"),
     user_id: read("UserId"),

@@ -1,6 +1,6 @@
 // The approle auth method: applications log in with a role ID and a secret ID.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { inBoth, isWithin } from "#sdk/framework/bound-cidrs.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { settingsAt } from "#sdk/framework/token-settings.ts";
@@ -56,7 +56,7 @@ const NOBODY = { name: "", role: newRole() };
 
 function login(_approle: Approle, call: LoginCall): Response {
   const roleId = call.fields.role_id?.trim() ?? "";
-  if (roleId === "") throwInvalidRequest("missing role_id");
+  if (roleId === "") throwInvalid("missing role_id");
   if (roleId.length > MAX_ID_BYTES) throw invalid();
   const { name, role } = findRole(call.cachedStorage, roleId) ?? NOBODY;
   const secretId = role.bindSecretId ? takeSecretId(call, role) : undefined;
@@ -69,7 +69,7 @@ function login(_approle: Approle, call: LoginCall): Response {
 function takeSecretId(call: LoginCall, role: Role): SecretId {
   const given = call.fields.secret_id;
   const id = trimmed(given?.reveal() ?? new Uint8Array(0));
-  if (id.length === 0) throwInvalidRequest("missing secret_id");
+  if (id.length === 0) throwInvalid("missing secret_id");
   if (id.length > MAX_ID_BYTES) throw invalid();
   const found = findById(call, role, { id, nowMs: call.nowMs });
   given?.wipe();
@@ -91,7 +91,7 @@ function invalid(): VaultError {
 }
 
 function rejectAddress(holder: "role" | "secret ID"): never {
-  throwInvalidRequest(`source address unauthorized by CIDR restrictions on the ${holder}`);
+  throwInvalid(`source address unauthorized by CIDR restrictions on the ${holder}`);
 }
 
 interface LoggedIn {
@@ -121,7 +121,7 @@ function renewLogin(_approle: Approle, internal: JsonObject, call: ReadCall): Au
   const { role_name: name } = internal as { role_name: string };
   const role =
     readRole(call.cachedStorage, name) ??
-    throwInvalidRequest("the role of the login no longer exists, not renewing");
+    throwInvalid("the role of the login no longer exists, not renewing");
   return grantOf({ name, role, secretId: undefined }, call.request.connection.remoteAddress);
 }
 

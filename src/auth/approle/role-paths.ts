@@ -1,6 +1,6 @@
 // auth/<mount>/role: roles, with a separate path for each setting so that a policy can delegate it.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { NEW_ROLE_TOKENS, tokensAfter } from "#sdk/framework/token-settings.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
@@ -59,7 +59,7 @@ function saveRole({ maxTtlSeconds }: Approle, call: RoleCall): Response | undefi
   const { cachedStorage, fields } = call;
   const before = readRole(cachedStorage, nameOf(fields));
   if (before && fields.local_secret_ids !== undefined && fields.local_secret_ids !== before.localSecretIds)
-    throwInvalidRequest("local_secret_ids can only be modified during role creation");
+    throwInvalid("local_secret_ids can only be modified during role creation");
   const given = withPlainType(fields, (warning) => call.warn(warning));
   const role = withRoleFields(before ?? newRole(), given);
   writeRole(cachedStorage, nameOf(fields), role);
@@ -118,7 +118,7 @@ function settingPath({ pattern, names, operations }: SettingOptions): AnyPath<Ap
   const declared = {
     read: reads<Approle, typeof fields>((_approle, call) => readSetting(call, names)),
     update: writes<Approle, typeof fields>((approle, call) => {
-      if (names.every((name) => call.fields[name] === undefined)) throwInvalidRequest(`missing ${today}`);
+      if (names.every((name) => call.fields[name] === undefined)) throwInvalid(`missing ${today}`);
       return changeSetting(approle, call, call.fields);
     }),
     delete: writes<Approle, typeof fields>((approle, call) => {
@@ -159,9 +159,9 @@ function nameOf({ role_name = "" }: FieldValues<typeof roleFields>): string {
 
 function withRoleFields(role: Role, given: RoleFieldValues): Role {
   const changed: Role = { ...roleSettings.after(role, given), ...tokensAfter(role, given) };
-  if (changed.secretIdNumUses < 0) throwInvalidRequest("secret_id_num_uses cannot be negative");
+  if (changed.secretIdNumUses < 0) throwInvalid("secret_id_num_uses cannot be negative");
   const isBound =
     changed.bindSecretId || changed.secretIdBoundCidrs.length > 0 || changed.settings.boundCidrs.length > 0;
-  if (!isBound) throwInvalidRequest("at least one constraint should be enabled on the role");
+  if (!isBound) throwInvalid("at least one constraint should be enabled on the role");
   return changed;
 }

@@ -1,7 +1,7 @@
 // Roles as they are stored: by name, and by a keyed hash of their role id.
 import { encodeBase64Url, encodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { type ErrorCode, throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { type ErrorCode, throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { hmacSha256 } from "#lib/crypto/sha256.ts";
@@ -84,9 +84,8 @@ export function describeRole(role: SettingsOf<typeof ROLE_FIELDS> & RoleTokens):
 /** Surrounding blanks are dropped, as they are at a login. */
 function goodRoleId(given: string): string {
   const roleId = given.trim();
-  if (roleId === "") throwInvalidRequest("missing role_id");
-  if (roleId.length > MAX_ID_BYTES)
-    throwInvalidRequest(`role_id is longer than maximum of ${MAX_ID_BYTES} bytes`);
+  if (roleId === "") throwInvalid("missing role_id");
+  if (roleId.length > MAX_ID_BYTES) throwInvalid(`role_id is longer than maximum of ${MAX_ID_BYTES} bytes`);
   return roleId;
 }
 
@@ -118,13 +117,12 @@ export function roleNames(cachedStorage: ReadStorageView, range: ListOptions): P
 
 /** @throws VaultError invalid_request when another role has the role id */
 export function writeRole(cachedStorage: StorageView, name: string, role: Role): void {
-  if (name.length > MAX_ID_BYTES)
-    throwInvalidRequest(`role_name is longer than maximum of ${MAX_ID_BYTES} bytes`);
+  if (name.length > MAX_ID_BYTES) throwInvalid(`role_name is longer than maximum of ${MAX_ID_BYTES} bytes`);
   const salt = cachedStorage.read(saltRecord, SALT) ?? newSalt(cachedStorage);
   const before = readRole(cachedStorage, name);
   const key = roleIdKey(salt, role.roleId);
   const owner = cachedStorage.read(roleIdRecord, key);
-  if (owner && owner.role !== name) throwInvalidRequest("role_id already in use");
+  if (owner && owner.role !== name) throwInvalid("role_id already in use");
   if (before && before.roleId !== role.roleId) cachedStorage.delete(roleIdKey(salt, before.roleId));
   if (!owner) cachedStorage.write(roleIdRecord, key, { role: name });
   cachedStorage.write(roleRecord, ROLES + name, role);

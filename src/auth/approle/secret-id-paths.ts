@@ -1,7 +1,7 @@
 // auth/<mount>/role/<name>/secret-id, custom-secret-id, secret-id-accessor: creates, reads and destroys them.
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { areWithin, parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { itemsIn, textList, textMap } from "#sdk/logical/fields/collections.ts";
@@ -148,7 +148,7 @@ function createSecretId({ ownMaxTtlSeconds: most }: Approle, call: NewCall, id: 
   const { fields, nowMs } = call;
   const name = fields.role_name ?? "";
   const role = requireRole(call.cachedStorage, name);
-  if (!role.bindSecretId) throwInvalidRequest("bind_secret_id is not set on the role");
+  if (!role.bindSecretId) throwInvalid("bind_secret_id is not set on the role");
   const wantedSeconds = ttlOf(role, fields.ttl);
   const ttlSeconds = Math.min(wantedSeconds, most ?? wantedSeconds);
   if (ttlSeconds < wantedSeconds)
@@ -179,30 +179,29 @@ function createSecretId({ ownMaxTtlSeconds: most }: Approle, call: NewCall, id: 
 }
 
 function numUsesOf({ secretIdNumUses: most }: Role, given = most): number {
-  if (given < 0) throwInvalidRequest("num_uses cannot be negative");
+  if (given < 0) throwInvalid("num_uses cannot be negative");
   if (most > 0 && (given === 0 || given > most))
-    throwInvalidRequest("num_uses cannot be higher than the role's secret_id_num_uses");
+    throwInvalid("num_uses cannot be higher than the role's secret_id_num_uses");
   return given;
 }
 
 function ttlOf({ secretIdTtlSeconds: most }: Role, given = most): number {
   if (most > 0 && (given === 0 || given > most))
-    throwInvalidRequest("ttl cannot be longer than the role's secret_id_ttl");
+    throwInvalid("ttl cannot be longer than the role's secret_id_ttl");
   return given;
 }
 
 function cidrsOf(field: string, given: readonly string[] = [], bounds: readonly string[]): readonly string[] {
   const cidrs = parseCidrs(field, given);
-  if (!areWithin(bounds, cidrs)) throwInvalidRequest(`${field}: contains addresses outside the role's CIDRs`);
+  if (!areWithin(bounds, cidrs)) throwInvalid(`${field}: contains addresses outside the role's CIDRs`);
   return given;
 }
 
 /** Surrounding blanks are dropped, as they are at a login. */
 function givenId({ secret_id: given = "" }: { readonly secret_id?: string }): string {
   const id = given.trim();
-  if (id === "") throwInvalidRequest("missing secret_id");
-  if (id.length > MAX_ID_BYTES)
-    throwInvalidRequest(`secret_id is longer than maximum of ${MAX_ID_BYTES} bytes`);
+  if (id === "") throwInvalid("missing secret_id");
+  if (id.length > MAX_ID_BYTES) throwInvalid(`secret_id is longer than maximum of ${MAX_ID_BYTES} bytes`);
   return id;
 }
 
@@ -215,7 +214,7 @@ function findGiven(call: ReadCall<typeof byIdFields>): FoundSecretId | undefined
 /** @throws VaultError not_found; internal if the role is missing, as the Terraform provider expects */
 function requireByAccessor(call: ReadCall<ByAccessor>): FoundSecretId {
   const { role_name: name = "", secret_id_accessor: accessor = "" } = call.fields;
-  if (accessor === "") throwInvalidRequest("missing secret_id_accessor");
+  if (accessor === "") throwInvalid("missing secret_id_accessor");
   const role = requireRole(call.cachedStorage, name, "internal");
   const found = findByAccessor(call, role, { accessor, nowMs: call.nowMs });
   if (!found) throw new VaultError("not_found", "failed to find accessor entry for secret_id_accessor");

@@ -2,7 +2,7 @@
 import { encodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { hmacSha256 } from "#lib/crypto/sha256.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -104,7 +104,7 @@ export function addSecretId(
   const hash = hashedId(views.cachedStorage, id);
   const before = views.storage.read(indexRecord, indexKey(folder, hash));
   const old = before && secretIdAt(views.storage, before.key);
-  if (old && !isExpired(old, secretId.createdAtMs)) throwInvalidRequest("SecretID is already registered");
+  if (old && !isExpired(old, secretId.createdAtMs)) throwInvalid("SecretID is already registered");
   if (before && old) removeSecretId(views, { key: before.key, secretId: old });
   const added = { ...secretId, accessor: randomUuid(), hash };
   putSecretId(views, role, added);

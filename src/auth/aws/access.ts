@@ -6,7 +6,7 @@ import { staticAwsAccount } from "#integrations/clouds/aws/static-account.ts";
 import { type KeyClients, userKeys } from "#integrations/clouds/aws-user-keys.ts";
 import { explained } from "#integrations/clouds/rejected-call.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Credentials, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -58,8 +58,7 @@ export const rootCredential = rootKeyCredential<AwsLogin>(
     const user = await explained("GetUser", clients.iam({ action: "GetUser", isRepeatable: true }));
     return userKeys(
       clients,
-      xmlText(user, "UserName") ??
-        throwInvalidRequest("the key in config/client does not belong to an IAM user"),
+      xmlText(user, "UserName") ?? throwInvalid("the key in config/client does not belong to an IAM user"),
     );
   },
   () => undefined,
@@ -67,7 +66,7 @@ export const rootCredential = rootKeyCredential<AwsLogin>(
 
 function clientsOf(context: AwsLogin["context"], externalCall: ExternalCall): KeyClients {
   const { config, key } = accessOf(externalCall);
-  if (!key) throwInvalidRequest("config/client has no access_key");
+  if (!key) throwInvalid("config/client has no access_key");
   const { signal } = externalCall;
   const account = staticAwsAccount(key, context);
   const sts = stsApi(config.stsRegion, config.stsEndpoint);

@@ -6,7 +6,7 @@ import { callService, ServiceRejection } from "#integrations/clouds/service-call
 import { xmlText } from "#integrations/clouds/xml-text.ts";
 import { homeOf } from "#lib/base/aws-partitions.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
 import { addressOf } from "#sdk/framework/web-address.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
@@ -37,7 +37,7 @@ export async function callerOf(context: MountContext, request: SignedRequest): P
   if (!identity) throw new VaultError("upstream_failed", `the response from ${place} contains no identity`);
   const principal = principalOf(identity.arn);
   if (!principal || principal.account !== identity.account)
-    throwInvalidRequest("the request is not signed by a user or a role");
+    throwInvalid("the request is not signed by a user or a role");
   return { principal, arn: identity.arn, uniqueId: identity.userId.split(":")[0] ?? "" };
 }
 
@@ -84,7 +84,7 @@ export async function roleOfProfile(aws: AwsLogin, access: Access, profile: stri
   const api = iamApi(homeOf(profile), access.config.iamEndpoint);
   const xml = await ask(aws, access, { account, api, action: "GetInstanceProfile", parameters });
   const role = /<Roles>[\s\S]*?<Arn>([^<]*)<\/Arn>/.exec(xml)?.[1];
-  return role ?? throwInvalidRequest("the instance profile has no role");
+  return role ?? throwInvalid("the instance profile has no role");
 }
 
 interface Question {

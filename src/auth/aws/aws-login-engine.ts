@@ -1,7 +1,7 @@
 // The aws auth method: IAM principals log in with signed requests, EC2 instances with identity documents.
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { settingsAt } from "#sdk/framework/token-settings.ts";
@@ -90,7 +90,7 @@ async function login(aws: AwsLogin, call: WriteCall<LoginFields>): Promise<Respo
     return { auth: await logInInstance(aws, { pkcs7, identity, signature, role, nonce }, call) };
   }
   if (!sent.iam_http_request_method && !sent.iam_request_headers)
-    throwInvalidRequest("didn't supply required authentication values");
+    throwInvalid("didn't supply required authentication values");
   return { auth: await logInPrincipal(aws, call) };
 }
 
@@ -108,19 +108,19 @@ async function logInPrincipal(aws: AwsLogin, call: WriteCall<LoginFields>): Prom
   const signed = signedRequestOf(proof, config);
   const caller = await asked.run(request, () => callerOf(context, signed), JSON.stringify(config));
   const roleName = (sent.role || caller.principal.name).toLowerCase();
-  const role = readRole(storage, roleName) ?? throwInvalidRequest("the role does not exist");
-  if (role.ec2) throwInvalidRequest(`auth method iam not allowed for role ${roleName}`);
+  const role = readRole(storage, roleName) ?? throwInvalid("the role does not exist");
+  if (role.ec2) throwInvalid(`auth method iam not allowed for role ${roleName}`);
   const fullArn = async () => {
     const found = await lookUp(aws, access, caller.principal);
     if (found.uniqueId === caller.uniqueId) return found.arn;
-    return throwInvalidRequest(
+    return throwInvalid(
       "cannot look up the IAM path of this user or role: it belongs to a different account than " +
         "config/client, and config/sts has no role for that account",
     );
   };
   const bound = isForAny(role) ? "" : await boundThatHolds(boundsOf(role), caller, fullArn);
   if (bound === undefined) {
-    throwInvalidRequest(
+    throwInvalid(
       `IAM Principal ${JSON.stringify(caller.arn)} does not belong to the role ${JSON.stringify(roleName)}`,
     );
   }
@@ -142,11 +142,10 @@ async function requireInstanceOf(
   if (!instance) return;
   const { session: id, account } = principal;
   if (!/^i-[0-9a-f]{8,17}$/.test(id))
-    throwInvalidRequest("the role is for instances, but the session name is not the ID of an instance");
+    throwInvalid("the role is for instances, but the session name is not the ID of an instance");
   const found = instanceIn(await describeInstance(aws, access, { id, account, region: instance.region }), id);
   // Any AWS account can name a session after another account's instance.
-  if (found.account !== account)
-    throwInvalidRequest("the instance belongs to a different account than the session");
+  if (found.account !== account) throwInvalid("the instance belongs to a different account than the session");
   await requireBounds(found, instance, () => roleOfProfile(aws, access, found.profile));
 }
 
@@ -199,9 +198,9 @@ async function renewLogin(aws: AwsLogin, internal: JsonObject, call: RenewalCall
   if (internal.ec2) return await renewInstance(aws, internal.ec2 as unknown as StoredEc2Login, call);
   const { role: roleName, roleId, bound, caller } = internal as unknown as StoredLogin;
   const role = readRole(call.storage, roleName);
-  if (role?.id !== roleId) throwInvalidRequest("the role of the login no longer exists, not renewing");
+  if (role?.id !== roleId) throwInvalid("the role of the login no longer exists, not renewing");
   if (!(isForAny(role) || isStillBound(boundsOf(role), bound)))
-    throwInvalidRequest("the role is no longer bound to this AWS user or role, so the token is not renewed");
+    throwInvalid("the role is no longer bound to this AWS user or role, so the token is not renewed");
   await requireInstanceOf(role, caller, { aws, access: accessOf(call) });
   return grantOf({ role, roleName, caller, bound }, call);
 }

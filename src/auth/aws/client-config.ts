@@ -7,7 +7,7 @@ import {
   type RoleIdentity,
   withRoleFields,
 } from "#integrations/clouds/aws/role-identity.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { secretHalf } from "#sdk/framework/stored-secret.ts";
 import { addressOf, isWebAddress } from "#sdk/framework/web-address.ts";
@@ -129,12 +129,12 @@ function saveClient(
 function changed(before: ClientConfig, sent: FieldValues<ConfigFields>): ClientConfig {
   for (const name of ["endpoint", "iam_endpoint", "sts_endpoint"] as const) {
     if (sent[name] && !isWebAddress(addressOf(sent[name])))
-      throwInvalidRequest(`${name}: expected an http or https URL`);
+      throwInvalid(`${name}: expected an http or https URL`);
   }
   const identity = withRoleFields(before.identity, sent);
-  if (sent.role_arn && !identity) throwInvalidRequest("role_arn is used only with identity_token_audience");
+  if (sent.role_arn && !identity) throwInvalid("role_arn is used only with identity_token_audience");
   if (identity && sent.access_key)
-    throwInvalidRequest("only one of 'access_key' or 'identity_token_audience' can be set");
+    throwInvalid("only one of 'access_key' or 'identity_token_audience' can be set");
   const { access_key: accessKey = before.accessKey } = sent;
   const secretKey = secretHalf({ shown: sent.access_key, secret: sent.secret_key }, before.secretKey);
   return {

@@ -1,5 +1,5 @@
 // auth/<mount>/config/identity: how entity aliases are named.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -73,15 +73,12 @@ export const identityPath = definePath<AwsLogin>()(fields, {
 
 function oneOf<Name extends string>(field: string, names: readonly Name[], given: string): Name {
   return (
-    names.find((name) => name === given) ??
-    throwInvalidRequest(`${field}: expected one of ${names.join(", ")}`)
+    names.find((name) => name === given) ?? throwInvalid(`${field}: expected one of ${names.join(", ")}`)
   );
 }
 
 function someOf(field: string, names: readonly string[], given: readonly string[]): readonly string[] {
   const chosen = given.flatMap((name) => (name === "default" ? DEFAULT_METADATA : [name]));
   if (chosen.every((name) => names.includes(name))) return [...new Set(chosen)].sort();
-  throwInvalidRequest(
-    `${field} contains an unavailable field, please select from: default, ${names.join(", ")}`,
-  );
+  throwInvalid(`${field} contains an unavailable field, please select from: default, ${names.join(", ")}`);
 }

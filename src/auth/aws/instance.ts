@@ -1,6 +1,6 @@
 // An instance as EC2 knows it (API_DescribeInstances), and whether a role is bound to it.
 import { xmlText } from "#integrations/clouds/xml-text.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 /** Constraints on an instance. Empty lists constrain nothing. */
 export interface InstanceBounds {
@@ -30,9 +30,9 @@ export interface Instance {
 /** @param xml the DescribeInstances response for one ID. @throws VaultError unless it is running */
 export function instanceIn(xml: string, id: string): Instance {
   const [item, another] = [...xml.matchAll(/<instanceId>([^<]*)<\/instanceId>/g)].map(([, found]) => found);
-  if (item !== id || another !== undefined) throwInvalidRequest("the instance was not found in EC2");
+  if (item !== id || another !== undefined) throwInvalid("the instance was not found in EC2");
   const state = /<instanceState>[\s\S]*?<name>([^<]*)<\/name>/.exec(xml)?.[1];
-  if (state !== "running") throwInvalidRequest("instance is not in 'running' state");
+  if (state !== "running") throwInvalid("instance is not in 'running' state");
   return {
     id,
     account: xmlText(xml, "ownerId") ?? "",
@@ -82,7 +82,7 @@ export async function requireBounds(
 }
 
 function rejectFor(bound: string): never {
-  throwInvalidRequest(`Error validating instance: it does not satisfy the role's ${bound}`);
+  throwInvalid(`Error validating instance: it does not satisfy the role's ${bound}`);
 }
 
 /** Paths of ARNs may hold a "*", so only one at the end has a meaning. */

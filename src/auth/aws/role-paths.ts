@@ -1,6 +1,6 @@
 // auth/<mount>/role: which users, roles and instances of AWS get which tokens.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
@@ -114,25 +114,24 @@ function boundsAfter({ storage, fields }: ReadCall<RoleFields>): Bounds {
   const isEc2 = isForEc2(before, fields.auth_type);
   const arns = fields.bound_iam_principal_arn ?? before.arns;
   if (isEc2 && arns.length > 0)
-    throwInvalidRequest("specified bound_iam_principal_arn but not specifying iam auth_type");
+    throwInvalid("specified bound_iam_principal_arn but not specifying iam auth_type");
   if (!arns.every((arn) => /^arn:[\w-]+:iam::\d{12}:\S*\*$/.test(arn) || principalOf(arn)?.session === ""))
-    throwInvalidRequest("bound_iam_principal_arn: expected ARNs such as arn:aws:iam::123456789012:role/web");
+    throwInvalid("bound_iam_principal_arn: expected ARNs such as arn:aws:iam::123456789012:role/web");
   const instance = instanceAfter(before, fields, isEc2);
   const ec2 = ec2After(before, fields, isEc2);
   if (arns.length === 0 && !ec2?.regions.length && !(instance && isBounded(instance)))
-    throwInvalidRequest("at least one bound parameter should be specified on the role");
+    throwInvalid("at least one bound parameter should be specified on the role");
   const resolvesIds = fields.resolve_aws_unique_ids ?? before.resolvesIds;
   if (before.resolvesIds && !resolvesIds && before.id !== "")
-    throwInvalidRequest("changing resolve_aws_unique_ids from true to false is not allowed");
+    throwInvalid("changing resolve_aws_unique_ids from true to false is not allowed");
   return { arns, resolvesIds, ...(instance && { instance }), ...(ec2 && { ec2 }) };
 }
 
 function isForEc2({ id, ec2 }: Role, given: string | undefined): boolean {
   const type = given ?? (ec2 ? "ec2" : "iam");
-  if (type !== "ec2" && type !== "iam") throwInvalidRequest('auth_type: expected "iam" or "ec2"');
+  if (type !== "ec2" && type !== "iam") throwInvalid('auth_type: expected "iam" or "ec2"');
   const isEc2 = type === "ec2";
-  if (id !== "" && isEc2 !== (ec2 !== undefined))
-    throwInvalidRequest("changing auth_type on a role is not allowed");
+  if (id !== "" && isEc2 !== (ec2 !== undefined)) throwInvalid("changing auth_type on a role is not allowed");
   return isEc2;
 }
 
@@ -148,7 +147,7 @@ async function resolveIds(aws: AwsLogin, call: ReadCall<RoleFields>): Promise<re
     const same = principalOf(found.arn);
     // IAM only knows the account of the calling key.
     if (!same || canonicalArn(same) !== canonicalArn(principal)) {
-      throwInvalidRequest(
+      throwInvalid(
         "bound_iam_principal_arn: belongs to a different account than the access_key of config/client: " +
           "add a role for that account at config/sts, or set resolve_aws_unique_ids=false",
       );
@@ -180,16 +179,13 @@ function saveRole(_aws: AwsLogin, uniqueIds: readonly string[], call: WriteCall<
 function instanceAfter(before: Role, given: Given, isEc2: boolean): InstanceBounds | undefined {
   const type = given.inferred_entity_type ?? (before.instance && !isEc2 ? "ec2_instance" : "");
   const region = given.inferred_aws_region ?? before.instance?.region ?? "";
-  if (type !== "" && isEc2)
-    throwInvalidRequest("specified inferred_entity_type but didn't allow iam auth_type");
-  if (type !== "" && type !== "ec2_instance")
-    throwInvalidRequest('inferred_entity_type: expected "ec2_instance"');
+  if (type !== "" && isEc2) throwInvalid("specified inferred_entity_type but didn't allow iam auth_type");
+  if (type !== "" && type !== "ec2_instance") throwInvalid('inferred_entity_type: expected "ec2_instance"');
   if (type !== "" && region === "")
-    throwInvalidRequest("specified inferred_entity_type but not inferred_aws_region");
+    throwInvalid("specified inferred_entity_type but not inferred_aws_region");
   if (type === "" && region !== "")
-    throwInvalidRequest("specified inferred_aws_region but not inferred_entity_type");
-  if (!/^[a-z0-9-]{0,64}$/.test(region))
-    throwInvalidRequest("inferred_aws_region: expected the name of a region");
+    throwInvalid("specified inferred_aws_region but not inferred_entity_type");
+  if (!/^[a-z0-9-]{0,64}$/.test(region)) throwInvalid("inferred_aws_region: expected the name of a region");
   const entries = BOUND_NAMES.map((name) => [
     BOUNDS[name],
     given[name] ?? before.instance?.[BOUNDS[name]] ?? [],
@@ -197,7 +193,7 @@ function instanceAfter(before: Role, given: Given, isEc2: boolean): InstanceBoun
   if (isEc2 || type !== "") return { region, ...Object.fromEntries(entries) };
   const unusable = BOUND_NAMES.find((name) => given[name]?.length);
   if (unusable)
-    throwInvalidRequest(`specified ${unusable} but not specifying ec2 auth_type or inferring ec2_instance`);
+    throwInvalid(`specified ${unusable} but not specifying ec2 auth_type or inferring ec2_instance`);
   return undefined;
 }
 
@@ -207,11 +203,10 @@ function isBounded({ region: _, ...bounds }: InstanceBounds): boolean {
 
 function ec2After({ ec2: before }: Role, given: Given, isEc2: boolean): Ec2Rules | undefined {
   if (!isEc2) {
-    if (given.bound_region?.length)
-      throwInvalidRequest("specified bound_region but not specifying ec2 auth_type");
-    if (given.role_tag) throwInvalidRequest("tried to enable role_tag when not using ec2 auth method");
+    if (given.bound_region?.length) throwInvalid("specified bound_region but not specifying ec2 auth_type");
+    if (given.role_tag) throwInvalid("tried to enable role_tag when not using ec2 auth method");
     for (const name of ["disallow_reauthentication", "allow_instance_migration"] as const) {
-      if (given[name]) throwInvalidRequest(`specified ${name} when not using ec2 auth type`);
+      if (given[name]) throwInvalid(`specified ${name} when not using ec2 auth type`);
     }
     return undefined;
   }
@@ -223,11 +218,9 @@ function ec2After({ ec2: before }: Role, given: Given, isEc2: boolean): Ec2Rules
     isOnce: given.disallow_reauthentication ?? before?.isOnce ?? false,
   };
   if (rules.allowsMigration && rules.isOnce)
-    throwInvalidRequest(
-      "cannot specify both disallow_reauthentication=true and allow_instance_migration=true",
-    );
+    throwInvalid("cannot specify both disallow_reauthentication=true and allow_instance_migration=true");
   if (rules.roleTag.length > MAX_TAG_KEY_LENGTH)
-    throwInvalidRequest(`length of role tag exceeds the EC2 key limit of ${MAX_TAG_KEY_LENGTH} characters`);
+    throwInvalid(`length of role tag exceeds the EC2 key limit of ${MAX_TAG_KEY_LENGTH} characters`);
   return rules;
 }
 

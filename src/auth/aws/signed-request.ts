@@ -1,6 +1,6 @@
 // Validates a client's signed GetCallerIdentity request. Other addresses, methods or parameters are rejected.
 import { decodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { addressOf } from "#sdk/framework/web-address.ts";
 import type { ClientConfig } from "./client-config.ts";
 
@@ -37,11 +37,11 @@ const STS_HOST =
 
 export function signedRequestOf(sent: SentProof, config: ClientConfig): SignedRequest {
   if (sent.method.toUpperCase() !== "POST")
-    throwInvalidRequest("invalid iam_http_request_method; currently only 'POST' is supported");
+    throwInvalid("invalid iam_http_request_method; currently only 'POST' is supported");
   const url = decoded("iam_request_url", sent.url);
-  const address = URL.canParse(url) ? new URL(url) : throwInvalidRequest("iam_request_url: not a URL");
+  const address = URL.canParse(url) ? new URL(url) : throwInvalid("iam_request_url: not a URL");
   if (address.pathname !== "/" || address.search !== "")
-    throwInvalidRequest("iam_request_url: expected only the STS endpoint");
+    throwInvalid("iam_request_url: expected only the STS endpoint");
   const body = decoded("iam_request_body", sent.body);
   requireAction(body);
   const headers = headersOf(sent.headers, config.allowedHeaders ?? []);
@@ -49,32 +49,31 @@ export function signedRequestOf(sent: SentProof, config: ClientConfig): SignedRe
   if (config.serverId !== "") requireServerId(headers[SERVER_ID], signed, config.serverId);
   const missing = signed.find((name) => !(name in headers) && name !== "content-length" && name !== "host");
   if (missing !== undefined)
-    throwInvalidRequest(
+    throwInvalid(
       "iam_request_headers: a signed header is missing in allowed_sts_header_values of config/client",
     );
   const host = headers.host ?? address.host;
   const endpoint = config.usesClientRegion ? "" : config.stsEndpoint && addressOf(config.stsEndpoint);
   const isOwn = endpoint !== "" && host === new URL(endpoint).host;
-  if (!isOwn && !STS_HOST.test(host))
-    throwInvalidRequest("iam_request_headers: the request is not signed for STS");
+  if (!isOwn && !STS_HOST.test(host)) throwInvalid("iam_request_headers: the request is not signed for STS");
   return { url: endpoint || `https://${host}/`, headers: { ...headers, host }, body };
 }
 
 function decoded(name: string, base64: string): string {
-  if (base64 === "") throwInvalidRequest(`missing ${name}`);
+  if (base64 === "") throwInvalid(`missing ${name}`);
   const bytes = decodeBase64(base64.trim());
-  if (!bytes) throwInvalidRequest(`${name}: expected base64`);
+  if (!bytes) throwInvalid(`${name}: expected base64`);
   try {
     return utf8Text(bytes);
   } catch {
-    return throwInvalidRequest(`${name}: no text`);
+    return throwInvalid(`${name}: no text`);
   }
 }
 
 function requireAction(body: string): void {
   const parameters = [...new URLSearchParams(body)].sort().map((pair) => pair.join("="));
   if (parameters.join("&") === "Action=GetCallerIdentity&Version=2011-06-15") return;
-  throwInvalidRequest("iam_request_body: expected Action=GetCallerIdentity&Version=2011-06-15");
+  throwInvalid("iam_request_body: expected Action=GetCallerIdentity&Version=2011-06-15");
 }
 
 /** By lowercase name. Unknown headers are dropped, since some of them change the STS response. */
@@ -85,11 +84,11 @@ function headersOf(sent: unknown, allowed: readonly string[]): Record<string, st
     try {
       given = JSON.parse(text);
     } catch {
-      throwInvalidRequest("iam_request_headers: expected JSON");
+      throwInvalid("iam_request_headers: expected JSON");
     }
   }
   if (typeof given !== "object" || given === null || Array.isArray(given))
-    throwInvalidRequest("missing iam_request_headers");
+    throwInvalid("missing iam_request_headers");
   const more = allowed.map((name) => name.toLowerCase());
   const headers: Record<string, string> = Object.create(null);
   for (const [name, value] of Object.entries(given)) {
@@ -98,7 +97,7 @@ function headersOf(sent: unknown, allowed: readonly string[]): Record<string, st
     const [text, ...others] = [value].flat();
     const isPlain = typeof text === "string" && /^[\x20-\x7e]*$/.test(text);
     if (!isPlain || others.length > 0 || known in headers)
-      throwInvalidRequest("iam_request_headers: expected one string for each header");
+      throwInvalid("iam_request_headers: expected one string for each header");
     headers[known] = text;
   }
   return headers;
@@ -108,20 +107,18 @@ function headersOf(sent: unknown, allowed: readonly string[]): Record<string, st
 function signedNames(authorization = ""): string[] {
   const names = /^AWS4-HMAC-SHA256 .*SignedHeaders=([\w;-]+)/.exec(authorization)?.[1];
   return (
-    names?.toLowerCase().split(";") ??
-    throwInvalidRequest("iam_request_headers: there is no version 4 signature")
+    names?.toLowerCase().split(";") ?? throwInvalid("iam_request_headers: there is no version 4 signature")
   );
 }
 
 function requireServerId(sent: string | undefined, signed: readonly string[], expected: string): void {
-  if (sent === undefined)
-    throwInvalidRequest("error validating X-Vault-AWS-IAM-Server-ID header: missing header");
+  if (sent === undefined) throwInvalid("error validating X-Vault-AWS-IAM-Server-ID header: missing header");
   if (sent !== expected)
-    throwInvalidRequest(
+    throwInvalid(
       `error validating X-Vault-AWS-IAM-Server-ID header: expected "${expected}" but got "${sent}"`,
     );
   if (!signed.includes(SERVER_ID))
-    throwInvalidRequest("error validating X-Vault-AWS-IAM-Server-ID header: it is not signed");
+    throwInvalid("error validating X-Vault-AWS-IAM-Server-ID header: it is not signed");
 }
 
 const RESPONSE =

@@ -1,5 +1,5 @@
 // auth/<mount>/config/sts/:account_id: the role to assume for IAM and EC2 calls to another account.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -51,7 +51,7 @@ function saveRole(_aws: AwsLogin, { storage, fields: sent, warn }: WriteCall<Sts
   const { account_id: id = "" } = sent;
   const before = readStsRole(storage, id);
   const arn = sent.sts_role ?? before?.arn ?? "";
-  if (arn === "") throwInvalidRequest("sts role cannot be empty");
+  if (arn === "") throwInvalid("sts role cannot be empty");
   if (!/^arn:[\w-]+:iam::\d{12}:role\/[\x21-\x7e]+$/.test(arn)) {
     warn(
       "AWS will reject sts_role: it expects the ARN of a role, such as arn:aws:iam::123456789012:role/coffer",

@@ -2,7 +2,7 @@
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { identityOfVault } from "#sdk/framework/identity-token-fields.ts";
 import { PublishedIssuer } from "#sdk/framework/jwt/published-issuer.ts";
@@ -113,10 +113,9 @@ export const azureLoginEngine = defineEngine<AzureLogin>({
 async function login(azure: AzureLogin, call: WriteCall<LoginFields>): Promise<Response> {
   const { fields: sent, storage, request } = call;
   const { jwt = "", role: roleName = "" } = sent;
-  if (jwt === "") throwInvalidRequest("jwt is required");
-  if (roleName === "") throwInvalidRequest("role is required");
-  const role =
-    readRole(storage, roleName) ?? throwInvalidRequest(`invalid role name ${JSON.stringify(roleName)}`);
+  if (jwt === "") throwInvalid("jwt is required");
+  if (roleName === "") throwInvalid("role is required");
+  const role = readRole(storage, roleName) ?? throwInvalid(`invalid role name ${JSON.stringify(roleName)}`);
   const config = currentConfig(call);
   const claims = await verifiedClaims(azure, config, jwt);
   const identity = identityOf(claims, call);
@@ -155,7 +154,7 @@ async function verifiedClaims(
 
 function identityOf(claims: JsonObject, { fields: sent }: WriteCall<LoginFields>): Identity {
   const { oid, appid, groups = [] } = claims;
-  if (typeof oid !== "string" || oid === "") throwInvalidRequest("the token has no object id (oid)");
+  if (typeof oid !== "string" || oid === "") throwInvalid("the token has no object id (oid)");
   const named = {
     role: sent.role?.toLowerCase(),
     subscription_id: sent.subscription_id ?? "",
@@ -180,9 +179,9 @@ function requireBound(
   { objectId, groups: own }: Identity,
 ): void {
   if (principals.length > 0 && !isForAll(principals) && !principals.includes(objectId))
-    throwInvalidRequest(`service principal not authorized: ${objectId}`);
+    throwInvalid(`service principal not authorized: ${objectId}`);
   if (groups.length > 0 && !isForAll(groups) && !groups.some((id) => own.includes(id)))
-    throwInvalidRequest("groups not authorized");
+    throwInvalid("groups not authorized");
 }
 
 interface GrantInput {
@@ -209,8 +208,7 @@ function grantOf({ role, roleName, identity }: GrantInput, { request }: ReadCall
 function renewLogin(_azure: AzureLogin, internal: JsonObject, call: ReadCall): AuthGrant {
   const { role: roleName, identity } = internal as unknown as { role: string; identity: Identity };
   const role =
-    readRole(call.storage, roleName) ??
-    throwInvalidRequest("the role of the login no longer exists, not renewing");
+    readRole(call.storage, roleName) ?? throwInvalid("the role of the login no longer exists, not renewing");
   requireBound(role.bounds, identity);
   return grantOf({ role, roleName, identity }, call);
 }

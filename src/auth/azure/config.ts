@@ -9,7 +9,7 @@ import { applicationAccount, azureClient } from "#integrations/clouds/azure/azur
 import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";
 import { givenSecret, ownSecrets } from "#integrations/clouds/azure-own-secret.ts";
 import type { CloudAccount } from "#integrations/clouds/cloud-account.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import {
   describeIdentity,
   IDENTITY_TOKEN_FIELDS,
@@ -135,7 +135,7 @@ export const configPath = definePath<AzureLogin>()(fields, {
 export function requireConfig(cachedStorage: ReadStorageView): Config {
   return (
     cachedStorage.read(configRecord, KEY) ??
-    throwInvalidRequest("config is missing: set tenant_id and resource first")
+    throwInvalid("config is missing: set tenant_id and resource first")
   );
 }
 
@@ -160,12 +160,11 @@ function changed(before: Config | undefined, sent: FieldValues<ConfigFields>): C
     },
   };
   if (identity && config.clientSecret !== "")
-    throwInvalidRequest("only one of 'client_secret' or 'identity_token_audience' can be set");
-  if (identity && config.clientId === "")
-    throwInvalidRequest("client_id is required with identity_token_audience");
-  if (config.tenantId === "") throwInvalidRequest("tenant_id is required");
-  if (!/^[\w.-]+$/.test(config.tenantId)) throwInvalidRequest("tenant_id: expected an ID or a domain");
-  if (config.resource === "") throwInvalidRequest("resource is required");
+    throwInvalid("only one of 'client_secret' or 'identity_token_audience' can be set");
+  if (identity && config.clientId === "") throwInvalid("client_id is required with identity_token_audience");
+  if (config.tenantId === "") throwInvalid("tenant_id is required");
+  if (!/^[\w.-]+$/.test(config.tenantId)) throwInvalid("tenant_id: expected an ID or a domain");
+  if (config.resource === "") throwInvalid("resource is required");
   azureCloud(config.environment);
   return config;
 }
@@ -191,8 +190,7 @@ export function adoptSecret(
   { cachedStorage, credentials }: { cachedStorage: ReadStorageView; credentials: Credentials },
 ): void {
   const { clientId, clientSecret } = requireConfig(cachedStorage);
-  if (clientId === "" || clientSecret === "")
-    throwInvalidRequest("config has no client_id and client_secret yet");
+  if (clientId === "" || clientSecret === "") throwInvalid("config has no client_id and client_secret yet");
   if (credentials.find(ROOT, ROOT)) return;
   const value = secretOf({ current: givenSecret(clientSecret, context.wallMs()) });
   credentials.put(ROOT, ROOT, { connection: AZURE, value });

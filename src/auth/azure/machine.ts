@@ -4,7 +4,7 @@ import { azureClient } from "#integrations/clouds/azure/azure-client.ts";
 import { mountAccount } from "#integrations/clouds/azure/mount-account.ts";
 import { isCloudFailure } from "#integrations/clouds/rejected-call.ts";
 import { isAbsent } from "#integrations/clouds/service-call.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
 import type { AzureLogin, Config } from "./config.ts";
 import type { Bounds } from "./role.ts";
@@ -40,13 +40,13 @@ export async function requireMachine(
 ): Promise<void> {
   const { subscription, group, machine, scaleSet } = named;
   if (subscription === "" || group === "")
-    throwInvalidRequest("subscription_id and resource_group_name are required");
+    throwInvalid("subscription_id and resource_group_name are required");
   const ask = managerOf(azure, config);
   const path = machine === "" && scaleSet === "" ? resourcePath(named) : machinePath(named);
   const version = path.includes("/providers/Microsoft.Compute/") ? VERSION : await newestVersion(ask, path);
   const { location, identity } = await ask(`${path}?api-version=${version}`);
   if (!(await principalsOf(ask, identity)).includes(objectId.toLowerCase()))
-    throwInvalidRequest("the identity of the token is not assigned to this machine");
+    throwInvalid("the identity of the token is not assigned to this machine");
   requireOneOf("subscription", bounds.bound_subscription_ids, subscription);
   requireOneOf("resource group", bounds.bound_resource_groups, group);
   requireOneOf("location", bounds.bound_locations, String(location ?? ""));
@@ -55,7 +55,7 @@ export async function requireMachine(
 
 function machinePath({ subscription, group, machine, scaleSet }: NamedMachine): string {
   if (![subscription, group, scaleSet || machine].every((name) => NAME.test(name)))
-    throwInvalidRequest("subscription_id, resource_group_name, vm_name and vmss_name must be valid names");
+    throwInvalid("subscription_id, resource_group_name, vm_name and vmss_name must be valid names");
   const type = scaleSet === "" ? "virtualMachines" : "virtualMachineScaleSets";
   const folder = `/subscriptions/${subscription}/resourceGroups/${group}/providers/Microsoft.Compute`;
   return `${folder}/${type}/${scaleSet || machine}`;
@@ -63,14 +63,14 @@ function machinePath({ subscription, group, machine, scaleSet }: NamedMachine): 
 
 /** The resource must be where the client says, since the role's constraints apply to that location. */
 function resourcePath({ subscription, group, resource }: NamedMachine): string {
-  if (resource === "") throwInvalidRequest("one of vm_name, vmss_name and resource_id must be provided");
+  if (resource === "") throwInvalid("one of vm_name, vmss_name and resource_id must be provided");
   const [first, subscriptions, ofSubscription = "", groups, ofGroup = "", providers, ...rest] =
     resource.split("/");
   const words = [subscriptions, groups, providers].join("/").toLowerCase();
   const isWhole = first === "" && words === "subscriptions/resourcegroups/providers" && rest.length >= 3;
   const isThere = isSame(ofSubscription, subscription) && isSame(ofGroup, group);
   if (!isWhole || !isThere || !rest.every((name) => NAME.test(name))) {
-    throwInvalidRequest(
+    throwInvalid(
       "resource_id: expected /subscriptions/…/resourceGroups/…/providers/…, in subscription_id and resource_group_name",
     );
   }
@@ -90,9 +90,7 @@ async function newestVersion(ask: Manager, path: string): Promise<string> {
   }[];
   const known = types.find((one) => isSame(String(one.resourceType), type))?.apiVersions;
   const versions = (Array.isArray(known) ? known : []).map(String).filter((one) => /^[\d-]+$/.test(one));
-  return (
-    versions.sort().at(-1) ?? throwInvalidRequest("resource_id: Azure does not recognize this resource type")
-  );
+  return versions.sort().at(-1) ?? throwInvalid("resource_id: Azure does not recognize this resource type");
 }
 
 function isSame(one: string, other: string): boolean {
@@ -102,7 +100,7 @@ function isSame(one: string, other: string): boolean {
 /** Azure names are case-insensitive. */
 function requireOneOf(what: string, ids: readonly string[], id: string): void {
   const isBound = ids.length === 0 || ids.some((one) => isSame(one, id));
-  if (!isBound || (ids.length > 0 && id === "")) throwInvalidRequest(`${what} not authorized`);
+  if (!isBound || (ids.length > 0 && id === "")) throwInvalid(`${what} not authorized`);
 }
 
 /** Object ids of the machine's own identity and of those that it was given. */

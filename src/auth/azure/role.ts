@@ -1,6 +1,6 @@
 // auth/<mount>/role: which identities get which tokens.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { orNull, withSent } from "#sdk/framework/setting.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
@@ -80,11 +80,9 @@ function saveRole(_azure: AzureLogin, { storage, fields }: WriteCall<RoleFields>
   const before = readRole(storage, name) ?? NEW_ROLE;
   const bounds = withSent(before.bounds, fields);
   if (Object.values(bounds).every((ids) => ids.length === 0))
-    throwInvalidRequest("must have at least one bound constraint when creating/updating a role");
+    throwInvalid("must have at least one bound constraint when creating/updating a role");
   if (isForAll(bounds.bound_service_principal_ids) && isForAll(bounds.bound_group_ids))
-    throwInvalidRequest(
-      "expected specific bound_group_ids or bound_service_principal_ids; both cannot be '*'",
-    );
+    throwInvalid("expected specific bound_group_ids or bound_service_principal_ids; both cannot be '*'");
   storage.write(roleRecord, ROLES + name, { bounds, ...tokensAfter(before, fields) });
 }
 

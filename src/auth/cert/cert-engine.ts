@@ -1,7 +1,7 @@
 // The cert auth method: logins with TLS client certificates.
 import type { Connection } from "#lib/base/connection.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { type Certificate, extensionText, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { isValidAt } from "#lib/crypto/x509/trusted-chain.ts";
@@ -93,11 +93,9 @@ function presentedBy({ clientCertificate, clientIntermediates = [] }: Connection
     });
   }
   const client = readCertificate(clientCertificate);
-  if (!client) throwInvalidRequest("the client certificate cannot be read");
+  if (!client) throwInvalid("the client certificate cannot be read");
   if (!isValidAt(client, nowMs))
-    throwInvalidRequest(
-      "failed to verify client's certificate: x509: certificate has expired or is not yet valid",
-    );
+    throwInvalid("failed to verify client's certificate: x509: certificate has expired or is not yet valid");
   return {
     client,
     intermediates: clientIntermediates.map(readCertificate).filter((one) => one !== undefined),

@@ -1,5 +1,5 @@
 // auth/<mount>/config: settings of the whole mount.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, integer } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -50,10 +50,8 @@ export function readConfig(cachedStorage: ReadStorageView): Config {
 function saveConfig(_cert: Cert, { cachedStorage, fields }: WriteCall<typeof configFields>): undefined {
   const config: Config = { ...readConfig(cachedStorage), ...fields };
   if (config.ocsp_cache_size < 2 || config.ocsp_cache_size > MAX_CACHE_SIZE)
-    throwInvalidRequest(`invalid cache size, must be >= 2 and <= ${MAX_CACHE_SIZE}`);
+    throwInvalid(`invalid cache size, must be >= 2 and <= ${MAX_CACHE_SIZE}`);
   if (config.role_cache_size < -1 || config.role_cache_size > MAX_CACHE_SIZE)
-    throwInvalidRequest(
-      `invalid role cache size, must be <= ${MAX_CACHE_SIZE} or -1 to disable role caching`,
-    );
+    throwInvalid(`invalid role cache size, must be <= ${MAX_CACHE_SIZE} or -1 to disable role caching`);
   cachedStorage.write(configRecord, CONFIG, config);
 }

@@ -1,7 +1,7 @@
 // CRLs: uploaded ones, and those that are fetched periodically from their issuers.
 import { sameBytes, utf8Text } from "#lib/base/bytes.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
 import { type RevocationList, readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
@@ -148,7 +148,7 @@ export async function fetchList(
 ): Promise<FetchedList> {
   const failed = (reason: string): never => {
     logger.warn("a CRL cannot be fetched", { url, reason });
-    throwInvalidRequest("the CRL at url cannot be fetched; see the server's log for the reason");
+    throwInvalid("the CRL at url cannot be fetched; see the server's log for the reason");
   };
   const response = await egress
     .exchange({ method: "GET", url, ...LARGE })

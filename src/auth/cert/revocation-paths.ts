@@ -1,7 +1,7 @@
 // auth/<mount>/crls: the CRLs that every login is checked against.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -74,16 +74,16 @@ function describeSource({ url, validUntilMs }: ListSource) {
 
 async function changeList(cert: Cert, call: WriteCall<typeof listFields>): Promise<undefined> {
   const { name = "", crl, url } = call.fields;
-  if (crl === undefined && url === undefined) throwInvalidRequest("one of 'crl' or 'url' must be provided");
-  if (crl !== undefined && url) throwInvalidRequest("only one of 'crl' and 'url' may be provided");
+  if (crl === undefined && url === undefined) throwInvalid("one of 'crl' or 'url' must be provided");
+  if (crl !== undefined && url) throwInvalid("only one of 'crl' and 'url' may be provided");
   if (crl === undefined) {
-    if (!url) throwInvalidRequest("empty CRL url");
-    if (!isWebAddress(url)) throwInvalidRequest("invalid CRL url: expected http or https");
+    if (!url) throwInvalid("empty CRL url");
+    if (!isWebAddress(url)) throwInvalid("invalid CRL url: expected http or https");
     await saveList(cert, call, name, await fetchList(cert, call, url));
     return;
   }
   const split = await splitLists(readRevocationLists(crl));
-  if (!split) throwInvalidRequest("failed to parse CRL: expected complete lists in PEM, or one in base64");
+  if (!split) throwInvalid("failed to parse CRL: expected complete lists in PEM, or one in base64");
   await saveList(cert, call, name, { split });
 }
 
@@ -94,5 +94,5 @@ async function removeList(_cert: Cert, call: WriteCall<typeof nameFields>): Prom
 }
 
 function rejectUnknown(): never {
-  throwInvalidRequest("no such CRL");
+  throwInvalid("no such CRL");
 }

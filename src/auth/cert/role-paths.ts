@@ -1,5 +1,5 @@
 // auth/<mount>/certs: manages the roles.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { readCertificates } from "#lib/crypto/x509/certificate.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
@@ -78,12 +78,11 @@ const MAX_RETRIES = 20;
 function ocspAfter(before: OcspSettings, given: ReadCall<typeof OCSP_FIELDS>["fields"]): OcspSettings {
   const ocsp = withSent(before, given);
   const { ocsp_max_retries: retries, ocsp_servers_override: servers } = ocsp;
-  if (retries < 0 || retries > MAX_RETRIES)
-    throwInvalidRequest(`ocsp_max_retries must be from 0 to ${MAX_RETRIES}`);
+  if (retries < 0 || retries > MAX_RETRIES) throwInvalid(`ocsp_max_retries must be from 0 to ${MAX_RETRIES}`);
   if (!servers.every((server) => isWebAddress(ocspAddress(server))))
-    throwInvalidRequest("ocsp_servers_override: expected http or https addresses");
+    throwInvalid("ocsp_servers_override: expected http or https addresses");
   if (ocsp.ocsp_ca_certificates !== "" && !holdsCertificates(ocsp.ocsp_ca_certificates))
-    throwInvalidRequest("ocsp_ca_certificates: expected certificates in PEM form");
+    throwInvalid("ocsp_ca_certificates: expected certificates in PEM form");
   return ocsp;
 }
 
@@ -97,20 +96,16 @@ function deleteRole(
 function requireTrustworthy(pem: string): void {
   const certificates = readCertificates(pem);
   if (certificates.length === 0)
-    throwInvalidRequest(
-      "failed to parse certificate: expected PEM that begins with -----BEGIN CERTIFICATE-----",
-    );
+    throwInvalid("failed to parse certificate: expected PEM that begins with -----BEGIN CERTIFICATE-----");
   if (certificates.length > MAX_CERTIFICATES)
-    throwInvalidRequest(`certificate: contains more than ${MAX_CERTIFICATES} certificates`);
+    throwInvalid(`certificate: contains more than ${MAX_CERTIFICATES} certificates`);
   for (const [at, certificate] of certificates.entries()) {
     const which = certificates.length > 1 ? `certificate ${at + 1} of ${certificates.length}` : "certificate";
-    if (!certificate) throwInvalidRequest(`failed to parse certificate: ${which} cannot be read`);
+    if (!certificate) throwInvalid(`failed to parse certificate: ${which} cannot be read`);
   }
   const [first] = certificates;
   if (first?.isForClients === false && !first.isCa)
-    throwInvalidRequest(
-      "nonCA certificates should have TLS client authentication set as an extended key usage",
-    );
+    throwInvalid("nonCA certificates should have TLS client authentication set as an extended key usage");
 }
 
 const EXTENSION = /^(?:hex:)?\d+(?:\.\d+)+:/;
@@ -125,8 +120,6 @@ function constraintsAfter(
 ): Constraints {
   const constraints = withSent({ ...NO_CONSTRAINTS, ...before?.constraints }, fields);
   if (!constraints.required_extensions.every((one) => EXTENSION.test(one)))
-    throwInvalidRequest(
-      "required_extensions: expected extensions like 1.2.3.4:text or hex:1.2.3.4:0c0474657874",
-    );
+    throwInvalid("required_extensions: expected extensions like 1.2.3.4:text or hex:1.2.3.4:0c0474657874");
   return constraints;
 }

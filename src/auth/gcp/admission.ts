@@ -2,7 +2,7 @@
 import { GoogleApi, type GoogleCredentials } from "#integrations/clouds/gcp/google-api.ts";
 import { isCloudFailure } from "#integrations/clouds/rejected-call.ts";
 import { ServiceRejection } from "#integrations/clouds/service-call.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
 import type { GcpLogin } from "./config.ts";
 import type { Role } from "./role.ts";
@@ -40,7 +40,7 @@ export async function admit(
     let { projectId } = account;
     if (role.type === "gce") {
       if (!machine)
-        throwInvalidRequest("expected JWT to have claims with GCE metadata: request it with format=full");
+        throwInvalid("expected JWT to have claims with GCE metadata: request it with format=full");
       await requireMachine(google, role, machine);
       projectId = machine.projectId || projectId;
     }
@@ -56,15 +56,15 @@ export async function admit(
 async function findAccount(google: GoogleApi, subject: string): Promise<Account> {
   const url = `https://iam.googleapis.com/v1/projects/-/serviceAccounts/${encodeURIComponent(subject)}`;
   const { uniqueId, email, projectId, disabled } = await google.call({ method: "GET", url });
-  if (!uniqueId || !email) throwInvalidRequest("service account is empty");
-  if (disabled === true) throwInvalidRequest(`service account ${email} is disabled`);
+  if (!uniqueId || !email) throwInvalid("service account is empty");
+  if (disabled === true) throwInvalid(`service account ${email} is disabled`);
   return { id: String(uniqueId), email: String(email), projectId: String(projectId ?? "") };
 }
 
 function requireAccount({ accounts }: Role, { id, email }: Account): void {
   if (accounts.length === 0 || accounts[0] === "*" || accounts.includes(id) || accounts.includes(email))
     return;
-  throwInvalidRequest(`service account ${email} (id: ${id}) is not authorized for role`);
+  throwInvalid(`service account ${email} (id: ${id}) is not authorized for role`);
 }
 
 /** A recreated machine has a different ID and creation time. */
@@ -76,11 +76,11 @@ async function requireMachine(google: GoogleApi, role: Role, machine: Machine): 
   const isSame =
     String(id) === instanceId &&
     Math.floor(Date.parse(String(creationTimestamp)) / 1000) === Number(createdAt);
-  if (!isSame) throwInvalidRequest("the instance of the token no longer exists");
+  if (!isSame) throwInvalid("the instance of the token no longer exists");
   const region = zone.replace(/-[^-]*$/, "");
   for (const [key, value] of Object.entries(role.labels)) {
     if ((labels as Record<string, unknown> | undefined)?.[key] !== value)
-      throwInvalidRequest(`instance missing bound label "${key}:${value}"`);
+      throwInvalid(`instance missing bound label "${key}:${value}"`);
   }
   if (role.zones.length > 0) requireOneOf("bound zones", role.zones, zone);
   else requireOneOf("bound regions", role.regions, region);
@@ -92,7 +92,7 @@ async function requireMachine(google: GoogleApi, role: Role, machine: Machine): 
       if (await hasInstance(google, folder, String(selfLink))) return;
     }
   }
-  throwInvalidRequest("instance is not part of the bound instance groups");
+  throwInvalid("instance is not part of the bound instance groups");
 }
 
 async function hasInstance(google: GoogleApi, group: string, selfLink: string): Promise<boolean> {
@@ -117,7 +117,7 @@ async function hasInstance(google: GoogleApi, group: string, selfLink: string): 
 
 function requireOneOf(what: string, names: readonly string[], name: string): void {
   if (names.length > 0 && !names.includes(name))
-    throwInvalidRequest(`${JSON.stringify(name)} is not in the ${what}`);
+    throwInvalid(`${JSON.stringify(name)} is not in the ${what}`);
 }
 
 /** Such as `project-web`, `folder-123`, `organization-456`. */

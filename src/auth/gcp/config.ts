@@ -22,7 +22,7 @@ import {
   withEndpoints,
 } from "#integrations/clouds/gcp/google-endpoints.ts";
 import { givenKey, ownKeys } from "#integrations/clouds/gcp-own-key.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { KeySet } from "#sdk/framework/jwt/key-set.ts";
 import type { CachedByKey, OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framework/setting.ts";
@@ -187,28 +187,26 @@ function showConfig(_gcp: GcpLogin, call: ReadCall<ConfigFields>): Response {
 }
 
 function changed(before: Config, sent: FieldValues<ConfigFields>): Config {
-  if (sent.endpoint) throwInvalidRequest("endpoint is not supported: use custom_endpoint");
+  if (sent.endpoint) throwInvalid("endpoint is not supported: use custom_endpoint");
   const federated = withFederationFields(before.federated, sent);
   const { credentials = federated ? "" : before.credentials } = sent;
   if (federated && credentials !== "")
-    throwInvalidRequest("only one of 'credentials' or 'identity_token_audience' can be set");
+    throwInvalid("only one of 'credentials' or 'identity_token_audience' can be set");
   const endpoints = withEndpoints(before.endpoints, sent.custom_endpoint ?? {});
   if (credentials !== "" && !sent.credentials && addsForeignEndpoint(before.endpoints, endpoints))
-    throwInvalidRequest("credentials is required to set a custom_endpoint outside googleapis.com");
+    throwInvalid("credentials is required to set a custom_endpoint outside googleapis.com");
   return { ...configSettings.after(before, sent), credentials, federated, endpoints };
 }
 
 /** @param given "": the usual one */
 function aliasOf(name: string, given: string, known: readonly string[]): string {
   if (given === "" || known.includes(given)) return given;
-  throwInvalidRequest(`invalid ${name}: must be one of: ${known.join(", ")}`);
+  throwInvalid(`invalid ${name}: must be one of: ${known.join(", ")}`);
 }
 
 function factsOf(name: keyof typeof FACTS, given: readonly string[]): readonly string[] {
   const names = given.flatMap((one) => (one === "default" ? FACTS[name] : [one]));
   if (!names.every((one) => FACTS[name].includes(one)))
-    throwInvalidRequest(
-      `${name} contains an unavailable field, please select from: ${FACTS[name].join(", ")}`,
-    );
+    throwInvalid(`${name} contains an unavailable field, please select from: ${FACTS[name].join(", ")}`);
   return [...new Set(names)];
 }

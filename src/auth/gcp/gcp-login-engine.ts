@@ -2,7 +2,7 @@
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { federationOfVault } from "#integrations/clouds/gcp/federation-fields.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { KeySet } from "#sdk/framework/jwt/key-set.ts";
 import { CachedByKey, OncePerRequest } from "#sdk/framework/once-per-request.ts";
@@ -94,10 +94,9 @@ async function login(gcp: GcpLogin, call: WriteCall<LoginFields>): Promise<Respo
   const { storage, cachedStorage, request } = call;
   const roleName = (call.fields.role ?? "").toLowerCase();
   const { jwt = "" } = call.fields;
-  if (roleName === "") throwInvalidRequest("role is required");
-  const role =
-    readRole(storage, roleName) ?? throwInvalidRequest(`role ${JSON.stringify(roleName)} not found`);
-  if (jwt === "") throwInvalidRequest("jwt argument is required");
+  if (roleName === "") throwInvalid("role is required");
+  const role = readRole(storage, roleName) ?? throwInvalid(`role ${JSON.stringify(roleName)} not found`);
+  if (jwt === "") throwInvalid("jwt argument is required");
   const config = readConfig(cachedStorage);
   const credentials = credentialsOf(call);
   const { candidate, admitted } = await gcp.asked.run(
@@ -109,13 +108,9 @@ async function login(gcp: GcpLogin, call: WriteCall<LoginFields>): Promise<Respo
         jwt,
       );
       if (role.type === "iam" && machine && !role.allowsMachines)
-        throwInvalidRequest(
-          `Got GCE token but IAM role ${JSON.stringify(roleName)} does not allow GCE inference`,
-        );
+        throwInvalid(`Got GCE token but IAM role ${JSON.stringify(roleName)} does not allow GCE inference`);
       if (role.type === "iam" && !machine && secondsLeft > role.maxTokenSeconds)
-        throwInvalidRequest(
-          `role requires that service account JWTs expire within ${role.maxTokenSeconds} seconds`,
-        );
+        throwInvalid(`role requires that service account JWTs expire within ${role.maxTokenSeconds} seconds`);
       const known: Candidate = { subject, machine };
       return {
         candidate: known,
@@ -174,8 +169,7 @@ function grantOf(input: GrantInput, { request }: ReadCall): AuthGrant {
 async function renewLogin(gcp: GcpLogin, internal: JsonObject, call: ReadCall): Promise<AuthGrant> {
   const { role: roleName, candidate } = internal as unknown as { role: string; candidate: Candidate };
   const role =
-    readRole(call.storage, roleName) ??
-    throwInvalidRequest(`role ${JSON.stringify(roleName)} no longer exists`);
+    readRole(call.storage, roleName) ?? throwInvalid(`role ${JSON.stringify(roleName)} no longer exists`);
   const config = readConfig(call.cachedStorage);
   const credentials = credentialsOf(call);
   const ask = () => admit(gcp, { credentials, role }, candidate);

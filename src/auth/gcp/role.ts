@@ -1,6 +1,6 @@
 // auth/<mount>/role/:name: which accounts or machines get which tokens.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
@@ -29,15 +29,15 @@ export const MAX_TOKEN_SECONDS = 3600;
 export function requireConsistent(role: Role): void {
   const { type, accounts, maxTokenSeconds, zones, regions, instanceGroups } = role;
   if (accounts.length > 1 && accounts.includes("*")) {
-    throwInvalidRequest(
+    throwInvalid(
       "cannot provide IAM service account wildcard '*' (for all service accounts) with other service accounts",
     );
   }
   if (type === "iam" && accounts.length === 0)
-    throwInvalidRequest("IAM role type must have at least one service account");
-  if (maxTokenSeconds > MAX_TOKEN_SECONDS) throwInvalidRequest("max_jwt_exp cannot be more than 60 minutes");
+    throwInvalid("IAM role type must have at least one service account");
+  if (maxTokenSeconds > MAX_TOKEN_SECONDS) throwInvalid("max_jwt_exp cannot be more than 60 minutes");
   if (type === "gce" && instanceGroups.length > 0 && zones.length + regions.length === 0)
-    throwInvalidRequest("region or zone information must be specified if an instance group is given");
+    throwInvalid("region or zone information must be specified if an instance group is given");
 }
 
 /** Limits the lifetime of service account tokens. */
@@ -152,10 +152,10 @@ function saveRole(_gcp: GcpLogin, { storage, fields }: WriteCall<RoleFields>): u
   const { name = "" } = fields;
   const known = readRole(storage, name);
   const type = fields.type || known?.type;
-  if (type === undefined) throwInvalidRequest("role type cannot be empty");
-  if (type !== "iam" && type !== "gce") throwInvalidRequest('role type is invalid: expected "iam" or "gce"');
-  if (known && known.type !== type) throwInvalidRequest("role type cannot be changed for an existing role");
-  if (fields.add_group_label_aliases) throwInvalidRequest("add_group_label_aliases is not supported");
+  if (type === undefined) throwInvalid("role type cannot be empty");
+  if (type !== "iam" && type !== "gce") throwInvalid('role type is invalid: expected "iam" or "gce"');
+  if (known && known.type !== type) throwInvalid("role type cannot be changed for an existing role");
+  if (fields.add_group_label_aliases) throwInvalid("add_group_label_aliases is not supported");
   requireFieldsOf(type, fields);
   const before = known ?? { ...NEW_ROLE, id: randomUuid(), type };
   const role = { ...roleSettings.after(before, fields), ...tokensAfter(before, fields) };
@@ -166,15 +166,14 @@ function saveRole(_gcp: GcpLogin, { storage, fields }: WriteCall<RoleFields>): u
 function requireFieldsOf(type: RoleType, sent: FieldValues<RoleFields>): void {
   const others = Object.keys(type === "iam" ? MACHINE_FIELDS : ACCOUNT_FIELDS) as (keyof RoleFields)[];
   const wrong = others.filter((name) => sent[name] !== undefined);
-  if (wrong.length > 0)
-    throwInvalidRequest(`invalid args found for role of type ${type}: ${wrong.join(", ")}`);
+  if (wrong.length > 0) throwInvalid(`invalid args found for role of type ${type}: ${wrong.join(", ")}`);
 }
 
 function labelsIn(texts: readonly string[]): Record<string, string> {
   return Object.fromEntries(
     texts.map((label) => {
       const [, key, value] =
-        /^([^:\s]+):([^:\s]*)$/.exec(label) ?? throwInvalidRequest("bound_labels: expected key:value");
+        /^([^:\s]+):([^:\s]*)$/.exec(label) ?? throwInvalid("bound_labels: expected key:value");
       return [key, value];
     }),
   );
@@ -199,11 +198,11 @@ export const listEditPaths = [
       update: writes(
         (_gcp, { storage, fields }) => {
           const { name = "", add = [], remove = [] } = fields;
-          const role = readRole(storage, name) ?? throwInvalidRequest(`role '${name}' not found`);
+          const role = readRole(storage, name) ?? throwInvalid(`role '${name}' not found`);
           if (add.length + remove.length === 0)
-            throwInvalidRequest("must provide at least one value to add or remove");
+            throwInvalid("must provide at least one value to add or remove");
           if (role.type !== type)
-            throwInvalidRequest(`role is type '${role.type}', cannot edit attribute '${list}'`);
+            throwInvalid(`role is type '${role.type}', cannot edit attribute '${list}'`);
           const after = edit(role, add, remove);
           requireConsistent(after);
           storage.write(roleRecord, ROLES + name, after);

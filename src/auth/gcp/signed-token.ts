@@ -2,7 +2,7 @@
 // keys (https://cloud.google.com/iam/docs/reference/credentials/rest/v1/projects.serviceAccounts/signJwt).
 import { type GoogleEndpoints, urlAt } from "#integrations/clouds/gcp/google-endpoints.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { claimsOf, KeySet } from "#sdk/framework/jwt/key-set.ts";
 import { untimely } from "#sdk/framework/jwt/token-time.ts";
 import type { GcpLogin } from "./config.ts";
@@ -47,20 +47,20 @@ export async function readToken(
   jwt: string,
 ): Promise<SignedToken> {
   const subject = claimsOf(jwt)?.sub;
-  if (typeof subject !== "string") throwInvalidRequest("unable to parse signed JWT with a 'sub' claim");
+  if (typeof subject !== "string") throwInvalid("unable to parse signed JWT with a 'sub' claim");
   const signed = { jwt, endpoints };
   const ofGoogle = await byGoogle(gcp, signed);
   const claims = ofGoogle ?? (role.type === "iam" ? await byAccount(gcp, subject, signed) : undefined);
-  if (!claims) throwInvalidRequest("the JWT is not signed by Google or by a key of its service account");
+  if (!claims) throwInvalid("the JWT is not signed by Google or by a key of its service account");
   const nowSeconds = gcp.context.wallMs() / 1000;
   const late = typeof claims.exp === "number" ? untimely(claims, NO_LEEWAY, nowSeconds) : "no 'exp' claim";
-  if (late !== undefined) throwInvalidRequest(`JWT is expired or does not have proper 'exp' claim: ${late}`);
+  if (late !== undefined) throwInvalid(`JWT is expired or does not have proper 'exp' claim: ${late}`);
   const secondsLeft = Number(claims.exp) - nowSeconds;
-  if (secondsLeft > MAX_TOKEN_SECONDS + SKEW_SECONDS) throwInvalidRequest("JWT must expire in 60 minutes");
+  if (secondsLeft > MAX_TOKEN_SECONDS + SKEW_SECONDS) throwInvalid("JWT must expire in 60 minutes");
   const audiences = [claims.aud].flat();
   const wanted = `vault/${roleName}`;
   if (!audiences.every((audience) => typeof audience === "string" && audience.toLowerCase().endsWith(wanted)))
-    throwInvalidRequest(`the JWT claim 'aud' must end in ${JSON.stringify(wanted)}`);
+    throwInvalid(`the JWT claim 'aud' must end in ${JSON.stringify(wanted)}`);
   return { subject, secondsLeft, machine: ofGoogle && machineIn(ofGoogle) };
 }
 

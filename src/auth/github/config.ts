@@ -1,5 +1,5 @@
 // auth/<mount>/config: the organization whose members log in, and the settings of their tokens.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import {
@@ -63,9 +63,8 @@ async function save(github: Github, call: WriteCall<typeof fields>): Promise<und
   const before = readConfig(cachedStorage) ?? NEW_CONFIG;
   const config = configSettings.after(before, sent);
   const { organization, baseUrl } = config;
-  if (organization === "") throwInvalidRequest("organization is a required parameter");
-  if (baseUrl !== "" && !isWebAddress(baseUrl))
-    throwInvalidRequest("base_url must begin with https:// or http://");
+  if (organization === "") throwInvalid("organization is a required parameter");
+  if (baseUrl !== "" && !isWebAddress(baseUrl)) throwInvalid("base_url must begin with https:// or http://");
   const isSame = organization === before.organization && baseUrl === before.baseUrl;
   const known = sent.organization_id || (isSame ? before.organizationId : 0);
   const organizationId = known || (await idOf(github, call, config));
@@ -84,8 +83,7 @@ async function idOf(
   const findOrganization = () => new GithubApi(egress, baseUrl).organization(organization);
   const found = await calls.run(request, findOrganization, `${baseUrl} ${organization}`);
   return (
-    found?.id ??
-    throwInvalidRequest("GitHub has no organization with this name: check it, or set organization_id")
+    found?.id ?? throwInvalid("GitHub has no organization with this name: check it, or set organization_id")
   );
 }
 

@@ -1,7 +1,7 @@
 // The github auth method: members of an organization log in, and get the policies of their teams.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { isWithin } from "#sdk/framework/bound-cidrs.ts";
 import { mappedLogins } from "#sdk/framework/granted-roles.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
@@ -138,9 +138,9 @@ async function grantFor(
   { request, cachedStorage, storage, warn }: ReadCall,
   token: string,
 ): Promise<AuthGrant> {
-  const config = readConfig(cachedStorage) ?? throwInvalidRequest("configuration has not been set");
-  if (token === "") throwInvalidRequest("token is missing: a GitHub personal access token is required");
-  if (/[^\x21-\x7e]/.test(token)) throwInvalidRequest("token contains invalid characters");
+  const config = readConfig(cachedStorage) ?? throwInvalid("configuration has not been set");
+  if (token === "") throwInvalid("token is missing: a GitHub personal access token is required");
+  if (/[^\x21-\x7e]/.test(token)) throwInvalid("token contains invalid characters");
   const { organizationId, baseUrl } = config;
   const granted = config.tokens.settings;
   const { remoteAddress } = request.connection;
@@ -149,7 +149,7 @@ async function grantFor(
     throw permissionDenied("the client's address is not in token_bound_cidrs");
   const findMember = () => new GithubApi(egress, baseUrl, token).memberOf(organizationId);
   const member = await calls.run(request, findMember, `${baseUrl} ${organizationId}`);
-  if (!member) throwInvalidRequest("user is not part of required org");
+  if (!member) throwInvalid("user is not part of required org");
   const { login, organization, teams } = member;
   if (organization.login.toLowerCase() !== config.organization.toLowerCase()) {
     warn(

@@ -1,6 +1,6 @@
 // Extracts the user from the provider's claims, and checks them against the role.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { untimely } from "#sdk/framework/jwt/token-time.ts";
 import { settingsAt } from "#sdk/framework/token-settings.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
@@ -47,14 +47,14 @@ export interface Identity {
 export function identityOf(claims: JsonObject, roleName: string, role: Role): Identity {
   const { userClaim, userClaimIsPointer, claimMappings } = role;
   const user = userClaimIsPointer ? claimAt(claims, userClaim) : claims[userClaim];
-  if (user === undefined || user === null) throwInvalidRequest(`claim "${userClaim}" not found in token`);
+  if (user === undefined || user === null) throwInvalid(`claim "${userClaim}" not found in token`);
   if (typeof user !== "string" || user === "")
-    throwInvalidRequest(`claim "${userClaim}" could not be converted to string`);
+    throwInvalid(`claim "${userClaim}" could not be converted to string`);
   const metadata: Record<string, string> = { role: roleName };
   for (const [claim, name] of Object.entries(claimMappings)) {
     const value = claimAt(claims, claim);
     if (value === undefined || value === null) continue;
-    if (typeof value !== "string") throwInvalidRequest(`error converting claim '${claim}' to string`);
+    if (typeof value !== "string") throwInvalid(`error converting claim '${claim}' to string`);
     metadata[name] = value;
   }
   return { role: roleName, user, metadata, groups: groupsOf(claims, role) };
@@ -66,13 +66,13 @@ function groupsOf(claims: JsonObject, { groupsClaim }: Role): string[] {
   if (value === undefined || value === null) {
     const isElsewhere = claimAt(claims, `/_claim_names/${groupsClaim.replace(/^\//, "")}`) !== undefined;
     if (isElsewhere)
-      throwInvalidRequest(`claim "${groupsClaim}": the token contains only a link to the user's groups`);
+      throwInvalid(`claim "${groupsClaim}": the token contains only a link to the user's groups`);
     // Many providers leave the claim out for users who have no groups.
     return [];
   }
   const groups = scalarsOf(value);
   if (!groups?.every((group) => typeof group === "string"))
-    throwInvalidRequest(`"${groupsClaim}" claim could not be converted to string list`);
+    throwInvalid(`"${groupsClaim}" claim could not be converted to string list`);
   return groups.filter((group) => group !== "");
 }
 

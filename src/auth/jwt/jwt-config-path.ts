@@ -1,5 +1,5 @@
 // auth/<mount>/config: the trusted provider. A write replaces all of it, as in Vault.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { type KeySetPlace, parsePublicKeys, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
@@ -110,10 +110,10 @@ async function saveConfig(
   requireAuthorities("oidc_discovery_ca_pem", config.discoveryCaPem);
   parsePublicKeys("jwt_validation_pubkeys", config.publicKeys);
   if (!config.algorithms.every((name) => SIGNATURE_ALGORITHMS.includes(name)))
-    throwInvalidRequest(`jwt_supported_algs may contain only ${SIGNATURE_ALGORITHMS.join(", ")}`);
+    throwInvalid(`jwt_supported_algs may contain only ${SIGNATURE_ALGORITHMS.join(", ")}`);
   const fault = await faultOfProvider(jwt, config);
   if (fault !== undefined && !fields.skip_jwks_validation)
-    throwInvalidRequest(`${fault}: see the server's log for the reason`);
+    throwInvalid(`${fault}: see the server's log for the reason`);
   if (fault !== undefined) warn(fault);
   storage.write(configRecord, CONFIG_KEY, config);
 }
@@ -123,11 +123,9 @@ function rejectWhatIsMissing({
   override_allowed_server_names: names = [],
 }: Given): void {
   if (Object.keys(additions).length > 0 && additions.provider !== "azure")
-    throwInvalidRequest(
-      "provider_config: only provider=azure is implemented; others are not supported by Coffer",
-    );
+    throwInvalid("provider_config: only provider=azure is implemented; others are not supported by Coffer");
   if (names.length > 0) {
-    throwInvalidRequest(
+    throwInvalid(
       "override_allowed_server_names is not supported by Coffer: certificates must match the URL's host name",
     );
   }
@@ -136,21 +134,20 @@ function rejectWhatIsMissing({
 function responseOf(fields: Given): Pick<JwtConfig, "responseMode" | "responseTypes"> {
   const { oidc_response_mode: mode = "", oidc_response_types: types = [] } = fields;
   const isType = (type: string): type is ResponseType => type === "code" || type === "id_token";
-  if (!types.every(isType))
-    throwInvalidRequest("invalid oidc_response_types: 'code' and 'id_token' are allowed");
+  if (!types.every(isType)) throwInvalid("invalid oidc_response_types: 'code' and 'id_token' are allowed");
   if (mode !== "" && mode !== "query" && mode !== "form_post")
-    throwInvalidRequest("invalid oidc_response_mode: 'query' and 'form_post' are allowed");
+    throwInvalid("invalid oidc_response_mode: 'query' and 'form_post' are allowed");
   if (mode !== "form_post" && types.includes("id_token"))
-    throwInvalidRequest("query response_mode may not be used with an id_token response_type");
+    throwInvalid("query response_mode may not be used with an id_token response_type");
   return { responseMode: mode, responseTypes: types };
 }
 
 function pairsIn({ jwks_pairs: pairs = [] }: Given): KeySetPlace[] {
-  if (pairs.length > MAX_PAIRS) throwInvalidRequest(`jwks_pairs: at most ${MAX_PAIRS}`);
+  if (pairs.length > MAX_PAIRS) throwInvalid(`jwks_pairs: at most ${MAX_PAIRS}`);
   return pairs.map(({ jwks_url: url = "", jwks_ca_pem: caPem = "", ...others }) => {
     const isPair = typeof url === "string" && typeof caPem === "string" && Object.keys(others).length === 0;
     if (!isPair || url === "")
-      throwInvalidRequest(
+      throwInvalid(
         "invalid jwks_pairs: jwks_pairs must be provided as a list of json objects with the fields jwks_url and jwks_ca_pem",
       );
     requireAddress("jwks_pairs: jwks_url", url);
@@ -163,27 +160,26 @@ function requireOneSource(config: JwtConfig): void {
   const { publicKeys, jwksUrl, jwksPairs, discoveryUrl, clientId, clientSecret } = config;
   const sources = [publicKeys.length > 0, jwksUrl !== "", jwksPairs !== undefined, discoveryUrl !== ""];
   if (sources.filter(Boolean).length !== 1) {
-    throwInvalidRequest(
+    throwInvalid(
       "exactly one of 'jwt_validation_pubkeys', 'jwks_url', 'jwks_pairs' or 'oidc_discovery_url' must be set",
     );
   }
   if ((clientId === "") !== (clientSecret === ""))
-    throwInvalidRequest("both 'oidc_client_id' and 'oidc_client_secret' must be set for OIDC");
-  if (clientId !== "" && discoveryUrl === "")
-    throwInvalidRequest("'oidc_discovery_url' must be set for OIDC");
+    throwInvalid("both 'oidc_client_id' and 'oidc_client_secret' must be set for OIDC");
+  if (clientId !== "" && discoveryUrl === "") throwInvalid("'oidc_discovery_url' must be set for OIDC");
   if (discoveryUrl.includes(".well-known/openid-configuration"))
-    throwInvalidRequest("'oidc_discovery_url' contains '.well-known' component");
+    throwInvalid("'oidc_discovery_url' contains '.well-known' component");
   requireAddress("jwks_url", jwksUrl);
   requireAddress("oidc_discovery_url", discoveryUrl);
 }
 
 function requireAddress(field: string, url: string): void {
-  if (url !== "" && !isWebAddress(url)) throwInvalidRequest(`${field} is not an http or https URL`);
+  if (url !== "" && !isWebAddress(url)) throwInvalid(`${field} is not an http or https URL`);
 }
 
 function requireAuthorities(field: string, pem: string): void {
   if (pem !== "" && !holdsCertificates(pem))
-    throwInvalidRequest(`error checking ${field}: expected certificates in PEM form`);
+    throwInvalid(`error checking ${field}: expected certificates in PEM form`);
 }
 
 /** Checks that the provider is reachable, and logs the reason if not. */

@@ -1,7 +1,7 @@
 // auth/<mount>/login: logs in with a token that a provider has signed.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { claimsOf, type KeySetPlace, parsePublicKeys, signedClaims } from "#sdk/framework/jwt/key-set.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
@@ -36,17 +36,16 @@ async function login(
   { storage, fields, request }: WriteCall<typeof loginFields>,
 ): Promise<Response> {
   const config =
-    readConfig(storage) ??
-    throwInvalidRequest("could not load configuration: write the mount's config first");
+    readConfig(storage) ?? throwInvalid("could not load configuration: write the mount's config first");
   const roleName = (fields.role || config.defaultRole).toLowerCase();
-  if (roleName === "") throwInvalidRequest("missing role");
-  const role = readRole(storage, roleName) ?? throwInvalidRequest("role could not be found");
-  if (role.type === "oidc") throwInvalidRequest("role with oidc role_type is not allowed");
+  if (roleName === "") throwInvalid("missing role");
+  const role = readRole(storage, roleName) ?? throwInvalid("role could not be found");
+  if (role.type === "oidc") throwInvalid("role with oidc role_type is not allowed");
   const token = (fields.jwt ?? "").trim();
-  if (token === "") throwInvalidRequest("missing token");
+  if (token === "") throwInvalid("missing token");
   const claims = await verifiedClaims(jwt, config, token);
   const fault = faultOf(claims, { config, role, nowSeconds: jwt.wallMs() / 1000 });
-  if (fault !== undefined) throwInvalidRequest(fault);
+  if (fault !== undefined) throwInvalid(fault);
   return { auth: grantOf(identityOf(claims, roleName, role), role, request.connection.remoteAddress) };
 }
 
@@ -56,17 +55,17 @@ export function renewLogin(_jwt: Jwt, internal: JsonObject, call: ReadCall): Aut
   if (isProgramLogin(internal)) return renewProgramLogin(internal, call);
   const role =
     readRole(call.storage, identity.role) ??
-    throwInvalidRequest("the role of the login no longer exists, not renewing");
+    throwInvalid("the role of the login no longer exists, not renewing");
   return grantOf(identity, role, call.request.connection.remoteAddress);
 }
 
 /** @throws VaultError invalid_request when no key of the provider has signed the token */
 export async function verifiedClaims(jwt: Jwt, config: JwtConfig, token: string): Promise<JsonObject> {
   if (claimsOf(token) === undefined)
-    throwInvalidRequest("error validating token: this is not a signed JSON Web Token");
+    throwInvalid("error validating token: this is not a signed JSON Web Token");
   return (
     (await signedBy(jwt, config, token)) ??
-    throwInvalidRequest(
+    throwInvalid(
       "error validating token: error verifying token signature: no known key successfully validated the token signature",
     )
   );

@@ -1,7 +1,7 @@
 // auth/<mount>/role: maps the provider's tokens or users to Coffer tokens.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import type { KeySet } from "#sdk/framework/jwt/key-set.ts";
 import type { KeySets } from "#sdk/framework/jwt/key-sets.ts";
@@ -156,33 +156,33 @@ function oneOf<const Name extends string>(field: string, names: readonly Name[])
   return (given: string): Name | undefined =>
     given === ""
       ? undefined
-      : (names.find((name) => name === given) ?? throwInvalidRequest(`invalid '${field}': it is ${known}`));
+      : (names.find((name) => name === given) ?? throwInvalid(`invalid '${field}': it is ${known}`));
 }
 
 export function requireUsable(role: Role): void {
   const { boundClaims, boundClaimsType, claimMappings, settings } = role;
-  if (role.userClaim === "") throwInvalidRequest("a user claim must be defined on the role");
+  if (role.userClaim === "") throwInvalid("a user claim must be defined on the role");
   for (const wanted of Object.values(boundClaims)) {
     const values = scalarsOf(wanted);
-    if (!values) throwInvalidRequest("a value of bound_claims is not a string, bool, int or list");
+    if (!values) throwInvalid("a value of bound_claims is not a string, bool, int or list");
     if (boundClaimsType === "glob" && !values.every((value) => typeof value === "string"))
-      throwInvalidRequest("with bound_claims_type=glob all values of bound_claims must be strings");
+      throwInvalid("with bound_claims_type=glob all values of bound_claims must be strings");
   }
   const targets = Object.values(claimMappings);
   if (targets.includes("role"))
-    throwInvalidRequest('metadata key "role" is reserved and may not be a mapping destination');
+    throwInvalid('metadata key "role" is reserved and may not be a mapping destination');
   if (new Set(targets).size < targets.length)
-    throwInvalidRequest("claim_mappings: multiple claims are mapped to one metadata key");
+    throwInvalid("claim_mappings: multiple claims are mapped to one metadata key");
   if (role.type === "oidc") {
     if (role.browser.allowedRedirectUris.length > 0) return;
-    throwInvalidRequest("'allowed_redirect_uris' must be set if 'role_type' is 'oidc' or unspecified.");
+    throwInvalid("'allowed_redirect_uris' must be set if 'role_type' is 'oidc' or unspecified.");
   }
   const isBound =
     role.boundAudiences.length > 0 ||
     role.boundSubject !== "" ||
     Object.keys(boundClaims).length > 0 ||
     settings.boundCidrs.length > 0;
-  if (!isBound) throwInvalidRequest("must have at least one bound constraint when creating/updating a role");
+  if (!isBound) throwInvalid("must have at least one bound constraint when creating/updating a role");
 }
 
 type Given = FieldValues<typeof roleFields>;
@@ -228,11 +228,11 @@ function saveRole(_jwt: Jwt, { storage, fields, warn }: WriteCall<typeof roleFie
 }
 
 function browserAfter(before: Role["browser"], fields: Given): Role["browser"] {
-  if (fields.oauth2_metadata?.length) throwInvalidRequest("oauth2_metadata is not supported by Coffer");
+  if (fields.oauth2_metadata?.length) throwInvalid("oauth2_metadata is not supported by Coffer");
   if (fields.token_policies_template_claims)
-    throwInvalidRequest("token_policies_template_claims is not supported by Coffer yet");
+    throwInvalid("token_policies_template_claims is not supported by Coffer yet");
   const browser = browserSettings.after(before, fields);
-  if (browser.pollIntervalSeconds < 0) throwInvalidRequest("poll_interval must not be negative");
+  if (browser.pollIntervalSeconds < 0) throwInvalid("poll_interval must not be negative");
   return browser;
 }
 

@@ -1,5 +1,5 @@
 // Calls of the cluster's API: TokenReview, labels of a namespace, annotations of a service account.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
 import { type Egress, EgressError, type EgressRequest, type EgressResponse } from "#sdk/logical/egress.ts";
 import type { ClusterConfig } from "./config.ts";
@@ -221,7 +221,7 @@ export function aliasMetadataOf(
   );
   const reserved = named.flatMap(([key]) => (RESERVED.has(key) ? [key] : []));
   if (reserved.length === 0) return Object.fromEntries(named);
-  throwInvalidRequest(
+  throwInvalid(
     "the service account's annotations set metadata keys that are reserved for the login: " +
       `${PREFIX}${reserved.join(`, ${PREFIX}`)}`,
   );

@@ -1,6 +1,6 @@
 // auth/<mount>/config: how the cluster's API is reached. A write replaces all of it, as in Vault.
 import { pemFault } from "#lib/base/pem.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { parsePublicKeys } from "#sdk/framework/jwt/key-set.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
@@ -86,18 +86,17 @@ function saveConfig(
 ): undefined {
   const config = configSettings.after(configSettings.first, fields);
   const { host, caCert, pemKeys, reviewerJwt } = config;
-  if (host === "")
-    throwInvalidRequest("no host provided: kubernetes_host is the address of the cluster's API");
+  if (host === "") throwInvalid("no host provided: kubernetes_host is the address of the cluster's API");
   if (apiAddress(host) === undefined)
-    throwInvalidRequest("kubernetes_host is not a URL: write it as https://host:port");
+    throwInvalid("kubernetes_host is not a URL: write it as https://host:port");
   const fault = caCert === "" ? undefined : pemFault(caCert);
   if (fault && !caCert.includes(END_LINE))
-    throwInvalidRequest(`kubernetes_ca_cert ${fault}: pass the contents of the file, as in @ca.crt`);
+    throwInvalid(`kubernetes_ca_cert ${fault}: pass the contents of the file, as in @ca.crt`);
   // Vault accepts any PEM block, and test suites such as hvac's send fake ones.
   if (caCert !== "" && !holdsCertificates(caCert))
     warn("kubernetes_ca_cert contains no readable certificate: no login will succeed");
   parsePublicKeys("pem_keys", pemKeys);
-  if (/[^\x21-\x7e]/.test(reviewerJwt)) throwInvalidRequest("token_reviewer_jwt contains invalid characters");
+  if (/[^\x21-\x7e]/.test(reviewerJwt)) throwInvalid("token_reviewer_jwt contains invalid characters");
   storage.write(configRecord, CONFIG_KEY, config);
 }
 

@@ -1,7 +1,7 @@
 // kubernetes: pods log in with the tokens of their service accounts.
 import { matchesGlob } from "#lib/base/glob.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { claimsOf, parsePublicKeys, signedClaims } from "#sdk/framework/jwt/key-set.ts";
 import { parseSelector } from "#sdk/framework/kubernetes/label-selector.ts";
@@ -92,12 +92,12 @@ async function login(kubernetes: Kubernetes, call: WriteCall<typeof loginFields>
   const { storage, request } = call;
   const roleName = (call.fields.role ?? "").toLowerCase();
   const jwt = (call.fields.jwt ?? "").trim();
-  if (roleName === "") throwInvalidRequest("missing role");
-  if (jwt === "") throwInvalidRequest("missing jwt");
-  const role = readRole(storage, roleName) ?? throwInvalidRequest("invalid role name: there is no such role");
+  if (roleName === "") throwInvalid("missing role");
+  if (jwt === "") throwInvalid("missing jwt");
+  const role = readRole(storage, roleName) ?? throwInvalid("invalid role name: there is no such role");
   const config =
     readConfig(storage) ??
-    throwInvalidRequest("could not load backend configuration: write the mount's config first");
+    throwInvalid("could not load backend configuration: write the mount's config first");
   const { egress, rejections } = kubernetes;
   const api = new ClusterApi({ egress, rejections, config, role: roleName, jwt });
   const attempt = { config, role, roleName, jwt, api };
@@ -117,7 +117,7 @@ async function claimedAccount({ rejections }: Kubernetes, login: Login): Promise
   const { config, role, roleName, jwt } = login;
   const keys = parsePublicKeys("pem_keys", config.pemKeys);
   const unsigned =
-    claimsOf(jwt) ?? throwInvalidRequest("jwt is not a JSON Web Token: pass the contents of the token file");
+    claimsOf(jwt) ?? throwInvalid("jwt is not a JSON Web Token: pass the contents of the token file");
   const claims = keys.length === 0 ? unsigned : await signedClaims(jwt, keys);
   const rejected = (rejection: Omit<Rejection, "role">) =>
     rejections.errorFor({ role: roleName, ...rejection });
@@ -132,8 +132,7 @@ async function claimedAccount({ rejections }: Kubernetes, login: Login): Promise
     const message = "invalid issuer (iss) claim";
     throw rejected({ reason: "the token's issuer differs from the configured one", remedy, message });
   }
-  const account =
-    serviceAccountOf(claims) ?? throwInvalidRequest("jwt is not the token of a service account");
+  const account = serviceAccountOf(claims) ?? throwInvalid("jwt is not the token of a service account");
   if (typeof claims.exp === "number" && claims.exp * 1000 + CLOCK_SKEW_MS < Date.now()) {
     const message = "invalid expiration time (exp) claim: token is expired";
     const remedy = "log in with the current contents of the token file: Kubernetes rotates it";
@@ -236,8 +235,7 @@ function renewLogin(_kubernetes: Kubernetes, internal: JsonObject, call: ReadCal
     annotations = {},
   } = internal as unknown as Omit<GrantInput, "role" | "roleName"> & { role: string };
   const role =
-    readRole(call.storage, roleName) ??
-    throwInvalidRequest("the role of the login no longer exists, not renewing");
+    readRole(call.storage, roleName) ?? throwInvalid("the role of the login no longer exists, not renewing");
   return grantOf({ roleName, role, account, annotations }, call.request.connection.remoteAddress);
 }
 

@@ -1,5 +1,5 @@
 // auth/<mount>/role: which service accounts get which tokens.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { parseSelector } from "#sdk/framework/kubernetes/label-selector.ts";
 import { requireYamlSize } from "#sdk/framework/parse-yaml.ts";
@@ -93,21 +93,21 @@ async function saveRole(
 function aliasSource(given: string): "serviceaccount_uid" | "serviceaccount_name" | undefined {
   if (given === "") return undefined;
   if (given === "serviceaccount_uid" || given === "serviceaccount_name") return given;
-  throwInvalidRequest("invalid alias_name_source, must be one of: serviceaccount_uid, serviceaccount_name");
+  throwInvalid("invalid alias_name_source, must be one of: serviceaccount_uid, serviceaccount_name");
 }
 
 async function requireBindings({ accountNames, namespaces, namespaceSelector }: Role): Promise<void> {
   // Vault's messages.
-  if (accountNames.length === 0) throwInvalidRequest('"bound_service_account_names" can not be empty');
+  if (accountNames.length === 0) throwInvalid('"bound_service_account_names" can not be empty');
   if (namespaces.length === 0 && namespaceSelector === "") {
-    throwInvalidRequest(
+    throwInvalid(
       '"bound_service_account_namespaces" can not be empty if "bound_service_account_namespace_selector" is not set',
     );
   }
   for (const names of [accountNames, namespaces]) {
-    if (names.length > 1 && names.includes("*")) throwInvalidRequest('can not mix "*" with values');
+    if (names.length > 1 && names.includes("*")) throwInvalid('can not mix "*" with values');
   }
   await requireYamlSize("bound_service_account_namespace_selector", namespaceSelector);
   if (namespaceSelector !== "" && (await parseSelector(namespaceSelector)) === undefined)
-    throwInvalidRequest('invalid "bound_service_account_namespace_selector" configured');
+    throwInvalid('invalid "bound_service_account_namespace_selector" configured');
 }

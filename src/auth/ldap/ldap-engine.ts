@@ -2,7 +2,7 @@
 import { withoutAccents } from "#lib/base/accents.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { bindCredential, bindPasswords, rotateBindPath } from "#sdk/framework/directory/bind-password.ts";
 import { directoryParameters } from "#sdk/framework/directory/vault-settings.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
@@ -63,9 +63,9 @@ async function grantFor(ldap: Ldap, call: ReadCall, credentials: Credentials): P
   const { cachedStorage, request } = call;
   const { username, written, password } = credentials;
   const config = readConfig(cachedStorage);
-  if (!config) throwInvalidRequest("ldap backend not configured");
+  if (!config) throwInvalid("ldap backend not configured");
   // Servers treat a bind without a password as anonymous (CVE-2025-13357). Some truncate it at a NUL.
-  if (password === "") throwInvalidRequest("password cannot be of zero length");
+  if (password === "") throwInvalid("password cannot be of zero length");
   if (password.includes("\0") || Math.max(username.length, password.length) > MAX_BYTES) throw wrong();
   const { token } = config;
   const directory = {
@@ -103,7 +103,7 @@ function rejectUnanswered({ logger }: Ldap, error: unknown): never {
   if (!(error instanceof EgressError)) throw error;
   logger.warn("the directory cannot be used", { reason: error.message });
   // It may concern only this account, so it looks like a wrong password, but does not count for lockout.
-  if (error.failure === "refused") throwInvalidRequest(WRONG);
+  if (error.failure === "refused") throwInvalid(WRONG);
   throw new VaultError(
     "upstream_failed",
     "the LDAP server returned an unexpected response; see the server's log for the reason",

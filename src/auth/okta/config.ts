@@ -1,5 +1,5 @@
 // auth/<mount>/config: the Okta organization, and the settings of tokens.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { oktaAddress, oktaHost } from "#sdk/framework/okta-address.ts";
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framework/setting.ts";
@@ -89,9 +89,9 @@ export function readConfig(cachedStorage: ReadStorageView): Config | undefined {
 function changed(before: Config | undefined, sent: FieldValues<ConfigFields>): Config {
   const unset = { ...configSettings.first, baseUrl: oktaHost(sent.production), tokens: NEW_ROLE_TOKENS };
   const config = configSettings.after(before ?? unset, sent);
-  if (config.orgName === "") throwInvalidRequest("org_name is missing");
+  if (config.orgName === "") throwInvalid("org_name is missing");
   const address = oktaAddress(config);
-  if (!isSafeAddress(address)) throwInvalidRequest("org_name and base_url do not form an https address");
+  if (!isSafeAddress(address)) throwInvalid("org_name and base_url do not form an https address");
   const isSamePlace = before !== undefined && oktaAddress(before) === address;
   const apiToken = sent.api_token ?? sent.token ?? kept(isSamePlace, before?.apiToken);
   return { ...config, apiToken, tokens: tokensAfter(config.tokens, sent) };

@@ -2,7 +2,7 @@
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { isWithin } from "#sdk/framework/bound-cidrs.ts";
 import { mappedLogins } from "#sdk/framework/granted-roles.ts";
 import { namesPath, scanNames } from "#sdk/framework/list-names.ts";
@@ -134,7 +134,7 @@ export const oktaEngine = defineEngine<Okta>({
 async function login(okta: Okta, call: WriteCall<typeof fields>): Promise<Response> {
   const { username = "", password: given, totp: passcode = "", nonce = "" } = call.fields;
   const provider = (call.fields.provider ?? "").toUpperCase();
-  if (!["", "OKTA", "GOOGLE"].includes(provider)) throwInvalidRequest("provider must be OKTA or GOOGLE");
+  if (!["", "OKTA", "GOOGLE"].includes(provider)) throwInvalid("provider must be OKTA or GOOGLE");
   const password = given ? utf8Text(given.reveal()) : "";
   given?.wipe();
   const onNumber = (result: number): Promise<void> => {
@@ -154,9 +154,9 @@ async function grantFor(
   credentials: OktaCredentials,
 ): Promise<AuthGrant> {
   const { cachedStorage, request } = call;
-  const config = readConfig(cachedStorage) ?? throwInvalidRequest("Okta auth method not configured");
+  const config = readConfig(cachedStorage) ?? throwInvalid("Okta auth method not configured");
   const { username, password } = credentials;
-  if (password === "") throwInvalidRequest("password is missing");
+  if (password === "") throwInvalid("password is missing");
   const granted = config.tokens.settings;
   const { remoteAddress } = request.connection;
   // Clients with other addresses must not trigger notifications.

@@ -1,5 +1,5 @@
 // auth/<mount>/config: the RADIUS server, and the settings of tokens.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { kept } from "#sdk/framework/stored-secret.ts";
@@ -95,12 +95,12 @@ export function readConfig(cachedStorage: ReadStorageView): Config | undefined {
 function changed(before: Config = NEW_CONFIG, sent: FieldValues<ConfigFields>): Config {
   const config = configSettings.after(before, sent);
   const { host, port, nasIdentifier } = config;
-  if (host === "") throwInvalidRequest("config parameter `host` cannot be empty");
-  if (port < 1 || port > MAX_PORT) throwInvalidRequest(`port must be between 1 and ${MAX_PORT}`);
+  if (host === "") throwInvalid("config parameter `host` cannot be empty");
+  if (port < 1 || port > MAX_PORT) throwInvalid(`port must be between 1 and ${MAX_PORT}`);
   const secret = sent.secret ?? kept(host === before.host && port === before.port, before.secret);
-  if (secret === "") throwInvalidRequest("config parameter `secret` cannot be empty");
+  if (secret === "") throwInvalid("config parameter `secret` cannot be empty");
   if (Buffer.byteLength(nasIdentifier) > MAX_IDENTIFIER_BYTES)
-    throwInvalidRequest(`nas_identifier must have at most ${MAX_IDENTIFIER_BYTES} bytes`);
+    throwInvalid(`nas_identifier must have at most ${MAX_IDENTIFIER_BYTES} bytes`);
   return { ...config, secret, tokens: tokensAfter(before.tokens, sent) };
 }
 

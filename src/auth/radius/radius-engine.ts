@@ -2,7 +2,7 @@
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { isWithin } from "#sdk/framework/bound-cidrs.ts";
 import { namesPath, scanNames } from "#sdk/framework/list-names.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
@@ -155,14 +155,14 @@ interface Credentials {
 
 async function grantFor(radius: Radius, call: ReadCall, credentials: Credentials): Promise<AuthGrant> {
   const { cachedStorage, storage, request } = call;
-  const config = readConfig(cachedStorage) ?? throwInvalidRequest("radius backend not configured");
+  const config = readConfig(cachedStorage) ?? throwInvalid("radius backend not configured");
   const { username, password } = credentials;
-  if (username === "") throwInvalidRequest("username cannot be empty");
-  if (password === "") throwInvalidRequest("password cannot be empty");
+  if (username === "") throwInvalid("username cannot be empty");
+  if (password === "") throwInvalid("password cannot be empty");
   if (Buffer.byteLength(username) > MAX_NAME_BYTES)
-    throwInvalidRequest(`username must have at most ${MAX_NAME_BYTES} bytes`);
+    throwInvalid(`username must have at most ${MAX_NAME_BYTES} bytes`);
   if (Buffer.byteLength(password) > MAX_PASSWORD_BYTES)
-    throwInvalidRequest(`password must have at most ${MAX_PASSWORD_BYTES} bytes`);
+    throwInvalid(`password must have at most ${MAX_PASSWORD_BYTES} bytes`);
   const granted = config.tokens.settings;
   const { remoteAddress } = request.connection;
   // The server is not contacted for clients with other addresses.

@@ -1,7 +1,7 @@
 // Derives the stored hash from the password or hash of a request.
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { bcryptCostOf, MAX_BCRYPT_COST } from "#lib/crypto/bcrypt-form.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import type { PasswordHasher } from "#sdk/logical/mount-context.ts";
@@ -36,20 +36,20 @@ async function makeHash(given: GivenPassword, passwords: PasswordHasher): Promis
   const { password, password_hash: hash } = given;
   const hasPassword = (password?.length ?? 0) > 0;
   const hasHash = (hash?.length ?? 0) > 0;
-  if (hasPassword && hasHash) throwInvalidRequest("only one of password or password_hash may be provided");
+  if (hasPassword && hasHash) throwInvalid("only one of password or password_hash may be provided");
   if (password && hasPassword) return passwords.hash(requireShort(password));
   if (hash && hasHash) return importedHash(hash);
-  throwInvalidRequest("must provide either password or password_hash");
+  throwInvalid("must provide either password or password_hash");
 }
 
 /** @throws VaultError invalid_request for a password that is too long to hash cheaply */
 export function requireShort(password: Secret): Secret {
   if (password.length <= MAX_PASSWORD_BYTES) return password;
-  throwInvalidRequest(`a password has at most ${MAX_PASSWORD_BYTES} bytes`);
+  throwInvalid(`a password has at most ${MAX_PASSWORD_BYTES} bytes`);
 }
 
 function importedHash(hash: Secret): string {
   const text = hash.length === 60 ? utf8Text(hash.reveal()) : "";
   if (bcryptCostOf(text) !== undefined) return text;
-  throwInvalidRequest(`password_hash is not a valid bcrypt hash of a cost up to ${MAX_BCRYPT_COST}`);
+  throwInvalid(`password_hash is not a valid bcrypt hash of a cost up to ${MAX_BCRYPT_COST}`);
 }

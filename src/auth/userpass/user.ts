@@ -1,6 +1,6 @@
 // auth/<mount>/users: users with their passwords and the settings of their tokens.
 import { utf8 } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import {
@@ -156,7 +156,7 @@ function savePolicies(_userpass: Userpass, { storage, fields }: WriteCall<typeof
 
 function requireUser(user: User | undefined): User {
   if (user) return user;
-  throwInvalidRequest("username does not exist");
+  throwInvalid("username does not exist");
 }
 
 export interface Userpass {

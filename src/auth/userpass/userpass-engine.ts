@@ -2,7 +2,7 @@
 import { decodeBase64, EMPTY_BYTES, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
@@ -45,7 +45,7 @@ async function login(userpass: Userpass, call: WriteCall<typeof loginFields>): P
   const { storage, cachedStorage, fields, request } = call;
   const { username = "", password } = fields;
   const startedMs = performance.now();
-  if (!password || password.length === 0) throwInvalidRequest("missing password");
+  if (!password || password.length === 0) throwInvalid("missing password");
   requireShort(password);
   const user = readUser(storage, username);
   call.login?.rejectWhen(() => userpass.rejections.next(cachedStorage, startedMs));

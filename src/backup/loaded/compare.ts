@@ -9,7 +9,7 @@ import type { MountEntry } from "#core/state/mount-entry.ts";
 import { namespacesDownTo } from "#core/state/namespace-record.ts";
 import { parseKeepingNumbers, RawJson } from "#lib/base/json/raw-json.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { isKvType } from "#sdk/logical/kv-type.ts";
 import type { Response } from "#sdk/logical/response.ts";
 
@@ -51,7 +51,7 @@ export async function compare(
   const route = live ?? old;
   const isVisible = call.requests.reaches(shownPrefix + (route?.mount.entry.path ?? ""));
   if (isVisible && hasMoved(snapshot, place.namespace, old?.mount.entry, live?.mount.entry))
-    throwInvalidRequest(
+    throwInvalid(
       `the mount of ${requested} was moved or upgraded after the snapshot: read its secrets at their former paths with -snapshot-id`,
     );
   const { path: mount = "", type, options } = route?.mount.entry ?? {};
@@ -68,7 +68,7 @@ export async function compare(
     comparison.found.deleted_mount = `${shownPrefix}sys/${route.mount.entry.kind === "auth" ? "" : "mounts/"}${withoutLastSlashes(mount)}`;
   for (const start of readingsOf(path, mount, kvMount !== undefined))
     if (await comparison.compare(start)) return comparison.found;
-  return throwInvalidRequest(`nothing is stored at ${requested}, neither in the snapshot nor now`);
+  return throwInvalid(`nothing is stored at ${requested}, neither in the snapshot nor now`);
 }
 
 /** Equal paths then name different data on the two sides, so a comparison would hide what was lost. */

@@ -2,7 +2,7 @@
 import { bodyOf } from "#cluster/membership/paths/snapshot-paths.ts";
 import { type SystemReadCall, systemPath, systemReads } from "#core/model/system-path.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -94,7 +94,7 @@ function comparePath(loaded: LoadedSnapshots): AnyPath<unknown> {
     operations: {
       read: systemReads(async (call) => {
         const { snapshot_id: id = "", path = "" } = call.fields;
-        if (path === "") throwInvalidRequest("path: expected a secret, a prefix or a mount");
+        if (path === "") throwInvalid("path: expected a secret, a prefix or a mount");
         const copy = await loaded.open(id, call.request);
         return { data: { ...(await compare(call, copy, path)) } };
       }),

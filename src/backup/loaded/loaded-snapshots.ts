@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import type { NamespaceRef } from "#core/model/services.ts";
 import type { WriteOrigin } from "#core/state/write-note.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
@@ -45,7 +45,7 @@ export class LoadedSnapshots {
     const { present } = this;
     const isReplaced = source !== undefined && present?.source?.schedule === source.schedule;
     if (this.#isLoading || (present && !isReplaced && this.problemOf(present) === ""))
-      throwInvalidRequest("a snapshot is already loaded: unload it first");
+      throwInvalid("a snapshot is already loaded: unload it first");
     requireUpgraded(this.#options.outdatedMembers());
     this.#isLoading = true;
     const createdMs = thread.clock.wallMs();

@@ -9,7 +9,7 @@ import { namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
 import type { StateCache } from "#core/state/state-cache.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
@@ -58,9 +58,9 @@ export class SnapshotReader implements DataSource, AsyncDisposable {
   requireNamespace({ namespace, namespacePath = "" }: NamespaceRef): void {
     if (namespace === ROOT_NAMESPACE) return;
     const stored = this.cache.read(namespaceRecord, namespaceKey(namespacePath)).value;
-    if (!stored) throwInvalidRequest(`the snapshot has no namespace ${namespacePath}`);
+    if (!stored) throwInvalid(`the snapshot has no namespace ${namespacePath}`);
     if (stored.id !== namespace)
-      throwInvalidRequest(
+      throwInvalid(
         `the namespace ${namespacePath} was deleted and created again after the snapshot: its data cannot be recovered into the new one`,
       );
   }
@@ -95,7 +95,7 @@ export class SnapshotReader implements DataSource, AsyncDisposable {
     const { thread, live, requireFreePorts } = this.#options;
     const { removal, identity } = live();
     const { mount } =
-      this.findRoute(namespace, entry.path) ?? throwInvalidRequest(`the snapshot has no ${entry.path}`);
+      this.findRoute(namespace, entry.path) ?? throwInvalid(`the snapshot has no ${entry.path}`);
     if (entry.type === "kmip") await requireFreePorts(this.#core.thread, entry);
     return await restoreMount(
       { thread, removal, identity, by, snapshot: this.#store, reader: this.transaction() },

@@ -4,7 +4,7 @@ import { realpath } from "node:fs/promises";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { partitionOf } from "#lib/base/aws-partitions.ts";
 import { withoutLastSlashes, withoutSlashes } from "#lib/base/slashes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AZURE_ENVIRONMENTS, blobService } from "#physical/objects/azure-settings.ts";
 import { bucketAddress } from "#physical/objects/s3-settings.ts";
 import type { Schedule, StorageType, StorageValues } from "./schedule-record.ts";
@@ -38,7 +38,7 @@ export function bucketOf(schedule: Place, environment: Environment = process.env
     .split(",")
     .map((url) => URL.parse(url.trim())?.origin);
   if (usesOwnIdentity && !(protocol === "https:" && cloudHosts.test(hostname)) && !trusted.includes(origin))
-    throwInvalidRequest(
+    throwInvalid(
       `${endpointField}: the server's own cloud credentials are not sent to ${origin}: give the schedule its own credentials, or add that URL to ${TRUSTED_VARIABLE} in the server's environment`,
     );
   return described;
@@ -80,7 +80,7 @@ function describeGcs(storage: StorageValues<"google-gcs">): Described {
 function describeAzure(storage: StorageValues<"azure-blob">): Described {
   const environment = storage.azure_blob_environment ?? "";
   if (environment !== "" && !AZURE_ENVIRONMENTS.some((name) => name === environment.toLowerCase()))
-    throwInvalidRequest(
+    throwInvalid(
       "azure_blob_environment: expected AzurePublicCloud, AzureUSGovernmentCloud or AzureChinaCloud",
     );
   const cloud = blobService(environment, nameIn(storage, "azure_account_name"));
@@ -103,16 +103,14 @@ const BUCKETS = {
 /** These values become part of a URL, where other characters could change the host. */
 function nameIn<Values>(storage: Values, field: keyof Values & string): string {
   const name = String(storage[field] ?? "");
-  return /^[\w$][\w.-]*$/.test(name)
-    ? name
-    : throwInvalidRequest(`${field}: expected letters, digits and . _ -`);
+  return /^[\w$][\w.-]*$/.test(name) ? name : throwInvalid(`${field}: expected letters, digits and . _ -`);
 }
 
 function urlOf(field: string, given: string, isPlain: boolean): string {
   const text = given.includes("://") ? given : `${isPlain ? "http" : "https"}://${given}`;
   const url = URL.parse(text);
   if (!url || !/^https?:$/.test(url.protocol) || url.username || url.password || url.search || url.hash)
-    throwInvalidRequest(`${field}: expected a host or an HTTP(S) URL without credentials or a query`);
+    throwInvalid(`${field}: expected a host or an HTTP(S) URL without credentials or a query`);
   return withoutLastSlashes(url.origin + url.pathname);
 }
 
@@ -127,7 +125,7 @@ export async function locationOf(schedule: Schedule): Promise<string> {
 export async function requireOutsideData(folder: string, dataDirectory: string): Promise<void> {
   const [real, data] = await Promise.all([resolved(folder), resolved(dataDirectory)]);
   if (join(real, sep).startsWith(join(data, sep)))
-    throwInvalidRequest("path_prefix: expected a directory outside the server's data directory");
+    throwInvalid("path_prefix: expected a directory outside the server's data directory");
 }
 
 /** Like realpath, but also for a path that does not exist yet. */

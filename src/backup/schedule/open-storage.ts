@@ -6,7 +6,7 @@ import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
 import { decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import type { StoreAccount } from "#physical/cloud-access.ts";
 import { blobService } from "#physical/objects/azure-settings.ts";
@@ -59,11 +59,11 @@ export function openScheduled(workFolder: string, cloud: ServerCloudAccess) {
     url: string,
   ): Promise<AsyncIterable<Uint8Array>> => {
     const schedule = transaction.read(scheduleRecord, scheduleKey(name));
-    if (!schedule) throwInvalidRequest(`schedule ${name} not found`);
+    if (!schedule) throwInvalid(`schedule ${name} not found`);
     const storage = await openStorage(schedule, workFolder, cloud);
     const file = url.slice(url.lastIndexOf("/") + 1);
     if (timeInName(schedule.file_prefix, file) === undefined || storage.urlOf(file) !== url)
-      throwInvalidRequest(`url: not a snapshot of the schedule ${name}`);
+      throwInvalid(`url: not a snapshot of the schedule ${name}`);
     return readAndClosed(storage, file);
   };
 }

@@ -4,7 +4,7 @@ import type { Transaction } from "#core/state/transaction.ts";
 import { accountKeyFacts } from "#integrations/clouds/gcp/account-key.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Fields, FieldValues } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -134,11 +134,11 @@ async function save({ fields, transaction }: WriteCall, dataDirectory: string): 
   const { name = "" } = fields;
   const names = await transaction.children(SCHEDULES, { limit: MAX_SCHEDULES });
   if (!names.includes(name) && names.length >= MAX_SCHEDULES)
-    throwInvalidRequest(`the limit of ${MAX_SCHEDULES} schedules is reached`);
+    throwInvalid(`the limit of ${MAX_SCHEDULES} schedules is reached`);
   const stored = await storedSchedules(transaction);
   const loading = stored.find(({ schedule }) => schedule.autoload_enabled)?.name;
   if (fields.autoload_enabled && (loading ?? name) !== name)
-    throwInvalidRequest(`autoload_enabled: already enabled for the schedule ${loading}`);
+    throwInvalid(`autoload_enabled: already enabled for the schedule ${loading}`);
   const schedule = scheduleOf(fields);
   if (schedule.storage_type === "local") await requireOutsideData(schedule.path_prefix, dataDirectory);
   else bucketOf(schedule);
@@ -159,25 +159,23 @@ async function requireOwnLocation(
   for (const one of stored)
     if ((await locationOf(one.schedule).catch(() => "")) === location) sharing.push(one.name);
   if (sharing.length > 0 && !sharing.includes(name))
-    throwInvalidRequest(
-      `file_prefix: the schedule ${sharing[0]} already uses this prefix in the same location`,
-    );
+    throwInvalid(`file_prefix: the schedule ${sharing[0]} already uses this prefix in the same location`);
 }
 
 function scheduleOf(fields: FieldValues<typeof FIELDS>): Schedule {
   const { interval = 0, retain = 1, max_age = 0, path_prefix = "", file_prefix = FILE_PREFIX } = fields;
   const type = STORAGE_TYPES.find((known) => known === fields.storage_type);
-  if (!type) throwInvalidRequest(`storage_type: expected one of ${STORAGE_TYPES.join(", ")}`);
-  if (interval < LEAST_SECONDS) throwInvalidRequest(`interval: expected at least ${LEAST_SECONDS} seconds`);
-  if (retain < 1 || retain > MAX_RETAINED) throwInvalidRequest(`retain: expected 1 to ${MAX_RETAINED}`);
-  if (max_age < 0) throwInvalidRequest("max_age: expected a positive duration");
+  if (!type) throwInvalid(`storage_type: expected one of ${STORAGE_TYPES.join(", ")}`);
+  if (interval < LEAST_SECONDS) throwInvalid(`interval: expected at least ${LEAST_SECONDS} seconds`);
+  if (retain < 1 || retain > MAX_RETAINED) throwInvalid(`retain: expected 1 to ${MAX_RETAINED}`);
+  if (max_age < 0) throwInvalid("max_age: expected a positive duration");
   if (!/^[\w.-]{1,100}$/.test(file_prefix))
-    throwInvalidRequest("file_prefix: expected up to 100 letters, digits and . _ -");
+    throwInvalid("file_prefix: expected up to 100 letters, digits and . _ -");
   if (type === "local" && !path_prefix.startsWith("/"))
-    throwInvalidRequest("path_prefix: expected the absolute path of a directory");
-  if (path_prefix.includes("\0")) throwInvalidRequest("path_prefix: expected a path");
+    throwInvalid("path_prefix: expected the absolute path of a directory");
+  if (path_prefix.includes("\0")) throwInvalid("path_prefix: expected a path");
   if (type !== "local" && path_prefix.split("/").some((segment) => /^\.\.?$/.test(segment)))
-    throwInvalidRequest('path_prefix: must not contain "." or ".." segments');
+    throwInvalid('path_prefix: must not contain "." or ".." segments');
   return {
     interval,
     retain,
@@ -192,16 +190,16 @@ function scheduleOf(fields: FieldValues<typeof FIELDS>): Schedule {
 
 function storageOf(type: StorageType, fields: Readonly<Record<string, unknown>>): Schedule["storage"] {
   for (const name of REQUIRED[type])
-    if (!fields[name]) throwInvalidRequest(`${name}: is required for storage_type ${type}`);
+    if (!fields[name]) throwInvalid(`${name}: is required for storage_type ${type}`);
   const known = Object.keys(STORAGE_FIELDS[type]).filter((name) => fields[name] !== undefined);
   const storage = Object.fromEntries(known.map((name) => [name, fields[name] as string | number | boolean]));
   requireCredentials(type, storage);
   if (storage.aws_s3_enable_kms && storage.aws_s3_server_side_encryption)
-    throwInvalidRequest("aws_s3_enable_kms and aws_s3_server_side_encryption: expected at most one of them");
+    throwInvalid("aws_s3_enable_kms and aws_s3_server_side_encryption: expected at most one of them");
   if (storage.aws_s3_kms_key && !storage.aws_s3_enable_kms)
-    throwInvalidRequest("aws_s3_kms_key: requires aws_s3_enable_kms");
+    throwInvalid("aws_s3_kms_key: requires aws_s3_enable_kms");
   if (Number(storage.local_max_space) < 0)
-    throwInvalidRequest("local_max_space: expected a positive number of bytes");
+    throwInvalid("local_max_space: expected a positive number of bytes");
   return storage;
 }
 
@@ -209,10 +207,10 @@ function requireCredentials(type: StorageType, storage: Schedule["storage"]): vo
   const { azure_auth_mode: mode = "shared", google_service_account_key: key } = storage;
   if (type === "google-gcs" && key) accountKeyFacts("google_service_account_key", String(key));
   if (type === "aws-s3" && !storage.aws_access_key_id !== !storage.aws_secret_access_key)
-    throwInvalidRequest("aws_access_key_id and aws_secret_access_key: expected both or neither");
+    throwInvalid("aws_access_key_id and aws_secret_access_key: expected both or neither");
   if (type !== "azure-blob") return;
   if (!["shared", "managed", "environment"].includes(String(mode)))
-    throwInvalidRequest("azure_auth_mode must be one of shared, managed, environment");
-  if (mode === "shared" && !storage.azure_account_key) throwInvalidRequest("azure_account_key is required");
-  if (mode === "managed" && !storage.azure_client_id) throwInvalidRequest("azure_client_id is required");
+    throwInvalid("azure_auth_mode must be one of shared, managed, environment");
+  if (mode === "shared" && !storage.azure_account_key) throwInvalid("azure_account_key is required");
+  if (mode === "managed" && !storage.azure_client_id) throwInvalid("azure_client_id is required");
 }

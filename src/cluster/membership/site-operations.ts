@@ -2,7 +2,7 @@
 // autopilot carries out the move.
 import type { Transaction } from "#core/state/transaction.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { DEFAULT_AUTOPILOT } from "./autopilot/autopilot-config.ts";
 import { healthOf, type MemberHealth, observedMembers } from "./autopilot/autopilot-plan.ts";
 import { type SiteMoveStep, siteMoveStep } from "./autopilot/site-move-plan.ts";
@@ -57,18 +57,14 @@ export class SiteOperations {
     const { status, members, health } = await this.#see();
     const sites = [...new Set(members.flatMap((member) => member.site ?? []))].sort().join(", ");
     if (!site || !members.some((member) => member.site === site)) {
-      throwInvalidRequest(
-        `site: expected one of the cluster's sites, which are ${sites || "not configured"}`,
-      );
+      throwInvalid(`site: expected one of the cluster's sites, which are ${sites || "not configured"}`);
     }
     const homeless = health.filter((member) => member.isVoter && member.site === undefined);
     if (homeless.length > 0) {
-      throwInvalidRequest(
-        `${namesOf(homeless, members)} would keep a vote: configure the site of each node first`,
-      );
+      throwInvalid(`${namesOf(homeless, members)} would keep a vote: configure the site of each node first`);
     }
     if (!health.some((member) => member.site === site && member.wantsVote)) {
-      throwInvalidRequest(`no node of ${site} may vote: all of them joined as non-voters`);
+      throwInvalid(`no node of ${site} may vote: all of them joined as non-voters`);
     }
     const connected = new Set(status.progress.flatMap((one) => (one.isConnected ? one.incarnation : [])));
     const unready = health.filter((member) => {
@@ -76,7 +72,7 @@ export class SiteOperations {
       return member.site === site && member.wantsVote && !(isThere && member.isSealed !== true);
     });
     if (unready.length > 0) {
-      throwInvalidRequest(`${namesOf(unready, members)} is not ready: start, unseal or remove it first`);
+      throwInvalid(`${namesOf(unready, members)} is not ready: start, unseal or remove it first`);
     }
     const leader = members.find(({ incarnation }) => incarnation === status.leader);
     const mainSite = mainSiteOf(

@@ -2,7 +2,7 @@
 import { parseDurationMs } from "#lib/base/duration.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -104,7 +104,7 @@ function queryOf(
   const { request, transaction } = call;
   const { namespacePath = "" } = request;
   const unknown = kind.find((one) => !Object.hasOwn(ACTIVITY_KINDS, one));
-  if (unknown !== undefined) throwInvalidRequest(`kind must be one of ${KINDS.join(", ")}`);
+  if (unknown !== undefined) throwInvalid(`kind must be one of ${KINDS.join(", ")}`);
   const entity = person === "" ? undefined : entityNamed(transaction, namespacePath, person);
   return {
     namespacePath,
@@ -125,7 +125,7 @@ function timeOf(name: string, given: string, nowMs: number): number {
   const ago = parseDurationMs(given);
   return typeof ago === "number"
     ? nowMs - ago
-    : throwInvalidRequest(`${name} must be a time or a duration such as 24h`);
+    : throwInvalid(`${name} must be a time or a duration such as 24h`);
 }
 
 function shownEvent(

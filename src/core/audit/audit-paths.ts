@@ -1,5 +1,5 @@
 // The audit paths below `sys/`, except those of devices (`device-paths.ts`).
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
@@ -29,13 +29,13 @@ function hashPath(broker: AuditBroker): AnyPath<unknown> {
 
 function codeOf(broker: AuditBroker, { fields, transaction }: HashCall): string {
   const { input = "", path = "" } = fields;
-  if (input === "") throwInvalidRequest('the "input" parameter is empty');
+  if (input === "") throwInvalid('the "input" parameter is empty');
   const whole = path.endsWith("/") ? path : `${path}/`;
   const isEnabled =
     broker.declared.some((device) => device.path === whole) ||
     transaction.read(deviceListRecord, DEVICE_LIST_KEY)?.paths.includes(whole);
   const stored = isEnabled ? transaction.read(deviceRecord, deviceKey(whole)) : undefined;
-  if (!stored) throwInvalidRequest(`unknown audit backend ${JSON.stringify(whole)}`);
+  if (!stored) throwInvalid(`unknown audit backend ${JSON.stringify(whole)}`);
   return hashedValuesOf(stored).hash(input);
 }
 

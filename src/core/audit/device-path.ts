@@ -1,5 +1,5 @@
 // Audit device paths. They become part of storage keys and metric names, so characters are restricted.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 const MAX_LENGTH = 128;
 const PLAIN = /^\w[\w.+-]*(?:\/\w[\w.+-]*)*\/$/;
@@ -8,12 +8,10 @@ const PLAIN = /^\w[\w.+-]*(?:\/\w[\w.+-]*)*\/$/;
 export function devicePath(path: string): string {
   const whole = path.endsWith("/") ? path : `${path}/`;
   if (whole.length > MAX_LENGTH) {
-    throwInvalidRequest(`the path of an audit device can have at most ${MAX_LENGTH} characters`);
+    throwInvalid(`the path of an audit device can have at most ${MAX_LENGTH} characters`);
   }
   if (PLAIN.test(whole)) return whole;
-  throwInvalidRequest(
-    'the path of an audit device can contain only letters, digits, "-", "_", "+", "." and "/"',
-  );
+  throwInvalid('the path of an audit device can contain only letters, digits, "-", "_", "+", "." and "/"');
 }
 
 /** Whether one path is at or below the other. */

@@ -3,7 +3,7 @@ import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { andThen, type MaybePromise, orElse } from "#lib/base/maybe-promise.ts";
 import type { Random } from "#lib/base/random.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { textMap } from "#sdk/logical/fields/collections.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -105,17 +105,17 @@ function requireAllowed(options: DeviceRequest["options"], dependencies: AuditPa
     throw new VaultError("permission_denied", "audit devices can only be enabled in the configuration file");
   }
   if (dependencies.allowsPrefix === false && (options.prefix ?? "") !== "") {
-    throwInvalidRequest('option "prefix" needs allow_audit_log_prefixing = true in the configuration');
+    throwInvalid('option "prefix" needs allow_audit_log_prefixing = true in the configuration');
   }
 }
 
 function requireFreePath(path: string, paths: readonly string[], declared: readonly DeviceRequest[]): void {
   const taken = [...paths, ...declared.map((device) => device.path)];
   if (taken.some((other) => overlaps(path, other))) {
-    throwInvalidRequest("path already in use");
+    throwInvalid("path already in use");
   }
   if (taken.length >= MAX_DEVICES) {
-    throwInvalidRequest(`at most ${MAX_DEVICES} audit devices can be enabled`);
+    throwInvalid(`at most ${MAX_DEVICES} audit devices can be enabled`);
   }
 }
 
@@ -140,7 +140,7 @@ function disable(
 ): undefined {
   const path = devicePath(fields.path ?? "");
   if (broker.declared.some((device) => device.path === path)) {
-    throwInvalidRequest("cannot disable configuration-managed audit device");
+    throwInvalid("cannot disable configuration-managed audit device");
   }
   const paths = enabledPaths(transaction);
   if (!paths.includes(path)) return;

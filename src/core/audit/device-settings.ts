@@ -1,5 +1,5 @@
 // Validates a device's type and options. Significant Vault options that are unsupported here are rejected.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { booleanOf } from "#sdk/logical/fields/scalars.ts";
 import { devicePath } from "./device-path.ts";
 import type { DeviceRequest } from "./device-record.ts";
@@ -43,11 +43,11 @@ export function readDeviceSettings({
   options,
 }: Pick<DeviceRequest, "type" | "options">): DeviceSettings {
   if (!Object.hasOwn(OWN, type))
-    throwInvalidRequest(
+    throwInvalid(
       `unknown backend type: ${JSON.stringify(type)}; supported types: ${Object.keys(OWN).join(", ")}`,
     );
   if (ENTERPRISE.some((name) => Object.hasOwn(options, name))) {
-    throwInvalidRequest("enterprise-only options supplied");
+    throwInvalid("enterprise-only options supplied");
   }
   checkFormat(options.format);
   return {
@@ -73,18 +73,18 @@ function targetOf(type: string, options: DeviceRequest["options"]): DeviceTarget
 function checkFormat(format = "json"): void {
   if (format === "json") return;
   if (format === "jsonx") {
-    throwInvalidRequest('jsonx formatting has been removed, consider switching to json by omitting "format"');
+    throwInvalid('jsonx formatting has been removed, consider switching to json by omitting "format"');
   }
-  throwInvalidRequest('"format" must be "json"');
+  throwInvalid('"format" must be "json"');
 }
 
 function fileTarget(options: DeviceRequest["options"]): DeviceTarget {
   const path = options.file_path ?? options.path ?? "";
-  if (path === "") throwInvalidRequest("file_path is required");
+  if (path === "") throwInvalid("file_path is required");
   if (options.path !== undefined && options.path !== path) {
-    throwInvalidRequest('"path" and "file_path" are two names of one option and must not differ');
+    throwInvalid('"path" and "file_path" are two names of one option and must not differ');
   }
-  if (path.includes("\0") || path.length > MAX_PATH) throwInvalidRequest("file_path is not a file name");
+  if (path.includes("\0") || path.length > MAX_PATH) throwInvalid("file_path is not a file name");
   const word = path.toLowerCase();
   if (word === "stdout" || path === "/dev/stdout") return { kind: "stdout" };
   if (word === "discard" || path === "/dev/null") return { kind: "discard" };
@@ -94,19 +94,18 @@ function fileTarget(options: DeviceRequest["options"]): DeviceTarget {
 /** Mode 0000 leaves a file's permissions as they are. */
 function readMode(text: string | undefined): { mode: number; keepsMode: boolean } {
   if (text === undefined || text === "") return { mode: DEFAULT_MODE, keepsMode: false };
-  if (!/^[0-7]{1,4}$/.test(text)) throwInvalidRequest('"mode" must be octal, like "0600"');
+  if (!/^[0-7]{1,4}$/.test(text)) throwInvalid('"mode" must be octal, like "0600"');
   const mode = Number.parseInt(text, 8);
   // An executable log file has allowed remote code execution (CVE-2025-6000).
   if ((mode & ~READ_WRITE_BITS) !== 0)
-    throwInvalidRequest('"mode" must not contain execute, setuid, setgid or sticky bits');
+    throwInvalid('"mode" must not contain execute, setuid, setgid or sticky bits');
   return mode === 0 ? { mode: DEFAULT_MODE, keepsMode: true } : { mode, keepsMode: false };
 }
 
 function checkedPrefix(prefix: string): string {
-  if (prefix.length > MAX_PREFIX)
-    throwInvalidRequest(`"prefix" must not be longer than ${MAX_PREFIX} characters`);
-  if (!/^[ -~]*$/.test(prefix)) throwInvalidRequest('"prefix" must be printable ASCII');
-  if (prefix.startsWith("#!")) throwInvalidRequest('"prefix" must not begin with "#!"');
+  if (prefix.length > MAX_PREFIX) throwInvalid(`"prefix" must not be longer than ${MAX_PREFIX} characters`);
+  if (!/^[ -~]*$/.test(prefix)) throwInvalid('"prefix" must be printable ASCII');
+  if (prefix.startsWith("#!")) throwInvalid('"prefix" must not begin with "#!"');
   return prefix;
 }
 
@@ -114,7 +113,7 @@ function flag(options: DeviceRequest["options"], name: string, otherwise: boolea
   const text = options[name];
   if (text === undefined) return otherwise;
   const value = text === "" ? undefined : booleanOf(text);
-  if (value === undefined) throwInvalidRequest(`${JSON.stringify(name)} must be true or false`);
+  if (value === undefined) throwInvalid(`${JSON.stringify(name)} must be true or false`);
   return value;
 }
 

@@ -1,5 +1,5 @@
 // sys/config/auditing/request-headers: the request headers that audit entries include.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { requireEveryCase } from "../model/acl.ts";
@@ -70,7 +70,7 @@ function rulesIn(transaction: Transaction): Map<string, HeaderRule> {
 function readHeader({ fields, transaction }: HeaderRead): { data: Record<string, { hmac: boolean }> } {
   const { header = "" } = fields;
   const rule = rulesIn(transaction).get(header.toLowerCase());
-  if (!rule) throwInvalidRequest("Could not find header in config");
+  if (!rule) throwInvalid("Could not find header in config");
   return { data: { [header]: { hmac: rule.hmac } } };
 }
 
@@ -78,14 +78,14 @@ function writeHeader({ fields, transaction }: HeaderWrite): undefined {
   const { header = "", hmac = false } = fields;
   const name = header.toLowerCase();
   if (name.length > MAX_NAME_LENGTH) {
-    throwInvalidRequest(`a header name can have at most ${MAX_NAME_LENGTH} characters`);
+    throwInvalid(`a header name can have at most ${MAX_NAME_LENGTH} characters`);
   }
   if (SECRET_HEADERS.test(name)) {
-    throwInvalidRequest("headers that contain tokens or credentials cannot be audited");
+    throwInvalid("headers that contain tokens or credentials cannot be audited");
   }
   const rules = rulesIn(transaction).set(name, { hmac });
   if (rules.size > MAX_HEADERS) {
-    throwInvalidRequest(`at most ${MAX_HEADERS} headers can be audited`);
+    throwInvalid(`at most ${MAX_HEADERS} headers can be audited`);
   }
   store(transaction, rules);
 }

@@ -1,5 +1,5 @@
 // sys/config/cors: the origins whose web pages may call the API.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { boolean } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -69,15 +69,15 @@ function disable(transaction: Transaction): undefined {
 
 function checkOrigins(origins: readonly string[]): void {
   if (origins.length === 0) {
-    throwInvalidRequest("allowed_origins: at least one origin must be provided");
+    throwInvalid("allowed_origins: at least one origin must be provided");
   }
   // "*" is safe: browsers do not send tokens automatically, and pages cannot read those of another origin.
   if (origins.length === 1 && origins[0] === "*") return;
   if (origins.includes("*"))
-    throwInvalidRequest("allowed_origins: to allow all origins the '*' must be the only value");
+    throwInvalid("allowed_origins: to allow all origins the '*' must be the only value");
   checkEntries("allowed_origins", origins, MAX_ORIGIN_LENGTH);
   if (origins.every(isOrigin)) return;
-  throwInvalidRequest(
+  throwInvalid(
     "allowed_origins: expected origins as browsers send them: scheme, host in lowercase, and port unless it is the default",
   );
 }
@@ -90,12 +90,11 @@ function isOrigin(text: string): boolean {
 function checkHeaders(headers: readonly string[]): void {
   checkEntries("allowed_headers", headers, MAX_HEADER_LENGTH);
   if (headers.every((name) => HEADER_NAME.test(name))) return;
-  throwInvalidRequest("allowed_headers: contains an invalid header name");
+  throwInvalid("allowed_headers: contains an invalid header name");
 }
 
 function checkEntries(field: string, entries: readonly string[], maxLength: number): void {
-  if (entries.length > MAX_ENTRIES)
-    throwInvalidRequest(`${field}: at most ${MAX_ENTRIES} entries are allowed`);
+  if (entries.length > MAX_ENTRIES) throwInvalid(`${field}: at most ${MAX_ENTRIES} entries are allowed`);
   if (entries.every(({ length }) => length <= maxLength)) return;
-  throwInvalidRequest(`${field}: an entry can have at most ${maxLength} characters`);
+  throwInvalid(`${field}: an entry can have at most ${maxLength} characters`);
 }

@@ -1,5 +1,5 @@
 // sys/config/ui/headers: additional HTTP headers for the web UI.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -85,20 +85,20 @@ function read({ fields, transaction }: ReadCall): Response | undefined {
 
 function update({ fields, transaction, warn }: WriteCall): Response {
   const { header = "", values = [] } = fields;
-  if (header === "" || values.length === 0) throwInvalidRequest("header and values must be specified");
+  if (header === "" || values.length === 0) throwInvalid("header and values must be specified");
   const name = headerCase(header);
-  if (name.startsWith("X-Vault-")) throwInvalidRequest("X-Vault headers cannot be set");
-  if (!NAME.test(name)) throwInvalidRequest("header: invalid header name");
+  if (name.startsWith("X-Vault-")) throwInvalid("X-Vault headers cannot be set");
+  if (!NAME.test(name)) throwInvalid("header: invalid header name");
   if (GUARDED.test(name) && !isUnchanged(name, values))
-    throwInvalidRequest(`header: ${name} cannot be changed, since the web UI depends on it`);
+    throwInvalid(`header: ${name} cannot be changed, since the web UI depends on it`);
   if (!values.every((value) => VALUE.test(value))) {
-    throwInvalidRequest("values: only printable ASCII characters are allowed, without line breaks");
+    throwInvalid("values: only printable ASCII characters are allowed, without line breaks");
   }
   const all = { ...stored(transaction), [name]: values };
   if (Object.keys(all).length > MAX_HEADERS)
-    throwInvalidRequest(`header: at most ${MAX_HEADERS} headers can be set`);
+    throwInvalid(`header: at most ${MAX_HEADERS} headers can be set`);
   if (JSON.stringify(all).length > MAX_TOTAL_LENGTH) {
-    throwInvalidRequest(`values: all headers together can have at most ${MAX_TOTAL_LENGTH} characters`);
+    throwInvalid(`values: all headers together can have at most ${MAX_TOTAL_LENGTH} characters`);
   }
   transaction.write(pageHeadersRecord, PAGE_HEADERS_KEY, all);
   if (name === CSP)

@@ -1,6 +1,6 @@
 // A position in the event stream, valid on all nodes: the next log entry, and how many of its events were
 // delivered. Recovery from a lost quorum starts a new log, so a cursor includes the cluster epoch.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 
 export interface Cursor {
   /** Index of the next log entry. */
@@ -17,7 +17,7 @@ export function writeCursor({ index, skip }: Cursor, lineage: string): string {
 
 export function readCursor(text: string, lineage: string): Cursor {
   const [, owner, index, skip] = FORM.exec(text) ?? [];
-  if (owner === undefined) throwInvalidRequest("cursor: expected the cursor of an event from this cluster");
+  if (owner === undefined) throwInvalid("cursor: expected the cursor of an event from this cluster");
   if (owner !== lineage.slice(0, 8)) throw tooOld();
   return { index: Number(index), skip: Number(skip) };
 }

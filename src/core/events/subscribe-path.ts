@@ -1,6 +1,6 @@
 // sys/events/subscribe/:type. The leader authorizes and audits the subscription like any read. The node that
 // received the request then delivers the events, over a WebSocket or by long polling.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -65,9 +65,9 @@ export function subscribePath(options: SubscribePathOptions): AnyPath<unknown> {
 
 async function admit(options: SubscribePathOptions, call: SystemReadCall<typeof FIELDS>): Promise<Response> {
   const { type = "", filter = "", namespaces = [], cursor = "", wait = DEFAULT_WAIT_SECONDS } = call.fields;
-  if (call.fields.json === false) throwInvalidRequest("json: events are sent as JSON only");
-  if (wait > MAX_WAIT_SECONDS) throwInvalidRequest(`wait: at most ${MAX_WAIT_SECONDS} seconds`);
-  if (call.request.wrapTtlSeconds !== undefined) throwInvalidRequest("events cannot be wrapped");
+  if (call.fields.json === false) throwInvalid("json: events are sent as JSON only");
+  if (wait > MAX_WAIT_SECONDS) throwInvalid(`wait: at most ${MAX_WAIT_SECONDS} seconds`);
+  if (call.request.wrapTtlSeconds !== undefined) throwInvalid("events cannot be wrapped");
   const terms = { type, filter, namespaces, namespace: call.request.namespacePath ?? "" };
   await Subscription.of(terms);
   if (cursor !== "") readCursor(cursor, options.lineage());

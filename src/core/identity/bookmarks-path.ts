@@ -1,7 +1,7 @@
 // sys/internal/ui/bookmarks: the secrets that a user has pinned or recently opened in the web UI. Names can
 // be confidential, so they are not stored in browsers.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { wholeTexts } from "#sdk/logical/fields/collections.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -34,7 +34,7 @@ export const bookmarksPath: AnyPath<unknown> = systemPath(FIELDS, {
       const before = stored(call);
       const bookmarks = { pinned: pinned ?? before.pinned, recent: recent ?? before.recent };
       if (JSON.stringify(bookmarks).length > MAX_LENGTH)
-        throwInvalidRequest(`at most ${MAX_LENGTH} characters can be stored`);
+        throwInvalid(`at most ${MAX_LENGTH} characters can be stored`);
       call.transaction.write(bookmarksRecord, keyOf(call), bookmarks);
     }),
   },
@@ -47,6 +47,6 @@ function stored(call: SystemReadCall): Bookmarks {
 /** Each namespace has its own secrets. @throws VaultError */
 function keyOf({ token, request }: Pick<SystemReadCall, "token" | "request">): string {
   if (!token) throw permissionDenied("no token");
-  if (token.entityId === "") throwInvalidRequest("bookmarks require a token with an entity");
+  if (token.entityId === "") throwInvalid("bookmarks require a token with an entity");
   return storageKey("bookmarks", request.namespace, token.entityId);
 }

@@ -1,7 +1,7 @@
 // The members of a group. An entity's record lists its groups, and an index lists the members of a group. So
 // a login that joins an external group writes no record that other logins also write.
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { JobEntry, JobKind } from "../state/job-record.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { type Group, groupsHolding } from "./group.ts";
@@ -34,7 +34,7 @@ export async function setMembers(
 
 function join(records: IdentityRecords, groupId: string, entityId: string): void {
   const entity = records.entities.byId(entityId);
-  if (!entity) throwInvalidRequest(`invalid entity ID ${JSON.stringify(entityId)}`);
+  if (!entity) throwInvalid(`invalid entity ID ${JSON.stringify(entityId)}`);
   records.entities.save(entity, { ...entity, groupIds: [...entity.groupIds, groupId] });
 }
 
@@ -60,11 +60,10 @@ export function withMemberGroups(records: IdentityRecords, group: Group, wanted:
   const ancestorIds = new Set(ancestors.map(({ id }) => id));
   for (const id of added) {
     const member = records.groups.byId(id);
-    if (!member) throwInvalidRequest(`invalid member group ID ${JSON.stringify(id)}`);
-    if (id === group.id)
-      throwInvalidRequest(`member group ID ${JSON.stringify(id)} is same as the ID of the group`);
+    if (!member) throwInvalid(`invalid member group ID ${JSON.stringify(id)}`);
+    if (id === group.id) throwInvalid(`member group ID ${JSON.stringify(id)} is same as the ID of the group`);
     if (ancestorIds.has(id)) {
-      throwInvalidRequest(`cyclic relationship detected for member group ID ${JSON.stringify(id)}`);
+      throwInvalid(`cyclic relationship detected for member group ID ${JSON.stringify(id)}`);
     }
     records.groups.save(member, { ...member, parentGroupIds: [...member.parentGroupIds, group.id] });
   }

@@ -1,5 +1,5 @@
 // Merges entities into one: it takes over their aliases and groups, and their tokens count as its own.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { Alias, Entity } from "./entity.ts";
 import type { IdentityRecords } from "./identity-records.ts";
 
@@ -13,21 +13,19 @@ export interface Merge {
 export function mergeEntities(records: IdentityRecords, merge: Merge): void {
   const { entities } = records;
   const before = entities.byId(merge.into);
-  if (!before) throwInvalidRequest("entity id to merge to is invalid");
+  if (!before) throwInvalid("entity id to merge to is invalid");
   const ids = [...new Set(merge.from)];
-  if (ids.includes(before.id)) throwInvalidRequest("to_entity_id should not be present in from_entity_ids");
+  if (ids.includes(before.id)) throwInvalid("to_entity_id should not be present in from_entity_ids");
   if (ids.length > 1 && merge.aliasesToKeep.length > 1) {
-    throwInvalidRequest(
+    throwInvalid(
       "aliases conflicts cannot be resolved with multiple from entity ids - merge one entity at a time",
     );
   }
-  const sources = ids.map(
-    (id) => entities.byId(id) ?? throwInvalidRequest("entity id to merge from is invalid"),
-  );
+  const sources = ids.map((id) => entities.byId(id) ?? throwInvalid("entity id to merge from is invalid"));
   // Merging would let a disabled entity's aliases log in again.
   const disabled = before.isDisabled ? undefined : sources.find(({ isDisabled }) => isDisabled);
   if (disabled)
-    throwInvalidRequest(`entity ${disabled.id} is disabled: enable it first, or disable the target entity`);
+    throwInvalid(`entity ${disabled.id} is disabled: enable it first, or disable the target entity`);
   let merged = before;
   for (const source of sources) merged = withEntity(merged, source, merge.aliasesToKeep);
   // The index keys of the other entities are deleted first, since the merged entity takes over most of them.

@@ -1,5 +1,5 @@
 // Checks what clients attach to entities, groups and aliases: names, metadata, policies.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import {
   type GrantablePolicyNames,
   holdsRoot,
@@ -16,14 +16,14 @@ const MAX_VALUE_LENGTH = 512;
 const CONTROL = /\p{Cc}/u;
 
 export function requireName(name: string): void {
-  if (name.length > MAX_NAME_LENGTH) throwInvalidRequest(`name is longer than ${MAX_NAME_LENGTH} characters`);
-  if (CONTROL.test(name)) throwInvalidRequest("name contains a control character");
+  if (name.length > MAX_NAME_LENGTH) throwInvalid(`name is longer than ${MAX_NAME_LENGTH} characters`);
+  if (CONTROL.test(name)) throwInvalid("name contains a control character");
 }
 
 /** @param what such as `entity metadata`. @throws VaultError invalid_request */
 export function requireMetadata(what: string, metadata: Metadata): void {
   const pairs = Object.entries(metadata);
-  const wrong = (reason: string): never => throwInvalidRequest(`invalid ${what}: ${reason}`);
+  const wrong = (reason: string): never => throwInvalid(`invalid ${what}: ${reason}`);
   if (pairs.length > MAX_PAIRS) wrong(`metadata cannot contain more than ${MAX_PAIRS} key/value pairs`);
   for (const [key, value] of pairs) {
     if (key === "") wrong("key cannot be blank");
@@ -36,6 +36,6 @@ export function requireMetadata(what: string, metadata: Metadata): void {
 /** @throws VaultError invalid_request when `root` or an internal policy is among them */
 export function policiesOf(given: readonly string[]): GrantablePolicyNames {
   const names = normalizePolicyNames(given);
-  if (holdsRoot(names)) throwInvalidRequest("policies cannot contain root");
+  if (holdsRoot(names)) throwInvalid("policies cannot contain root");
   return rejectRoot(names);
 }

@@ -1,6 +1,6 @@
 // sys/leases, sys/leases/count and sys/leases/tidy: leases that cannot be revoked. sys/leases/release:
 // releases the hold on changes to external systems after a restore.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -98,7 +98,7 @@ function limitOf(limit: string | undefined): number {
   const most = Number(limit);
   return Number.isSafeInteger(most) && most > 0
     ? most
-    : throwInvalidRequest('limit must be "none" or a number greater than 0');
+    : throwInvalid('limit must be "none" or a number greater than 0');
 }
 
 const STARTED =

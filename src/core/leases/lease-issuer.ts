@@ -1,6 +1,6 @@
 // Issues leases: in one step for secrets in the mount's storage, in two for accounts in external systems.
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import type { NewAccount } from "#sdk/logical/effects/intent.ts";
 import type { SecretGrant } from "#sdk/logical/grants.ts";
@@ -59,7 +59,7 @@ export class LeaseIssuer {
     const { connection, width, account: name, internal } = account;
     const server = { connection, account: name, ...(width !== undefined && { width }) };
     if (transaction.has(accountKey(namespace, mount.accessor, server))) {
-      throwInvalidRequest(
+      throwInvalid(
         `another lease already has an account with this name on ${connection}: account names must be unique`,
       );
     }
@@ -85,7 +85,7 @@ export class LeaseIssuer {
     { ttlSeconds = 0, maxTtlSeconds = 0, renewable }: Terms,
     { mount, token }: LeaseOrigin,
   ): { entry: Omit<LeaseEntry, "state" | "secret" | "internal">; warnings: string[] } {
-    if (token?.isLastUse) throwInvalidRequest(LAST_USE);
+    if (token?.isLastUse) throwInvalid(LAST_USE);
     const { nowMs } = transaction;
     const ttl = decideTtl({
       nowMs,

@@ -3,7 +3,7 @@ import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath, Effect } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -164,7 +164,7 @@ class LeaseHandlers {
   }
 
   #lookUp(call: SystemReadCall<typeof BY_ID>): Response {
-    const found = this.#find(call, idOf(call)) ?? throwInvalidRequest("invalid lease");
+    const found = this.#find(call, idOf(call)) ?? throwInvalid("invalid lease");
     const { id, issuedAtMs, expiresAtMs, lastRenewalAtMs, renewable, revokeError } = found.lease;
     return {
       data: {
@@ -188,7 +188,7 @@ class LeaseHandlers {
   }
 
   async #renew(call: IdCall): Promise<Effect | Response | undefined> {
-    const found = this.#find(call, idOf(call)) ?? throwInvalidRequest("lease not found");
+    const found = this.#find(call, idOf(call)) ?? throwInvalid("lease not found");
     call.emitEvent("lease/renew", { metadata: { lease_id: found.lease.id } });
     return found.source.renew(call, found.lease, call.fields.increment ?? 0);
   }
@@ -213,7 +213,7 @@ class LeaseHandlers {
     const { transaction, request, fields } = call;
     const { namespace } = request;
     const prefix = folder(fields.prefix);
-    if (prefix === "") throwInvalidRequest("prefix must be specified");
+    if (prefix === "") throwInvalid("prefix must be specified");
     rejectBelow(call, prefix);
     // The prefix may also be a complete lease ID, to force the revocation of a single lease.
     const one = this.#find(call, prefix.slice(0, -1));
@@ -272,7 +272,7 @@ function storedSpelling(call: PrefixCall, path: string): string {
 
 /** Policies have checked the path, so the ID in it overrides one in the body. */
 function idOf({ fields }: SystemReadCall<typeof BY_ID>): string {
-  return fields.url_lease_id || fields.lease_id || throwInvalidRequest("lease_id must be specified");
+  return fields.url_lease_id || fields.lease_id || throwInvalid("lease_id must be specified");
 }
 
 /** Only the mount's namespace can find a lease. @throws VaultError if the path is in a child namespace */
@@ -286,7 +286,7 @@ function rejectBelow({ transaction, request }: Located, path: string): void {
   if (below === "") return;
   const rest = path.slice(below.length);
   const there = withoutLastSlashes(own + below);
-  throwInvalidRequest(
+  throwInvalid(
     `${below} is a namespace, which has its own leases: request ${JSON.stringify(rest)} with -namespace=${there}`,
   );
 }

@@ -1,6 +1,6 @@
 // Renews leases. If an external system stores the account's expiry, that is extended first: an account may
 // outlive its lease slightly, but never expire before it. After overlapping renewals, the expiry is resent.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { ExtendedSecret, ExternalSecret, LeaseTerms } from "#sdk/logical/effects/leased-secret.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
@@ -191,10 +191,10 @@ export class LeaseRenewal {
     { namespace, id, incrementSeconds }: { namespace: string; id: string; incrementSeconds: number },
   ): Renewal {
     const entry = findLease(transaction, namespace, id);
-    if (!entry) throwInvalidRequest("lease not found");
+    if (!entry) throwInvalid("lease not found");
     const mount = this.#options.findMount(transaction, namespace, entry.mountAccessor);
-    if (entry.state !== "live" || !entry.renewable || !mount) throwInvalidRequest("lease is not renewable");
-    if (entry.expiresAtMs <= transaction.nowMs) throwInvalidRequest("lease expired");
+    if (entry.state !== "live" || !entry.renewable || !mount) throwInvalid("lease is not renewable");
+    if (entry.expiresAtMs <= transaction.nowMs) throwInvalid("lease expired");
     return { lease: { namespace, id, entry }, mount, incrementSeconds };
   }
 

@@ -1,5 +1,5 @@
 // sys/managed-keys/:type/:name: HSM keys that mounts may use.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { verifyEcdsa } from "#lib/crypto/ecdsa/ecdsa.ts";
 import { digestOf } from "#lib/crypto/hash-function.ts";
@@ -113,8 +113,7 @@ function saveKey(call: SystemWriteCall<typeof MANAGED_KEY>): undefined {
   const record = managedKeySettings.after(before, fields);
   requireWhole(record);
   const changed = stored && changedTarget(stored, record);
-  if (changed !== undefined && fields.pin === undefined)
-    throwInvalidRequest(`pin is required to change ${changed}`);
+  if (changed !== undefined && fields.pin === undefined) throwInvalid(`pin is required to change ${changed}`);
   if (deleted) transaction.delete(deletedKey);
   transaction.write(managedKeyRecord, managedKeyKey(request.namespace, name), record);
   transaction.write(managedKeyIdRecord, managedKeyIdKey(request.namespace, record.id), { name });
@@ -126,8 +125,7 @@ async function removeKey(mounts: Mounts, call: SystemWriteCall<typeof MANAGED_KE
   if (!record) return;
   const all = await mounts.all(transaction, request.namespace);
   const user = all.find(({ config }) => allowedManagedKeys(config).includes(record.name));
-  if (user)
-    throwInvalidRequest(`the managed key is in allowed_managed_keys of ${user.path}: remove it there first`);
+  if (user) throwInvalid(`the managed key is in allowed_managed_keys of ${user.path}: remove it there first`);
   if (record.anyMount)
     call.warn(
       "Issuers and transit keys that use this managed key fail until you create it again with the same name",
@@ -160,5 +158,5 @@ async function testKey(keys: ManagedKeys, call: NameCall): Promise<undefined> {
 
 function requireType(type = ""): void {
   if (type !== "pkcs11")
-    throwInvalidRequest(`managed keys of type ${JSON.stringify(type)} are not supported: use pkcs11`);
+    throwInvalid(`managed keys of type ${JSON.stringify(type)} are not supported: use pkcs11`);
 }

@@ -1,5 +1,5 @@
 // The record of a managed key: where it is, and what may be done with it.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
@@ -35,11 +35,10 @@ export const MANAGED_KEY = {
   ),
   key_bits: setting("keyBits", integer("Size of a generated RSA key: 2048, 3072 or 4096."), {
     take: (bits) =>
-      bits === 0 || SIZES.includes(bits) ? bits : throwInvalidRequest("key_bits must be 2048, 3072 or 4096"),
+      bits === 0 || SIZES.includes(bits) ? bits : throwInvalid("key_bits must be 2048, 3072 or 4096"),
   }),
   curve: setting("curve", text("Curve of a generated ECDSA key: P256, P384 or P521."), {
-    take: (name) =>
-      name === "" || name in CURVES ? name : throwInvalidRequest("curve must be P256, P384 or P521"),
+    take: (name) => (name === "" || name in CURVES ? name : throwInvalid("curve must be P256, P384 or P521")),
   }),
   allow_generate_key: setting(
     "mayBeMade",
@@ -85,7 +84,7 @@ export function requireWhole(record: ManagedKeyRecord): void {
   const { library, slot, tokenLabel, pin, keyLabel, keyId, mechanism } = record;
   const missing = { library, "slot or token_label": slot || tokenLabel, pin, mechanism };
   for (const [name, value] of Object.entries({ ...missing, "key_label or key_id": keyLabel || keyId }))
-    if (value === "") throwInvalidRequest(`${name} is required`);
+    if (value === "") throwInvalid(`${name} is required`);
 }
 
 /** The parameters that select a key and its use. */
@@ -120,17 +119,15 @@ export function curveOf({ curve }: Pick<ManagedKeyRecord, "curve">) {
 }
 
 function slotOf(text: string): string {
-  return /^(0x[0-9a-f]{1,13}|\d{0,15})$/i.test(text) ? text : throwInvalidRequest("slot must be a number");
+  return /^(0x[0-9a-f]{1,13}|\d{0,15})$/i.test(text) ? text : throwInvalid("slot must be a number");
 }
 
 function idOf(text: string): string {
   const digits = text.toLowerCase().replace(/^0x/, "");
-  return /^(?:[0-9a-f]{2})*$/.test(digits) ? digits : throwInvalidRequest("key_id must be hexadecimal bytes");
+  return /^(?:[0-9a-f]{2})*$/.test(digits) ? digits : throwInvalid("key_id must be hexadecimal bytes");
 }
 
 function mechanismOf(text: string): string {
   const name = /^(0x[0-9a-f]+|\d+)$/i.test(text) ? `0x${Number(text).toString(16).padStart(4, "0")}` : text;
-  return name in SCHEMES
-    ? name
-    : throwInvalidRequest(`mechanism must be one of ${Object.keys(SCHEMES).join(", ")}`);
+  return name in SCHEMES ? name : throwInvalid(`mechanism must be one of ${Object.keys(SCHEMES).join(", ")}`);
 }

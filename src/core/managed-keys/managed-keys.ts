@@ -10,7 +10,7 @@ import type {
 } from "#integrations/pkcs11/token-work.ts";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { decodeFixed, encodeDer } from "#lib/crypto/ecdsa/rs-signature.ts";
 import { describeHash, isHashName } from "#lib/crypto/hash-function.ts";
 import type { ManagedKey, ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
@@ -62,15 +62,15 @@ export class ManagedKeys {
   find(entry: MountEntry, { id = "", name = "" }: ManagedKeyReference): ManagedKey {
     const { cache } = this.#options;
     const { namespace } = storedAt(entry);
-    if (id === "" && name === "") throwInvalidRequest("managed_key_name or managed_key_id is required");
+    if (id === "" && name === "") throwInvalid("managed_key_name or managed_key_id is required");
     const known =
       name.toLowerCase() || cache.read(managedKeyIdRecord, managedKeyIdKey(namespace, id)).value?.name;
     const record = known && cache.read(managedKeyRecord, managedKeyKey(namespace, known)).value;
     if (!record || (id !== "" && id !== record.id))
-      return throwInvalidRequest(`managed key ${JSON.stringify(name || id)} not found in this namespace`);
+      return throwInvalid(`managed key ${JSON.stringify(name || id)} not found in this namespace`);
     const isAllowed = record.anyMount || allowedManagedKeys(entry.config).includes(record.name);
     if (!isAllowed)
-      throwInvalidRequest(
+      throwInvalid(
         `this mount may not use the managed key: allowed_managed_keys does not include ${record.name}`,
       );
     return this.open(record, { namespace, namespacePath: entry.namespacePath });
@@ -175,22 +175,20 @@ class TokenKey implements ManagedKey {
         return this.#use("Sign", { name: "rsa-pkcs1" }, concatBytes(Uint8Array.fromHex(digestInfo), digest));
       case "pss":
         if (!PSS_HASHES.includes(openssl))
-          throwInvalidRequest(`managed keys do not support PSS with the hash algorithm ${hash}`);
+          throwInvalid(`managed keys do not support PSS with the hash algorithm ${hash}`);
         return this.#use("Sign", { name: "rsa-pss", hash: openssl as TokenHash, saltLength }, digest);
       case "ecdsa": {
         const signature = await this.#use("Sign", { name: "ecdsa" }, digest);
         const numbers = decodeFixed(signature, signature.length / 2);
-        return numbers
-          ? encodeDer(numbers)
-          : throwInvalidRequest("the HSM returned a signature of invalid length");
+        return numbers ? encodeDer(numbers) : throwInvalid("the HSM returned a signature of invalid length");
       }
       case "oaep":
-        return throwInvalidRequest(`the managed key ${this.name} is for decryption: its mechanism is 0x0009`);
+        return throwInvalid(`the managed key ${this.name} is for decryption: its mechanism is 0x0009`);
     }
   }
 
   async decrypt(ciphertext: Uint8Array): Promise<Uint8Array> {
-    if (this.scheme !== "oaep") throwInvalidRequest(`the managed key ${this.name} is for signatures`);
+    if (this.scheme !== "oaep") throwInvalid(`the managed key ${this.name} is for signatures`);
     return this.#use("Decrypt", { name: "rsa-oaep", hash: "sha256" }, ciphertext);
   }
 

@@ -2,7 +2,7 @@
 // missing.
 // So a recovery commits only if the records that it writes equal those of the snapshot.
 import { sameBytes, utf8Text } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
@@ -22,9 +22,9 @@ const OPENING_BRACE = 0x7b;
 
 /** @throws VaultError invalid_request */
 export function requireExactRecovery(mount: RecoveredMount, outcome: HandlerOutcome): void {
-  if (outcome.hasExternalEffect) throwInvalidRequest("writing it changes an external system");
+  if (outcome.hasExternalEffect) throwInvalid("writing it changes an external system");
   if (!isExact(mount, outcome))
-    throwInvalidRequest("the snapshot holds keys, passwords, IDs or timestamps that a write cannot set");
+    throwInvalid("the snapshot holds keys, passwords, IDs or timestamps that a write cannot set");
 }
 
 function isExact({ request, live, old, snapshot }: RecoveredMount, { transaction }: HandlerOutcome): boolean {

@@ -1,6 +1,6 @@
 // Parses MFA passcodes, which clients send with the login in the X-Vault-MFA header, or in a second request.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { FactorCodes } from "./services.ts";
 
 /** `method:code`; Node joins repeated headers with commas. */
@@ -20,6 +20,6 @@ function codeIn(credentials: readonly unknown[]): string {
     .map((one) => String(one ?? "").replace(/^passcode=/, ""))
     .filter((one) => one !== "");
   return codes.length > 1
-    ? throwInvalidRequest("found multiple passcodes for the same MFA method")
+    ? throwInvalid("found multiple passcodes for the same MFA method")
     : (codes[0] ?? "");
 }

@@ -1,5 +1,5 @@
 // Token accessors, lease IDs and migration IDs do not say which namespace they belong to.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { namespacesFrom } from "../state/namespace-record.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -44,5 +44,5 @@ export function requireNotElsewhere(
   // The check fails in a locked namespace, even for root.
   if (!caller?.isRoot && !requests.check(there)) return;
   const name = namespacePath ? `the namespace ${namespacePath}` : "the root namespace";
-  throwInvalidRequest(`the ${kind} belongs to ${name}: revoke it there`);
+  throwInvalid(`the ${kind} belongs to ${name}: revoke it there`);
 }

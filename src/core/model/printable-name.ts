@@ -1,6 +1,6 @@
 // Names of directory users and groups. They follow one rule in the path and in the body, so that no second
 // spelling avoids a user's policies, entity or MFA.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 /** Letters, digits and symbols of all alphabets, between single spaces or slashes; nothing invisible. */
 export const PRINTABLE_NAME =
@@ -11,8 +11,8 @@ const MAX_LENGTH = 16_384;
 
 /** @returns the name in NFC @throws VaultError invalid_request */
 export function printableName(field: string, name: string): string {
-  if (name.length > MAX_LENGTH) throwInvalidRequest(`${field} must have at most ${MAX_LENGTH} characters`);
+  if (name.length > MAX_LENGTH) throwInvalid(`${field} must have at most ${MAX_LENGTH} characters`);
   if (name !== "" && !PRINTABLE_NAME.test(name))
-    throwInvalidRequest(`${field} must be printable, without leading, trailing or repeated spaces`);
+    throwInvalid(`${field} must be printable, without leading, trailing or repeated spaces`);
   return name.normalize();
 }

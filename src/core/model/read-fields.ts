@@ -1,7 +1,7 @@
 // Converts parameters to a path's typed fields. Values in the URL override parameters of the same name.
 // Unknown ones get Vault's warnings, or are rejected if they may be restrictions. Errors contain no values.
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { declaredName, type Field, type Fields } from "#sdk/logical/fields/field.ts";
 import { jsonOf } from "#sdk/logical/fields/scalars.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
@@ -43,8 +43,7 @@ export function readFields(given: GivenFields): ReadFields {
   const replaced: string[] = [];
   for (const [written, parameter] of parameters) {
     const name = anyCase ? written.toLowerCase() : written;
-    if (anyCase && Object.hasOwn(values, name))
-      throwInvalidRequest("a parameter occurs twice in the request");
+    if (anyCase && Object.hasOwn(values, name)) throwInvalid("a parameter occurs twice in the request");
     if (captured.has(name)) replaced.push(name);
     else if (!isPatch && isUnset(fields[name], parameter)) continue;
     else if (isTaken(fields, name)) values[name] = parse(fields, name, parameter);
@@ -83,9 +82,7 @@ function takeShortened(
     if (whole === undefined) continue;
     const value = parse(fields, whole, parameter);
     if (values[whole] !== undefined && JSON.stringify(values[whole]) !== JSON.stringify(value))
-      throwInvalidRequest(
-        `${name} and ${whole} are the same setting but have different values: omit ${name}`,
-      );
+      throwInvalid(`${name} and ${whole} are the same setting but have different values: omit ${name}`);
     values[whole] = value;
     others.delete(name);
     warnings.push(`${name} was interpreted as ${whole}`);
@@ -99,15 +96,13 @@ const MAX_UNKNOWN_CHARACTERS = 2 ** 20;
 
 function limitNames(unknown: readonly string[]): void {
   if (unknown.reduce((sum, name) => sum + name.length, 0) > MAX_UNKNOWN_CHARACTERS)
-    throwInvalidRequest(
-      `the names of unknown parameters exceed the limit of ${MAX_UNKNOWN_CHARACTERS} characters`,
-    );
+    throwInvalid(`the names of unknown parameters exceed the limit of ${MAX_UNKNOWN_CHARACTERS} characters`);
 }
 
 /** Fields that are declared as ignored do not count as unknown. */
 function rejectBounds(untaken: readonly string[], fields: Fields): void {
   const unknown = untaken.filter((name) => !Object.hasOwn(fields, name));
-  if (unknown.length > MAX_UNKNOWN) throwInvalidRequest(`more than ${MAX_UNKNOWN} unknown parameters`);
+  if (unknown.length > MAX_UNKNOWN) throwInvalid(`more than ${MAX_UNKNOWN} unknown parameters`);
   for (const name of unknown) rejectBound(name, Object.keys(fields));
 }
 
@@ -136,7 +131,7 @@ function parse(fields: Fields, name: string, parameter: Parameter): unknown {
     ? "non-blank strings: use an empty list to remove the constraint"
     : field?.expected;
   const reason = isNegative ? "cannot provide negative value" : `expected ${expected}`;
-  throwInvalidRequest(`Field validation failed: error converting input for field "${name}": ${reason}`);
+  throwInvalid(`Field validation failed: error converting input for field "${name}": ${reason}`);
 }
 
 /** Detects `[""]`, which usually comes from an unset script or Terraform variable. */

@@ -1,7 +1,7 @@
 // A loaded snapshot is a data source, not a route: a read of it resolves to the path's real declaration, and
 // is authorized and audited like any request, with the caller's current permissions.
 import { deniedByPolicy } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { isKvType } from "#sdk/logical/kv-type.ts";
 import { isListOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -78,7 +78,7 @@ export async function openSnapshot(
   parameter: string,
 ): Promise<DataSource> {
   const id = snapshotParameter(request, parameter);
-  return (await snapshots?.open(id, request)) ?? throwInvalidRequest(`there is no loaded snapshot ${id}`);
+  return (await snapshots?.open(id, request)) ?? throwInvalid(`there is no loaded snapshot ${id}`);
 }
 
 /** Tokens and cubbyholes of a snapshot stay hidden, and nothing that writes or calls a plugin runs on it. */
@@ -90,5 +90,5 @@ export function requireReadableInSnapshot(route: Route, request: Pick<Request, "
     ? STORED_BY_CORE.test(request.path) && (access === "token" || access === "sudo")
     : type !== "cubbyhole" && !plugin && access !== "node";
   if (isStored && declared?.writes === false) return;
-  throwInvalidRequest(`${request.path} is not a stored value that a snapshot can show`);
+  throwInvalid(`${request.path} is not a stored value that a snapshot can show`);
 }

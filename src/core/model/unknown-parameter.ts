@@ -2,7 +2,7 @@
 // grant more than intended, so parameters that may be one are rejected by name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { distance, nearestWord } from "#lib/base/nearest-word.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 const MAX_SHOWN = 64;
 /** Words that occur in the names of restricting parameters in Vault, OpenBao and Coffer. */
@@ -18,7 +18,7 @@ export function rejectBound(name: string, known: readonly string[]): void {
   const near = misspelled(name, known);
   if (near === undefined && !BOUNDING.test(name)) return;
   const advice = near === undefined ? "Coffer does not support it" : `did you mean ${near}?`;
-  throwInvalidRequest(
+  throwInvalid(
     `unknown parameter ${JSON.stringify(name)}: nothing was written, since it may be a restriction; ${advice}`,
   );
 }

@@ -1,6 +1,6 @@
 // sys/internal/inspect/router: all mounts and the storage prefixes of their data, for support.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -30,9 +30,7 @@ export function inspectPaths(mounts: Mounts, isOn: boolean): AnyPath<unknown>[] 
       operations: {
         read: systemReads((call) => {
           if (!isOn)
-            throwInvalidRequest(
-              "sys/internal/inspect is disabled: set introspection_endpoint in the configuration",
-            );
+            throwInvalid("sys/internal/inspect is disabled: set introspection_endpoint in the configuration");
           return inspect(mounts, call);
         }),
       },
@@ -46,7 +44,7 @@ async function inspect(
 ): Promise<Response> {
   const { tag = "" } = fields;
   const table = Object.hasOwn(TABLES, tag) ? TABLES[tag] : undefined;
-  if (!table) throwInvalidRequest("unknown table: expected root, uuid, accessor or storage");
+  if (!table) throwInvalid("unknown table: expected root, uuid, accessor or storage");
   const entries = await mounts.all(transaction, request.namespace);
   const sorted = entries.toSorted((a, b) => (String(a[table.key]) < String(b[table.key]) ? -1 : 1));
   return { data: { [tag]: sorted.map((entry) => describe(entry, request.namespace, table.hasStorage)) } };

@@ -3,7 +3,7 @@
 // leases are revoked. If an external system rejects that or does not respond, the move is canceled.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { MountLeases } from "../model/lease.ts";
@@ -81,8 +81,7 @@ export class MountMove implements JobKind<Move> {
     const moving = { ...entry, isMoving: true };
     let state: Move = { namespace, uuid, path: to };
     if (entry.kind === "secret") {
-      if (entry.isMoving || entry.isClosing)
-        throwInvalidRequest(`"${path}" is already being moved or disabled`);
+      if (entry.isMoving || entry.isClosing) throwInvalid(`"${path}" is already being moved or disabled`);
       await mounts.requireFree(transaction, { ...entry, namespace, path: to });
       mounts.change(transaction, namespace, moving);
       state = { namespace, uuid, path, to, id, leasesAfter: "" };

@@ -1,6 +1,6 @@
 // Checks the paths of mounts. No mount's path may be the prefix of another's, and some names are reserved.
 import { withoutSlashes } from "#lib/base/slashes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { MAX_MOUNT_SEGMENTS } from "../model/route.ts";
 
 const MAX_PATH_LENGTH = 500;
@@ -15,14 +15,14 @@ export function mountPath(given: string): string {
   const path = withoutSlashes(given);
   const segments = path.split("/");
   if (path === "" || path.length > MAX_PATH_LENGTH || segments.length >= MAX_MOUNT_SEGMENTS) {
-    throwInvalidRequest(
+    throwInvalid(
       `a mount path must have 1 to ${MAX_PATH_LENGTH} characters in at most ${MAX_MOUNT_SEGMENTS - 1} segments`,
     );
   }
   const isValid = (segment: string): boolean =>
     SEGMENT.test(segment) && segment.trim() === segment && !OBJECT_MEMBERS.includes(segment);
   if (!segments.every(isValid) || segments.includes("..") || segments.includes(".")) {
-    throwInvalidRequest(
+    throwInvalid(
       "path contains an invalid segment: use letters, digits, spaces and the characters _.@~!$&'()+,;=:- between slashes, and no special name such as .. or constructor",
     );
   }
@@ -31,7 +31,7 @@ export function mountPath(given: string): string {
 
 export function requireFreeName(path: string, verb: "mount" | "unmount" | "remount"): void {
   const first = path.slice(0, path.indexOf("/"));
-  if (RESERVED.includes(first.toLowerCase())) throwInvalidRequest(`cannot ${verb} "${path}"`);
+  if (RESERVED.includes(first.toLowerCase())) throwInvalid(`cannot ${verb} "${path}"`);
 }
 
 export function pathAndAbove(path: string): string[] {

@@ -2,7 +2,7 @@
 // missing mount by Vault's error text.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { object, textMap } from "#sdk/logical/fields/collections.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -128,7 +128,7 @@ function readMounts(mounts: Mounts, kind: Kind, call: SystemReadCall<typeof FIEL
   if (entry?.kind === "auth") requireNoneDenied(call, [`sys/${withoutLastSlashes(entry.path)}`]);
   if (entry) return { data: mountInfo(entry, mounts.isMountable(entry.kind, entry.type)) };
   const what = kind === "auth" ? "No auth engine at" : "No secret engine mount at";
-  throwInvalidRequest(`${what} ${path}`);
+  throwInvalid(`${what} ${path}`);
 }
 
 async function enable(options: MountPathOptions, kind: Kind, call: EnableCall): Promise<undefined> {
@@ -145,7 +145,7 @@ async function enable(options: MountPathOptions, kind: Kind, call: EnableCall): 
   requireAllowedManagedKeys(call, config);
   const problem =
     (plugin ? undefined : mounts.optionsProblem(kind, type, given ?? {})) ?? mounts.ttlsProblem(config);
-  if (problem !== undefined) throwInvalidRequest(problem);
+  if (problem !== undefined) throwInvalid(problem);
   mounts.requireIdentityKey(transaction, request.namespace, config);
   await mounts.add(transaction, request.namespace, {
     namespacePath: request.namespacePath,
@@ -169,7 +169,7 @@ async function enable(options: MountPathOptions, kind: Kind, call: EnableCall): 
 /** With the type `plugin`, `plugin_name` is the type. */
 function typeName(fields: EnableCall["fields"]): string {
   const named = fields.type === PLUGIN_TYPE ? fields.plugin_name : fields.type;
-  return named ? named : throwInvalidRequest("backend type must be specified as a string");
+  return named ? named : throwInvalid("backend type must be specified as a string");
 }
 
 /** A registered plugin overrides a built-in engine of the same name, except for `kv`, as in Vault. */
@@ -204,7 +204,7 @@ function requestedType(
   const named = typeName(fields);
   const versioned = kind === "secret" && /^kv-v([12])$/.exec(named);
   if (!versioned && kind === "secret" && named !== "kv" && fields.options?.version) {
-    throwInvalidRequest(`secrets engine "${named}" does not allow setting a version`);
+    throwInvalid(`secrets engine "${named}" does not allow setting a version`);
   }
   if (!versioned) return { type: named, options: fields.options };
   return { type: "kv", options: { ...fields.options, version: versioned[1] ?? "1" } };
@@ -223,10 +223,9 @@ const AS_PLUGINS: Readonly<Record<Kind, string>> = {
 
 function requireMountable(mounts: Mounts, kind: Kind, type: string): void {
   if (mounts.isMountable(kind, type)) return;
-  if (kind === "auth" && type === "token")
-    throwInvalidRequest("token credential backend cannot be instantiated");
+  if (kind === "auth" && type === "token") throwInvalid("token credential backend cannot be instantiated");
   if (["system", "cubbyhole", "identity"].includes(type))
-    throwInvalidRequest(`mount type of "${type}" is not mountable`);
+    throwInvalid(`mount type of "${type}" is not mountable`);
   const knows = (names: string) => names.split(" ").includes(type);
   const plugin = `vault-plugin-${kind === "auth" ? "auth" : "secrets"}-${type}`;
   const hint = knows(NOT_YET[kind])
@@ -234,13 +233,13 @@ function requireMountable(mounts: Mounts, kind: Kind, type: string): void {
     : knows(AS_PLUGINS[kind])
       ? `: register HashiCorp's ${plugin} first (vault plugin register)`
       : "";
-  throwInvalidRequest(`plugin not found in the catalog: ${type}${hint}`);
+  throwInvalid(`plugin not found in the catalog: ${type}${hint}`);
 }
 
 function requireLeases({ mounts, withoutLeases }: MountPathOptions, kind: Kind, type: string): void {
   const names = mounts.engineOf(kind, type)?.secrets?.length ? (withoutLeases?.() ?? []) : [];
   if (names.length === 0) return;
-  throwInvalidRequest(
+  throwInvalid(
     `${type} issues leases, which these nodes cannot revoke: ${names.join(", ")}. Upgrade them first`,
   );
 }
@@ -255,8 +254,7 @@ const STILL_DELETES =
 function disable({ mounts, removal }: MountPathOptions, kind: Kind, call: EnableCall): undefined {
   const path = mountPath(call.fields.path ?? "");
   if (kind === "secret") requireFreeName(path, "unmount");
-  if (kind === "auth" && path === "token/")
-    throwInvalidRequest("token credential backend cannot be disabled");
+  if (kind === "auth" && path === "token/") throwInvalid("token credential backend cannot be disabled");
   const { namespace } = call.request;
   const entry = mounts.at(namespace, storedPath(kind, path));
   if (!entry) return undefined;

@@ -2,7 +2,7 @@
 // for the server's default.
 import { parseDurationSeconds } from "#lib/base/duration.ts";
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { itemsIn } from "#sdk/logical/fields/collections.ts";
 import type { TokenSettings } from "#sdk/logical/grants.ts";
 import { rejectBounds } from "../model/unknown-parameter.ts";
@@ -99,7 +99,7 @@ function ttl(settings: JsonObject, name: string): number | undefined {
   const seconds =
     typeof value === "string" || typeof value === "number" ? parseDurationSeconds(value) : "syntax";
   if (typeof seconds !== "number")
-    throwInvalidRequest(`unable to parse ${name}: expected a duration in seconds or like "1h30m"`);
+    throwInvalid(`unable to parse ${name}: expected a duration in seconds or like "1h30m"`);
   return seconds;
 }
 
@@ -108,7 +108,7 @@ function flag(settings: JsonObject, name: string): boolean | undefined {
   if (value === undefined || value === null) return undefined;
   if (typeof value === "boolean") return value;
   if (value === "true" || value === "false") return value === "true";
-  throwInvalidRequest(`${name}: expected a boolean`);
+  throwInvalid(`${name}: expected a boolean`);
 }
 
 function list(settings: JsonObject, name: string): readonly string[] | undefined {
@@ -116,7 +116,7 @@ function list(settings: JsonObject, name: string): readonly string[] | undefined
   if (value === undefined || value === null) return undefined;
   const items = typeof value === "string" ? itemsIn(value) : value;
   if (!Array.isArray(items) || !items.every((item) => typeof item === "string")) {
-    throwInvalidRequest(`${name}: expected a list of strings`);
+    throwInvalid(`${name}: expected a list of strings`);
   }
   return items.map((item) => item.trim()).filter((item) => item !== "");
 }
@@ -125,29 +125,27 @@ function visibility(settings: JsonObject): MountConfig["listingVisibility"] | un
   const value = settings.listing_visibility;
   if (value === undefined || value === null) return undefined;
   if (value === "" || value === "hidden" || value === "unauth") return value;
-  throwInvalidRequest('invalid listing_visibility: expected "unauth", "hidden" or ""');
+  throwInvalid('invalid listing_visibility: expected "unauth", "hidden" or ""');
 }
 
 function tokenType(settings: JsonObject): TokenSettings["type"] | undefined {
   const value = settings.token_type;
   if (value === undefined || value === null || value === "") return undefined;
   const type = TOKEN_TYPES.find((known) => known === value);
-  if (!type) throwInvalidRequest(`invalid token_type: expected one of ${TOKEN_TYPES.join(", ")}`);
+  if (!type) throwInvalid(`invalid token_type: expected one of ${TOKEN_TYPES.join(", ")}`);
   return type;
 }
 
 function keyName({ identity_token_key: name }: JsonObject): string | undefined {
   if (name === undefined || name === null) return undefined;
-  return typeof name === "string"
-    ? name
-    : throwInvalidRequest("identity_token_key: expected the name of a key");
+  return typeof name === "string" ? name : throwInvalid("identity_token_key: expected the name of a key");
 }
 
 function lockout(settings: JsonObject, before: UserLockoutConfig | undefined): UserLockoutConfig | undefined {
   const given = settings.user_lockout_config;
   if (given === undefined || given === null) return before;
   if (typeof given !== "object" || Array.isArray(given))
-    throwInvalidRequest("user_lockout_config: expected an object");
+    throwInvalid("user_lockout_config: expected an object");
   const values = given as JsonObject;
   if (Object.keys(values).length === 0) return before;
   rejectBounds(values, LOCKOUT_SETTINGS);
@@ -164,6 +162,6 @@ function count(settings: JsonObject, name: string): number | undefined {
   if (value === undefined || value === null) return undefined;
   const number = Number(value);
   if (!Number.isSafeInteger(number) || number < 0 || value === "")
-    throwInvalidRequest(`${name}: expected an integer`);
+    throwInvalid(`${name}: expected an integer`);
   return number;
 }

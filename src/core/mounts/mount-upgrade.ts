@@ -1,6 +1,6 @@
 // Converts the stored data of a mount when its options change (kv v1 to v2), as a durable job.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { JobService } from "../model/services.ts";
 import type { JobEntry, JobKind } from "../state/job-record.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
@@ -33,7 +33,7 @@ export class MountUpgrade implements JobKind<UpgradeState> {
     const { before, after } = change;
     const engine = this.#mounts.engineOf(before.kind, before.type);
     const verdict = engine?.changeOptions?.(before.options ?? {}, after.options ?? {}) ?? { kind: "nothing" };
-    if (verdict.kind === "refused") throwInvalidRequest(verdict.reason);
+    if (verdict.kind === "refused") throwInvalid(verdict.reason);
     if (verdict.kind === "nothing" || !engine?.upgrade) return undefined;
     engine.upgrade.begin(viewsOfMount(transaction, { namespace, uuid: before.uuid }));
     const state = { namespace, uuid: before.uuid, kind: before.kind, type: before.type };

@@ -1,6 +1,6 @@
 // The mount table: enables, tunes, moves and finds mounts. A mount is stored by path and its data by UUID, so
 // a move changes one record. A generation key for each parent path prevents overlapping mounts.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import type { EngineCatalog } from "../model/engine-catalog.ts";
@@ -104,7 +104,7 @@ export class Mounts {
   async requireGone(transaction: Transaction, namespace: string, entry: MountEntry): Promise<void> {
     await this.requireFree(transaction, { ...entry, namespace });
     const present = this.pathOfAccessor(transaction, namespace, entry.accessor);
-    if (present !== undefined) throwInvalidRequest(`this mount is at ${present} today`);
+    if (present !== undefined) throwInvalid(`this mount is at ${present} today`);
   }
 
   /** Adds a removed mount again, after its data was recovered. @throws as `requireGone` */
@@ -226,7 +226,7 @@ export class Mounts {
     { identityTokenKey: name }: MountEntry["config"],
   ): void {
     if (!name || this.#options.hasIdentityKey?.(transaction, namespace, name) !== false) return;
-    throwInvalidRequest(`key ${JSON.stringify(name)} does not exist`);
+    throwInvalid(`key ${JSON.stringify(name)} does not exist`);
   }
 
   /** Reserves the path for this transaction. @throws VaultError if a mount or namespace overlaps it */
@@ -243,10 +243,10 @@ export class Mounts {
     const taken = above ?? below?.slice(mountKey(namespace, "").length);
     const isNamespace = pathAndAbove(path).some((one) => transaction.has(namespaceKey(namespacePath + one)));
     if (isNamespace || (await transaction.keys(namespaceKey(namespacePath + path), 1)).length > 0) {
-      throwInvalidRequest(`path is already in use by a namespace: ${namespacePath}${path}`);
+      throwInvalid(`path is already in use by a namespace: ${namespacePath}${path}`);
     }
     if (taken !== undefined) {
-      throwInvalidRequest(`path is already in use at ${taken.replace(/^auth\//, "")}`);
+      throwInvalid(`path is already in use at ${taken.replace(/^auth\//, "")}`);
     }
   }
 }

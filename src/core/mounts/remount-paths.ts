@@ -1,7 +1,7 @@
 // sys/remount. The data of a mount is stored by its UUID, so a move is one write. It may have to wait until
 // the tokens and leases of the old path are revoked, so clients poll the status.
 import { assert } from "#lib/base/assert.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -68,16 +68,16 @@ async function remount(
   const source = placeOf(request, `${call.fields.from ?? ""}/`);
   const target = placeOf(request, `${call.fields.to ?? ""}/`);
   const { namespace } = source;
-  if (namespace !== target.namespace) throwInvalidRequest("mounts cannot be moved to another namespace");
+  if (namespace !== target.namespace) throwInvalid("mounts cannot be moved to another namespace");
   const below = source.namespacePath.slice(request.namespacePath?.length ?? 0);
   requireNoneDenied(call, [below + request.path]);
   requireNamespaceUnlocked(transaction, source.namespacePath);
   const from = movable(source.path);
   const to = movable(target.path);
   const entry = mounts.at(namespace, from);
-  if (!entry) throwInvalidRequest(`no matching mount at "${from}"`);
+  if (!entry) throwInvalid(`no matching mount at "${from}"`);
   if (from.startsWith("auth/") !== to.startsWith("auth/")) {
-    throwInvalidRequest(`cannot remount to destination ${to}`);
+    throwInvalid(`cannot remount to destination ${to}`);
   }
   const id = randomUuid();
   if (entry.kind === "auth" || mounts.hasLeases(entry))
@@ -106,10 +106,10 @@ async function forgetOldMoves(move: MountMove, transaction: Transaction, namespa
 }
 
 function movable(given: string | undefined): string {
-  if (!given) throwInvalidRequest("both 'from' and 'to' path must be specified as a string");
+  if (!given) throwInvalid("both 'from' and 'to' path must be specified as a string");
   const isAuth = given.replace(/^\/+/, "").startsWith("auth/");
   const path = mountPath(given.replace(/^\/*(auth\/)?/, ""));
-  if (isAuth && path === "token/") throwInvalidRequest(`cannot remount "auth/${path}"`);
+  if (isAuth && path === "token/") throwInvalid(`cannot remount "auth/${path}"`);
   if (!isAuth) requireFreeName(path, "remount");
   return isAuth ? `auth/${path}` : path;
 }

@@ -2,7 +2,7 @@
 // allowed to see, so it is encrypted, and padded to hide the length of that name.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { decodeBase64Url, encodeBase64Url, utf8, utf8Text } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 export type CursorCipher = Pick<Barrier, "encrypt" | "tryDecrypt">;
 
@@ -22,6 +22,6 @@ export function decodeCursor(cipher: CursorCipher, cursor: string): string {
   if (cursor === "") return "";
   const record = decodeBase64Url(cursor);
   const padded = record && cipher.tryDecrypt(PURPOSE, record);
-  if (!padded) throwInvalidRequest("after: expected the value of `next` from the previous response");
+  if (!padded) throwInvalid("after: expected the value of `next` from the previous response");
   return utf8Text(padded.subarray(0, padded.indexOf(PADDING)));
 }

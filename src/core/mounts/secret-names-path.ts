@@ -2,7 +2,7 @@
 // One request covers any number of small mounts; `after` continues after its last name.
 import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -78,8 +78,8 @@ async function findNames(mounts: Mounts, cipher: CursorCipher, call: Call): Prom
 function periodOf({ changed_since: since, changed_before: before }: Call["fields"]): Period | undefined {
   if (since === undefined && before === undefined) return undefined;
   const [fromMs, toMs] = [since, before].map((time) => time && parseRfc3339(time));
-  if (since !== undefined && !fromMs) throwInvalidRequest("changed_since: expected a time");
-  if (before !== undefined && !toMs) throwInvalidRequest("changed_before: expected a time");
+  if (since !== undefined && !fromMs) throwInvalid("changed_since: expected a time");
+  if (before !== undefined && !toMs) throwInvalid("changed_before: expected a time");
   return { fromMs: Number(fromMs ?? 0), toMs: Number(toMs ?? Number.POSITIVE_INFINITY) };
 }
 

@@ -1,7 +1,7 @@
 // sys/mounts/:path/tune and sys/auth/:path/tune: reads and changes the settings of a mount.
 import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textMap } from "#sdk/logical/fields/collections.ts";
 import { allowing, type Field, narrowing } from "#sdk/logical/fields/field.ts";
 import { ignored, jsonOf, text } from "#sdk/logical/fields/scalars.ts";
@@ -58,7 +58,7 @@ function setting(description: string): Field<JsonValue> {
 
 export function readTuning(mounts: Mounts, call: SystemReadCall, path: string): Response {
   const entry = mountAround(mounts, call.request.namespace, path);
-  if (!entry) throwInvalidRequest(`cannot fetch sysview for path "${path}"`);
+  if (!entry) throwInvalid(`cannot fetch sysview for path "${path}"`);
   requireOwnPath(call, path, entry);
   return { data: tuneInfo(entry, mounts.setTtlsOf(entry)) };
 }
@@ -90,7 +90,7 @@ export function writeTuning(
   path: string,
 ): Response | undefined {
   const entry = mountAround(mounts, call.request.namespace, path);
-  if (!entry) throwInvalidRequest(`tune of path "${path}" failed: no mount entry found`);
+  if (!entry) throwInvalid(`tune of path "${path}" failed: no mount entry found`);
   requireOwnPath(call, path, entry);
   const settings = settingsOf(call.request.parameters);
   const changed: MountEntry = {
@@ -123,7 +123,7 @@ function optionsOfBuiltIn(
 ): string | undefined {
   const { kind, type, options } = change.after;
   const problem = mounts.optionsProblem(kind, type, options ?? {});
-  if (problem !== undefined) throwInvalidRequest(problem);
+  if (problem !== undefined) throwInvalid(problem);
   return upgrade.apply(transaction, request.namespace, change);
 }
 
@@ -145,18 +145,18 @@ function tunedConfig(
   hasLockout: boolean,
 ): MountConfig {
   if (kind !== "auth" && settings.token_type !== undefined) {
-    throwInvalidRequest("'token_type' can only be modified on auth mounts");
+    throwInvalid("'token_type' can only be modified on auth mounts");
   }
   if (!plugin) requireBuiltinVersion({ kind, type }, settings.plugin_version);
   // Vault's Go client sends `force_no_cache: false` whenever it tunes a mount, so the value is ignored.
   const tuned = { ...withSettings(config, settings), forceNoCache: config.forceNoCache };
   if (tuned.userLockout !== config.userLockout && !hasLockout) {
-    throwInvalidRequest(`tuning of user lockout configuration for auth type "${type}" not allowed`);
+    throwInvalid(`tuning of user lockout configuration for auth type "${type}" not allowed`);
   }
   const { defaultTtlSeconds, maxTtlSeconds } = tuned;
   // As in Vault, a default above the system's maximum is accepted, and the maximum still applies.
   if (maxTtlSeconds > 0 && defaultTtlSeconds > maxTtlSeconds) {
-    throwInvalidRequest(
+    throwInvalid(
       `backend max lease TTL of ${maxTtlSeconds} would be less than backend default lease TTL of ${defaultTtlSeconds}`,
     );
   }
@@ -175,7 +175,7 @@ function mergedOptions(entry: MountEntry, given: Parameter | undefined): MountEn
   const isMap = typeof value === "object" && !Array.isArray(value);
   const members = isMap ? value : OPTIONS.parse(given);
   if (!members || Object.values(members).some((option) => typeof option === "object" && option !== null)) {
-    throwInvalidRequest(`options: expected ${OPTIONS.expected}`);
+    throwInvalid(`options: expected ${OPTIONS.expected}`);
   }
   const options: Record<string, string> = { ...entry.options };
   for (const [name, value] of Object.entries(members)) {

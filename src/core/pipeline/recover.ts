@@ -4,7 +4,7 @@
 import { utf8 } from "#lib/base/bytes.ts";
 import { encodeJson } from "#lib/base/json/json-text.ts";
 import { parseKeepingNumbers, RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { type AnyPath, reads } from "#sdk/logical/path.ts";
 import type { Parameter, Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -44,13 +44,13 @@ export async function routeOfRecovery(
 ): Promise<Route> {
   const { request, route, principal, dispatcher } = pending;
   authorize({ request, route, principal, operation: "recover" });
-  if (request.path.endsWith("/")) throwInvalidRequest("cannot write to a path ending in '/'");
+  if (request.path.endsWith("/")) throwInvalid("cannot write to a path ending in '/'");
   const snapshot = await openSnapshot(snapshots, request, SNAPSHOT_PARAMETERS.recover);
   if (!route)
-    throwInvalidRequest(
+    throwInvalid(
       `nothing is mounted at ${request.path}: recover its mount first, at sys/mounts/ or sys/auth/`,
     );
-  if (!isMatched(route)) throwInvalidRequest(`${request.path} is not a stored value that can be recovered`);
+  if (!isMatched(route)) throwInvalid(`${request.path} is not a stored value that can be recovered`);
   const requester = principal && {
     principal,
     identifyAgain: () => dispatcher.identifyAgain(principal, request),
@@ -77,16 +77,14 @@ async function recover(recovery: Recovery): Promise<Response | undefined> {
   const from = sourceOf(recovery);
   const isCopy = from !== request.path;
   if (isCopy && !path.recover)
-    throwInvalidRequest(
-      `${request.path} can only be recovered from its own path: only KV secrets can be copied`,
-    );
+    throwInvalid(`${request.path} can only be recovered from its own path: only KV secrets can be copied`);
   if (path.enablesMount) return await recoverMount(recovery, path.enablesMount, captured.get("path") ?? "");
   if (!isCopy) requireSamePlace(recovery);
   // A copy discloses the source, so the caller must be allowed to read it.
   const found = await readSource(recovery, from, isCopy);
   const source = snapshot.findRoute(request.namespace, from);
   if (!isMatched(source) || !isSameKind(route, source))
-    throwInvalidRequest(`the snapshot has nothing at ${from} that is of the same kind as ${request.path}`);
+    throwInvalid(`the snapshot has nothing at ${from} that is of the same kind as ${request.path}`);
   if (!path.recover) return await rewrite(recovery, source, found);
   const { storage } = viewsOfMount(snapshot.transaction(), { ...source.mount.entry, ...request });
   const name = source.match.captured.get("path") ?? "";
@@ -117,7 +115,7 @@ function requireSamePlace({ request, snapshot }: Recovery): void {
   const old = snapshot.findRoute(request.namespace, request.path)?.mount.entry;
   const live = old && snapshot.liveEntryOf(request.namespace, old);
   if (old && live && live.path !== old.path)
-    throwInvalidRequest(
+    throwInvalid(
       `the snapshot's mount at ${old.path} has moved: copy KV secrets to their current path with -from`,
     );
 }
@@ -127,7 +125,7 @@ async function readSource(recovery: Recovery, path: string, isCopy: boolean): Pr
   const read = subRequest(request, { operation: "read", path, snapshotId: snapshot.id });
   const own: Request = { ...read, recovery: {}, isWithoutBody: true };
   if (!isCopy && !snapshot.findRoute(request.namespace, path))
-    throwInvalidRequest(`the snapshot has no mount at ${path}`);
+    throwInvalid(`the snapshot has no mount at ${path}`);
   return (await dispatcher.dispatch(isCopy ? read : own, requester)).response;
 }
 
@@ -146,9 +144,9 @@ async function rewrite(
 ): Promise<Response | undefined> {
   const { path } = route.match;
   if (!path.operations.update?.writes)
-    throwInvalidRequest(`${request.path} is not a stored value that can be recovered`);
+    throwInvalid(`${request.path} is not a stored value that can be recovered`);
   const parameters = writableParameters(route.match, found);
-  if (parameters.size === 0) throwInvalidRequest("no data in the snapshot");
+  if (parameters.size === 0) throwInvalid("no data in the snapshot");
   const write = subRequest(request, { operation: "update", path: request.path, parameters });
   const mounts = { request, live: route.mount.entry, old: source.mount.entry, snapshot };
   const restrictions: RequestRestrictions = path.recoversAsNewVersion
@@ -159,7 +157,7 @@ async function rewrite(
   } catch (error) {
     if (!(error instanceof VaultError) || error.code !== "invalid_request") throw error;
     const whole = isCoreMount(mounts.live.kind, mounts.live.type) ? "" : ", or recover the whole mount";
-    throwInvalidRequest(
+    throwInvalid(
       `${request.path} cannot be recovered exactly (${error.message}). Nothing was changed. Read it with -snapshot-id and write what you need${whole}`,
     );
   }
@@ -190,9 +188,7 @@ async function recoverMount(
   const path = `${kind === "auth" ? "auth/" : ""}${name}/`;
   const entry = snapshot.findRoute(request.namespace, path)?.mount.entry;
   if (entry?.path !== path || entry.kind !== kind)
-    throwInvalidRequest(
-      `the snapshot has no ${kind === "auth" ? "auth method" : "secrets engine"} at ${path}`,
-    );
+    throwInvalid(`the snapshot has no ${kind === "auth" ? "auth method" : "secrets engine"} at ${path}`);
   const enable: Request = { ...request, parameters: new Map([["type", entry.type]]), recovery: {} };
   authorize({ request: enable, route, principal, operation: "recover" });
   requireAllowedManagedKeys(

@@ -1,6 +1,6 @@
 // Requests that a handler makes to other paths, as its caller or as a principal that it names.
 import { deniedByPolicy, permissionDenied } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Delegator } from "#sdk/logical/delegator.ts";
 import { isReadOperation } from "#sdk/logical/operation.ts";
@@ -205,8 +205,8 @@ export function subRequest(parent: Request, target: Target): Request {
   const { operation, path, parameters = NO_PARAMETERS, snapshotId } = target;
   const { namespace, namespacePath = "" } = target.namespace ?? parent;
   if (depth >= MAX_DEPTH)
-    throwInvalidRequest(`more than ${MAX_DEPTH} paths refer to one another: check them for a cycle`);
-  if (snapshotId !== undefined && !isReadOperation(operation)) throwInvalidRequest("a snapshot is read-only");
+    throwInvalid(`more than ${MAX_DEPTH} paths refer to one another: check them for a cycle`);
+  if (snapshotId !== undefined && !isReadOperation(operation)) throwInvalid("a snapshot is read-only");
   return {
     id: randomUuid(),
     parentId: parent.id,
@@ -226,8 +226,7 @@ export function subRequest(parent: Request, target: Target): Request {
 
 /** Credentials and delegations in a snapshot may have been revoked since, so they authorize nothing. */
 function requireLive(parent: ParentRequest): ParentRequest {
-  if (parent.snapshot)
-    throwInvalidRequest(`${parent.request.path} is not a stored value that a snapshot can show`);
+  if (parent.snapshot) throwInvalid(`${parent.request.path} is not a stored value that a snapshot can show`);
   return parent;
 }
 
@@ -235,5 +234,5 @@ function requireLive(parent: ParentRequest): ParentRequest {
 function requireStoredValue(route: Route, request: Request): void {
   const { kind, type } = route.mount.entry;
   if (kind === "secret" && !isCoreMount(kind, type) && !findDeclared(route, request)?.writes) return;
-  throwInvalidRequest(`${request.path} is not a stored value, so nothing can refer to it`);
+  throwInvalid(`${request.path} is not a stored value, so nothing can refer to it`);
 }

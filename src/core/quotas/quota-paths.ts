@@ -1,6 +1,6 @@
 // sys/quotas: rate limits for clients.
 import { withoutSlashes } from "#lib/base/slashes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
@@ -156,8 +156,8 @@ function showLimit({ fields, transaction }: SystemReadCall<typeof LIMIT>): Respo
 function saveLimit(call: LimitCall, findMount: FindMount): undefined {
   const { fields, transaction } = call;
   const { name = "", rate = 0, role = "" } = fields;
-  if (rate <= 0) throwInvalidRequest("'rate' is invalid: it must be greater than 0");
-  if (rate > MAX_REQUESTS) throwInvalidRequest(`rate: must be at most ${MAX_REQUESTS} requests per interval`);
+  if (rate <= 0) throwInvalid("'rate' is invalid: it must be greater than 0");
+  if (rate > MAX_REQUESTS) throwInvalid(`rate: must be at most ${MAX_REQUESTS} requests per interval`);
   const place = placeOf({ path: fields.path ?? "", role }, findMount);
   const all = limitsOf(transaction);
   const before = all.find((limit) => limit.name === name);
@@ -169,10 +169,10 @@ function saveLimit(call: LimitCall, findMount: FindMount): undefined {
       (one.role ?? "").toLowerCase() === role.toLowerCase(),
   );
   if (duplicate)
-    throwInvalidRequest(
+    throwInvalid(
       `quota rule with similar properties exists under the name ${JSON.stringify(duplicate.name)}`,
     );
-  if (others.length >= MAX_LIMITS) throwInvalidRequest(`name: at most ${MAX_LIMITS} limits can be set`);
+  if (others.length >= MAX_LIMITS) throwInvalid(`name: at most ${MAX_LIMITS} limits can be set`);
   const limit: RateLimit = {
     name,
     ...place,
@@ -197,9 +197,8 @@ function inheritableOf(
 ): boolean {
   if (isOfNamespace) return given === true;
   const isGlobal = mount === "";
-  if (given === true && !isGlobal)
-    throwInvalidRequest("only namespace quotas can be configured as inheritable");
-  if (given === false && isGlobal) throwInvalidRequest("all global quotas must be inheritable");
+  if (given === true && !isGlobal) throwInvalid("only namespace quotas can be configured as inheritable");
+  if (given === false && isGlobal) throwInvalid("all global quotas must be inheritable");
   return isGlobal;
 }
 
@@ -209,12 +208,12 @@ function groupingOf({
 }: LimitCall["fields"]): Pick<RateLimit, "groupBy" | "secondaryRate"> {
   const groupBy = GROUPINGS.find((known) => known === (given || "ip"));
   if (!groupBy)
-    throwInvalidRequest(`invalid grouping mode ${JSON.stringify(given)}: expected ${GROUPINGS.join(", ")}`);
+    throwInvalid(`invalid grouping mode ${JSON.stringify(given)}: expected ${GROUPINGS.join(", ")}`);
   if (secondaryRate < 0 || secondaryRate > MAX_REQUESTS) {
-    throwInvalidRequest(`secondary_rate: expected 0 to ${MAX_REQUESTS} requests`);
+    throwInvalid(`secondary_rate: expected 0 to ${MAX_REQUESTS} requests`);
   }
   if (secondaryRate > 0 && !groupBy.startsWith("entity")) {
-    throwInvalidRequest("secondary rate is only valid when using entity-based grouping");
+    throwInvalid("secondary rate is only valid when using entity-based grouping");
   }
   return { ...(groupBy !== "ip" && { groupBy }), ...(secondaryRate > 0 && { secondaryRate }) };
 }
@@ -225,9 +224,9 @@ function placeOf(
 ): Pick<RateLimit, "mount" | "below" | "role" | "isOfNamespace"> {
   const path = withoutSlashes(given);
   const found = path === "" ? undefined : findMount(`${path}/`);
-  if (path !== "" && !found) throwInvalidRequest(`invalid mount path ${JSON.stringify(`${path}/`)}`);
+  if (path !== "" && !found) throwInvalid(`invalid mount path ${JSON.stringify(`${path}/`)}`);
   if (found && !("entry" in found)) {
-    if (role !== "") throwInvalidRequest("role: a role-based quota requires path to be an auth mount");
+    if (role !== "") throwInvalid("role: a role-based quota requires path to be an auth mount");
     return { mount: found.namespacePath, below: "", isOfNamespace: true };
   }
   const mount = found ? pathFromRoot(found.entry) : "";
@@ -239,20 +238,20 @@ function placeOf(
 
 function requireRoles({ mount, below }: Pick<RateLimit, "mount" | "below">, found?: LimitedMount): void {
   if (below !== "")
-    throwInvalidRequest(
+    throwInvalid(
       "Quotas cannot contain both a path suffix and a role. If a role is provided, path must be a valid auth mount with a concept of roles",
     );
   const name = `Mount path ${JSON.stringify(mount)}`;
   if (!found?.entry.path.startsWith("auth/"))
-    throwInvalidRequest(
+    throwInvalid(
       `${name} is not a valid auth method and therefore unsuitable for use with role-based quotas`,
     );
   if (!found?.engine.paths.some(({ loginRole }) => loginRole))
-    throwInvalidRequest(`${name} does not support use with role-based quotas`);
+    throwInvalid(`${name} does not support use with role-based quotas`);
 }
 
 function inRange(field: string, value = 0): number {
-  if (value < 0 || value > MAX_SECONDS) throwInvalidRequest(`${field}: expected 0 to ${MAX_SECONDS} seconds`);
+  if (value < 0 || value > MAX_SECONDS) throwInvalid(`${field}: expected 0 to ${MAX_SECONDS} seconds`);
   return value;
 }
 

@@ -1,6 +1,6 @@
 // Rate limits for clients. If several limits match a request, only the most specific one applies. Each node
 // counts the requests that it serves.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { clusterKey } from "#storage/key-areas.ts";
@@ -194,9 +194,7 @@ export function recoverLimits(snapshot: Transaction, live: Transaction, entry: M
     (limit) => limit.mount !== mount,
   );
   if (others.length + old.length > MAX_LIMITS)
-    throwInvalidRequest(
-      `the mount's rate limit quotas would exceed the limit of ${MAX_LIMITS}: delete some first`,
-    );
+    throwInvalid(`the mount's rate limit quotas would exceed the limit of ${MAX_LIMITS}: delete some first`);
   const taken = new Set(others.map(({ name }) => name));
   const recovered = old.map((limit) => {
     let { name } = limit;

@@ -1,5 +1,5 @@
 // The parameters of sys/init, checked against the kind of seal. Pure.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { countProblem } from "./seal-records.ts";
 
 /** Number of shares of the unseal key (Shamir) or of the recovery key (auto-unseal). */
@@ -33,26 +33,25 @@ export function initRequest(
     ? ["secret_shares", "secret_threshold", "pgp_keys"]
     : ["recovery_shares", "recovery_threshold", "recovery_pgp_keys", "recovery_unseals"];
   const given = wrong.filter((name) => isGiven(fields[name]));
-  if (given.length > 0)
-    throwInvalidRequest(`parameters ${given.join(",")} not applicable to seal type ${type}`);
+  if (given.length > 0) throwInvalid(`parameters ${given.join(",")} not applicable to seal type ${type}`);
   const shares = (unsealsItself ? fields.recovery_shares : fields.secret_shares) ?? 0;
   const threshold = (unsealsItself ? fields.recovery_threshold : fields.secret_threshold) ?? 0;
   const pgpKeys = (unsealsItself ? fields.recovery_pgp_keys : fields.pgp_keys) ?? [];
   if (!unsealsItself || shares !== 0 || threshold !== 0) checkCounts(shares, threshold);
   if (pgpKeys.length > 0 && pgpKeys.length !== shares) {
-    throwInvalidRequest(
+    throwInvalid(
       "invalid seal configuration: count mismatch between number of provided PGP keys and number of shares",
     );
   }
   const recoveryUnseals = fields.recovery_unseals ?? false;
   if (recoveryUnseals && shares === 0)
-    throwInvalidRequest("recovery_unseals requires recovery keys, but recovery_shares is 0");
+    throwInvalid("recovery_unseals requires recovery keys, but recovery_shares is 0");
   return { shares, threshold, pgpKeys, rootTokenPgpKey: fields.root_token_pgp_key ?? "", recoveryUnseals };
 }
 
 function checkCounts(shares: number, threshold: number): void {
   const problem = countProblem(shares, threshold);
-  if (problem !== undefined) throwInvalidRequest(`invalid seal configuration: ${problem}`);
+  if (problem !== undefined) throwInvalid(`invalid seal configuration: ${problem}`);
 }
 
 /** Clients send 0 and empty lists for absent parameters. */

@@ -2,7 +2,7 @@
 // cluster when the seal is lost. Without it, they only authorize operations.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import type { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { withShamirSeal } from "#seals/shamir-seal.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { KvReader, Write } from "#storage/kv-store.ts";
@@ -38,9 +38,7 @@ export async function renewedRecoveryCopy(
 export async function openRecoveryCopy(store: KvReader, recoveryKey: Secret): Promise<Secret | undefined> {
   const stored = store.get(RECOVERY_COPY_KEY);
   if (!stored) {
-    throwInvalidRequest(
-      "recovery keys cannot unseal this cluster: it was initialized without recovery_unseals",
-    );
+    throwInvalid("recovery keys cannot unseal this cluster: it was initialized without recovery_unseals");
   }
   const outcome = await withShamirSeal(recoveryKey.reveal(), (seal) => seal.unwrap(stored.value, "root-key"));
   return outcome.kind === "unwrapped" ? outcome.secret : undefined;

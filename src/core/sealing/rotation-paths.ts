@@ -2,7 +2,7 @@
 import { formatDuration } from "#lib/base/duration.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { boolean, integer, seconds } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -92,10 +92,10 @@ function configure(dependencies: RotationDependencies, call: SystemWriteCall<typ
   const before = configOf(dependencies.cache);
   const { enabled, max_operations, interval } = call.fields;
   if (max_operations !== undefined && (max_operations < MIN_OPERATIONS || max_operations > MAX_OPERATIONS)) {
-    throwInvalidRequest(`max_operations must be in the range [${MIN_OPERATIONS},${MAX_OPERATIONS}]`);
+    throwInvalid(`max_operations must be in the range [${MIN_OPERATIONS},${MAX_OPERATIONS}]`);
   }
   if (interval !== undefined && interval !== 0 && interval < MIN_INTERVAL_SECONDS) {
-    throwInvalidRequest("interval must be greater or equal to 24h0m0s");
+    throwInvalid("interval must be greater or equal to 24h0m0s");
   }
   call.transaction.write(rotationRecord, ROTATION_KEY, {
     enabled: enabled ?? before.enabled,

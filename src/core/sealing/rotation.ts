@@ -2,7 +2,7 @@
 // request, by age, and before so many records that random nonces might repeat (NIST SP 800-38D §8.3: 2^32).
 import { MAX_TERMS } from "#core/barrier/key-memory.ts";
 import { KEYRING_KEY, Keyring } from "#core/barrier/keyring.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
@@ -52,7 +52,7 @@ export function rotateAtWill(transaction: Transaction): void {
   const { length: count } = keyring.terms;
   keyring.wipe();
   if (count >= MAX_WANTED_TERMS)
-    throwInvalidRequest(
+    throwInvalid(
       `the keyring has ${count} keys: its remaining slots are reserved for keys that reach the ` +
         "encryption limit",
     );

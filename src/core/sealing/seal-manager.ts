@@ -6,7 +6,7 @@ import type { KeyMemory } from "#core/barrier/key-memory.ts";
 import { KEYRING_KEY } from "#core/barrier/keyring.ts";
 import { DamagedRecordError } from "#core/barrier/sealed-record.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { decodeKeyBytes, decodeKeyText } from "#seals/key-text.ts";
 import type { Seal } from "#seals/seal.ts";
@@ -127,7 +127,7 @@ export class SealManager {
     await this.#sealing;
     const { epoch } = this;
     const config = this.config() ?? this.#pendingJoin?.config;
-    if (!config) throwInvalidRequest("Vault is not initialized");
+    if (!config) throwInvalid("Vault is not initialized");
     if (!this.isSealed) {
       // No more keys are needed, but an invalid one is still reported.
       decodeKeyBytes(keyText).fill(0);
@@ -135,7 +135,7 @@ export class SealManager {
     }
     if (use !== "recover") this.#requireMode(config, use === "migrate");
     if (config.threshold < 1) {
-      throwInvalidRequest(
+      throwInvalid(
         `this node is unsealed automatically by its ${config.type} seal: it does not accept unseal keys`,
       );
     }
@@ -161,10 +161,10 @@ export class SealManager {
     // Others may have completed the migration: the last node's keys are still entered with `migrate`.
     if (isForMigration && migration.hasPreviousSeal) return;
     if (migration.isUnknown(config))
-      throwInvalidRequest(
+      throwInvalid(
         `the cluster has moved to a ${config.type} seal, which this node's configuration lacks: add its block, and restart the node`,
       );
-    throwInvalidRequest(
+    throwInvalid(
       isDue
         ? "'migrate' parameter must be set true in JSON body when in seal migration mode"
         : "can't perform a seal migration, no migration seal found",
@@ -193,7 +193,7 @@ export class SealManager {
   }
 
   reset(): void {
-    if (!this.isSealed) throwInvalidRequest("vault is unsealed");
+    if (!this.isSealed) throwInvalid("vault is unsealed");
     this.#progress.reset();
   }
 

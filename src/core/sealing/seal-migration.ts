@@ -2,7 +2,7 @@
 // new seal in its configuration, which unseals it. The stored records change in one proposal, once such a
 // node leads. So nodes can be restarted one by one, and nothing changes before that proposal.
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { Seal } from "#seals/seal.ts";
 import { mayOpen } from "#seals/sealed-copies.ts";
 import { joinShares, SHAMIR, withShamirSeal } from "#seals/shamir-seal.ts";
@@ -101,7 +101,7 @@ export class SealMigration {
   recover(shares: readonly Secret[], config: SealConfig): Promise<Secret> {
     return this.#withKey(shares, async (key, stored) => {
       if (config.type === SHAMIR.type)
-        throwInvalidRequest(
+        throwInvalid(
           "this cluster has unseal keys, not recovery keys: enter them without the recovery option",
         );
       const { store, logger } = this.#options;
@@ -172,14 +172,14 @@ export class SealMigration {
     }
     const { previousSeal, store } = this.#options;
     if (!previousSeal || !mayOpen(previousSeal, blob)) {
-      throwInvalidRequest(
+      throwInvalid(
         `the root key is encrypted by a ${config.type} seal: keep its block in the configuration, with disabled = true`,
       );
     }
     const outcome = await previousSeal.unwrap(blob, "root-key");
     if (outcome.kind === "unreachable") throw unusable(previousSeal, outcome.reason);
     if (outcome.kind !== "unwrapped")
-      throwInvalidRequest(`the disabled seal cannot decrypt the root key: ${describeUnwrapFailure(outcome)}`);
+      throwInvalid(`the disabled seal cannot decrypt the root key: ${describeUnwrapFailure(outcome)}`);
     if (withStoredKeyring(store, outcome.secret, (barrier) => isRecoveryKey(store, barrier, key))) {
       return outcome.secret;
     }

@@ -1,7 +1,7 @@
 // sys/init, sys/seal-status, sys/unseal and sys/seal: bare bodies, served by sealed nodes, too.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -101,7 +101,7 @@ async function unseal(node: NodePort, call: SystemReadCall<typeof UNSEAL>): Prom
   else if (key) await node.submitKey(key, recovery ? "recover" : migrate ? "migrate" : "unseal");
   else {
     const message = "'key' must be specified in request body as JSON, or 'reset' set to true";
-    throwInvalidRequest(message);
+    throwInvalid(message);
   }
   return bare(redacted(await sealStatus(node), call.request));
 }

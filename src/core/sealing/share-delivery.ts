@@ -2,7 +2,7 @@
 // the share's hexadecimal text, as in Vault, so the decrypted text can be entered as it is.
 import { encodeBase64, encodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { PgpKey, PgpKeyError } from "#lib/crypto/pgp-key.ts";
 import { encodeShares, type ShareTexts } from "#seals/shares.ts";
 
@@ -15,7 +15,7 @@ export async function readPgpKey(text: string): Promise<PgpKey> {
     return await PgpKey.parse(text);
   } catch (error) {
     if (!(error instanceof PgpKeyError)) throw error;
-    throwInvalidRequest(`error parsing PGP key: ${error.message}`);
+    throwInvalid(`error parsing PGP key: ${error.message}`);
   }
 }
 

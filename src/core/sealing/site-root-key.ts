@@ -7,7 +7,7 @@ import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Seal, UnwrapOutcome } from "#seals/seal.ts";
@@ -178,8 +178,7 @@ export function siteRootKeyPath(store: Pick<KvReader, "get">): AnyPath<unknown> 
       update: systemWrites(({ transaction, fields }) => {
         const copy = decodeBase64(fields.copy ?? "");
         const isCopy = copy && copy.length <= MAX_COPY_BYTES && copiesIn(copy).length > 0;
-        if (!fields.site || !isCopy)
-          throwInvalidRequest("site and copy: expected a site and its wrapped root key");
+        if (!fields.site || !isCopy) throwInvalid("site and copy: expected a site and its wrapped root key");
         writeSiteRootKey(transaction, store, { site: fields.site, copy, version: fields.version ?? 0 });
         return { data: {} };
       }),
@@ -193,8 +192,7 @@ export function writeSiteRootKey(
   store: Pick<KvReader, "get">,
   { site, copy, version }: SiteRootKey,
 ): void {
-  if (store.get(ROOT_KEY_KEY)?.version !== version)
-    throwInvalidRequest("the root key was changed in the meantime");
+  if (store.get(ROOT_KEY_KEY)?.version !== version) throwInvalid("the root key was changed in the meantime");
   transaction.require(ROOT_KEY_KEY, version);
   transaction.putPlain(SITE_ROOT_KEYS + site, copy);
 }

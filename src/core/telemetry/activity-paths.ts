@@ -1,7 +1,7 @@
 // sys/internal/counters/activity: the number of distinct clients, in Vault's format.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -44,7 +44,7 @@ async function readMonths({ transaction, fields }: SystemReadCall<typeof FIELDS>
   const endMs = Math.min(nowMs, timeOf("end_time", fields.end_time) ?? nowMs);
   const startMs =
     timeOf("start_time", fields.start_time) ?? Date.parse(`${monthBefore(endMs, MONTHS - 1)}-01T00:00:00Z`);
-  if (startMs > endMs) throwInvalidRequest("start_time is later than end_time");
+  if (startMs > endMs) throwInvalid("start_time is later than end_time");
   const requested: string[] = [];
   for (let back = 0; monthBefore(endMs, back) >= monthOf(startMs) && back < 4 * MONTHS; back++)
     requested.unshift(monthBefore(endMs, back));
@@ -65,9 +65,7 @@ async function readMonths({ transaction, fields }: SystemReadCall<typeof FIELDS>
 function timeOf(name: string, given: string | undefined): number | undefined {
   if (!given) return undefined;
   const ms = /^\d+$/.test(given) ? Number(given) * 1000 : parseRfc3339(given);
-  return (
-    ms ?? throwInvalidRequest(`${name}: expected a time such as 2026-12-01T00:00:00Z, or seconds since 1970`)
-  );
+  return ms ?? throwInvalid(`${name}: expected a time such as 2026-12-01T00:00:00Z, or seconds since 1970`);
 }
 
 class Tally {

@@ -1,6 +1,6 @@
 // sys/loggers: reads and changes the log levels of this node until the next start or SIGHUP.
 import type { LogLevel } from "#lib/base/logger.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { systemPath, systemReads } from "../model/system-path.ts";
@@ -65,14 +65,14 @@ function sorted(loggers: LoggerService): [string, LogLevel][] {
 }
 
 function requireLevel(word: string | undefined): LogLevel {
-  if (word === undefined || word === "") throwInvalidRequest("level is required");
+  if (word === undefined || word === "") throwInvalid("level is required");
   const level = logLevelOf(word);
   if (level === undefined) {
-    throwInvalidRequest(`invalid level provided: unknown log level: ${word}`);
+    throwInvalid(`invalid level provided: unknown log level: ${word}`);
   }
   return level;
 }
 
 function requireKnown(isKnown: boolean, name: string | undefined): void {
-  if (!isKnown) throwInvalidRequest(`logger ${JSON.stringify(name)} not found`);
+  if (!isKnown) throwInvalid(`logger ${JSON.stringify(name)} not found`);
 }

@@ -1,7 +1,7 @@
 // A node's metrics, logs and state, served locally. Every path needs a token, unless a listener allows
 // metrics or in-flight requests without one.
 import type { LogFormat } from "#lib/base/log-line.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -75,7 +75,7 @@ async function monitor(
   const word = fields.log_level ?? "";
   const level = logLevelOf(word);
   // As in Vault, sys/monitor does not accept "notice".
-  if (level === undefined || word.toLowerCase().trim() === "notice") throwInvalidRequest("unknown log level");
+  if (level === undefined || word.toLowerCase().trim() === "notice") throwInvalid("unknown log level");
   const body = await telemetry.monitor(level, requireFormat(fields.log_format));
   return { raw: { contentType: "text/plain; charset=utf-8", body } };
 }
@@ -83,5 +83,5 @@ async function monitor(
 function requireFormat(word: string | undefined): LogFormat {
   if (word === undefined || word === "" || word === "standard") return "standard";
   if (word === "json") return "json";
-  throwInvalidRequest("unknown log format");
+  throwInvalid("unknown log format");
 }

@@ -1,6 +1,6 @@
 // sys/pprof: profiles of this node. Go-only profiles are rejected with a list of the supported ones.
 import { utf8 } from "#lib/base/bytes.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -68,7 +68,7 @@ export function profilePaths(telemetry: TelemetryService): AnyPath<unknown>[] {
         operations: {
           read: systemReads(async ({ fields }) => {
             const requestedSeconds = fields.seconds || defaultSeconds;
-            if (requestedSeconds > MAX_SECONDS) throwInvalidRequest(`seconds must be at most ${MAX_SECONDS}`);
+            if (requestedSeconds > MAX_SECONDS) throwInvalid(`seconds must be at most ${MAX_SECONDS}`);
             const body = await telemetry.profile(kind, requestedSeconds);
             return { raw: { contentType: "application/octet-stream", body } };
           }),

@@ -1,6 +1,6 @@
 // The fields of auth/token/create. Durations are declared as text, so that an error names the field.
 import { describeDurationFault, parseDurationSeconds } from "#lib/base/duration.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { itemsIn, textMap } from "#sdk/logical/fields/collections.ts";
 import { type Field, type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, jsonOf, secretText, text } from "#sdk/logical/fields/scalars.ts";
@@ -90,7 +90,7 @@ export function readNewTokenRequest(fields: FieldValues<typeof CREATE_FIELDS>): 
 function duration(name: string, value: string | undefined): number {
   const seconds = parseDurationSeconds(value ?? "");
   if (typeof seconds === "number") return shortButNotZero(seconds, value);
-  throwInvalidRequest(
+  throwInvalid(
     seconds === "negative" ? `${name} must be positive` : `${name} ${describeDurationFault(seconds)}`,
   );
 }
@@ -107,11 +107,11 @@ function displayName(name: string | undefined): string {
 }
 
 function uses(count = 0): number {
-  if (count < 0) throwInvalidRequest("number of uses cannot be negative");
+  if (count < 0) throwInvalid("number of uses cannot be negative");
   return count;
 }
 
 function tokenType(type = ""): NewTokenRequest["type"] {
   if (type === "" || type === "service" || type === "batch") return type === "" ? undefined : type;
-  throwInvalidRequest("invalid 'token_type' value");
+  throwInvalid("invalid 'token_type' value");
 }

@@ -2,7 +2,7 @@
 import { formatDurationShort } from "#lib/base/duration.ts";
 import { matchesAtEnds } from "#lib/base/glob.ts";
 import { invalidToken, permissionDenied } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import { DEFAULT_POLICY, normalizePolicyNames, ROOT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { IdentityService } from "../model/caller-identity.ts";
@@ -78,7 +78,7 @@ export class TokenCreation {
     const isFromAbove = parent.namespace !== call.request.namespace;
     if (isFromAbove) requirePrivilege(creation, "directly generate a token in a child namespace");
     if (isFromAbove && wanted.policies?.includes(ROOT_POLICY)) {
-      throwInvalidRequest("root tokens may not be created from a parent namespace");
+      throwInvalid("root tokens may not be created from a parent namespace");
     }
     const policies = decidePolicies({
       ...wanted,
@@ -93,8 +93,7 @@ export class TokenCreation {
     const entityId = this.#entityOf(creation);
     const limit = entityId === "" ? {} : identityLimitOf(creation, type);
     const outdated = limit.identityLimit ? this.#options.outdatedMembers() : [];
-    if (outdated.length > 0)
-      throwInvalidRequest(`limit_identity_policies: upgrade ${outdated.join(", ")} first`);
+    if (outdated.length > 0) throwInvalid(`limit_identity_policies: upgrade ${outdated.join(", ")} first`);
     this.#mint(call, { ...spec, entityId, ...limit });
     return undefined;
   }
@@ -133,7 +132,7 @@ export class TokenCreation {
     const name = call.fields.role_name;
     if (name === undefined) return undefined;
     const role = this.#options.roles.find(call.transaction, call.request.namespace, name);
-    if (!role) throwInvalidRequest(`unknown role ${name}`);
+    if (!role) throwInvalid(`unknown role ${name}`);
     return role;
   }
 
@@ -193,8 +192,7 @@ export class TokenCreation {
     const { wanted, parent } = creation;
     const isEnding = wanted.ttlSeconds > 0 || terms.periodSeconds > 0 || terms.explicitMaxTtlSeconds > 0;
     if (isEnding) return this.#ttl(creation, terms, wanted.ttlSeconds || terms.explicitMaxTtlSeconds);
-    if (parent.expiresAtMs > 0)
-      throwInvalidRequest("expiring root tokens cannot create non-expiring root tokens");
+    if (parent.expiresAtMs > 0) throwInvalid("expiring root tokens cannot create non-expiring root tokens");
     return 0;
   }
 
@@ -207,7 +205,7 @@ export class TokenCreation {
       periodSeconds: terms.periodSeconds,
       explicitMaxSeconds: terms.explicitMaxTtlSeconds,
     });
-    if (ttl.kind === "past-max") throwInvalidRequest("the remaining TTL is less than a second");
+    if (ttl.kind === "past-max") throwInvalid("the remaining TTL is less than a second");
     warnings.push(...ttl.warnings);
     return ttl.seconds;
   }
@@ -223,8 +221,8 @@ interface Terms {
 
 function requireParent(parent: TokenEntry | undefined): TokenEntry {
   if (!parent) throw permissionDenied("no token");
-  if (parent.type === "batch") throwInvalidRequest("batch tokens cannot create more tokens");
-  if (parent.usesLeft > 0) throwInvalidRequest("restricted use token cannot generate child tokens");
+  if (parent.type === "batch") throwInvalid("batch tokens cannot create more tokens");
+  if (parent.usesLeft > 0) throwInvalid("restricted use token cannot generate child tokens");
   return parent;
 }
 
@@ -236,8 +234,7 @@ function identityLimitOf(
   const listed = wanted.policies ?? [];
   const identityLimit = wanted.limitsIdentity ? inheritedPolicies(parent, listed) : parent.identityLimit;
   if (!identityLimit) return {};
-  if (type === "batch")
-    throwInvalidRequest('batch tokens cannot have "limit_identity_policies" set or inherit it');
+  if (type === "batch") throwInvalid('batch tokens cannot have "limit_identity_policies" set or inherit it');
   return { identityLimit };
 }
 
@@ -258,19 +255,19 @@ function boundCidrs({ parent, role }: Creation): readonly string[] {
 }
 
 function requirePrivilege({ isSudo }: Creation, what: string): void {
-  if (!isSudo) throwInvalidRequest(`root or sudo privileges required to ${what}`);
+  if (!isSudo) throwInvalid(`root or sudo privileges required to ${what}`);
 }
 
 function requireValidId(id: string | undefined): void {
   const problem = id === undefined ? undefined : customIdProblem(id);
-  if (problem !== undefined) throwInvalidRequest(problem);
+  if (problem !== undefined) throwInvalid(problem);
 }
 
 function requireEntityAlias({ entityAlias }: NewTokenRequest, role: TokenRole | undefined): void {
   if (entityAlias === undefined) return;
-  if (!role) throwInvalidRequest("'entity_alias' is only allowed in combination with token role");
+  if (!role) throwInvalid("'entity_alias' is only allowed in combination with token role");
   const isAllowed = role.allowedEntityAliases?.some((glob) => matchesAtEnds(glob, entityAlias.toLowerCase()));
-  if (!isAllowed) throwInvalidRequest("invalid 'entity_alias' value");
+  if (!isAllowed) throwInvalid("invalid 'entity_alias' value");
 }
 
 function typeOf(wanted: NewTokenRequest, role: TokenRole | undefined): "service" | "batch" {
@@ -279,11 +276,11 @@ function typeOf(wanted: NewTokenRequest, role: TokenRole | undefined): "service"
 }
 
 function requireBatchable(wanted: Terms & { numUses: number; isRoot?: boolean }): void {
-  const rejectField = (field: string) => throwInvalidRequest(`batch tokens cannot have "${field}" set`);
+  const rejectField = (field: string) => throwInvalid(`batch tokens cannot have "${field}" set`);
   if (wanted.numUses > 0) rejectField("num_uses");
   if (wanted.periodSeconds > 0) rejectField("period");
   if (wanted.explicitMaxTtlSeconds > 0) rejectField("explicit_max_ttl");
-  if (wanted.isRoot) throwInvalidRequest("batch tokens cannot be root tokens");
+  if (wanted.isRoot) throwInvalid("batch tokens cannot be root tokens");
 }
 
 /** The lower of the request's limit and the role's. */

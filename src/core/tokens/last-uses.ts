@@ -1,5 +1,5 @@
 // When tokens were last used: noted in memory, and written in batches every five minutes.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { jsonOf } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -106,7 +106,7 @@ export const lastUsesPath: AnyPath<unknown> = systemPath(FIELDS, {
       const isObject = typeof uses === "object" && uses !== null && !Array.isArray(uses);
       const isValid = isObject && Object.values(uses).every((atMs) => Number.isSafeInteger(atMs));
       if (!isValid || Object.keys(uses).length > MAX_WRITTEN)
-        throwInvalidRequest("uses: expected an object of times by token name");
+        throwInvalid("uses: expected an object of times by token name");
       writeLastUses(transaction, uses as NotedUses);
       return { data: {} };
     }),

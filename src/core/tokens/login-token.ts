@@ -1,7 +1,7 @@
 // The token for a successful login: what the auth method grants, within the limits of its mount.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { isWithin, parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import type { AuthGrant, TokenSettings } from "#sdk/logical/grants.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
@@ -59,7 +59,7 @@ const COUNTED_USES =
 
 function policiesOf({ policies, noDefaultPolicy }: TokenSettings): GrantablePolicyNames {
   const names = normalizePolicyNames(noDefaultPolicy ? policies : [...policies, DEFAULT_POLICY]);
-  if (holdsRoot(names)) throwInvalidRequest("auth methods cannot create root tokens");
+  if (holdsRoot(names)) throwInvalid("auth methods cannot create root tokens");
   return rejectRoot(names);
 }
 
@@ -85,7 +85,7 @@ function ttlOf(
     periodSeconds: settings.periodSeconds,
     explicitMaxSeconds: settings.explicitMaxTtlSeconds,
   });
-  if (ttl.kind === "past-max") throwInvalidRequest("the granted TTL is less than a second");
+  if (ttl.kind === "past-max") throwInvalid("the granted TTL is less than a second");
   return ttl;
 }
 

@@ -1,6 +1,6 @@
 // auth/token/renew, renew-self and renew-accessor.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { type SystemWriteCall, systemPath, systemWrites } from "../model/system-path.ts";
@@ -42,7 +42,7 @@ export function renewPaths(options: RenewPathOptions): AnyPath<unknown>[] {
 
 function renewById(options: RenewPathOptions, call: RenewById): Promise<undefined> {
   const id = call.fields.token;
-  if (!id) throwInvalidRequest("missing token ID");
+  if (!id) throwInvalid("missing token ID");
   return renew(options, call, id, options.finder.byId(call.transaction, id, call.request));
 }
 
@@ -67,7 +67,7 @@ async function renew(
   id: string,
   entry: TokenEntry | undefined,
 ): Promise<undefined> {
-  if (!entry) throwInvalidRequest("token not found");
+  if (!entry) throwInvalid("token not found");
   const incrementSeconds = call.fields.increment ?? 0;
   const renewed = await renewal.renew(call as SystemWriteCall, { entry, id, incrementSeconds });
   if (renewed) call.mint(renewed);

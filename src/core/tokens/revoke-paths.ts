@@ -1,7 +1,7 @@
 // auth/token/revoke, revoke-self, revoke-orphan and revoke-accessor. Once committed, the token is unusable.
 // The response waits up to a minute for its descendants; after that, revocation continues in the background.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
@@ -87,7 +87,7 @@ class RevokeHandlers {
     const entry = this.#find(call, call.fields.token);
     // Orphaning the children of an invalid token would make them valid again. Its last use may be this one.
     if (!entry || !this.#options.finder.isValid({ ...entry, isLastUse: false }, call.nowMs))
-      throwInvalidRequest("token to revoke not found");
+      throwInvalid("token to revoke not found");
     await this.#revoke(call, entry, "orphans");
   }
 
@@ -107,8 +107,8 @@ class RevokeHandlers {
   }
 
   #find(call: SystemAccess & { request: Request }, id: string | undefined): TokenEntry | undefined {
-    if (!id) throwInvalidRequest("missing token ID");
-    if (isBatchId(id)) throwInvalidRequest("batch tokens cannot be revoked");
+    if (!id) throwInvalid("missing token ID");
+    if (isBatchId(id)) throwInvalid("batch tokens cannot be revoked");
     return this.#options.finder.storedById(call.transaction, id, call.request);
   }
 

@@ -3,7 +3,7 @@
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { encodeBase64Url, utf8 } from "#lib/base/bytes.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { hmacSha256 } from "#lib/crypto/sha256.ts";
 import type { GrantablePolicyNames } from "#sdk/logical/policy-names.ts";
@@ -131,8 +131,7 @@ function issueServiceToken(
   const id = spec.id ?? newServiceTokenId();
   const name = idHasher.nameOf(utf8(id));
   if (spec.id === undefined) transaction.require(tokenKey(name), 0);
-  else if (records.byName(transaction, name))
-    throwInvalidRequest("cannot create a token with a duplicate ID");
+  else if (records.byName(transaction, name)) throwInvalid("cannot create a token with a duplicate ID");
   const entry: TokenEntry = {
     ...entryOf(spec, transaction.nowMs, revocationStamp),
     name,
@@ -172,7 +171,7 @@ export class TokenIssuer {
     const id = encodeBatchToken(this.#barrier, entry);
     if (id.length > MAX_TOKEN_BYTES) {
       const reason = `batch token would be longer than ${MAX_TOKEN_BYTES} bytes: use fewer policies or less metadata`;
-      throwInvalidRequest(reason);
+      throwInvalid(reason);
     }
     return mintedToken(entry, id, spec);
   }

@@ -1,6 +1,6 @@
 // Tokens as leases. A lease ID is the token's creation path plus its stored name; a non-expiring token has no
 // lease. Only operators search by path, so there is no index: a prefix operation scans all tokens.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Lease, LeaseSource, RevokedRange, Wait } from "../model/lease.ts";
 import type { JobService } from "../model/services.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
@@ -51,9 +51,7 @@ export class TokenLeases implements LeaseSource {
   }
 
   renew(_call: SystemWriteCall, { renewable }: Lease): never {
-    throwInvalidRequest(
-      renewable ? "tokens cannot be renewed through this endpoint" : "lease is not renewable",
-    );
+    throwInvalid(renewable ? "tokens cannot be renewed through this endpoint" : "lease is not renewable");
   }
 
   async revoke(transaction: Transaction, namespace: string, id: string): Promise<Wait | undefined> {

@@ -1,6 +1,6 @@
 // Decides the policies of a new token from normalized names.
 import { MatchBudget } from "#lib/base/match-budget.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import {
   DEFAULT_POLICY,
   type GrantablePolicyNames,
@@ -34,7 +34,7 @@ export function decidePolicies(given: PolicyRequest): GrantablePolicyNames | Roo
   if (!wanted.includes(ROOT_POLICY))
     return rejectRoot(request.noDefaultPolicy ? withoutDefault(wanted) : wanted);
   if (!request.parent.includes(ROOT_POLICY)) {
-    throwInvalidRequest("root tokens may not be created without parent token being root");
+    throwInvalid("root tokens may not be created without parent token being root");
   }
   return ROOT_ONLY;
 }
@@ -56,7 +56,7 @@ function hasAllowed(role: TokenRole): boolean {
 function byParent({ requested, parent, isSudo, noDefaultPolicy }: PolicyRequest): PolicyNames {
   if (!requested) return names(parent, false);
   if (escalatingPolicies(requested, { policies: parent, isSudo }).length > 0) {
-    throwInvalidRequest("child policies must be subset of parent");
+    throwInvalid("child policies must be subset of parent");
   }
   return names(requested, !noDefaultPolicy && (isSudo || parent.includes(DEFAULT_POLICY)));
 }
@@ -73,8 +73,7 @@ function byRole(request: PolicyRequest, role: TokenRole): PolicyNames {
   );
   if (isAllowed) requireAllowed(role, wanted, names(role.allowedPolicies, wantsDefault));
   const rejected = wanted.find((name) => isDisallowed(role, name, budget));
-  if (rejected !== undefined)
-    throwInvalidRequest(`token policy ${quoted(rejected)} is disallowed by this role`);
+  if (rejected !== undefined) throwInvalid(`token policy ${quoted(rejected)} is disallowed by this role`);
   return wanted;
 }
 
@@ -85,7 +84,7 @@ function requireAllowed(role: TokenRole, wanted: PolicyNames, allowed: PolicyNam
     wanted.every((name) => allowed.includes(name) || globs.some((glob) => budget.matchesAtEnds(glob, name)))
   )
     return;
-  throwInvalidRequest(
+  throwInvalid(
     `token policies (${list(wanted)}) must be subset of the role's allowed policies (${list(allowed)}) or glob policies (${list(globs)})`,
   );
 }

@@ -1,6 +1,6 @@
 // Renews tokens on the current terms of their role, or of the auth method that issued them.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { oneError, throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { oneError, throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import type { IdentityService } from "../model/caller-identity.ts";
 import type { MintedToken } from "../model/core-response.ts";
@@ -49,9 +49,9 @@ export class TokenRenewal {
   /** @returns undefined: the login would no longer succeed, so the token is not renewed @throws VaultError */
   async renew(call: SystemWriteCall, request: RenewalRequest): Promise<MintedToken | undefined> {
     const { entry } = request;
-    if (entry.type === "batch") throwInvalidRequest("batch tokens cannot be renewed");
-    if (entry.expiresAtMs === 0) throwInvalidRequest("invalid lease ID");
-    if (!entry.renewable) throwInvalidRequest("lease is not renewable");
+    if (entry.type === "batch") throwInvalid("batch tokens cannot be renewed");
+    if (entry.expiresAtMs === 0) throwInvalid("invalid lease ID");
+    if (!entry.renewable) throwInvalid("lease is not renewable");
     const { login } = entry;
     const grant = login && (await this.#renewLogin(call, entry));
     if (login && !grant) return undefined;
@@ -61,7 +61,7 @@ export class TokenRenewal {
       issuedAtMs: entry.createdAtMs,
       requestedSeconds: request.incrementSeconds,
     });
-    if (ttl.kind === "past-max") throwInvalidRequest("past the max TTL, cannot renew");
+    if (ttl.kind === "past-max") throwInvalid("past the max TTL, cannot renew");
     const renewed: TokenEntry = {
       ...entry,
       ...(login && grant?.internal && { login: { ...login, internal: grant.internal } }),

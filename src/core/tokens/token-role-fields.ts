@@ -1,6 +1,6 @@
 // Fields of auth/token/roles/<name>. A write changes the given fields only. Some fields have an older name,
 // which is still accepted and then also shown.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { anyPolicies, textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, givesAnyRight, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
@@ -94,12 +94,11 @@ function policyLists(given: RoleValues): Partial<TokenRole> {
 
 function pathSuffix(suffix: string | undefined): string | undefined {
   if (!suffix || PATH_SUFFIX.test(suffix)) return suffix;
-  throwInvalidRequest("given role path suffix contains invalid characters; must match \\w[\\w-.]+\\w");
+  throwInvalid("given role path suffix contains invalid characters; must match \\w[\\w-.]+\\w");
 }
 
 function lowered(names: readonly string[] | undefined): readonly string[] | undefined {
-  if (names && names.length > MAX_NAMES)
-    throwInvalidRequest(`allowed_entity_aliases: more than ${MAX_NAMES} names`);
+  if (names && names.length > MAX_NAMES) throwInvalid(`allowed_entity_aliases: more than ${MAX_NAMES} names`);
   return names && [...new Set(names.map((name) => name.toLowerCase()))].sort();
 }
 
@@ -109,14 +108,14 @@ function cidrs(field: string, given: readonly string[] | undefined): readonly st
 
 function uses(count: number | undefined): number | undefined {
   if (count !== undefined && count < 0)
-    throwInvalidRequest("error parsing role fields: 'token_num_uses' cannot be negative");
+    throwInvalid("error parsing role fields: 'token_num_uses' cannot be negative");
   return count;
 }
 
 function tokenType(given: string | undefined): TokenRole["type"] | undefined {
   if (given === undefined) return undefined;
   const type = TYPES.find((known) => known === given);
-  if (!type) throwInvalidRequest("invalid 'token_type' value");
+  if (!type) throwInvalid("invalid 'token_type' value");
   return type;
 }
 
@@ -124,7 +123,7 @@ function tokenType(given: string | undefined): TokenRole["type"] | undefined {
 function requireBatchable(role: TokenRole): void {
   if (role.type !== "batch") return;
   const rejectRole = (what: string) =>
-    throwInvalidRequest(`'token_type' cannot be 'batch' when role is set to generate ${what}`);
+    throwInvalid(`'token_type' cannot be 'batch' when role is set to generate ${what}`);
   if (role.periodSeconds > 0) rejectRole("periodic tokens");
   if (role.renewable && role.orphan) rejectRole("renewable tokens");
   if (!role.orphan) rejectRole("non-orphan tokens");

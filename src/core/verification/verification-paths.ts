@@ -2,7 +2,7 @@
 import { type CheckStatus, groupOf } from "#lib/base/check.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { jsonOf, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -58,8 +58,7 @@ export function verificationPaths(
       operations: {
         update: systemWrites(({ transaction, fields }) => {
           const { id, node = "", report } = fields;
-          if (typeof report !== "object" || report === null)
-            throwInvalidRequest("report: expected an object");
+          if (typeof report !== "object" || report === null) throwInvalid("report: expected an object");
           const last = transaction.read(verificationRecord, VERIFICATION_KEY);
           // Another check has begun meanwhile.
           if (last === undefined || last.id !== id) return { data: {} };

@@ -4,7 +4,7 @@ import { decodeBase64, encodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { encodeJson } from "#lib/base/json/json-text.ts";
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { cubbyholeRecord } from "#sdk/framework/cubbyhole-record.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -67,7 +67,7 @@ export class ResponseWrapping {
     if (isEmpty) return result;
     if (!(body instanceof Uint8Array)) {
       endStream(result);
-      throwInvalidRequest("this response is a stream and cannot be wrapped");
+      throwInvalid("this response is a stream and cannot be wrapped");
     }
     const requested = result.response?.wrap;
     const ttlSeconds = Math.min(
@@ -131,7 +131,7 @@ export class ResponseWrapping {
     const get = (name: string) => transaction.read(cubbyholeRecord, prefix + name)?.parse();
     const result = get(RESPONSE) as { response: string } | undefined;
     const details = get(DETAILS) as unknown as Details | undefined;
-    if (!result || !details) throwInvalidRequest("no information found; wrapping token may have been used");
+    if (!result || !details) throwInvalid("no information found; wrapping token may have been used");
     const { status, contentType, wrappedAccessor } = details;
     const { response } = result;
     const body = contentType === JSON_TYPE ? new TextEncoder().encode(response) : decodeBase64(response);

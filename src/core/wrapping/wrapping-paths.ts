@@ -1,7 +1,7 @@
 // sys/wrapping: wraps data of the caller, and unwraps, rewraps and looks up wrapping tokens.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { objectOf } from "#sdk/framework/json/body-object.ts";
 import { secretText } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -79,8 +79,7 @@ export function wrappingPaths(options: WrappingPathOptions): AnyPath<unknown>[] 
 }
 
 function wrapOwn({ request }: SystemWriteCall): Response {
-  if (request.wrapTtlSeconds === undefined)
-    throwInvalidRequest("endpoint requires response wrapping to be used");
+  if (request.wrapTtlSeconds === undefined) throwInvalid("endpoint requires response wrapping to be used");
   return { rawData: objectOf(request.parameters) };
 }
 
@@ -124,7 +123,7 @@ class WrappingHandlers {
     const { jwt, tokens } = this.#options;
     const id = given.split(".").length === 3 ? await jwt.idOf(transaction, given) : given;
     const entry = id === undefined ? undefined : tokens.find(transaction, { id, caller: call.token });
-    if (!entry) throwInvalidRequest("wrapping token is not valid or does not exist");
+    if (!entry) throwInvalid("wrapping token is not valid or does not exist");
     requireNamespaceUnlocked(transaction, entry.namespacePath);
     return entry;
   }

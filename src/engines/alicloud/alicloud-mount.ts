@@ -11,7 +11,7 @@ import { CloudAccount } from "#integrations/clouds/cloud-account.ts";
 import { responseObject } from "#integrations/clouds/metadata-service.ts";
 import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import {
   describeRotation,
   NO_ROTATION,
@@ -68,8 +68,7 @@ export class AliCloudMount {
   clients({ cachedStorage, credentials, signal }: Views): AliCloudClients {
     const config = readConfig(cachedStorage);
     const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
-    if (!config || !current)
-      throwInvalidRequest("unable to create secret because no credentials are configured");
+    if (!config || !current) throwInvalid("unable to create secret because no credentials are configured");
     const ram = { ...RAM, url: config.ramEndpoint || RAM.url };
     const sts = { ...STS, url: config.stsEndpoint || STS.url };
     const client =
@@ -175,7 +174,7 @@ export function readConfig(cachedStorage: ReadStorageView): ConfigRecord | undef
 
 function endpointOf(name: string, given: string): string {
   if (given === "" || isWebAddress(given)) return given;
-  throwInvalidRequest(`${name} must begin with https:// or http://`);
+  throwInvalid(`${name} must begin with https:// or http://`);
 }
 
 export const configPath = definePath<AliCloudMount>()(fields, {
@@ -216,8 +215,8 @@ function saveConfig(
   const config = configSettings.after(before, sent);
   const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
   const { access_key: id = current?.id ?? "", secret_key: secret } = sent;
-  if (id === "") throwInvalidRequest("access_key is required");
-  if (!secret && id !== current?.id) throwInvalidRequest("secret_key is required");
+  if (id === "") throwInvalid("access_key is required");
+  if (!secret && id !== current?.id) throwInvalid("secret_key is required");
   cachedStorage.write(configRecord, CONFIG, {
     ...config,
     rotation: withRotationFields(before.rotation, sent),

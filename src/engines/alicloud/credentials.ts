@@ -5,7 +5,7 @@ import type { UserKeys } from "#integrations/clouds/access-keys/key-rotation.ts"
 import { userKeysBy } from "#integrations/clouds/access-keys/user-keys.ts";
 import { explained } from "#integrations/clouds/rejected-call.ts";
 import { ServiceRejection } from "#integrations/clouds/service-call.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import {
   type AliCloudClients,
   type AliCloudMount,
@@ -23,10 +23,7 @@ export const rootCredential = rootKeyCredential<AliCloudMount>(
       clients.sts({ action: "GetCallerIdentity", isRepeatable: true }),
     );
     const name = /^acs:ram::\d+:user\/(.+)$/.exec(String(caller.Arn))?.[1];
-    return userKeys(
-      clients,
-      name ?? throwInvalidRequest("the access key in config does not belong to a RAM user"),
-    );
+    return userKeys(clients, name ?? throwInvalid("the access key in config does not belong to a RAM user"));
   },
   (cachedStorage) => {
     const config = readConfig(cachedStorage);

@@ -1,7 +1,7 @@
 // alicloud/role/:name
 import { utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
@@ -58,14 +58,14 @@ function saveRole(_mount: AliCloudMount, { cachedStorage, fields: sent }: WriteC
   const role = roleSettings.after(storedRoles.find(cachedStorage, name) ?? roleSettings.first, sent);
   const { roleArn, inlinePolicies, managedPolicies, ttlSeconds, maxTtlSeconds } = role;
   if (roleArn && !/^acs:ram::\d+:role\/.+$/.test(roleArn))
-    throwInvalidRequest("role_arn: expected acs:ram::ACCOUNT:role/NAME");
+    throwInvalid("role_arn: expected acs:ram::ACCOUNT:role/NAME");
   if (roleArn && inlinePolicies.length > 0)
-    throwInvalidRequest("inline_policies must be blank when an arn is present");
+    throwInvalid("inline_policies must be blank when an arn is present");
   if (roleArn && managedPolicies.length > 0)
-    throwInvalidRequest("remote_policies must be blank when an arn is present");
+    throwInvalid("remote_policies must be blank when an arn is present");
   if (!roleArn && inlinePolicies.length + managedPolicies.length === 0)
-    throwInvalidRequest("must include an arn, or at least one of inline_policies or remote_policies");
-  if (maxTtlSeconds > 0 && ttlSeconds > maxTtlSeconds) throwInvalidRequest("ttl exceeds max_ttl");
+    throwInvalid("must include an arn, or at least one of inline_policies or remote_policies");
+  if (maxTtlSeconds > 0 && ttlSeconds > maxTtlSeconds) throwInvalid("ttl exceeds max_ttl");
   storedRoles.write(cachedStorage, name, role);
 }
 
@@ -75,12 +75,12 @@ function documentsIn(sent: unknown): JsonObject[] {
     try {
       documents = sent === "" ? [] : JSON.parse(sent);
     } catch {
-      throwInvalidRequest("inline_policies: expected JSON");
+      throwInvalid("inline_policies: expected JSON");
     }
   }
   const isObject = (one: unknown) => typeof one === "object" && one !== null && !Array.isArray(one);
   if (Array.isArray(documents) && documents.every(isObject)) return JSON.parse(JSON.stringify(documents));
-  return throwInvalidRequest("inline_policies: expected a list of policy documents");
+  return throwInvalid("inline_policies: expected a list of policy documents");
 }
 
 /** Terraform identifies a document by its hash. */
@@ -94,12 +94,8 @@ function policyIn(text: string): ManagedPolicy {
     text.split(",").map((word) => word.split(/:(.*)/s).map((side) => side.trim())),
   );
   if (!words.name)
-    throwInvalidRequest(
-      "remote_policies: policy name is required, as in name:AliyunOSSReadOnlyAccess,type:System",
-    );
+    throwInvalid("remote_policies: policy name is required, as in name:AliyunOSSReadOnlyAccess,type:System");
   if (!words.type)
-    throwInvalidRequest(
-      "remote_policies: policy type is required, as in name:AliyunOSSReadOnlyAccess,type:System",
-    );
+    throwInvalid("remote_policies: policy type is required, as in name:AliyunOSSReadOnlyAccess,type:System");
   return { name: words.name, type: words.type };
 }

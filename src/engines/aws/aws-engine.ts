@@ -10,7 +10,7 @@ import { owners, STATIC, staticRoles } from "#integrations/clouds/access-keys/st
 import { userKeys } from "#integrations/clouds/aws-user-keys.ts";
 import { explained } from "#integrations/clouds/rejected-call.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { NO_ROTATION } from "#sdk/framework/rotation-schedule.ts";
 import { parametersOf } from "#sdk/framework/setting.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
@@ -32,7 +32,7 @@ const rootCredential = rootKeyCredential<AwsMount>(
     return userKeys(
       clients,
       xmlText(user, "UserName") ??
-        throwInvalidRequest("the access key in config/root does not belong to an IAM user"),
+        throwInvalid("the access key in config/root does not belong to an IAM user"),
     );
   },
   (cachedStorage) => {

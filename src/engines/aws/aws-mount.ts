@@ -7,7 +7,7 @@ import { awsMountAccount, firstReached } from "#integrations/clouds/aws/mount-ac
 import { staticAwsAccount } from "#integrations/clouds/aws/static-account.ts";
 import type { AwsClient, KeyClients } from "#integrations/clouds/aws-user-keys.ts";
 import type { CloudAccount } from "#integrations/clouds/cloud-account.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { CachedByKey } from "#sdk/framework/once-per-request.ts";
 import type { ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
@@ -41,7 +41,7 @@ export class AwsMount {
   clients({ cachedStorage, credentials, signal }: Views): AwsClients {
     const root = readRoot(cachedStorage);
     const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
-    if (!root) throwInvalidRequest(`${NO_KEYS} yet`);
+    if (!root) throwInvalid(`${NO_KEYS} yet`);
     const stsApis = stsApisOf(root);
     const account = this.#account.get(JSON.stringify(current ?? [root.identity, stsApis]), () =>
       awsMountAccount({ key: current, identity: root.identity, stsApis }, NO_KEYS, this.context),

@@ -1,7 +1,7 @@
 // azure: dynamic service principals, and passwords for existing applications.
 import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { parametersOf } from "#sdk/framework/setting.ts";
 import { makesSecret } from "#sdk/logical/effects/leased-secret.ts";
@@ -109,7 +109,7 @@ export const azureEngine = defineEngine<AzureMount>({
 });
 
 function requireRole({ cachedStorage, fields: { role = "" } }: ReadCall<CredsFields>): RoleRecord {
-  return storedRoles.find(cachedStorage, role) ?? throwInvalidRequest(`role '${role}' does not exist`);
+  return storedRoles.find(cachedStorage, role) ?? throwInvalid(`role '${role}' does not exist`);
 }
 
 function newCredential(mount: AzureMount, call: ReadCall<CredsFields>) {

@@ -6,7 +6,7 @@ import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";
 import { mountAccount } from "#integrations/clouds/azure/mount-account.ts";
 import { givenSecret, ownSecrets } from "#integrations/clouds/azure-own-secret.ts";
 import type { CloudAccount } from "#integrations/clouds/cloud-account.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import {
   describeIdentity,
   IDENTITY_TOKEN_FIELDS,
@@ -107,9 +107,9 @@ export class AzureMount {
     signal,
   }: Pick<ExternalCall, "cachedStorage" | "credentials" | "signal">): AzureClients {
     const config = readConfig(cachedStorage);
-    if (!config) throwInvalidRequest("config is missing: write it first");
+    if (!config) throwInvalid("config is missing: write it first");
     const { tenantId, clientId, environment, identity } = config;
-    if (tenantId === "") throwInvalidRequest("config has no tenant_id");
+    if (tenantId === "") throwInvalid("config has no tenant_id");
     const clientSecret = ringOf(credentials.find(ROOT, ROOT)?.current).current?.secret ?? "";
     const used = { tenantId, clientId, environment, clientSecret, identity };
     const of = (part: AzurePart) => mountAccount(used, part, this.context);
@@ -164,7 +164,7 @@ function saveConfig(
   const config = changed(before, sent);
   const { current } = ringOf(credentials.find(ROOT, ROOT)?.current);
   if (config.identity && sent.client_secret)
-    throwInvalidRequest("only one of 'client_secret' or 'identity_token_audience' can be set");
+    throwInvalid("only one of 'client_secret' or 'identity_token_audience' can be set");
   for (const [name, id] of [
     ["tenant_id", config.tenantId],
     ["subscription_id", config.subscriptionId],
@@ -178,7 +178,7 @@ function saveConfig(
   } else if (config.identity || sent.client_secret === "" || sent.client_id === "")
     credentials.delete(ROOT, ROOT);
   else if (current && before.clientId !== "" && !isSameApplication(before, config))
-    throwInvalidRequest("client_secret is required when client_id or tenant_id changes");
+    throwInvalid("client_secret is required when client_id or tenant_id changes");
   credentials.reschedule(ROOT, ROOT);
   credentials.retryRejected(AZURE);
 }
@@ -194,10 +194,10 @@ function changed(before: ConfigRecord, sent: FieldValues<ConfigFields>): ConfigR
     identity: withIdentityFields(before.identity, sent),
   };
   const { tenantId, subscriptionId, clientId, identity } = config;
-  if (identity && clientId === "") throwInvalidRequest("client_id is required with identity_token_audience");
+  if (identity && clientId === "") throwInvalid("client_id is required with identity_token_audience");
   const ids = { tenant_id: tenantId, subscription_id: subscriptionId, client_id: clientId };
   for (const [name, id] of Object.entries(ids)) {
-    if (id !== "" && !/^\w[\w.-]*$/.test(id)) throwInvalidRequest(`${name}: expected an ID`);
+    if (id !== "" && !/^\w[\w.-]*$/.test(id)) throwInvalid(`${name}: expected an ID`);
   }
   azureCloud(config.environment);
   return config;

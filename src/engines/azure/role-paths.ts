@@ -3,7 +3,7 @@ import { type AzureClient, filterFor, listAzure } from "#integrations/clouds/azu
 import { explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { constant, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
@@ -106,25 +106,23 @@ function changed({ cachedStorage, fields: sent }: ReadCall<RoleFields>): RoleRec
   const { roles, groups, application, isDeletedForGood } = role;
   requireOrder(role);
   if (application !== "" && isDeletedForGood)
-    throwInvalidRequest("permanently_delete must be false if application_object_id is provided");
+    throwInvalid("permanently_delete must be false if application_object_id is provided");
   if (application === "" && roles.length + groups.length === 0)
-    throwInvalidRequest(
+    throwInvalid(
       "either Azure role definitions, group definitions, or an Application Object ID must be provided",
     );
   if (application !== "" && !/^\w[\w-]*$/.test(application))
-    throwInvalidRequest("application_object_id: expected an object ID");
+    throwInvalid("application_object_id: expected an object ID");
   if (roles.some(({ scope }) => !/^\/[^?#]*$/.test(scope) || scope.includes("/.")))
-    throwInvalidRequest("azure_roles: each needs a scope, such as /subscriptions/…/resourceGroups/web");
+    throwInvalid("azure_roles: each needs a scope, such as /subscriptions/…/resourceGroups/web");
   return role;
 }
 
 function requireOrder({ ttlSeconds, maxTtlSeconds, explicitMaxTtlSeconds: longest }: RoleRecord): void {
-  if (maxTtlSeconds !== 0 && ttlSeconds > maxTtlSeconds)
-    throwInvalidRequest("ttl cannot be greater than max_ttl");
-  if (longest !== 0 && ttlSeconds > longest)
-    throwInvalidRequest("ttl cannot be greater than explicit_max_ttl");
+  if (maxTtlSeconds !== 0 && ttlSeconds > maxTtlSeconds) throwInvalid("ttl cannot be greater than max_ttl");
+  if (longest !== 0 && ttlSeconds > longest) throwInvalid("ttl cannot be greater than explicit_max_ttl");
   if (longest !== 0 && maxTtlSeconds > longest)
-    throwInvalidRequest("max_ttl cannot be greater than explicit_max_ttl");
+    throwInvalid("max_ttl cannot be greater than explicit_max_ttl");
 }
 
 /** Accepts JSON or a JSON-encoded string. */
@@ -138,15 +136,14 @@ function listIn<T extends JsonObject>(
     try {
       list = list.trim() === "" ? [] : JSON.parse(list);
     } catch {
-      throwInvalidRequest(`error parsing Azure ${field.slice(6)}: expected JSON`);
+      throwInvalid(`error parsing Azure ${field.slice(6)}: expected JSON`);
     }
   }
-  if (!Array.isArray(list)) throwInvalidRequest(`${field}: expected a list of objects`);
+  if (!Array.isArray(list)) throwInvalid(`${field}: expected a list of objects`);
   return list.map((item: unknown) => {
-    if (typeof item !== "object" || item === null)
-      throwInvalidRequest(`${field}: expected a list of objects`);
+    if (typeof item !== "object" || item === null) throwInvalid(`${field}: expected a list of objects`);
     if (!Object.keys(item).every((name) => (members as readonly string[]).includes(name)))
-      throwInvalidRequest(`${field}: each has ${members.join(", ")}`);
+      throwInvalid(`${field}: each has ${members.join(", ")}`);
     return Object.fromEntries(members.map((name) => [name, String((item as JsonObject)[name] ?? "")])) as T;
   });
 }
@@ -162,7 +159,7 @@ async function resolved({ graph, manager, config }: AzureClients, role: RoleReco
   const one = (what: string, found: readonly Record<string, unknown>[]) => {
     const [first] = found;
     if (first && found.length === 1) return first;
-    return throwInvalidRequest(
+    return throwInvalid(
       found.length === 0 ? `no ${what}` : `multiple matches found for ${what}. Specify it by ID instead.`,
     );
   };

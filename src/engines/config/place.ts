@@ -1,5 +1,5 @@
 // The location of content: application, cluster and namespace.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -54,7 +54,7 @@ const MAX_COMMENT_LETTERS = 1000;
 const NAME = /^\w[\w.@-]*$/;
 
 export function requireName(field: string, name: string): string {
-  if (!NAME.test(name)) throwInvalidRequest(`${field}: expected a name of letters, digits and . _ - @`);
+  if (!NAME.test(name)) throwInvalid(`${field}: expected a name of letters, digits and . _ - @`);
   return requireShort(field, name, MAX_NAME_LETTERS);
 }
 
@@ -63,6 +63,6 @@ export function requireComment(field: string, comment: string): string {
 }
 
 function requireShort(field: string, text: string, most: number): string {
-  if (text.length > most) throwInvalidRequest(`${field}: at most ${most} characters`);
+  if (text.length > most) throwInvalid(`${field}: at most ${most} characters`);
   return text;
 }

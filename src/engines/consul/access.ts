@@ -1,5 +1,5 @@
 // consul/config/access, and the API client (developer.hashicorp.com/consul/api-docs/acl/tokens).
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import {
   ACCESS_FIELDS,
   type ServerAccess,
@@ -66,14 +66,14 @@ function urlOf(before: ServerAccess | undefined, sent: WriteCall<AccessFields>["
   const knownScheme = known?.protocol.slice(0, -1);
   const { address = "", scheme = knownScheme } = sent;
   if (before && address === "" && scheme === knownScheme) return before.url;
-  const host = address || known?.host || throwInvalidRequest("address is missing");
+  const host = address || known?.host || throwInvalid("address is missing");
   return host.includes("://") ? host : `${scheme || "http"}://${host}`;
 }
 
 function requireAccess(cachedStorage: ReadStorageView): ServerAccess {
   return (
     cachedStorage.read(accessRecord, KEY) ??
-    throwInvalidRequest(
+    throwInvalid(
       "access credentials for the backend itself haven't been configured; please configure them at the '/config/access' endpoint",
     )
   );

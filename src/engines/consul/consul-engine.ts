@@ -1,6 +1,6 @@
 // consul: dynamic Consul ACL tokens, and their roles.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { ApiRejection, isFound } from "#sdk/framework/server-api.ts";
@@ -72,16 +72,16 @@ const rolePaths = defineRoles<ConsulMount>()({
 
 /** Replaces the whole role, as in Vault. */
 function saveRole(_mount: ConsulMount, { cachedStorage, fields: sent }: WriteCall<RoleFields>): undefined {
-  if (sent.policy) throwInvalidRequest(OLD_TOKENS);
+  if (sent.policy) throwInvalid(OLD_TOKENS);
   const role = roleSettings.after(roleSettings.first, sent);
   const { policies, roles, serviceIdentities, nodeIdentities } = role;
   if ([policies, roles, serviceIdentities, nodeIdentities].every((list) => list.length === 0)) {
-    throwInvalidRequest(
+    throwInvalid(
       "Use either a policy document, a list of policies or roles, or a set of service or node identities, depending on your Consul version",
     );
   }
   if (nodeIdentities.some((one) => !/^[^:]+:[^:]+$/.test(one)))
-    throwInvalidRequest('node_identities: expected a node and its datacenter, such as "node1:dc1"');
+    throwInvalid('node_identities: expected a node and its datacenter, such as "node1:dc1"');
   storedRoles.write(cachedStorage, sent.name ?? "", role);
 }
 
@@ -184,7 +184,7 @@ function prepare(
   { cachedStorage, fields: { name = "" }, caller }: WriteCall<typeof nameFields>,
 ) {
   const role = storedRoles.find(cachedStorage, name);
-  if (!role) throwInvalidRequest(`role ${JSON.stringify(name)} not found`);
+  if (!role) throwInvalid(`role ${JSON.stringify(name)} not found`);
   const accessor = randomUuid();
   const { namespace, partition, ttlSeconds, maxTtlSeconds } = role;
   return {

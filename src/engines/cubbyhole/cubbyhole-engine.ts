@@ -1,6 +1,6 @@
 // cubbyhole: secrets that only one token can access; even root cannot read those of another. When a token is
 // revoked, the token service deletes everything below `<cubbyhole id>/`.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { cubbyholeRecord } from "#sdk/framework/cubbyhole-record.ts";
 import { objectOf } from "#sdk/framework/json/body-object.ts";
 import { scanNames } from "#sdk/framework/list-names.ts";
@@ -41,7 +41,7 @@ export const cubbyholeEngine = defineEngine<null>({
 function storagePathOf({ caller, fields }: Call): string {
   if (caller?.cubbyholeId !== undefined) return `${caller.cubbyholeId}/${fields.path ?? ""}`;
   const reason = "cubbyhole operations are only supported by 'service' type tokens";
-  throwInvalidRequest(reason);
+  throwInvalid(reason);
 }
 
 function readOwn(_engine: null, call: Call): Response | undefined {
@@ -51,9 +51,9 @@ function readOwn(_engine: null, call: Call): Response | undefined {
 
 function writeOwn(_engine: null, call: WriteCall<typeof pathFields>): undefined {
   const path = storagePathOf(call);
-  if (call.fields.path === "") throwInvalidRequest("missing path");
+  if (call.fields.path === "") throwInvalid("missing path");
   const { parameters } = call.request;
-  if (parameters.size === 0) throwInvalidRequest("missing data fields");
+  if (parameters.size === 0) throwInvalid("missing data fields");
   call.storage.write(cubbyholeRecord, path, objectOf(parameters));
   // A revocation depends on the generation key, so it cannot miss this write.
   call.storage.write(cubbyholeRecord, generationKey(path), NOTHING);

@@ -2,7 +2,7 @@
 import { HclError, type HclPosition } from "#lib/base/hcl/ast.ts";
 import { HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { callsOf } from "./iam-resource.ts";
 
 /** Roles by the name of the resource. */
@@ -29,7 +29,7 @@ export function parseBindings(text: string): Bindings {
     if (!(error instanceof HclError)) throw error;
     rejectAt(error.position);
   }
-  if (bindings.size === 0) throwInvalidRequest("unable to parse any bindings from given bindings HCL");
+  if (bindings.size === 0) throwInvalid("unable to parse any bindings from given bindings HCL");
   return Object.fromEntries([...bindings].map(([resource, roles]) => [resource, [...roles]]));
 }
 
@@ -48,7 +48,7 @@ function decoded(text: string): string {
 
 function requireRole(role: string): string {
   if (ROLE.test(role)) return role;
-  return throwInvalidRequest(
+  return throwInvalid(
     'unable to parse bindings: invalid role: it must be "roles/X", "projects/X/roles/Y" or "organizations/X/roles/Y"',
   );
 }
@@ -60,7 +60,7 @@ function requireKnown(reader: HclReader): void {
 
 /** Omits the input, which may be sensitive. */
 function rejectAt({ line, column }: HclPosition): never {
-  throwInvalidRequest(
+  throwInvalid(
     `unable to parse bindings: line ${line}, column ${column}: expected resource "NAME" { roles = ["ROLE"] }`,
   );
 }

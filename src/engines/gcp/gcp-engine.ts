@@ -13,7 +13,7 @@ import {
 import { explained, explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { rotationOfVault } from "#sdk/framework/rotation-schedule.ts";
 import { delegates } from "#sdk/logical/effects/delegated.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
@@ -191,15 +191,15 @@ function requireAccount(
   const kind = folder === ROLESETS ? "role set" : "static account";
   const owner = folder + name;
   const record = readAccount(cachedStorage, owner);
-  if (!record) throwInvalidRequest(`${kind} "${name}" does not exists`);
+  if (!record) throwInvalid(`${kind} "${name}" does not exists`);
   if (record.secretType !== KEY)
-    throwInvalidRequest(
+    throwInvalid(
       `${kind} "${name}" cannot generate service account keys (has secret type ${record.secretType})`,
     );
   const account = findAccount(credentials, owner)?.email;
   return account
     ? { owner, account }
-    : throwInvalidRequest(`${kind} "${name}" has no service account yet: try again soon`);
+    : throwInvalid(`${kind} "${name}" has no service account yet: try again soon`);
 }
 
 async function endKey(

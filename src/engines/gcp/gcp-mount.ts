@@ -8,7 +8,7 @@ import {
 } from "#integrations/clouds/gcp/federation-fields.ts";
 import { type FederatedAccount, GoogleApi } from "#integrations/clouds/gcp/google-api.ts";
 import { givenKey, ownKeys } from "#integrations/clouds/gcp-own-key.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { CachedByKey } from "#sdk/framework/once-per-request.ts";
 import {
   describeWholeRotation,
@@ -109,7 +109,7 @@ function saveConfig(
     federated: withFederationFields(before.federated, sent),
   };
   if (config.federated && sent.credentials)
-    throwInvalidRequest("only one of 'credentials' or 'identity_token_audience' can be set");
+    throwInvalid("only one of 'credentials' or 'identity_token_audience' can be set");
   cachedStorage.write(configRecord, CONFIG, config);
   if (sent.credentials) {
     const value = secretOf({ current: givenKey(sent.credentials, context.wallMs(), warn) });

@@ -2,7 +2,7 @@
 // (https://cloud.google.com/iam/docs/reference/rest and the services' discovery documents).
 import type { GoogleCall } from "#integrations/clouds/gcp/google-api.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 export interface PolicyCalls {
   readonly read: GoogleCall;
@@ -54,7 +54,7 @@ export function callsOf(resource: string): PolicyCalls {
   const body = (policy: object) => ({ policy: { ...policy, version: POLICY_VERSION } });
   if (service === "storage") {
     const bucket = path.replace(/^(?:projects\/_\/)?(?:b|buckets)\//, "");
-    if (bucket.includes("/")) throwInvalidRequest(`${resource}: roles of Cloud Storage are bound to buckets`);
+    if (bucket.includes("/")) throwInvalid(`${resource}: roles of Cloud Storage are bound to buckets`);
     const url = `${base}/storage/v1/b/${bucket}/iam`;
     const read = { method: "GET", url: `${url}?optionsRequestedPolicyVersion=${POLICY_VERSION}` } as const;
     return { read, write: (policy) => ({ method: "PUT", url, body: body(policy).policy }) };
@@ -68,7 +68,7 @@ export function callsOf(resource: string): PolicyCalls {
     };
   }
   if (service === "bigquery" && /\/datasets\/[^/]+$/.test(path))
-    throwInvalidRequest(
+    throwInvalid(
       `${resource}: datasets have their own access lists, so bind the role to a table or the project`,
     );
   const url = `${base}/${service === "bigquery" ? "bigquery/v2" : (VERSIONS[service] ?? "v1")}/${path}`;
@@ -94,7 +94,7 @@ function placeOf(resource: string): { service: string; path: string } {
   const known = service || SERVICES[path.split("/").at(-2) ?? ""];
   if (isSafe && known && path !== "" && !path.startsWith("/") && !path.includes("//"))
     return { service: known, path };
-  return throwInvalidRequest(
+  return throwInvalid(
     `unable to parse bindings: expected the full name of a resource, such as //pubsub.googleapis.com/projects/web/topics/news`,
   );
 }

@@ -2,7 +2,7 @@
 import { findAccount } from "#integrations/clouds/gcp/service-accounts.ts";
 import { explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -80,11 +80,10 @@ function readRecord(cachedStorage: ReadStorageView, name: string): ImpersonatedR
 function changed({ cachedStorage, fields: sent }: ReadCall<ImpersonatedFields>): ImpersonatedRecord {
   const before = readRecord(cachedStorage, sent.name ?? "");
   const email = sent.service_account_email ?? before?.email ?? "";
-  if (email === "") throwInvalidRequest("email is required");
-  if (before && before.email !== email) throwInvalidRequest("cannot update email");
+  if (email === "") throwInvalid("email is required");
+  if (before && before.email !== email) throwInvalid("cannot update email");
   const scopes = sent.token_scopes ?? before?.scopes ?? [];
-  if (scopes.length === 0)
-    throwInvalidRequest("non-empty token_scopes must be provided for generating secrets");
+  if (scopes.length === 0) throwInvalid("non-empty token_scopes must be provided for generating secrets");
   return { email, project: "", scopes, ttlSeconds: sent.ttl ?? before?.ttlSeconds ?? 0 };
 }
 
@@ -96,7 +95,7 @@ function tokenPath(): AnyPath<GcpMount> {
       async ask(mount, { cachedStorage, fields: { name = "" } }, externalCall) {
         const { email, scopes, ttlSeconds } =
           readRecord(cachedStorage, name) ??
-          throwInvalidRequest(`impersonated account ${JSON.stringify(name)} does not exists`);
+          throwInvalid(`impersonated account ${JSON.stringify(name)} does not exists`);
         const { maxTtlSeconds } = readConfig(cachedStorage);
         const lifetime = `${Math.min(ttlSeconds || HOUR_SECONDS, maxTtlSeconds || Infinity)}s`;
         const url = `https://iamcredentials.googleapis.com/v1/projects/-/serviceAccounts/${encodeURIComponent(email)}:generateAccessToken`;

@@ -5,7 +5,7 @@ import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
 import { explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { type AnyPath, definePath, type ReadCall } from "#sdk/logical/path.ts";
 import { type NameFields, nameFields } from "./accounts/account-operations.ts";
@@ -60,12 +60,10 @@ function requireKey(
 ): { file: string; scopes: readonly string[] } {
   const kind = folder === ROLESETS ? "role set" : "static account";
   const record = readAccount(cachedStorage, folder + name);
-  if (!record) throwInvalidRequest(`${kind} '${name}' does not exists`);
+  if (!record) throwInvalid(`${kind} '${name}' does not exists`);
   const { secretType, scopes } = record;
   if (secretType !== TOKEN)
-    throwInvalidRequest(`${kind} '${name}' cannot generate access tokens (has secret type ${secretType})`);
+    throwInvalid(`${kind} '${name}' cannot generate access tokens (has secret type ${secretType})`);
   const key = findAccount(credentials, folder + name)?.key;
-  return key
-    ? { file: key.file, scopes }
-    : throwInvalidRequest(`${kind} '${name}' has no key yet: try again soon`);
+  return key ? { file: key.file, scopes } : throwInvalid(`${kind} '${name}' has no key yet: try again soon`);
 }

@@ -1,6 +1,6 @@
 // kubernetes/config and check, and the API client.
 import { pemFault } from "#lib/base/pem.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
 import { type ApiCall, callApi } from "#sdk/framework/server-api.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
@@ -63,7 +63,7 @@ export async function callCluster(
   const own = async (name: "token" | "ca.crt") => (isElsewhere ? undefined : await egress.readPodFile(name));
   const bearer = token || (await own("token"));
   if (!bearer)
-    throwInvalidRequest(
+    throwInvalid(
       "config has no service_account_jwt, and this server is not running in a pod whose token it could use",
     );
   const server = {
@@ -106,13 +106,13 @@ async function saveConfig(
   const { host, caCert } = config;
   const token = (sent.service_account_jwt ?? kept(host === before.host, before.token)).trim();
   if (host !== "" && apiAddress(host) === undefined)
-    throwInvalidRequest("kubernetes_host is not a URL: write it as https://host:port");
+    throwInvalid("kubernetes_host is not a URL: write it as https://host:port");
   if (host === "" && (await egress.readPodFile("token")) === undefined)
     warn("Cannot reach a cluster yet: kubernetes_host is missing, and this server is not running in a pod");
   const fault = caCert === "" ? undefined : pemFault(caCert);
   if (fault && !caCert.includes(END_LINE))
-    throwInvalidRequest(`kubernetes_ca_cert ${fault}: pass the contents of the file, as in @ca.crt`);
-  if (/[^\x21-\x7e]/.test(token)) throwInvalidRequest("service_account_jwt contains invalid characters");
+    throwInvalid(`kubernetes_ca_cert ${fault}: pass the contents of the file, as in @ca.crt`);
+  if (/[^\x21-\x7e]/.test(token)) throwInvalid("service_account_jwt contains invalid characters");
   cachedStorage.write(configRecord, CONFIG, { ...config, token });
   credentials.retryRejected(KUBERNETES);
 }

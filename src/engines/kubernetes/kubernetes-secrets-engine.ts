@@ -1,6 +1,6 @@
 // kubernetes: tokens for existing or dynamically created service accounts.
 import { formatDuration } from "#lib/base/duration.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { renderName } from "#lib/templates/render-name.ts";
 import { parametersOf } from "#sdk/framework/setting.ts";
 import { defineStoredSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
@@ -95,7 +95,7 @@ const operation: OperationDeclaration<KubernetesMount, CredsFields> = {
   run(mount, call) {
     const { serviceAccount, roleKind } = requireRole(call);
     if (call.fields.cluster_role_binding && roleKind !== "ClusterRole")
-      throwInvalidRequest("a ClusterRoleBinding cannot ref a Role");
+      throwInvalid("a ClusterRoleBinding cannot ref a Role");
     return (serviceAccount === "" ? makeAccount : giveToken).run(mount, call);
   },
 };
@@ -143,7 +143,7 @@ export const kubernetesSecretsEngine = defineEngine<KubernetesMount>({
 });
 
 function requireRole({ cachedStorage, fields: { name = "" } }: ReadCall<CredsFields>): RoleRecord {
-  return storedRoles.find(cachedStorage, name) ?? throwInvalidRequest(`role '${name}' does not exist`);
+  return storedRoles.find(cachedStorage, name) ?? throwInvalid(`role '${name}' does not exist`);
 }
 
 function specOf(
@@ -151,8 +151,7 @@ function specOf(
   { fields: sent, warn, cachedStorage }: ReadCall<CredsFields>,
   account: string,
 ): TokenSpec {
-  const role =
-    storedRoles.find(cachedStorage, sent.name ?? "") ?? throwInvalidRequest("there is no such role");
+  const role = storedRoles.find(cachedStorage, sent.name ?? "") ?? throwInvalid("there is no such role");
   const { defaultTtlSeconds, maxTtlSeconds } = context.limits;
   const wanted = sent.ttl || role.ttlSeconds || defaultTtlSeconds;
   const most = role.maxTtlSeconds || maxTtlSeconds;
@@ -178,7 +177,7 @@ async function nameOf(
   const made = await renderName(nameTemplate || DEFAULT_NAMES, facts, context.wallMs());
   return NAME.test(made)
     ? made
-    : throwInvalidRequest("name_template: Kubernetes only allows lowercase letters, digits and hyphens");
+    : throwInvalid("name_template: Kubernetes only allows lowercase letters, digits and hyphens");
 }
 
 function responseOf({ token: value, spec: { namespace, account } }: AccountToken): Response {

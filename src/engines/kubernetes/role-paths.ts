@@ -1,6 +1,6 @@
 // kubernetes/roles/:name
 import { formatDuration } from "#lib/base/duration.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { membersOf, parseManifest, parseSelector } from "#sdk/framework/kubernetes/label-selector.ts";
 import { requireYamlSize } from "#sdk/framework/parse-yaml.ts";
@@ -78,29 +78,29 @@ async function saveRole(
 function kindOf(text: string): RoleKind | undefined {
   if (text === "") return undefined;
   const kind = (["Role", "ClusterRole"] as const).find((one) => one.toLowerCase() === text.toLowerCase());
-  return kind ?? throwInvalidRequest("kubernetes_role_type must be either 'Role' or 'ClusterRole'");
+  return kind ?? throwInvalid("kubernetes_role_type must be either 'Role' or 'ClusterRole'");
 }
 
 async function requireConsistent(role: RoleRecord): Promise<void> {
   const { namespaces, namespaceSelector, serviceAccount, roleName, rules, ttlSeconds, maxTtlSeconds } = role;
   if (namespaces.length === 0 && namespaceSelector === "") {
-    throwInvalidRequest(
+    throwInvalid(
       "one (at least) of allowed_kubernetes_namespaces or allowed_kubernetes_namespace_selector must be set",
     );
   }
   if ([serviceAccount, roleName, rules].filter((one) => one !== "").length !== 1) {
-    throwInvalidRequest(
+    throwInvalid(
       "one (and only one) of service_account_name, kubernetes_role_name or generated_role_rules must be set",
     );
   }
   if (maxTtlSeconds > 0 && ttlSeconds > maxTtlSeconds) {
     const [ttl, most] = [ttlSeconds, maxTtlSeconds].map((one) => formatDuration(one * 1000));
-    throwInvalidRequest(`token_default_ttl ${ttl} cannot be greater than token_max_ttl ${most}`);
+    throwInvalid(`token_default_ttl ${ttl} cannot be greater than token_max_ttl ${most}`);
   }
   await requireYamlSize("allowed_kubernetes_namespace_selector", namespaceSelector);
   await requireYamlSize("generated_role_rules", rules);
   if (namespaceSelector !== "" && !(await parseSelector(namespaceSelector))) {
-    throwInvalidRequest(
+    throwInvalid(
       "failed to parse 'allowed_kubernetes_namespace_selector' as k8s.io/api/meta/v1/LabelSelector object",
     );
   }
@@ -110,7 +110,7 @@ async function requireConsistent(role: RoleRecord): Promise<void> {
 export async function rulesIn(text: string): Promise<readonly unknown[]> {
   const { rules } = membersOf(await parseManifest(text)) ?? {};
   if (Array.isArray(rules) && rules.length > 0 && rules.every((rule) => membersOf(rule))) return rules;
-  return throwInvalidRequest("failed to parse 'generated_role_rules' as k8s.io/api/rbac/v1/Policy object");
+  return throwInvalid("failed to parse 'generated_role_rules' as k8s.io/api/rbac/v1/Policy object");
 }
 
 /** An RFC 1123 name. */
@@ -121,10 +121,8 @@ export function namespaceFor({ namespaces, namespaceSelector }: RoleRecord, want
   const [only = "", ...others] = namespaces;
   const name = wanted || (others.length === 0 && only !== "*" && namespaceSelector === "" ? only : "");
   if (name === "")
-    throwInvalidRequest(
-      "'kubernetes_namespace' is required unless the Vault role has a single namespace specified",
-    );
-  if (!NAME.test(name)) throwInvalidRequest("kubernetes_namespace is not a valid namespace name");
+    throwInvalid("'kubernetes_namespace' is required unless the Vault role has a single namespace specified");
+  if (!NAME.test(name)) throwInvalid("kubernetes_namespace is not a valid namespace name");
   if (namespaceSelector === "" && !isNamed(namespaces, name)) rejectNamespace(name);
   return name;
 }
@@ -154,7 +152,7 @@ function isNamed(namespaces: readonly string[], name: string): boolean {
 }
 
 function rejectNamespace(name: string): never {
-  throwInvalidRequest(
+  throwInvalid(
     `kubernetes_namespace '${name}' is not present in role's allowed_kubernetes_namespaces or does not match role's label selector allowed_kubernetes_namespace_selector`,
   );
 }

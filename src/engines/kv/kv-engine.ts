@@ -3,7 +3,7 @@ import { assert } from "#lib/base/assert.ts";
 import { EMPTY_BYTES, encodeHex, utf8, utf8Text } from "#lib/base/bytes.ts";
 import { encodeJson } from "#lib/base/json/json-text.ts";
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBytes, secureRandom } from "#lib/crypto/secure-random.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { scanNames } from "#sdk/framework/list-names.ts";
@@ -169,7 +169,7 @@ async function fillVersion2(mount: ImportedMount): Promise<void> {
   const upgrade = data.bytes(`${root}upgrading`);
   // Skipping the mount would make a later incremental import miss the secrets that are already upgraded.
   if (upgrade && !new Message(upgrade).isSet(2))
-    throwInvalidRequest(
+    throwInvalid(
       "its upgrade to version 2 is not complete: let the old server finish, then take a new snapshot",
     );
   const settings = (await data.hasChanged(`${root}config`)) ? data.bytes(`${root}config`) : undefined;

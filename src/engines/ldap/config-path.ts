@@ -1,5 +1,5 @@
 // ldap/config: the directory and the Bind DN.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { DIRECTORY, keepBindPassword } from "#sdk/framework/directory/bind-password.ts";
 import {
   DIRECTORY_DEFAULTS,
@@ -86,16 +86,14 @@ function saveConfig(_mount: LdapMount, call: WriteCall<ConfigFields>): undefined
     Object.keys(NAME_ATTRIBUTES),
   );
   const { binddn, bindpass, schema, password_policy: policy } = directory;
-  if (binddn === "" || bindpass === "") throwInvalidRequest("binddn and bindpass are required");
+  if (binddn === "" || bindpass === "") throwInvalid("binddn and bindpass are required");
   const isPhrase =
     sent.credential_type === undefined ? before?.directory.isPhrase : isPhraseIn(sent.credential_type);
-  if (isPhrase && schema !== "racf")
-    throwInvalidRequest('credential_type "phrase" requires the schema "racf"');
+  if (isPhrase && schema !== "racf") throwInvalid('credential_type "phrase" requires the schema "racf"');
   const passwordLength = sent.length ?? before?.passwordLength ?? 0;
   if (passwordLength < 0 || passwordLength > MAX_LENGTH)
-    throwInvalidRequest(`length must be from 1 to ${MAX_LENGTH}`);
-  if (passwordLength > 0 && policy !== "")
-    throwInvalidRequest("cannot set both 'password_policy' and 'length'");
+    throwInvalid(`length must be from 1 to ${MAX_LENGTH}`);
+  if (passwordLength > 0 && policy !== "") throwInvalid("cannot set both 'password_policy' and 'length'");
   const userattr = directory.userattr || (NAME_ATTRIBUTES[schema] ?? "");
   const config = {
     directory: { ...directory, userattr, isPhrase: isPhrase ?? false },
@@ -110,5 +108,5 @@ function saveConfig(_mount: LdapMount, call: WriteCall<ConfigFields>): undefined
 
 function isPhraseIn(type: string): boolean {
   if (type === "" || type === "password") return false;
-  return type === "phrase" || throwInvalidRequest('credential_type: expected "password" or "phrase"');
+  return type === "phrase" || throwInvalid('credential_type: expected "password" or "phrase"');
 }

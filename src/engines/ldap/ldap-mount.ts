@@ -1,5 +1,5 @@
 // Per-thread mount state: settings and directory access.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import {
   bindCredential,
@@ -37,7 +37,7 @@ export function readConfig(cachedStorage: ReadStorageView): ConfigRecord | undef
 }
 
 export function requireConfig(cachedStorage: ReadStorageView): ConfigRecord {
-  return readConfig(cachedStorage) ?? throwInvalidRequest("missing LDAP configuration");
+  return readConfig(cachedStorage) ?? throwInvalid("missing LDAP configuration");
 }
 
 /** The Bind DN's password. */
@@ -119,7 +119,7 @@ async function findEntry(
   const [entry] = found;
   if (entry && found.length === 1) return entry;
   const place = userdn || "the top: set userdn in the config";
-  return throwInvalidRequest(
+  return throwInvalid(
     `expected one matching entry, but received ${found.length} with ${userattr}=${username} under ${place}`,
   );
 }
@@ -156,7 +156,7 @@ export function requireFree(
   for (const key of keysOf(account)) {
     const known = cachedStorage.read(ownerRecord, key);
     if (known && known.owner !== owner)
-      throwInvalidRequest(
+      throwInvalid(
         `${JSON.stringify(account.username)} is already managed by the secrets engine, in ${known.owner}`,
       );
   }

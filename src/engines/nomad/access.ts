@@ -1,5 +1,5 @@
 // nomad/config/access, and the API client (https://developer.hashicorp.com/nomad/api-docs/acl/tokens).
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import {
   ACCESS_FIELDS,
   describeAccess,
@@ -64,15 +64,13 @@ function saveAccess(
   const before = cachedStorage.read(accessRecord, KEY);
   const maxNameLength = sent.max_token_name_length ?? before?.maxNameLength ?? 0;
   if (maxNameLength !== 0 && (maxNameLength < MIN_NAME_LENGTH || maxNameLength > MAX_NAME_LENGTH))
-    throwInvalidRequest(`max_token_name_length must be from ${MIN_NAME_LENGTH} to ${MAX_NAME_LENGTH}`);
+    throwInvalid(`max_token_name_length must be from ${MIN_NAME_LENGTH} to ${MAX_NAME_LENGTH}`);
   cachedStorage.write(accessRecord, KEY, { ...withAccessFields(before, sent, warn), maxNameLength });
   credentials.retryRejected(NOMAD);
 }
 
 function requireAccess(cachedStorage: ReadStorageView): AccessRecord {
-  return (
-    cachedStorage.read(accessRecord, KEY) ?? throwInvalidRequest("config/access is missing: write it first")
-  );
+  return cachedStorage.read(accessRecord, KEY) ?? throwInvalid("config/access is missing: write it first");
 }
 
 export function maxNameLength(cachedStorage: ReadStorageView): number {

@@ -1,6 +1,6 @@
 // nomad: dynamic Nomad ACL tokens.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { leasePath, leaseTerms } from "#sdk/framework/lease-path.ts";
 import { isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
@@ -103,7 +103,7 @@ function prepare(
   { cachedStorage, fields: { name = "" }, caller }: WriteCall<typeof nameFields>,
 ) {
   const role = storedRoles.find(cachedStorage, name);
-  if (!role) throwInvalidRequest(`role ${JSON.stringify(name)} not found`);
+  if (!role) throwInvalid(`role ${JSON.stringify(name)} not found`);
   const words = `${MARK}${name}-${caller?.displayName ?? ""}`.replace(/[^\w.-]/g, "_");
   const tokenName = `${words.slice(0, maxNameLength(cachedStorage) - RANDOM_LENGTH - 1)}-${randomBase62(RANDOM_LENGTH)}`;
   return {

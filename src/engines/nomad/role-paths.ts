@@ -1,5 +1,5 @@
 // nomad/role/:name
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
@@ -39,9 +39,9 @@ function saveRole(_mount: NomadMount, { cachedStorage, fields: sent }: WriteCall
   const role = roleSettings.after(storedRoles.find(cachedStorage, name) ?? roleSettings.first, sent);
   const { type, policies } = role;
   if (type === "client" && policies.length === 0)
-    throwInvalidRequest("policies cannot be empty when using client tokens");
+    throwInvalid("policies cannot be empty when using client tokens");
   if (type === "management" && policies.length > 0)
-    throwInvalidRequest("policies should be empty when using management tokens");
+    throwInvalid("policies should be empty when using management tokens");
   storedRoles.write(cachedStorage, name, role);
 }
 
@@ -49,5 +49,5 @@ function typeOf(given: string): "client" | "management" | undefined {
   if (given === "") return undefined;
   return given === "client" || given === "management"
     ? given
-    : throwInvalidRequest('type must be "client" or "management"');
+    : throwInvalid('type must be "client" or "management"');
 }

@@ -1,5 +1,5 @@
 // pki: X.509 certificates for servers, clients and CAs, with CRLs, OCSP and ACME.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { definePath, reads } from "#sdk/logical/path.ts";
@@ -90,7 +90,5 @@ export const pkiEngine = defineEngine<PkiMount>({
 });
 
 function rejectUnified(): never {
-  throwInvalidRequest(
-    "unified revocation is not supported: it requires performance replication. See crl and ocsp",
-  );
+  throwInvalid("unified revocation is not supported: it requires performance replication. See crl and ocsp");
 }

@@ -1,5 +1,5 @@
 import type { Random } from "#lib/base/random.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { makeKey } from "#lib/crypto/x509/new-key.ts";
 import {
@@ -65,9 +65,7 @@ export class PkiMount {
     const managed = this.#findManagedKey({ id });
     const isPss = managed.scheme === "pss";
     if (choice.isPss && !isPss)
-      throwInvalidRequest(
-        `the managed key ${managed.name} does not support PSS signatures: see its mechanism`,
-      );
+      throwInvalid(`the managed key ${managed.name} does not support PSS signatures: see its mechanism`);
     return managedSignerOf(
       key,
       { ...choice, isPss },

@@ -1,6 +1,6 @@
 // rabbitmq/config/connection, and the API client (rabbitmq.com/docs/management#http-api).
 import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { renderName } from "#lib/templates/render-name.ts";
 import { type ApiCall, callApi, isFound } from "#sdk/framework/server-api.ts";
 import { kept } from "#sdk/framework/stored-secret.ts";
@@ -101,8 +101,7 @@ function warnOfPolicy(
 
 export function requireConnection(cachedStorage: ReadStorageView): ConnectionRecord {
   return (
-    cachedStorage.read(connectionRecord, KEY) ??
-    throwInvalidRequest("config/connection is missing: write it first")
+    cachedStorage.read(connectionRecord, KEY) ?? throwInvalid("config/connection is missing: write it first")
   );
 }
 
@@ -113,7 +112,7 @@ export async function nameOf(
 ): Promise<string> {
   const facts = { DisplayName: displayName, RoleName: role };
   const name = await renderName(usernameTemplate || DEFAULT_NAMES, facts, wallMs);
-  return name || throwInvalidRequest("username_template: the resulting name is empty");
+  return name || throwInvalid("username_template: the resulting name is empty");
 }
 
 /** Omitted settings are kept. The stored password is never sent to a different server. */
@@ -124,10 +123,10 @@ function changed(
   const { connection_uri: url = before?.url ?? "", username = before?.username ?? "" } = sent;
   const isSame = before?.url === url && before.username === username;
   const password = sent.password ?? kept(isSame, before?.password);
-  if (url === "") throwInvalidRequest("missing connection_uri");
-  if (!isWebAddress(url)) throwInvalidRequest("connection_uri must begin with https:// or http://");
-  if (username === "") throwInvalidRequest("missing username");
-  if (password === "") throwInvalidRequest("missing password");
+  if (url === "") throwInvalid("missing connection_uri");
+  if (!isWebAddress(url)) throwInvalid("connection_uri must begin with https:// or http://");
+  if (username === "") throwInvalid("missing username");
+  if (password === "") throwInvalid("missing password");
   return {
     url,
     username,

@@ -1,6 +1,6 @@
 // rabbitmq: dynamic RabbitMQ users.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { leasePath, leaseTerms } from "#sdk/framework/lease-path.ts";
 import { type ApiCall, afterFirstStep, isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
 import { parametersOf } from "#sdk/framework/setting.ts";
@@ -132,7 +132,7 @@ async function prepare(
   { cachedStorage, fields: { name = "" }, caller }: WriteCall<typeof nameFields>,
 ) {
   const role = storedRoles.find(cachedStorage, name);
-  if (!role) throwInvalidRequest(`unknown role: ${name}`);
+  if (!role) throwInvalid(`unknown role: ${name}`);
   const connection = requireConnection(cachedStorage);
   const displayName = caller?.displayName ?? "";
   const username = await nameOf(connection, { displayName, role: name }, context.wallMs());

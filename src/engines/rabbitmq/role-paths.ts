@@ -1,6 +1,6 @@
 // rabbitmq/roles/:name
 import type { JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
 import { json, text } from "#sdk/logical/fields/scalars.ts";
@@ -56,8 +56,7 @@ function saveRole(_mount: RabbitMqMount, { cachedStorage, fields: sent }: WriteC
     mapOf("vhost_topics", exchanges, (rights) => grantsIn("vhost_topics", rights, TOPIC_RIGHTS)),
   );
   const { name = "", tags = "" } = sent;
-  if (tags === "" && Object.keys(vhosts).length === 0)
-    throwInvalidRequest("both tags and vhosts not specified");
+  if (tags === "" && Object.keys(vhosts).length === 0) throwInvalid("both tags and vhosts not specified");
   storedRoles.write(cachedStorage, name, { tags, vhosts, topics });
 }
 
@@ -68,7 +67,7 @@ function mapIn<T>(field: string, sent: RawJson | undefined, toValue: (value: Jso
     try {
       value = value.trim() === "" ? {} : JSON.parse(value);
     } catch {
-      throwInvalidRequest(`failed to unmarshal ${field}: expected JSON`);
+      throwInvalid(`failed to unmarshal ${field}: expected JSON`);
     }
   }
   return mapOf(field, value, toValue);
@@ -76,7 +75,7 @@ function mapIn<T>(field: string, sent: RawJson | undefined, toValue: (value: Jso
 
 function mapOf<T>(field: string, value: JsonValue | undefined, toValue: (value: JsonValue) => T): ByName<T> {
   if (typeof value !== "object" || value === null || Array.isArray(value))
-    throwInvalidRequest(`${field}: expected an object, such as {"/": …}`);
+    throwInvalid(`${field}: expected an object, such as {"/": …}`);
   return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, toValue(one)]));
 }
 
@@ -86,12 +85,12 @@ function grantsIn(field: string, value: JsonValue, names: readonly string[]): Gr
   const given = mapOf(field, value, (pattern) =>
     typeof pattern === "string"
       ? pattern
-      : throwInvalidRequest(`${field}: permissions must be regular expression strings`),
+      : throwInvalid(`${field}: permissions must be regular expression strings`),
   );
   const sent = Object.entries(given).map(([name, pattern]) => {
     const known = names.find((one) => one === name.toLowerCase());
     return [
-      known ?? throwInvalidRequest(`${field}: ${JSON.stringify(name)} is not one of ${names.join(", ")}`),
+      known ?? throwInvalid(`${field}: ${JSON.stringify(name)} is not one of ${names.join(", ")}`),
       pattern,
     ];
   });

@@ -3,7 +3,7 @@ import { decodeBase32 } from "#lib/base/base32.ts";
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import { formatDuration } from "#lib/base/duration.ts";
 import type { Random } from "#lib/base/random.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
@@ -43,7 +43,7 @@ const storedKeys = new StoredFolder("key/", jsonRecord<TotpKey>("totp-key", 1));
 
 /** @throws VaultError invalid_request when there is none */
 function requireKey(storage: ReadStorageView, name: string): TotpKey {
-  return storedKeys.find(storage, name) ?? throwInvalidRequest("unknown key");
+  return storedKeys.find(storage, name) ?? throwInvalid("unknown key");
 }
 
 /** Replaces the key of that name. A code that was used with the same secret stays used. */
@@ -74,14 +74,14 @@ interface CodeUse {
 function useCode(storage: StorageView, key: TotpKey, { name, code, timeMs }: CodeUse): boolean {
   const matching = stepsOfCode(secretOf(key), code, key, timeMs);
   if (matching.some((step) => key.usedSteps.includes(step)))
-    throwInvalidRequest("code already used; wait until the next time period");
+    throwInvalid("code already used; wait until the next time period");
   if (matching.length === 0) return false;
   storedKeys.write(storage, name, { ...key, usedSteps: withUsed(key.usedSteps, matching) });
   return true;
 }
 
 function secretOf({ secret }: TotpKey): Uint8Array {
-  return decodeBase64(secret) ?? throwInvalidRequest("the stored key is corrupt: write it again");
+  return decodeBase64(secret) ?? throwInvalid("the stored key is corrupt: write it again");
 }
 
 interface TotpMount {
@@ -197,10 +197,10 @@ function showCode({ wallMs }: TotpMount, { storage, fields }: ReadCall<typeof co
 function validateCode({ wallMs }: TotpMount, { storage, fields }: WriteCall<typeof codeFields>): Response {
   const { name = "", code = "" } = fields;
   const key = requireKey(storage, name);
-  if (code === "") throwInvalidRequest("the code value is required");
+  if (code === "") throwInvalid("the code value is required");
   // Nothing but digits: with a blank a code would count as another, unused one (CVE-2025-6014).
   if (!/^[0-9]+$/.test(code) || code.length !== key.digits)
-    throwInvalidRequest("invalid number of digits for the code");
+    throwInvalid("invalid number of digits for the code");
   return { data: { valid: useCode(storage, key, { name, code, timeMs: wallMs() }) } };
 }
 
@@ -234,7 +234,7 @@ function secretFor({ random }: TotpMount, { secret }: NewKey): Uint8Array {
 
 function qrPixelsOf({ qr_size: pixels = DEFAULT_QR_PIXELS }: { qr_size?: number }): number {
   if (pixels >= 0 && pixels <= MAX_QR_PIXELS) return pixels;
-  return throwInvalidRequest(`the qr_size value must be from 0 (no QR code) to ${MAX_QR_PIXELS}`);
+  return throwInvalid(`the qr_size value must be from 0 (no QR code) to ${MAX_QR_PIXELS}`);
 }
 
 function exported(key: TotpKey, secret: Uint8Array, qrPixels: number): { url: string; barcode?: string } {
@@ -242,11 +242,11 @@ function exported(key: TotpKey, secret: Uint8Array, qrPixels: number): { url: st
   if (qrPixels === 0) return { url };
   const picture = qrPng(url, qrPixels);
   if (picture === "text too long")
-    throwInvalidRequest(
+    throwInvalid(
       "the key does not fit into a QR code: shorten issuer, account_name or key_size, or set qr_size=0",
     );
   if ("smallestPixels" in picture) {
-    throwInvalidRequest(
+    throwInvalid(
       `the qr_size value is too small for this key: it must be at least ${picture.smallestPixels}, or 0`,
     );
   }
@@ -255,14 +255,13 @@ function exported(key: TotpKey, secret: Uint8Array, qrPixels: number): { url: st
 
 function checkedNewKey(fields: Values): NewKey {
   const { generate = false } = fields;
-  if (generate && fields.key) throwInvalidRequest("a key should not be passed if generate is true");
-  if (generate && fields.url) throwInvalidRequest("a url should not be passed if generate is true");
+  if (generate && fields.key) throwInvalid("a key should not be passed if generate is true");
+  if (generate && fields.url) throwInvalid("a url should not be passed if generate is true");
   const url = fields.url ? parseOtpauthUrl(fields.url) : undefined;
   const { issuer = fields.issuer ?? "" } = url ?? {};
   const accountName = url?.accountName ?? fields.account_name ?? "";
-  if (generate && accountName === "")
-    throwInvalidRequest("the account_name value is required for generated keys");
-  if (generate && issuer === "") throwInvalidRequest("the issuer value is required for generated keys");
+  if (generate && accountName === "") throwInvalid("the account_name value is required for generated keys");
+  if (generate && issuer === "") throwInvalid("the issuer value is required for generated keys");
   return {
     secret: generate ? { generatedBytes: keyBytesOf(fields) } : providedSecret(url?.secret ?? fields.key),
     issuer,
@@ -273,32 +272,28 @@ function checkedNewKey(fields: Values): NewKey {
 }
 
 function keyBytesOf({ key_size: size = DEFAULT_KEY_BYTES }: Values): number {
-  if (size < 1 || size > MAX_KEY_BYTES)
-    throwInvalidRequest(`the key_size value must be from 1 to ${MAX_KEY_BYTES}`);
+  if (size < 1 || size > MAX_KEY_BYTES) throwInvalid(`the key_size value must be from 1 to ${MAX_KEY_BYTES}`);
   return size;
 }
 
 function providedSecret(text: string | undefined): Uint8Array {
-  if (!text)
-    throwInvalidRequest("the key value is required: pass key or url, or generate=true for a new key");
+  if (!text) throwInvalid("the key value is required: pass key or url, or generate=true for a new key");
   const secret = decodeBase32(text);
   if (!secret || secret.length === 0)
-    throwInvalidRequest("invalid key value: it must be base32 (letters and the digits 2 to 7)");
+    throwInvalid("invalid key value: it must be base32 (letters and the digits 2 to 7)");
   return secret;
 }
 
 function skewOf({ skew = 1 }: Values): 0 | 1 {
-  return skew === 0 || skew === 1 ? skew : throwInvalidRequest("the skew value must be 0 or 1");
+  return skew === 0 || skew === 1 ? skew : throwInvalid("the skew value must be 0 or 1");
 }
 
 function settingsOf(fields: Values, url: OtpauthUrl | undefined): CodeSettings {
   const digits = url?.digits === undefined ? (fields.digits ?? 6) : Number(url.digits);
-  if (digits !== 6 && digits !== 8) throwInvalidRequest("the digits value can only be 6 or 8");
+  if (digits !== 6 && digits !== 8) throwInvalid("the digits value can only be 6 or 8");
   const periodSeconds = url?.period === undefined ? (fields.period ?? 30) : Number(url.period);
   if (!Number.isInteger(periodSeconds) || periodSeconds <= 0 || periodSeconds > MAX_PERIOD_SECONDS)
-    throwInvalidRequest(
-      "the period value must be a whole number of seconds, greater than zero and at most a year",
-    );
+    throwInvalid("the period value must be a whole number of seconds, greater than zero and at most a year");
   return { algorithm: algorithmOf(url?.algorithm ?? fields.algorithm), digits, periodSeconds };
 }
 
@@ -306,5 +301,5 @@ function algorithmOf(name = "SHA1"): Algorithm {
   const algorithm = name.toUpperCase().replace("SHA-", "SHA");
   return isAlgorithm(algorithm)
     ? algorithm
-    : throwInvalidRequest("the algorithm value must be SHA1, SHA256 or SHA512");
+    : throwInvalid("the algorithm value must be SHA1, SHA256 or SHA512");
 }

@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { Field, Fields, FieldValues } from "#sdk/logical/fields/field.ts";
 import { json } from "#sdk/logical/fields/scalars.ts";
 
@@ -39,7 +39,7 @@ export class BatchReader<F extends Fields> {
         items.push(this.#item(members, items.length));
       });
       if (next !== undefined) return nextTurn().then(() => readFrom(next));
-      return items.length > 0 ? items : throwInvalidRequest("missing batch input to process");
+      return items.length > 0 ? items : throwInvalid("missing batch input to process");
     };
     return readFrom(1);
   }

@@ -1,7 +1,7 @@
 // Runs an operation on a request's parameters or on each batch item, and builds the response.
 import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
@@ -68,7 +68,7 @@ export class ItemOperation<F extends Fields, Shared, Result> {
       if (paused) await paused;
       out.literal(at === 0 ? "[{" : "},{");
       try {
-        if (item.problem !== undefined) throwInvalidRequest(item.problem);
+        if (item.problem !== undefined) throwInvalid(item.problem);
         const result = this.#work.run(shared, item.values);
         this.#work.write(out, result instanceof Promise ? await result : result);
       } catch (error) {

@@ -1,6 +1,6 @@
 // Encryption and decryption with a key, shared by several paths.
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { Cipher, EncryptionPadding, TransitWork } from "./key-types/key-type.ts";
@@ -63,7 +63,7 @@ export function decrypt(
   const use = { settings: key.settings, version, context, work, padding };
   const plaintext = cipher.decrypt(use, bytes, associatedData);
   return andThen(plaintext, (opened) => {
-    if (!opened) throwInvalidRequest(BAD_CIPHERTEXT);
+    if (!opened) throwInvalid(BAD_CIPHERTEXT);
     return opened;
   });
 }
@@ -71,15 +71,15 @@ export function decrypt(
 /** @throws VaultError invalid_request for a type of key that cannot encrypt */
 function requireCipher({ type }: TransitKey, purpose: "encryption" | "decryption"): Cipher {
   if (type.cipher) return type.cipher;
-  throwInvalidRequest(`message ${purpose} not supported for key type ${type.name}`);
+  throwInvalid(`message ${purpose} not supported for key type ${type.name}`);
 }
 
 function requireAssociatedData({ type }: TransitKey, cipher: Cipher, data: Uint8Array): void {
   if (data.length === 0 || cipher.takesAssociatedData) return;
-  throwInvalidRequest(`associated_data provided for non-AEAD cipher suite ${type.name}`);
+  throwInvalid(`associated_data provided for non-AEAD cipher suite ${type.name}`);
 }
 
 function requirePadding({ type }: TransitKey, cipher: Cipher, padding: EncryptionPadding | undefined): void {
   if (padding === undefined || cipher.takesPadding) return;
-  throwInvalidRequest(`unsupported key type ${type.name} for padding scheme`);
+  throwInvalid(`unsupported key type ${type.name} for padding scheme`);
 }

@@ -2,7 +2,7 @@
 // strict and accepts only what `versionPrefix` writes.
 import { decodeBase64, decodeBase64Url, utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { decodeBase64Bytes } from "#sdk/framework/json/base64.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import { jsonOf } from "#sdk/logical/fields/scalars.ts";
@@ -78,8 +78,8 @@ export const decoders = { asn1: decodeBase64, jws: decodeBase64Url } as const;
  * @throws VaultError invalid_request with the message `rejection` for malformed input or an unknown version
  */
 export function requireReadable(key: TransitKey, text: VersionedText, rejection: string): VersionedBytes {
-  if (typeof text === "string" || text.version > key.latest) throwInvalidRequest(rejection);
+  if (typeof text === "string" || text.version > key.latest) throwInvalid(rejection);
   const { minDecryption, minAvailable } = key.settings;
   if (text.version >= Math.max(minDecryption, minAvailable)) return text;
-  throwInvalidRequest("ciphertext or signature version is disallowed by policy (too old)");
+  throwInvalid("ciphertext or signature version is disallowed by policy (too old)");
 }

@@ -1,6 +1,6 @@
 // Limits the work of comparing many values with many patterns, which is a product of two bounded inputs.
 import { matchesAtEnds, matchesGlob } from "./glob.ts";
-import { throwInvalidRequest } from "./vault-error.ts";
+import { throwInvalid } from "./vault-error.ts";
 
 /** A step is about one character comparison. */
 const MAX_STEPS = 30_000_000;
@@ -20,9 +20,7 @@ export class MatchBudget {
   spend(steps: number): void {
     this.#steps += steps;
     if (this.#steps <= MAX_STEPS) return;
-    throwInvalidRequest(
-      `matching the request against ${this.#subject} exceeds the limit of ${MAX_STEPS} steps`,
-    );
+    throwInvalid(`matching the request against ${this.#subject} exceeds the limit of ${MAX_STEPS} steps`);
   }
 
   /** @throws VaultError invalid_request */

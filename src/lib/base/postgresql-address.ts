@@ -1,5 +1,5 @@
 // Parses a PostgreSQL connection_url to libpq's keywords. Hosts and ports are comma-separated lists.
-import { throwInvalidRequest } from "./vault-error.ts";
+import { throwInvalid } from "./vault-error.ts";
 
 const URL_FORM =
   /^postgres(?:ql)?:\/\/(?:(?<user>[^:@/?]*)(?::(?<password>[^@/?]*))?@)?(?<hosts>[^/?@]*)(?:\/(?<database>[^?]*))?(?:\?(?<query>.*))?$/;
@@ -7,7 +7,7 @@ const PLACE = /^(?<host>\[[^\]]*\]|[^:]*)(?::(?<port>\d*))?$/;
 const KEYWORD = /^\s*([a-z_]+)\s*=\s*(?:'((?:[^'\\]|\\.)*)'|((?:[^\s'\\]|\\.)*))(?=\s|$)/;
 
 export function addressWords(address: string): Map<string, string> {
-  if (address === "") throwInvalidRequest("connection_url cannot be empty");
+  if (address === "") throwInvalid("connection_url cannot be empty");
   return /^[a-z]+:\/\//.test(address) ? wordsOfUrl(address) : wordsOfKeywords(address);
 }
 
@@ -42,11 +42,11 @@ function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
-    return throwInvalidRequest("connection_url: a % must be followed by two hexadecimal digits");
+    return throwInvalid("connection_url: a % must be followed by two hexadecimal digits");
   }
 }
 
 /** Never repeats the text, which may hold a password. */
 function rejectForm(): never {
-  throwInvalidRequest("connection_url: expected postgresql://{{username}}:{{password}}@host:5432/database");
+  throwInvalid("connection_url: expected postgresql://{{username}}:{{password}}@host:5432/database");
 }

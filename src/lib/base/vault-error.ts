@@ -62,7 +62,7 @@ export class VaultError extends Error {
 }
 
 /** Rejects client input with status 400. */
-export function throwInvalidRequest(message: string): never {
+export function throwInvalid(message: string): never {
   throw new VaultError("invalid_request", message);
 }
 

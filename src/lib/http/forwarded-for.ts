@@ -1,7 +1,7 @@
 // A client's address: the socket's peer, or the one that a trusted proxy names in X-Forwarded-For.
 import { type BlockList, isIP, isIPv4, isIPv6 } from "node:net";
 import { addressList, includesAddress, plainAddress } from "#lib/address/cidr.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 export interface ForwardedForRules {
   /** Addresses and CIDRs of trusted proxies. None: the header is ignored. */
@@ -43,16 +43,16 @@ export class ForwardedFor {
     const hops = forwardedFor.flatMap((line) => line.split(",")).flatMap((hop) => hop.trim() || []);
     if (hops.length === 0) {
       if (this.#rules.rejectsNotPresent)
-        throwInvalidRequest("missing x-forwarded-for header and configured to reject when not present");
+        throwInvalid("missing x-forwarded-for header and configured to reject when not present");
       return { address: peer, forwarding: "direct" };
     }
     if (!includesAddress(this.#trusted, peer)) {
       if (this.#rules.rejectsNotAuthorized)
-        throwInvalidRequest("client address not authorized for x-forwarded-for, rejecting connection");
+        throwInvalid("client address not authorized for x-forwarded-for, rejecting connection");
       return { address: peer, forwarding: "unauthorized" };
     }
     const client = parseHop(this.#named(hops));
-    if (client === undefined) throwInvalidRequest("malformed x-forwarded-for header");
+    if (client === undefined) throwInvalid("malformed x-forwarded-for header");
     return { ...client, forwarding: "forwarded" };
   }
 
@@ -60,7 +60,7 @@ export class ForwardedFor {
   #named(hops: readonly string[]): string {
     const client = hops[hops.length - 1 - this.#rules.hopSkips];
     if (client === undefined)
-      throwInvalidRequest(
+      throwInvalid(
         "malformed x-forwarded-for configuration or request, hops to skip would skip before earliest chain link",
       );
     return client;

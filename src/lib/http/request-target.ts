@@ -1,5 +1,5 @@
 // Splits a request target (RFC 9112 §3.2) into its raw parts, and derives the canonical path.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { MAX_PATH_BYTES } from "./limits.ts";
 
 /** Without the query, and without scheme and host of the absolute form: this server is not a proxy. */
@@ -28,13 +28,13 @@ export function originFormOf(target: string): string {
 export function percentDecode(raw: string, what: string): string {
   for (let at = raw.indexOf("%"); at >= 0; at = raw.indexOf("%", at + 1)) {
     if (!isHexDigit(raw.charCodeAt(at + 1)) || !isHexDigit(raw.charCodeAt(at + 2))) {
-      throwInvalidRequest(`${what} has a malformed percent-escape`);
+      throwInvalid(`${what} has a malformed percent-escape`);
     }
   }
   try {
     return decodeURIComponent(raw);
   } catch {
-    throwInvalidRequest(`${what} is not valid UTF-8`);
+    throwInvalid(`${what} is not valid UTF-8`);
   }
 }
 
@@ -79,11 +79,11 @@ export function canonicalPath(raw: string, endsWithBase64: (path: string) => boo
   const path = raw.includes("%") ? percentDecode(raw, "path") : raw;
   if (!SIMPLE.test(path)) rejectStrangeLetters(raw, path);
   if (path.length > MAX_PATH_BYTES || (path !== raw && Buffer.byteLength(path) > MAX_PATH_BYTES)) {
-    throwInvalidRequest(`key is too large: a path has at most ${MAX_PATH_BYTES} bytes`);
+    throwInvalid(`key is too large: a path has at most ${MAX_PATH_BYTES} bytes`);
   }
   if (hasEmptySegment(path) && !endsWithBase64(path)) {
     if (hasEmptySegment(raw)) throw new EmptySegmentError();
-    throwInvalidRequest(EMPTY_SEGMENT);
+    throwInvalid(EMPTY_SEGMENT);
   }
   if (path.includes(".") && HAS_DOTS.test(path)) rejectDots(path);
   return path;
@@ -99,8 +99,8 @@ const HAS_DOTS = /(?:^|[/\\])\.\.?(?:[/\\]|$)/;
 
 function rejectDots(path: string): void {
   for (const segment of path.split(BETWEEN_SEGMENTS)) {
-    if (segment === "..") throwInvalidRequest("path cannot contain parent references");
-    if (segment === ".") throwInvalidRequest("non-canonical path: relative path segment");
+    if (segment === "..") throwInvalid("path cannot contain parent references");
+    if (segment === ".") throwInvalid("non-canonical path: relative path segment");
   }
 }
 
@@ -108,14 +108,13 @@ function rejectStrangeLetters(raw: string, path: string): void {
   for (let at = 0; at < path.length; at++) {
     const letter = path.charCodeAt(at);
     if (letter < 0x20 || (letter >= 0x7f && letter < 0xa0)) {
-      throwInvalidRequest("path cannot contain control characters");
+      throwInvalid("path cannot contain control characters");
     }
   }
-  if (raw.includes("\\")) throwInvalidRequest(PLAIN_BACKSLASH);
-  if (ENCODED_TWICE.test(path)) throwInvalidRequest("non-canonical path: encoded twice");
+  if (raw.includes("\\")) throwInvalid(PLAIN_BACKSLASH);
+  if (ENCODED_TWICE.test(path)) throwInvalid("non-canonical path: encoded twice");
   // Node reads bytes beyond ASCII as Latin-1, which differs from what their escapes mean.
   for (let at = 0; at < raw.length; at++) {
-    if (raw.charCodeAt(at) >= 0x80)
-      throwInvalidRequest("non-canonical path: letters beyond ASCII must be escaped");
+    if (raw.charCodeAt(at) >= 0x80) throwInvalid("non-canonical path: letters beyond ASCII must be escaped");
   }
 }

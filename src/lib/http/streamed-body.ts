@@ -4,7 +4,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { constants, type Http2ServerRequest } from "node:http2";
 import type { Socket } from "node:net";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { Deadlines } from "./deadlines.ts";
 import { hasBody } from "./read-body.ts";
 
@@ -42,7 +42,7 @@ export function bodyTimedOut(): VaultError {
 }
 
 function brokenOff(): never {
-  throwInvalidRequest("the request body ended early");
+  throwInvalid("the request body ended early");
 }
 
 /** A remainder up to this size is skipped, and the connection stays open. */

@@ -1,5 +1,5 @@
 // Renders usernames and other strings for new accounts from templates.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { NameFacts, NameTemplate } from "./name-template.ts";
 
 const MAX_TEXT_BYTES = 64 * 1024;
@@ -28,7 +28,7 @@ async function render(
   try {
     return use(known.get(template) ?? (await parse(template)));
   } catch (error) {
-    return throwInvalidRequest(`invalid ${what}: ${(error as Error).message}`);
+    return throwInvalid(`invalid ${what}: ${(error as Error).message}`);
   }
 }
 

@@ -3,7 +3,7 @@
 import type { Pause } from "#lib/base/clock.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
@@ -149,7 +149,7 @@ export class PluginHost implements PluginPort {
         await instance.close();
         const { facts } = instance;
         if (facts.kind === type) return facts;
-        throwInvalidRequest(`plugin ${program.name} is not of type ${type}: register it as ${facts.kind}`);
+        throwInvalid(`plugin ${program.name} is not of type ${type}: register it as ${facts.kind}`);
       } finally {
         void taken.release();
       }

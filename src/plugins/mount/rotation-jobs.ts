@@ -1,6 +1,6 @@
 // Scheduled rotations of credentials. A plugin registers them, and the server calls the plugin when a
 // rotation is due. The jobs are stored, so that a new leader continues them.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import {
   NO_ROTATION,
@@ -74,9 +74,9 @@ export class RotationJobs {
   /** Updates the schedule of an existing job. @throws VaultError invalid_request */
   async register(wanted: RotationRequest): Promise<RotationJob> {
     const { path, cron, windowSeconds, periodSeconds, policy, firstAtMs } = wanted;
-    if (path === "") throwInvalidRequest("a rotation requires the path of its credential");
+    if (path === "") throwInvalid("a rotation requires the path of its credential");
     if (policy !== "")
-      throwInvalidRequest(`rotation policy ${JSON.stringify(policy)} does not exist: omit rotation_policy`);
+      throwInvalid(`rotation policy ${JSON.stringify(policy)} does not exist: omit rotation_policy`);
     const schedule = withRotationFields(NO_ROTATION, {
       rotation_period: periodSeconds,
       rotation_schedule: cron,
@@ -84,7 +84,7 @@ export class RotationJobs {
     });
     const nowMs = this.#options.wallMs();
     const nextMs = nextRotationMs(schedule, { changedAtMs: nowMs, nowMs });
-    if (nextMs === undefined) throwInvalidRequest("a rotation requires rotation_schedule or rotation_period");
+    if (nextMs === undefined) throwInvalid("a rotation requires rotation_schedule or rotation_period");
     const before = (await this.#all()).get(path);
     const dueAtMs = firstAtMs > 0 ? firstAtMs : nextMs;
     return this.#write({

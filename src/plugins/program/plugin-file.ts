@@ -3,7 +3,7 @@
 import { constants } from "node:fs";
 import { type FileHandle, open, realpath, stat } from "node:fs/promises";
 import { join, sep } from "node:path";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { sha256Stream } from "#lib/crypto/sha256.ts";
 import { faultOfFile, faultOfOwner, type PluginDir } from "./plugin-dir.ts";
@@ -45,10 +45,10 @@ export async function openPluginFile(
 /** Links are followed within the plugin directory. */
 async function findIn({ directory, files }: PluginDir, command: string): Promise<string> {
   const folder = await realpath(directory).catch((error: Error) =>
-    throwInvalidRequest(`cannot read the plugin directory: ${error.message}`),
+    throwInvalid(`cannot read the plugin directory: ${error.message}`),
   );
   const fault = files && faultOfOwner(await stat(folder), files);
-  if (fault !== undefined) throwInvalidRequest(`the plugin directory ${directory}: ${fault}`);
+  if (fault !== undefined) throwInvalid(`the plugin directory ${directory}: ${fault}`);
   const path = await realpath(join(folder, command)).catch((error: NodeJS.ErrnoException) =>
     rejectFile(command, error.code === "ENOENT" ? `not found in ${directory} on this node` : error.message),
   );
@@ -69,5 +69,5 @@ async function hashOf(file: FileHandle): Promise<string> {
 }
 
 function rejectFile(command: string, reason: string): never {
-  throwInvalidRequest(`plugin file ${JSON.stringify(command)}: ${reason}`);
+  throwInvalid(`plugin file ${JSON.stringify(command)}: ${reason}`);
 }

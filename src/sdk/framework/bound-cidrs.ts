@@ -1,7 +1,7 @@
 // Addresses from which a token may be used. IPv4-mapped IPv6 addresses count as IPv4.
 import { BlockList, isIPv4, isIPv6, SocketAddress } from "node:net";
 import { ADDRESS_BITS, type Cidr, parseCidr } from "#lib/address/cidr.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 const MAX_CIDRS = 1024;
 
@@ -10,13 +10,11 @@ const MAX_CIDRS = 1024;
  * @throws VaultError invalid_request naming the field
  */
 export function parseCidrs(field: string, cidrs: readonly string[]): readonly string[] {
-  if (cidrs.length > MAX_CIDRS) throwInvalidRequest(`${field}: contains more than ${MAX_CIDRS} addresses`);
+  if (cidrs.length > MAX_CIDRS) throwInvalid(`${field}: contains more than ${MAX_CIDRS} addresses`);
   return cidrs.map((cidr) => {
     const parsed = parse(cidr);
     if (!parsed)
-      throwInvalidRequest(
-        `${field}: invalid CIDR address: expected addresses like 10.0.0.0/8 or 192.168.1.1`,
-      );
+      throwInvalid(`${field}: invalid CIDR address: expected addresses like 10.0.0.0/8 or 192.168.1.1`);
     return parsed.bits === ADDRESS_BITS[parsed.family] ? parsed.address : cidr;
   });
 }

@@ -1,6 +1,6 @@
 // The hash and random paths of sys/tools and the transit engine.
 import type { RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { digestOf, HASH_NAMES, type HashName, isHashName } from "#lib/crypto/hash-function.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
@@ -12,7 +12,7 @@ import { JsonBytes } from "./json/json-bytes.ts";
 export function encodeAs(format: string, bytes: Uint8Array): string | RawJson {
   if (format === "hex") return bytes.toHex();
   if (format === "base64") return new JsonBytes(bytes.length * 2 + 16).base64(bytes).finish();
-  throwInvalidRequest('unsupported encoding format; must be "hex" or "base64"');
+  throwInvalid('unsupported encoding format; must be "hex" or "base64"');
 }
 
 const DEFAULT_HASH = "sha2-256";
@@ -35,14 +35,14 @@ export const hashTool = {
 
 function hash({ fields: values }: { fields: FieldValues<typeof hashFields> }): Response {
   const { input, urlalgorithm, algorithm, format = "hex" } = values;
-  if (!input) throwInvalidRequest("input missing");
+  if (!input) throwInvalid("input missing");
   const digest = digestOf(requireHash(urlalgorithm ?? algorithm ?? DEFAULT_HASH), input);
   return { data: { sum: encodeAs(format, digest) } };
 }
 
 function requireHash(name: string): HashName {
   if (isHashName(name) && OFFERED.includes(name)) return name;
-  throwInvalidRequest(`unsupported algorithm: expected one of ${OFFERED.join(", ")}`);
+  throwInvalid(`unsupported algorithm: expected one of ${OFFERED.join(", ")}`);
 }
 
 const DEFAULT_BYTES = 32;
@@ -78,20 +78,20 @@ function random(call: RandomCall): Response {
   if (!isCount) requireSource(source, call);
   const counted = isCount ? source : urlbytes;
   const count = counted === undefined ? bytes : countOf(counted);
-  if (count < 1) throwInvalidRequest("'bytes' cannot be less than 1");
-  if (count > MAX_BYTES) throwInvalidRequest(`'bytes' should be less than ${MAX_BYTES}`);
+  if (count < 1) throwInvalid("'bytes' cannot be less than 1");
+  if (count > MAX_BYTES) throwInvalid(`'bytes' should be less than ${MAX_BYTES}`);
   return { data: { random_bytes: encodeAs(format, randomBytes(count)) } };
 }
 
 function countOf(text: string): number {
   return /^\d{1,10}$/.test(text)
     ? Number(text)
-    : throwInvalidRequest("error parsing url-set byte count: expected a number");
+    : throwInvalid("error parsing url-set byte count: expected a number");
 }
 
 function requireSource(source: string, { warn }: RandomCall): void {
   if (source === "") return;
   if (!SOURCES.includes(source))
-    throwInvalidRequest('unsupported entropy source; must be "platform" or "seal", or "all"');
+    throwInvalid('unsupported entropy source; must be "platform" or "seal", or "all"');
   if (source === "seal") warn("no seal/entropy augmentation available, using platform entropy source");
 }

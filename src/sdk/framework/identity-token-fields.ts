@@ -1,5 +1,5 @@
 // Settings of mounts that authenticate to an external system with an identity token instead of a secret.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
 import type { VaultRecord } from "#sdk/logical/vault-import.ts";
@@ -42,7 +42,7 @@ export function identityTokens(
   { identityToken: make }: MountContext,
   wanted: IdentityTokenRequest,
 ): () => Promise<string> {
-  if (!make) throwInvalidRequest("this server does not support identity tokens");
+  if (!make) throwInvalid("this server does not support identity tokens");
   return async () => (await make(wanted)).token;
 }
 

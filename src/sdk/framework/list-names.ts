@@ -1,5 +1,5 @@
 // Helpers for "list", which returns one folder, and "scan", which returns names at any depth.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { ListOptions, ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -46,7 +46,6 @@ export async function scanNames(
   // Resuming after a folder skips everything in it.
   const last = after.endsWith("/") ? `${after}\u{10ffff}` : after;
   const found = await storage.scan(folder, { after: last, limit: most });
-  if (found.length > MAX_NAMES)
-    throwInvalidRequest(`more than ${MAX_NAMES} names: scan one prefix at a time`);
+  if (found.length > MAX_NAMES) throwInvalid(`more than ${MAX_NAMES} names: scan one prefix at a time`);
   return found;
 }

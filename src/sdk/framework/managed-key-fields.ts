@@ -1,5 +1,5 @@
 // Parameters that name a managed key, the same in all engines.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { FindManagedKey, ManagedKey, ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
 
@@ -17,11 +17,10 @@ export function managedKeyIn(fields: {
 
 /** For a signature that does not match the stored public key. @throws VaultError */
 export function rejectChangedKey({ name }: Pick<ManagedKey, "name">): never {
-  throwInvalidRequest(
+  throwInvalid(
     `the managed key ${name} no longer refers to the key that this mount uses: check its key_label and key_id`,
   );
 }
 
 /** For servers without an HSM. */
-export const withoutManagedKeys: FindManagedKey = () =>
-  throwInvalidRequest("this server has no managed keys");
+export const withoutManagedKeys: FindManagedKey = () => throwInvalid("this server has no managed keys");

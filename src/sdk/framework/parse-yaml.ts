@@ -1,7 +1,7 @@
 // Parses YAML from requests in time slices. The library's own functions block the thread, and their check for
 // duplicate keys takes quadratic time.
 import type { Composer, CST, Document } from "yaml";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { timeSlices } from "./time-slices.ts";
 
 export type ParsedYaml =
@@ -19,9 +19,7 @@ export async function requireYamlSize(field: string, text: string): Promise<void
   let tokens = 0;
   for (const _ of new Lexer().lex(text)) {
     if (++tokens > MAX_TOKENS)
-      throwInvalidRequest(
-        `${field}: YAML is limited to 200,000 tokens, or about 25,000 keys: split the document`,
-      );
+      throwInvalid(`${field}: YAML is limited to 200,000 tokens, or about 25,000 keys: split the document`);
     const paused = pause();
     if (paused) await paused;
   }

@@ -1,7 +1,7 @@
 // Schedules automatic password rotation, by period or by cron expression.
 import { Cron } from "croner";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { VaultRecord } from "#sdk/logical/vault-import.ts";
 import { secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
@@ -36,7 +36,7 @@ interface SentRotation {
 export function withRotationFields(before: RotationSchedule, sent: SentRotation): RotationSchedule {
   const { rotation_period: period, rotation_schedule: cron, rotation_window: window } = sent;
   if (period && cron) {
-    throwInvalidRequest(
+    throwInvalid(
       "mutually exclusive fields rotation_period and rotation_schedule were both specified; only one of them can be provided",
     );
   }
@@ -51,13 +51,13 @@ export function withRotationFields(before: RotationSchedule, sent: SentRotation)
 
 function requireValid({ periodSeconds, cron, windowSeconds }: RotationSchedule): void {
   if (periodSeconds !== 0 && periodSeconds < MIN_PERIOD_SECONDS)
-    throwInvalidRequest(`rotation_period must be ${MIN_PERIOD_SECONDS} seconds or more`);
+    throwInvalid(`rotation_period must be ${MIN_PERIOD_SECONDS} seconds or more`);
   if (windowSeconds !== 0 && cron === "")
-    throwInvalidRequest("rotation_window is invalid without a rotation_schedule");
+    throwInvalid("rotation_window is invalid without a rotation_schedule");
   if (windowSeconds !== 0 && windowSeconds < MIN_WINDOW_SECONDS)
-    throwInvalidRequest(`rotation_window must be ${MIN_WINDOW_SECONDS} seconds or more`);
+    throwInvalid(`rotation_window must be ${MIN_WINDOW_SECONDS} seconds or more`);
   if (cron !== "" && nextByCron(cron, Date.UTC(2026, 0)) === undefined)
-    throwInvalidRequest("could not parse rotation_schedule: it never matches");
+    throwInvalid("could not parse rotation_schedule: it never matches");
 }
 
 /** In wall-clock time; the rotation is due once `nowMs` passes the result. `undefined`: never. */
@@ -79,9 +79,7 @@ function parsed(cron: string): Cron {
   try {
     return new Cron(cron, { mode: "5-part", utcOffset: 0, paused: true });
   } catch {
-    return throwInvalidRequest(
-      "could not parse rotation_schedule: expected five cron fields, such as 0 3 * * SAT",
-    );
+    return throwInvalid("could not parse rotation_schedule: expected five cron fields, such as 0 3 * * SAT");
   }
 }
 

@@ -1,6 +1,6 @@
 // Connection settings for token-based HTTP APIs, such as Consul's and Nomad's.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
@@ -44,11 +44,10 @@ export function withAccessFields(
     keyPem: secretHalf({ shown: sent.client_cert, secret: sent.client_key }, before?.keyPem),
   };
   if (!isWebAddress(addressOf(url)))
-    throwInvalidRequest("address: expected one like https://server.example.org:8501");
+    throwInvalid("address: expected one like https://server.example.org:8501");
   if (!isWebAddress(url)) warn("address has neither http:// nor https://: https:// is used");
-  if (access.token === "")
-    throwInvalidRequest("token is missing: provide one that can create and delete tokens");
-  if (/[^\x21-\x7e]/.test(access.token)) throwInvalidRequest("token contains invalid characters");
+  if (access.token === "") throwInvalid("token is missing: provide one that can create and delete tokens");
+  if (/[^\x21-\x7e]/.test(access.token)) throwInvalid("token contains invalid characters");
   const fault = certificateFault(access);
   if (fault !== undefined) warn(`The server cannot be reached yet: ${fault}`);
   return access;
@@ -71,7 +70,7 @@ export function describeAccess({ url, caPem, certificatePem }: ServerAccess): Js
 export function serverOf(access: ServerAccess, product: string, header: string): ApiServer {
   const { url, token, caPem, certificatePem, keyPem } = access;
   const fault = certificateFault(access);
-  if (fault !== undefined) throwInvalidRequest(`config/access cannot be used: ${fault}`);
+  if (fault !== undefined) throwInvalid(`config/access cannot be used: ${fault}`);
   return {
     product,
     url: addressOf(url),

@@ -1,7 +1,7 @@
 // Declares each setting of a role or configuration once, as a field of its path. The stored record, its
 // defaults, updates and the read response are derived from that.
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Field, Fields, FieldValues } from "#sdk/logical/fields/field.ts";
 import { type Defaults, jsonRecord } from "#sdk/logical/record.ts";
 import type { VaultRecord } from "#sdk/logical/vault-import.ts";
@@ -60,7 +60,7 @@ export function constant<T extends JsonValue>(
   field: Field<T>,
   rejection: string,
 ): Setting<never, T, T> {
-  const take = (given: T) => (given && given !== value ? throwInvalidRequest(rejection) : undefined);
+  const take = (given: T) => (given && given !== value ? throwInvalid(rejection) : undefined);
   return { ...field, stored: { member: "" as never, take, show: () => value } };
 }
 

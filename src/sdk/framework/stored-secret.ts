@@ -1,5 +1,5 @@
 // A stored secret is sent only to the server it was set for; otherwise changing the address would reveal it.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 /** @param isSamePlace the destination is unchanged. @returns "" if the secret must be supplied again */
 export function kept<T extends string>(isSamePlace: boolean, secret: T | undefined): T | "" {
@@ -18,7 +18,7 @@ export interface MovedSecret {
 export function requireKnownServers({ secret, before, after }: MovedSecret): void {
   const known = new Set(before.map(hostIn));
   if (after.every((address) => known.has(hostIn(address)))) return;
-  throwInvalidRequest(
+  throwInvalid(
     `${secret} is missing: a new server address was added, and a stored secret is sent only to the servers it was provided for`,
   );
 }

@@ -1,6 +1,6 @@
 // The `token_*` fields that roles and users of every auth method have. A write changes the given ones only.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { type Fields, type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -97,20 +97,18 @@ export function settingsAt(settings: RoleTokenSettings, address: string): TokenS
 function typeOf(given: string): TokenSettings["type"] {
   if (given === "" || given === "default") return "default";
   if (given === "service" || given === "batch") return given;
-  throwInvalidRequest(`invalid 'token_type' value: expected "default", "service" or "batch"`);
+  throwInvalid(`invalid 'token_type' value: expected "default", "service" or "batch"`);
 }
 
 function requireConsistent(settings: TokenSettings): void {
-  if (settings.numUses < 0) throwInvalidRequest("'token_num_uses' cannot be negative");
+  if (settings.numUses < 0) throwInvalid("'token_num_uses' cannot be negative");
   if (settings.maxTtlSeconds > 0 && settings.ttlSeconds > settings.maxTtlSeconds)
-    throwInvalidRequest("'token_ttl' cannot be greater than 'token_max_ttl'");
+    throwInvalid("'token_ttl' cannot be greater than 'token_max_ttl'");
   if (settings.type !== "batch") return;
   if (settings.periodSeconds > 0)
-    throwInvalidRequest(
-      "'token_type' cannot be 'batch' or 'default_batch' when set to generate periodic tokens",
-    );
+    throwInvalid("'token_type' cannot be 'batch' or 'default_batch' when set to generate periodic tokens");
   if (settings.numUses > 0) {
-    throwInvalidRequest(
+    throwInvalid(
       "'token_type' cannot be 'batch' or 'default_batch' when set to generate tokens with limited use count",
     );
   }
@@ -123,7 +121,7 @@ function requireConsistent(settings: TokenSettings): void {
 export function requireSamePolicies(before: readonly string[] | null, now: readonly string[]): void {
   const granted = (names: readonly string[]) => new Set(names.filter((name) => name !== DEFAULT_POLICY));
   if (granted(before ?? []).symmetricDifference(granted(now)).size === 0) return;
-  throwInvalidRequest("policies have changed, not renewing");
+  throwInvalid("policies have changed, not renewing");
 }
 
 // Legacy names of the `token_*` fields. Most auth methods accept them, and return those that were used.

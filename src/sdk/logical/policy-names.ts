@@ -1,7 +1,7 @@
 // Normalizes policy names before they are compared or stored. "ROOT", " root" and look-alike letters have
 // given root access in similar software (CVE-2025-5999, CVE-2025-54996, CVE-2025-64761, CVE-2024-9180), so
 // the types below are the only way to assign a policy to a token, role, user, group or entity.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 export const ROOT_POLICY = "root";
 export const DEFAULT_POLICY = "default";
@@ -41,7 +41,7 @@ export function normalizePolicyName(name: string): string {
 
 /** Empty names are dropped. @throws VaultError invalid_request */
 export function normalizePolicyNames(names: readonly string[]): PolicyNames {
-  if (names.length > MAX_NAMES) throwInvalidRequest(`more than ${MAX_NAMES} policies`);
+  if (names.length > MAX_NAMES) throwInvalid(`more than ${MAX_NAMES} policies`);
   const unique = new Set(names.map(normalizePolicyName));
   unique.delete("");
   return [...unique].sort() as readonly string[] as PolicyNames;
@@ -54,7 +54,7 @@ export function holdsRoot(names: PolicyNames): boolean {
 /** @throws VaultError invalid_request when `root` or an internal policy is among them */
 export function rejectRoot(names: PolicyNames): GrantablePolicyNames {
   for (const name of [ROOT_POLICY, ...INTERNAL_POLICIES]) {
-    if (names.includes(name)) throwInvalidRequest(`cannot assign policy "${name}"`);
+    if (names.includes(name)) throwInvalid(`cannot assign policy "${name}"`);
   }
   return names as GrantablePolicyNames;
 }
@@ -68,5 +68,5 @@ export function grantablePolicies(names: readonly string[]): GrantablePolicyName
 }
 
 function rejectName(reason: string): never {
-  throwInvalidRequest(`policy name ${reason}`);
+  throwInvalid(`policy name ${reason}`);
 }

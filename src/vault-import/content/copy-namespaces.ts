@@ -8,7 +8,7 @@ import {
   namespaceKey,
   namespaceRecord,
 } from "#core/state/namespace-record.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import { attempt, type ImportPart } from "./import-part.ts";
 import { vaultMounts } from "./imported-mounts.ts";
@@ -85,7 +85,7 @@ async function copyNamespace(
   await core.run(async (transaction) => {
     const present = transaction.read(namespaceRecord, namespaceKey(old.path));
     if (present?.id !== old.id || present.isClosing) {
-      if (former && vault.isIncremental) throwInvalidRequest("it was removed in this cluster");
+      if (former && vault.isIncremental) throwInvalid("it was removed in this cluster");
       await writeNewNamespace(transaction, { mounts, seedPolicies: writeDefaultPolicy }, old);
     } else if (isChanged) {
       if (former && settingsOf(present) !== settingsOf(former) && settingsOf(present) !== settingsOf(old))

@@ -5,7 +5,7 @@ import { readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { OWNER_KEY, ownerRecord } from "#core/state/effects-owner-record.ts";
 import type { StateCache } from "#core/state/state-cache.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { IMPORTED_KEY, importedRecord, wasRestoredSince } from "../staged/earlier-import.ts";
 
 const FOLDER = /^imported-[0-9a-f]{16}$/;
@@ -39,13 +39,9 @@ export class KeptSource {
   rejectRepetition(cache: StateCache, clusterId?: string): never {
     const { value: last } = cache.read(importedRecord, IMPORTED_KEY);
     if (!last)
-      return throwInvalidRequest(
-        "since: nothing was imported before: import everything first, without -since",
-      );
+      return throwInvalid("since: nothing was imported before: import everything first, without -since");
     const reject = (reason: string): never =>
-      throwInvalidRequest(
-        `not imported: cannot compare with the last import, because ${reason} ${START_OVER}`,
-      );
+      throwInvalid(`not imported: cannot compare with the last import, because ${reason} ${START_OVER}`);
     if (clusterId !== undefined && clusterId !== last.clusterId)
       return reject("another server was imported since then:");
     if (wasRestoredSince(cache)) return reject("this cluster was restored from a snapshot since then:");

@@ -2,7 +2,7 @@
 import type { NamedSeal, SealOptions } from "#config/seal.ts";
 import { readSealsOfText } from "#config/seal-text.ts";
 import { decodeBase64, encodeBase64, utf8Text } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { EnvelopeSeal } from "#seals/envelope-seal.ts";
 import { sealedByOpenBao } from "#seals/pkcs11/sealed-by-token.ts";
 import { nodeKeySources, readStaticKey } from "#seals/static-key.ts";
@@ -23,7 +23,7 @@ export async function rootKeyOfSeal(
   openSeal: OpenSeal,
 ): Promise<Uint8Array | undefined> {
   if (text === undefined)
-    throwInvalidRequest(
+    throwInvalid(
       `the old server is unsealed by ${type}: its recovery keys cannot decrypt the data; pass its seal block with -seal`,
     );
   const named = sealIn(text, type);
@@ -41,7 +41,7 @@ function sealIn(text: string, type: string): NamedSeal {
   // systemd units often keep the seal's token outside its block.
   const advice =
     "if the old server has this setting in its environment, such as vault.env, write it into the block";
-  return throwInvalidRequest(
+  return throwInvalid(
     problem ? `the seal block cannot be used: ${problem}; ${advice}` : `it has no seal "${type}"`,
   );
 }
@@ -68,7 +68,7 @@ async function opened(
       return rootKeyIn(await seal.decryptForeign(sealedByOpenBao(wrapped, options)));
     return openWrapped(await dataKey(seal, wrapped, options), wrapped);
   } catch (error) {
-    return throwInvalidRequest(
+    return throwInvalid(
       `the seal ${options.type} cannot decrypt the old server's root key: ${(error as Error).message}`,
     );
   } finally {

@@ -1,7 +1,7 @@
 // Reads an import's request body: a length, the keys as JSON, and the still encrypted data.
 import { concatBytes, decodeBase64, decodeHex, EMPTY_BYTES, uint32At, utf8Text } from "#lib/base/bytes.ts";
 import { pastedKey } from "#lib/base/pasted-key.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { ShamirError } from "#lib/crypto/shamir/share-counts.ts";
 import { KEYRING, VaultBarrier } from "#sdk/vault-format/vault-barrier.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
@@ -94,11 +94,11 @@ async function readKeys(parts: AsyncIterator<Uint8Array>): Promise<{ keys: Impor
   for (;;) {
     const size = read.length < 4 ? undefined : uint32At(read, 0);
     if (size !== undefined && size > MAX_KEYS_BYTES)
-      throwInvalidRequest("the request does not start with the keys of the data");
+      throwInvalid("the request does not start with the keys of the data");
     if (size !== undefined && read.length >= 4 + size)
       return { keys: parsed(read.subarray(4, 4 + size)), rest: read.subarray(4 + size) };
     const { value, done } = await parts.next();
-    if (done) throwInvalidRequest("the request is incomplete: it ends before the data");
+    if (done) throwInvalid("the request is incomplete: it ends before the data");
     read = concatBytes(read, value);
   }
 }
@@ -107,7 +107,7 @@ function parsed(bytes: Uint8Array): ImportKeys {
   try {
     return JSON.parse(utf8Text(bytes)) as ImportKeys;
   } catch {
-    return throwInvalidRequest("the request does not start with the keys of the data");
+    return throwInvalid("the request does not start with the keys of the data");
   }
 }
 
@@ -152,7 +152,7 @@ async function unlock(
   const read = (key: string): Uint8Array | undefined => store.getRaw(key);
   const keyring = read(KEYRING);
   const old = sealConfigOf(read);
-  if (!keyring || !old) return throwInvalidRequest("this is not Vault data: core/keyring is missing");
+  if (!keyring || !old) return throwInvalid("this is not Vault data: core/keyring is missing");
   const rootKey =
     old.type === "shamir"
       ? ofShares(shares, old.threshold, read)
@@ -161,16 +161,14 @@ async function unlock(
   rootKey?.fill(0);
   return (
     barrier ??
-    throwInvalidRequest(
-      `the ${old.type === "shamir" ? "unseal keys do" : "seal does"} not belong to this data`,
-    )
+    throwInvalid(`the ${old.type === "shamir" ? "unseal keys do" : "seal does"} not belong to this data`)
   );
 }
 
 function ofShares(texts: readonly string[], threshold: number, read: ReadEntry): Uint8Array | undefined {
   const shares = texts.map(shareOf);
   if (shares.length < threshold)
-    throwInvalidRequest(`${threshold} unseal keys of the old server are needed, ${shares.length} were given`);
+    throwInvalid(`${threshold} unseal keys of the old server are needed, ${shares.length} were given`);
   return combined(shares.slice(0, threshold), read);
 }
 
@@ -179,7 +177,7 @@ function combined(shares: readonly Uint8Array[], read: ReadEntry) {
     return rootKeyOfShares(shares, read);
   } catch (error) {
     if (error instanceof ShamirError)
-      return throwInvalidRequest(`the unseal keys do not match each other: ${error.message}`);
+      return throwInvalid(`the unseal keys do not match each other: ${error.message}`);
     throw error;
   }
 }
@@ -189,6 +187,6 @@ function shareOf(text: string, at: number): Uint8Array {
   return (
     decodeHex(key) ??
     decodeBase64(key) ??
-    throwInvalidRequest(`unseal key ${at + 1} is neither hexadecimal nor base64`)
+    throwInvalid(`unseal key ${at + 1} is neither hexadecimal nor base64`)
   );
 }

@@ -3,7 +3,7 @@
 // like a first import, and records that the old server no longer has are deleted.
 import { CLUSTER_KEY, clusterRecord } from "#core/state/cluster-record.ts";
 import type { StateCache } from "#core/state/state-cache.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 
@@ -41,7 +41,7 @@ export function earlierImport(cache: StateCache, clusterId: string): EarlierImpo
 /** Older data would undo revocations and deletions. @throws VaultError if both indexes are known and it is */
 export function requireNotOlder({ index: last }: ImportedVault, index: number | undefined): void {
   if (last !== undefined && index !== undefined && index < last)
-    throwInvalidRequest(
+    throwInvalid(
       `since: this data (Raft index ${index}) is older than the last import (index ${last}): use a newer snapshot or the data of the old active node, or import it without -since`,
     );
 }

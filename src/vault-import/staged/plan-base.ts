@@ -9,7 +9,7 @@ import { MOUNTS_GENERATION_KEY } from "#core/state/mount-entry.ts";
 import { tokenRecord } from "#core/state/token-entry.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Check } from "#storage/consensus.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
@@ -118,7 +118,7 @@ function versionIn(store: KvReader, key: string): number {
 function rejectChanged(key: string): never {
   // The rest of a key may be a secret, such as the ID of a cubbyhole.
   const kind = key.startsWith("guard/") ? key.split("/").at(-1) : `${key.split("/")[0]} records`;
-  return throwInvalidRequest(
+  return throwInvalid(
     `not imported: data that the plan depends on (${kind}) has changed in this cluster since the plan: import again`,
   );
 }

@@ -45,7 +45,7 @@ import { Tokens, tokenEngine } from "#core/tokens/tokens.ts";
 import { ResponseWrapping } from "#core/wrapping/response-wrapping.ts";
 import { WrappingJwt } from "#core/wrapping/wrapping-jwt.ts";
 import { writeResponse } from "#http-api/write-response.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { ownKeyWork } from "#sdk/framework/key-work-queue.ts";
 import type { Egress } from "#sdk/logical/egress.ts";
@@ -309,8 +309,7 @@ export class TestThread {
       appliedIndex: () => status.get("appliedIndex"),
       hasOtherSites: () => false,
       snapshots: {
-        open: async (id) =>
-          this.snapshots.get(id) ?? throwInvalidRequest(`there is no loaded snapshot ${id}`),
+        open: async (id) => this.snapshots.get(id) ?? throwInvalid(`there is no loaded snapshot ${id}`),
       },
     });
   }

@@ -7,7 +7,7 @@ import type { DeclaredPaths } from "#core/pipeline/declared-paths.ts";
 import type { MetricsRequest, TelemetryService } from "#core/telemetry/telemetry-service.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { ListenerOpening } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { InFlight } from "../observability/in-flight.ts";
@@ -91,7 +91,7 @@ function openingsOf(access: OpenAccess): ReadonlySet<ListenerOpening> {
 function formatOf({ parameters, headers }: Request): MetricsRequest {
   const format = parameters.get("format");
   if (format !== undefined && typeof format !== "string") {
-    throwInvalidRequest("format is given more than once");
+    throwInvalid("format is given more than once");
   }
   return { format, accept: headers.get("accept") };
 }

@@ -1,7 +1,7 @@
 // Logins of instances with the identity documents that AWS gives them (`auth_type` ec2).
 import { formatDuration } from "#lib/base/duration.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { settingsAt } from "#sdk/framework/token-settings.ts";
 import type { RenewalCall } from "#sdk/logical/engine.ts";
@@ -38,13 +38,12 @@ export async function logInInstance(aws: AwsLogin, sent: Ec2Login, call: WriteCa
   const document = await provenDocument(storage, sent);
   const roleName = (sent.role || document.image).toLowerCase();
   const role =
-    readRole(storage, roleName) ??
-    throwInvalidRequest(`entry for role ${JSON.stringify(roleName)} not found`);
+    readRole(storage, roleName) ?? throwInvalid(`entry for role ${JSON.stringify(roleName)} not found`);
   const { ec2 } = role;
-  if (!ec2) throwInvalidRequest(`auth method ec2 not allowed for role ${roleName}`);
+  if (!ec2) throwInvalid(`auth method ec2 not allowed for role ${roleName}`);
   const { regions } = ec2;
   if (regions.length > 0 && !regions.includes(document.region)) {
-    throwInvalidRequest(
+    throwInvalid(
       `Region ${JSON.stringify(document.region)} does not satisfy the constraint on role ${JSON.stringify(roleName)}`,
     );
   }
@@ -60,7 +59,7 @@ export async function logInInstance(aws: AwsLogin, sent: Ec2Login, call: WriteCa
     ec2.roleTag === "" ? wholeRole(role) : limitsOfTag(storage, { role, roleName, ec2, instance });
   const isOnce = ec2.isOnce || limits.isOnce || sent.nonce === "";
   if (nonce.length > MAX_NONCE_LENGTH && !isOnce)
-    throwInvalidRequest(`client nonce exceeding the limit of ${MAX_NONCE_LENGTH} characters`);
+    throwInvalid(`client nonce exceeding the limit of ${MAX_NONCE_LENGTH} characters`);
   writeInstance(storage, document.instance, {
     role: known?.role ?? roleName,
     nonce: isOnce ? "" : (known?.nonce ?? nonce),
@@ -101,16 +100,16 @@ function limitsOfTag(
   { role, roleName, ec2, instance }: { role: Role; roleName: string; ec2: Ec2Rules; instance: Instance },
 ): Limits {
   const value = instance.tags.get(ec2.roleTag);
-  if (!value) throwInvalidRequest(`missing tag with key ${JSON.stringify(ec2.roleTag)} on the instance`);
+  if (!value) throwInvalid(`missing tag with key ${JSON.stringify(ec2.roleTag)} on the instance`);
   const tag = readTag(value);
-  if (tag.role !== roleName) throwInvalidRequest("role on the tag is not matching the role supplied");
+  if (tag.role !== roleName) throwInvalid("role on the tag is not matching the role supplied");
   requireSigned(value, ec2.tagSecret);
   if (tag.instance !== "" && tag.instance !== instance.id)
-    throwInvalidRequest("role tag is being used by an unauthorized instance");
-  if (isDenied(storage, value)) throwInvalidRequest("role tag is deny listed");
+    throwInvalid("role tag is being used by an unauthorized instance");
+  if (isDenied(storage, value)) throwInvalid("role tag is deny listed");
   const { policies } = role.settings;
   if (!areWithin(policies, tag.policies))
-    throwInvalidRequest("policies on the role tag must be subset of policies on the role");
+    throwInvalid("policies on the role tag must be subset of policies on the role");
   return { ...tag, policies: tag.policies.length > 0 ? tag.policies : policies };
 }
 
@@ -174,10 +173,9 @@ export async function renewInstance(
   const { roleName, roleId, document, limits } = login;
   const { storage, nowMs } = call;
   const role = readRole(storage, roleName);
-  if (role?.id !== roleId) throwInvalidRequest("the role of the login no longer exists, not renewing");
+  if (role?.id !== roleId) throwInvalid("the role of the login no longer exists, not renewing");
   const known = findInstance(storage, document.instance);
-  if (!known)
-    throwInvalidRequest("the instance is no longer in identity-accesslist, so the token is not renewed");
+  if (!known) throwInvalid("the instance is no longer in identity-accesslist, so the token is not renewed");
   const { instance: id, region, account } = document;
   instanceIn(await describeInstance(aws, accessOf(call), { id, region, account }), id);
   const expiresAtMs = expiryOf(aws, role, limits, nowMs);

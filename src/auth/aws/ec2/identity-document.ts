@@ -2,7 +2,7 @@
 // (https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/instance-identity-documents.html).
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { signedContent } from "#lib/crypto/x509/signed-data.ts";
@@ -40,7 +40,7 @@ export async function provenDocument(
 ): Promise<IdentityDocument> {
   const { pkcs7, identity, signature } = proof;
   if (pkcs7 && identity && signature) {
-    throwInvalidRequest(
+    throwInvalid(
       "both pkcs7 and a tuple containing the instance identity document and its SHA256 RSA signature is supplied; provide only one",
     );
   }
@@ -52,7 +52,7 @@ export async function provenDocument(
     : await signedDocument(storage, bytesOf("identity", identity), bytesOf("signature", signature));
   return document
     ? readDocument(document)
-    : throwInvalidRequest(
+    : throwInvalid(
         "the identity document's signature matches no AWS certificate and none in config/certificate",
       );
 }
@@ -68,10 +68,9 @@ async function signedDocument(
 }
 
 function bytesOf(field: keyof DocumentProof, base64: string): Uint8Array {
-  if (base64.length > MAX_PROOF_LENGTH)
-    throwInvalidRequest(`${field}: longer than ${MAX_PROOF_LENGTH} characters`);
+  if (base64.length > MAX_PROOF_LENGTH) throwInvalid(`${field}: longer than ${MAX_PROOF_LENGTH} characters`);
   const inner = base64.replaceAll(/-----(?:BEGIN|END) PKCS7-----|\s/g, "");
-  return decodeBase64(inner) ?? throwInvalidRequest(`${field}: expected base64`);
+  return decodeBase64(inner) ?? throwInvalid(`${field}: expected base64`);
 }
 
 let messages: Certificate[] | undefined;
@@ -97,7 +96,7 @@ function readDocument(bytes: Uint8Array): IdentityDocument {
   try {
     found = JSON.parse(utf8Text(bytes));
   } catch {
-    throwInvalidRequest("the identity document is not valid JSON");
+    throwInvalid("the identity document is not valid JSON");
   }
   const { instanceId, imageId, region, accountId, pendingTime } = Object(found) as Record<string, unknown>;
   const facts = { instance: instanceId, image: imageId, region, account: accountId, pendingTime };
@@ -105,6 +104,6 @@ function readDocument(bytes: Uint8Array): IdentityDocument {
   const isWhole = Object.values(facts).every((fact) => typeof fact === "string");
   const isNamed = /^i-[0-9a-f]{8,17}$/.test(String(instanceId)) && /^[a-z0-9-]{1,64}$/.test(String(region));
   if (!isWhole || pendingMs === undefined || !isNamed)
-    throwInvalidRequest("the identity document has a missing or invalid instance ID, region or start time");
+    throwInvalid("the identity document has a missing or invalid instance ID, region or start time");
   return { ...(facts as Omit<IdentityDocument, "pendingMs">), pendingMs };
 }

@@ -1,7 +1,7 @@
 // Instances that have logged in. The first login sets a nonce that later ones must present, so that a copied
 // identity document cannot be replayed.
 import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -42,14 +42,13 @@ export function requireSameClient(
   { pendingMs }: Pick<IdentityDocument, "pendingMs">,
   { nonce, allowsMigration }: { nonce: string } & Pick<Ec2Rules, "allowsMigration">,
 ): void {
-  if (known.isOnce) throwInvalidRequest("reauthentication is disabled");
+  if (known.isOnce) throwInvalid("reauthentication is disabled");
   const knownMs = parseRfc3339(known.pendingTime) ?? 0;
   if (!equalSecrets(known.nonce, nonce)) {
-    if (!allowsMigration) throwInvalidRequest("client nonce mismatch");
-    if (pendingMs <= knownMs) throwInvalidRequest("client nonce mismatch and instance meta-data incorrect");
+    if (!allowsMigration) throwInvalid("client nonce mismatch");
+    if (pendingMs <= knownMs) throwInvalid("client nonce mismatch and instance meta-data incorrect");
   }
-  if (pendingMs < knownMs)
-    throwInvalidRequest("instance meta-data is older than the one used for previous login");
+  if (pendingMs < knownMs) throwInvalid("instance meta-data is older than the one used for previous login");
 }
 
 const fields = { instance_id: text("ID of the instance.") };

@@ -1,6 +1,6 @@
 // auth/<mount>/config/certificate: custom certificates for identity documents, added to those of AWS regions.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -60,11 +60,11 @@ export const certificatePaths: AnyPath<AwsLogin>[] = [
 function saveCertificate(_aws: AwsLogin, { storage, fields: sent }: WriteCall<CertificateFields>): undefined {
   const key = CERTIFICATES + (sent.cert_name ?? "");
   const use = sent.type ?? storage.read(certificateRecord, key)?.use ?? "pkcs7";
-  if (use !== "pkcs7" && use !== "identity") throwInvalidRequest('type: expected "pkcs7" or "identity"');
-  if (!sent.aws_public_cert) throwInvalidRequest("missing aws_public_cert");
+  if (use !== "pkcs7" && use !== "identity") throwInvalid('type: expected "pkcs7" or "identity"');
+  if (!sent.aws_public_cert) throwInvalid("missing aws_public_cert");
   const pem = pemIn(sent.aws_public_cert);
   if (!readCertificate(pem))
-    throwInvalidRequest("aws_public_cert: expected the PEM of one certificate, or that in base64");
+    throwInvalid("aws_public_cert: expected the PEM of one certificate, or that in base64");
   storage.write(certificateRecord, key, { pem, use });
 }
 
@@ -74,6 +74,6 @@ function pemIn(given: string): string {
   try {
     return utf8Text(bytes);
   } catch {
-    return throwInvalidRequest("aws_public_cert: expected the PEM of one certificate, or that in base64");
+    return throwInvalid("aws_public_cert: expected the PEM of one certificate, or that in base64");
   }
 }

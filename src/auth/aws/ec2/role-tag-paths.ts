@@ -8,7 +8,7 @@ import {
   utf8Text,
 } from "#lib/base/bytes.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { policyNames } from "#sdk/logical/fields/collections.ts";
@@ -61,14 +61,14 @@ export const roleTagPath = definePath<AwsLogin>()(tagFields, {
 function makeTag({ context }: AwsLogin, call: WriteCall<typeof tagFields>): Response {
   const { storage, fields: sent, warn } = call;
   const name = sent.role ?? "";
-  const role = readRole(storage, name) ?? throwInvalidRequest(`entry not found for role ${name}`);
-  if (!role.ec2?.roleTag) throwInvalidRequest("tag creation is not enabled for this role");
+  const role = readRole(storage, name) ?? throwInvalid(`entry not found for role ${name}`);
+  if (!role.ec2?.roleTag) throwInvalid("tag creation is not enabled for this role");
   const { disallow_reauthentication: isOnce = false, allow_instance_migration: allowsMigration = false } =
     sent;
   if (isOnce && allowsMigration)
-    throwInvalidRequest("cannot set both disallow_reauthentication and allow_instance_migration");
+    throwInvalid("cannot set both disallow_reauthentication and allow_instance_migration");
   const { max_ttl: maxTtlSeconds = 0 } = sent;
-  if (maxTtlSeconds < 0) throwInvalidRequest("max_ttl cannot be negative");
+  if (maxTtlSeconds < 0) throwInvalid("max_ttl cannot be negative");
   // An empty list means only the default policy.
   const policies = sent.policies?.length === 0 ? ["default"] : (sent.policies ?? []);
   if (!areWithin(role.settings.policies, policies)) {
@@ -133,13 +133,13 @@ export const deniedTagPaths: AnyPath<AwsLogin>[] = ["roletag-denylist", "roletag
 );
 
 function valueIn({ role_tag: given = "" }: DeniedCall["fields"]): string {
-  if (given === "") throwInvalidRequest("missing role_tag");
+  if (given === "") throwInvalid("missing role_tag");
   const bytes = given.includes(":") ? undefined : decodeBase64(given);
   if (!bytes) return given;
   try {
     return utf8Text(bytes);
   } catch {
-    return throwInvalidRequest("invalid role tag");
+    return throwInvalid("invalid role tag");
   }
 }
 
@@ -157,7 +157,7 @@ function denyTag(
   const value = valueIn(fields);
   const tag = readTag(value);
   const role = readRole(storage, tag.role);
-  if (!role?.ec2) throwInvalidRequest(`entry not found for role ${tag.role}`);
+  if (!role?.ec2) throwInvalid(`entry not found for role ${tag.role}`);
   requireSigned(value, role.ec2.tagSecret);
   const longest = Math.max(tag.maxTtlSeconds, role.settings.maxTtlSeconds, context.limits.maxTtlSeconds);
   const createdAtMs = storage.read(deniedRecord, keyOf(value))?.createdAtMs ?? nowMs;

@@ -1,7 +1,7 @@
 // Role tags: what an instance may do with a role, signed, as the value of one of its tags in EC2. The form is
 // Vault's: v1:NONCE:r=ROLE:d=false:m=false:p=POLICIES:i=INSTANCE:t=SECONDS:HMAC
 import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { hmacSha256 } from "#lib/crypto/sha256.ts";
 
@@ -37,7 +37,7 @@ export function signedTag(tag: RoleTag, secret: string): string {
   ].join(":");
   const value = `${plain}:${signatureOf(plain, secret)}`;
   if (value.length > MAX_VALUE_LENGTH) {
-    throwInvalidRequest(
+    throwInvalid(
       `the tag value exceeds the EC2 limit of ${MAX_VALUE_LENGTH} characters: specify fewer policies`,
     );
   }
@@ -48,12 +48,12 @@ export function signedTag(tag: RoleTag, secret: string): string {
 export function readTag(value: string): RoleTag {
   const [version, nonce = "", ...items] = value.split(":");
   items.pop();
-  if (version !== VERSION || items.length === 0) throwInvalidRequest("invalid role tag");
+  if (version !== VERSION || items.length === 0) throwInvalid("invalid role tag");
   const said = new Map(items.map((item) => [item.slice(0, 2), item.slice(2)]));
   const isKnown = [...said.keys()].every((name) => ["r=", "d=", "m=", "p=", "i=", "t="].includes(name));
   const seconds = said.get("t=") ?? "0";
   if (!isKnown || said.size < items.length || !said.get("r=") || !/^\d{1,12}$/.test(seconds))
-    throwInvalidRequest("invalid role tag");
+    throwInvalid("invalid role tag");
   return {
     nonce,
     role: said.get("r=") ?? "",
@@ -69,7 +69,7 @@ export function readTag(value: string): RoleTag {
 export function requireSigned(value: string, secret: string): void {
   const end = value.lastIndexOf(":");
   const isSigned = equalSecrets(value.slice(end + 1), signatureOf(value.slice(0, end), secret));
-  if (!isSigned) throwInvalidRequest("role tag signature verification failed");
+  if (!isSigned) throwInvalid("role tag signature verification failed");
 }
 
 function signatureOf(plain: string, secret: string): string {

@@ -1,6 +1,6 @@
 // auth/<mount>/oidc/auth_url: where the user's browser begins a login.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { allowedRedirect } from "#sdk/framework/redirect-uris.ts";
@@ -36,17 +36,17 @@ interface Request {
 
 async function beginLogin(jwt: Jwt, call: ReadCall<typeof authUrlFields>): Promise<Response> {
   const { storage, fields, nowMs, request } = call;
-  const config = readConfig(storage) ?? throwInvalidRequest("could not load configuration");
-  if (config.clientId === "") throwInvalidRequest("OIDC login is not configured for this mount");
+  const config = readConfig(storage) ?? throwInvalid("could not load configuration");
+  if (config.clientId === "") throwInvalid("OIDC login is not configured for this mount");
   const name = (fields.role || config.defaultRole).toLowerCase();
-  if (name === "") throwInvalidRequest("missing role");
+  if (name === "") throwInvalid("missing role");
   const role = readRole(storage, name);
-  if (role?.type !== "oidc") throwInvalidRequest("role could not be found, or is not an OIDC role");
+  if (role?.type !== "oidc") throwInvalid("role could not be found, or is not an OIDC role");
   const { client_nonce: clientNonce = "", redirect_uri: wanted = "" } = fields;
   const { callbackMode } = role.browser;
-  if (clientNonce === "" && callbackMode !== "client") throwInvalidRequest("missing client_nonce");
+  if (clientNonce === "" && callbackMode !== "client") throwInvalid("missing client_nonce");
   if (clientNonce.length > MAX_NONCE_LENGTH)
-    throwInvalidRequest(`client_nonce is longer than ${MAX_NONCE_LENGTH} characters`);
+    throwInvalid(`client_nonce is longer than ${MAX_NONCE_LENGTH} characters`);
   const begun = { role: name, clientNonce, address: request.connection.remoteAddress };
   if (callbackMode === "device") {
     const device = await jwt.asked.run(request, () => beginAtDevice(jwt, config, role));
@@ -54,7 +54,7 @@ async function beginLogin(jwt: Jwt, call: ReadCall<typeof authUrlFields>): Promi
     const state = newLogin({ ...begun, redirectUri: "", deviceCode }, nowMs, lifeSeconds);
     return { data: { ...device.shown, state: sealState(config, state) } };
   }
-  if (wanted === "") throwInvalidRequest("missing redirect_uri");
+  if (wanted === "") throwInvalid("missing redirect_uri");
   const { uri, namespace } = config.isNamespaceInState
     ? withoutNamespace(wanted)
     : { uri: wanted, namespace: "" };
@@ -110,7 +110,7 @@ async function beginAtDevice({ provider }: Jwt, config: JwtConfig, role: Role) {
     return { deviceCode, lifeSeconds, shown };
   } catch (error) {
     if (!(error instanceof ProviderRejection)) throw error;
-    throwInvalidRequest(`error authorizing device: ${error.code}`);
+    throwInvalid(`error authorizing device: ${error.code}`);
   }
 }
 

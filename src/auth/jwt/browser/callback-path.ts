@@ -1,7 +1,7 @@
 // auth/<mount>/oidc/callback: gets the provider's response from the client or directly from the browser.
 import { utf8 } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { mountOfRedirect } from "#sdk/framework/redirect-uris.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -72,7 +72,7 @@ async function callback(jwt: Jwt, call: Call): Promise<Response> {
   if (login.role.browser.callbackMode === "direct") return await directCallback(jwt, call, login);
   const { state, role } = login;
   if (fields.error) rejectAsProvider(jwt.logger, fields);
-  if (!isClientOf(state, fields.client_nonce ?? "")) throwInvalidRequest("invalid client_nonce");
+  if (!isClientOf(state, fields.client_nonce ?? "")) throwInvalid("invalid client_nonce");
   const identity = await jwt.asked.run(request, () => identityBy(jwt, login, broughtBy(call, login)));
   saveProgress(storage, state, { isOver: true });
   return { auth: grantOf(identity, role, request.connection.remoteAddress) };
@@ -83,7 +83,7 @@ function broughtBy({ fields }: Call, { progress }: PendingLogin): LoginProof {
   const code = fields.code === POSTED_CODE || !fields.code ? posted?.code : fields.code;
   if (code) return { kind: "code", code };
   if (posted?.idToken) return { kind: "id token", idToken: posted.idToken };
-  throwInvalidRequest(`${LOGIN_FAILED} No code or id_token received.`);
+  throwInvalid(`${LOGIN_FAILED} No code or id_token received.`);
 }
 
 /** The browser calls this directly and gets HTML; the client polls for the token. */
@@ -91,7 +91,7 @@ async function directCallback(jwt: Jwt, call: Call, login: PendingLogin): Promis
   const { storage, fields, request } = call;
   const { state, role, progress } = login;
   if (progress?.identity || progress?.failure)
-    throwInvalidRequest(`${LOGIN_FAILED} Expired or missing OAuth state.`);
+    throwInvalid(`${LOGIN_FAILED} Expired or missing OAuth state.`);
   if (role.browser.isConfirmed && !fields.confirmation && !fields.error) {
     const { address, userCode = "" } = state;
     const { state: stateText = "", code = "" } = fields;
@@ -124,7 +124,7 @@ function rejectAsProvider(logger: Logger, fields: Call["fields"]): never {
     description,
   });
   const isKnown = PROVIDER_ERRORS.includes(error);
-  throwInvalidRequest(
+  throwInvalid(
     `${LOGIN_FAILED} ${isKnown ? error : "An unknown error occurred during OIDC authentication. Check server logs for details."}`,
   );
 }
@@ -214,13 +214,13 @@ async function poll(jwt: Jwt, call: WriteCall<typeof pollFields>): Promise<Respo
   const { storage, fields, nowMs, request } = call;
   const login = pendingLogin(storage, fields.state ?? "", nowMs);
   const { state, role, progress } = login;
-  if (!isClientOf(state, fields.client_nonce ?? "")) throwInvalidRequest("invalid client_nonce");
-  if (progress?.failure !== undefined) throwInvalidRequest(progress.failure);
+  if (!isClientOf(state, fields.client_nonce ?? "")) throwInvalid("invalid client_nonce");
+  if (progress?.failure !== undefined) throwInvalid(progress.failure);
   const identity =
     state.deviceCode === undefined
       ? progress?.identity
       : await jwt.asked.run(request, () => identityAtDevice(jwt, login, state.deviceCode ?? ""));
-  if (!identity) throwInvalidRequest(PENDING);
+  if (!identity) throwInvalid(PENDING);
   saveProgress(storage, state, { isOver: true });
   return { auth: grantOf(identity, role, request.connection.remoteAddress) };
 }
@@ -230,6 +230,6 @@ async function identityAtDevice(jwt: Jwt, login: PendingLogin, code: string): Pr
     return await identityBy(jwt, login, { kind: "device code", code });
   } catch (error) {
     if (!(error instanceof ProviderRejection)) throw error;
-    throwInvalidRequest(UNFINISHED.includes(error.code) ? error.code : `authorization failed: ${error.code}`);
+    throwInvalid(UNFINISHED.includes(error.code) ? error.code : `authorization failed: ${error.code}`);
   }
 }

@@ -1,5 +1,5 @@
 // Finds a pending browser login by its state.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type JwtConfig, readConfig } from "../jwt-config.ts";
 import { type Role, readRole } from "../role.ts";
@@ -18,11 +18,10 @@ export interface PendingLogin {
 
 /** @throws VaultError invalid_request when the state is not known, too old or used */
 export function pendingLogin(storage: ReadStorageView, stateText: string, nowMs: number): PendingLogin {
-  const config = readConfig(storage) ?? throwInvalidRequest(`${LOGIN_FAILED} Could not load configuration.`);
+  const config = readConfig(storage) ?? throwInvalid(`${LOGIN_FAILED} Could not load configuration.`);
   const state = openState(config, stateText, nowMs);
   const progress = state && progressOf(storage, state);
-  if (!state || progress?.isOver) throwInvalidRequest(`${LOGIN_FAILED} Expired or missing OAuth state.`);
-  const role =
-    readRole(storage, state.role) ?? throwInvalidRequest(`${LOGIN_FAILED} Role could not be found.`);
+  if (!state || progress?.isOver) throwInvalid(`${LOGIN_FAILED} Expired or missing OAuth state.`);
+  const role = readRole(storage, state.role) ?? throwInvalid(`${LOGIN_FAILED} Role could not be found.`);
   return { config, state, role, progress };
 }

@@ -1,6 +1,6 @@
 // Fetches the claims of the provider about the user who has just logged in there.
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { claimsOf } from "#sdk/framework/jwt/key-set.ts";
 import { skewOf } from "#sdk/framework/jwt/token-time.ts";
 import { claimAt, scalarsOf } from "../claims.ts";
@@ -24,7 +24,7 @@ export async function identityBy(jwt: Jwt, login: Login, proof: LoginProof): Pro
   const tokens = await tokensFor(jwt, login, proof);
   const claims = await checkedClaims(jwt, login, tokens);
   if (proof.kind !== "device code" && claims.nonce !== state.nonce)
-    throwInvalidRequest(`${LOGIN_FAILED} invalid ID token nonce.`);
+    throwInvalid(`${LOGIN_FAILED} invalid ID token nonce.`);
   const nowSeconds = jwt.wallMs() / 1000;
   requireRecent(role, claims, nowSeconds);
   const userInfo = await jwt.provider.userInfo(config, tokens.accessToken, String(claims.sub));
@@ -35,7 +35,7 @@ export async function identityBy(jwt: Jwt, login: Login, proof: LoginProof): Pro
   const all = await withRemoteGroups(jwt, known, { config, groupsClaim, accessToken: tokens.accessToken });
   if (role.browser.isVerbose) logClaims(jwt, state.role, { role, claims: all });
   const fault = faultOf(all, { config, role, nowSeconds });
-  if (fault !== undefined) throwInvalidRequest(`${LOGIN_FAILED} ${fault}`);
+  if (fault !== undefined) throwInvalid(`${LOGIN_FAILED} ${fault}`);
   return identityOf(all, state.role, role);
 }
 
@@ -51,7 +51,7 @@ async function tokensFor(
     return await provider.tokensForCode(config, { code: proof.code, redirectUri, verifier });
   } catch (error) {
     if (!(error instanceof ProviderRejection) || proof.kind === "device code") throw error;
-    throwInvalidRequest(`${LOGIN_FAILED} Error exchanging oidc code: "${error.code}".`);
+    throwInvalid(`${LOGIN_FAILED} Error exchanging oidc code: "${error.code}".`);
   }
 }
 
@@ -65,14 +65,12 @@ async function checkedClaims(
   const at = await provider.keysOf(config);
   const claims = isToken ? await keys.verify(idToken, algorithmsOf(config), at) : undefined;
   if (!claims)
-    throwInvalidRequest(
-      "Token verification failed. The ID token is not signed with a known key of the provider.",
-    );
+    throwInvalid("Token verification failed. The ID token is not signed with a known key of the provider.");
   const audiences = scalarsOf(claims.aud) ?? [];
   const isForUs = audiences.includes(config.clientId) && (claims.azp ?? config.clientId) === config.clientId;
-  if (!isForUs) throwInvalidRequest("Token verification failed. The ID token is for another client.");
+  if (!isForUs) throwInvalid("Token verification failed. The ID token is for another client.");
   if (!isIssuer(claims.iss, await provider.issuerOf(config, claims)))
-    throwInvalidRequest("Token verification failed. Invalid issuer.");
+    throwInvalid("Token verification failed. Invalid issuer.");
   return claims;
 }
 
@@ -86,7 +84,7 @@ function requireRecent({ browser, leeways }: Role, claims: JsonObject, nowSecond
   if (maxAgeSeconds === 0) return;
   const { auth_time: at } = claims;
   if (typeof at === "number" && nowSeconds - at <= maxAgeSeconds + skewOf(leeways)) return;
-  throwInvalidRequest(`${LOGIN_FAILED} The user has not authenticated at the provider within max_age.`);
+  throwInvalid(`${LOGIN_FAILED} The user has not authenticated at the provider within max_age.`);
 }
 
 /** Names of all claims, and values of those that the role looks at: others may be secret. */

@@ -1,6 +1,6 @@
 // Converts a CEL program's result, OpenBao's `pb.Auth`, into a grant.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Message } from "#sdk/framework/cel/evaluator.ts";
 import type { MessageTypes } from "#sdk/framework/cel/message-types.ts";
 import { DEFAULT_ROLE_TOKEN_SETTINGS, withTokenFields } from "#sdk/framework/token-settings.ts";
@@ -70,7 +70,7 @@ export function grantOfProgram(message: Message, roleName: string): AuthGrant {
     token_explicit_max_ttl: secondsOf(made.explicit_max_ttl),
     token_num_uses: made.num_uses ?? 0,
     token_bound_cidrs: made.bound_cidrs ?? [],
-    token_type: TOKEN_TYPES[made.token_type ?? 0] ?? throwInvalidRequest("pb.Auth has an unknown token_type"),
+    token_type: TOKEN_TYPES[made.token_type ?? 0] ?? throwInvalid("pb.Auth has an unknown token_type"),
   });
   const grant = {
     settings,
@@ -90,6 +90,6 @@ export function isProgramLogin(internal: JsonObject): boolean {
 /** Renews as granted: the program cannot run again without the original JWT. */
 export function renewProgramLogin(internal: JsonObject, { storage }: ReadCall): AuthGrant {
   if (!readProgramRole(storage, String(internal.role)))
-    throwInvalidRequest("the role of the login no longer exists, not renewing");
+    throwInvalid("the role of the login no longer exists, not renewing");
   return { ...(internal.grant as unknown as AuthGrant), internal };
 }

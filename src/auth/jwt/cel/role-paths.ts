@@ -1,6 +1,6 @@
 // auth/<mount>/cel/role: the roles with programs.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { checkedProgram, programField, runProgram } from "#sdk/framework/cel/cel-program.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
@@ -91,25 +91,24 @@ export const celLoginPath = definePath<Jwt>()(loginFields, {
 
 async function login(jwt: Jwt, { storage, fields }: WriteCall<typeof loginFields>): Promise<Response> {
   const config =
-    readConfig(storage) ??
-    throwInvalidRequest("could not load configuration: write the mount's config first");
+    readConfig(storage) ?? throwInvalid("could not load configuration: write the mount's config first");
   const roleName = (fields.role || config.defaultRole).toLowerCase();
-  if (roleName === "") throwInvalidRequest("missing role");
-  const role = readProgramRole(storage, roleName) ?? throwInvalidRequest("role could not be found");
+  if (roleName === "") throwInvalid("missing role");
+  const role = readProgramRole(storage, roleName) ?? throwInvalid("role could not be found");
   const token = (fields.jwt ?? "").trim();
-  if (token === "") throwInvalidRequest("missing token");
+  if (token === "") throwInvalid("missing token");
   const claims = await verifiedClaims(jwt, config, token);
   const { boundAudiences, leeways } = role;
   // Only these rules of ordinary roles apply; the program checks the rest.
   const rules = { ...NEW_ROLE, boundAudiences, leeways };
   const nowMs = jwt.wallMs();
   const fault = faultOf(claims, { config, role: rules, nowSeconds: nowMs / 1000 });
-  if (fault !== undefined) throwInvalidRequest(fault);
+  if (fault !== undefined) throwInvalid(fault);
   const verdict = await runProgram(role.program, {
     types: GRANT_TYPES,
     variables: { claims, now: new Date(nowMs), operation: "update" },
   });
   if ("message" in verdict) return { auth: grantOfProgram(verdict.message, roleName) };
   const reason = verdict.rejection || role.message || "its program denied the login";
-  return throwInvalidRequest(`role ${JSON.stringify(roleName)} denied this login: ${reason}`);
+  return throwInvalid(`role ${JSON.stringify(roleName)} denied this login: ${reason}`);
 }

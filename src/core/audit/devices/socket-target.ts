@@ -1,6 +1,6 @@
 // Options of the devices `socket` and `syslog`.
 import { describeDurationFault, parseDurationMs } from "#lib/base/duration.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 type Options = Readonly<Record<string, string>>;
 
@@ -35,9 +35,9 @@ const FACILITIES = [
 
 export function socketTarget(options: Options): SocketTarget {
   const { address = "", socket_type: type = "tcp" } = options;
-  if (address === "") throwInvalidRequest("address is required");
+  if (address === "") throwInvalid("address is required");
   const network = NETWORKS.find((known) => known === type);
-  if (!network) throwInvalidRequest(`"socket_type" must be one of ${NETWORKS.join(", ")}`);
+  if (!network) throwInvalid(`"socket_type" must be one of ${NETWORKS.join(", ")}`);
   const writeTimeoutMs = readTimeout(options.write_timeout ?? DEFAULT_TIMEOUT);
   if (network === "unix") return { kind: "socket", network, host: address, port: 0, writeTimeoutMs };
   return { kind: "socket", network, ...hostAndPort(address), writeTimeoutMs };
@@ -45,11 +45,9 @@ export function socketTarget(options: Options): SocketTarget {
 
 export function syslogTarget({ facility = "AUTH", tag = "vault" }: Options): SyslogTarget {
   const number = FACILITIES.indexOf(facility.toUpperCase());
-  if (number < 0) throwInvalidRequest(`"facility" must be one of ${FACILITIES.join(", ")}`);
+  if (number < 0) throwInvalid(`"facility" must be one of ${FACILITIES.join(", ")}`);
   if (!/^[!-~]{1,32}$/.test(tag) || /[[\]:]/.test(tag)) {
-    throwInvalidRequest(
-      '"tag" must be 1 to 32 printable ASCII characters without spaces, colons or brackets',
-    );
+    throwInvalid('"tag" must be 1 to 32 printable ASCII characters without spaces, colons or brackets');
   }
   return { kind: "syslog", facility: number, tag };
 }
@@ -60,13 +58,13 @@ function hostAndPort(address: string): { host: string; port: number } {
   )?.groups;
   const port = Number(found?.port);
   if (!found || port < 1 || port > 65_535)
-    throwInvalidRequest('"address" must be host:port, like "logs.example.com:9090"');
+    throwInvalid('"address" must be host:port, like "logs.example.com:9090"');
   return { host: found.inBrackets ?? (found.plain || "localhost"), port };
 }
 
 function readTimeout(text: string): number {
   const ms = parseDurationMs(text);
-  if (typeof ms !== "number") throwInvalidRequest(`"write_timeout" ${describeDurationFault(ms)}`);
-  if (ms < 1 || ms > MAX_TIMEOUT_MS) throwInvalidRequest('"write_timeout" must be between 1ms and 60s');
+  if (typeof ms !== "number") throwInvalid(`"write_timeout" ${describeDurationFault(ms)}`);
+  if (ms < 1 || ms > MAX_TIMEOUT_MS) throwInvalid('"write_timeout" must be between 1ms and 60s');
   return ms;
 }

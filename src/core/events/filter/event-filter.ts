@@ -2,7 +2,7 @@
 //   data_path == "secret/data/app" and operation != "data-delete"
 //   "prod" in data_path or not (event_type matches "^kv-v2/data-")
 import { compileRegex, RegexBudget, RegexLimitError } from "#lib/base/regex-limits.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 export type EventFields = (name: string) => string | undefined;
 export type EventFilter = (fields: EventFields) => boolean;
@@ -21,7 +21,7 @@ type CompilePattern = (pattern: string) => (text: string) => boolean;
 export async function compileFilter(text: string): Promise<CompiledFilter> {
   const tokens = tokensOf(text);
   const hasPatterns = tokens.some(({ kind, value }) => kind === "word" && value === "matches");
-  const compile = hasPatterns ? await patternCompiler() : () => throwInvalidRequest("filter: no pattern");
+  const compile = hasPatterns ? await patternCompiler() : () => throwInvalid("filter: no pattern");
   return { selects: new FilterParser(tokens, compile).parse(), hasPatterns };
 }
 
@@ -37,7 +37,7 @@ async function patternCompiler(): Promise<CompilePattern> {
         return compiled.matcher(text).find();
       };
     } catch {
-      throwInvalidRequest("filter: invalid regular expression after matches");
+      throwInvalid("filter: invalid regular expression after matches");
     }
   };
 }
@@ -46,7 +46,7 @@ function withinLimits(check: () => void): void {
   try {
     check();
   } catch (error) {
-    if (error instanceof RegexLimitError) throwInvalidRequest(`filter: ${error.message}`);
+    if (error instanceof RegexLimitError) throwInvalid(`filter: ${error.message}`);
     throw error;
   }
 }
@@ -65,7 +65,7 @@ class FilterParser {
   parse(): EventFilter {
     const filter = this.#either();
     const rest = this.#tokens[this.#at];
-    if (rest) throwInvalidRequest(`filter: unexpected ${JSON.stringify(rest.value)}`);
+    if (rest) throwInvalid(`filter: unexpected ${JSON.stringify(rest.value)}`);
     return filter;
   }
 
@@ -82,7 +82,7 @@ class FilterParser {
   }
 
   #negated(): EventFilter {
-    if (++this.#depth > MAX_NESTED) throwInvalidRequest(`filter: nested deeper than ${MAX_NESTED} levels`);
+    if (++this.#depth > MAX_NESTED) throwInvalid(`filter: nested deeper than ${MAX_NESTED} levels`);
     try {
       if (this.#takes("not")) {
         const inner = this.#negated();
@@ -90,7 +90,7 @@ class FilterParser {
       }
       if (!this.#takes("(")) return this.#comparison();
       const inner = this.#either();
-      if (!this.#takes(")")) throwInvalidRequest("filter: missing closing parenthesis");
+      if (!this.#takes(")")) throwInvalid("filter: missing closing parenthesis");
       return inner;
     } finally {
       this.#depth--;
@@ -101,7 +101,7 @@ class FilterParser {
     const left = this.#operand();
     if (this.#takes("is")) {
       const isExpected = !this.#takes("not");
-      if (!this.#takes("empty")) throwInvalidRequest('filter: expected "empty" after "is"');
+      if (!this.#takes("empty")) throwInvalid('filter: expected "empty" after "is"');
       return (fields) => (fieldOf(left, fields) === "") === isExpected;
     }
     const isExpected = !this.#takes("not");
@@ -124,14 +124,14 @@ class FilterParser {
       return (fields) => fieldOf(left, fields).includes(right.value);
     }
     if (!this.#takes("matches"))
-      throwInvalidRequest(`filter: expected an operator after ${JSON.stringify(left.value)}`);
+      throwInvalid(`filter: expected an operator after ${JSON.stringify(left.value)}`);
     const test = this.#compile(this.#operand().value);
     return (fields) => test(fieldOf(left, fields));
   }
 
   #operand(): Token {
     const token = this.#tokens[this.#at++];
-    if (!token || token.kind === "sign") throwInvalidRequest("filter: a field or value is missing");
+    if (!token || token.kind === "sign") throwInvalid("filter: a field or value is missing");
     return token;
   }
 
@@ -162,7 +162,7 @@ const MAX_CHARACTERS = 4096;
 const PIECE = /\s*(?:("(?:[^"\\]|\\.)*")|`([^`]*)`|(==|!=|[()])|([^\s()"`=!]+))/y;
 
 function tokensOf(filter: string): Token[] {
-  if (filter.length > MAX_CHARACTERS) throwInvalidRequest(`filter: longer than ${MAX_CHARACTERS} characters`);
+  if (filter.length > MAX_CHARACTERS) throwInvalid(`filter: longer than ${MAX_CHARACTERS} characters`);
   const source = filter.trimEnd();
   const tokens: Token[] = [];
   PIECE.lastIndex = 0;
@@ -172,9 +172,7 @@ function tokensOf(filter: string): Token[] {
     if (!match) {
       const rest = source.slice(at).trimStart();
       const advice = rest.startsWith("=") ? ": write == to compare" : "";
-      throwInvalidRequest(
-        `filter: unexpected character at position ${source.length - rest.length + 1}${advice}`,
-      );
+      throwInvalid(`filter: unexpected character at position ${source.length - rest.length + 1}${advice}`);
     }
     tokens.push(tokenOf(match, at));
   }
@@ -191,6 +189,6 @@ function unquoted(quoted: string, at: number): string {
   try {
     return JSON.parse(quoted) as string;
   } catch {
-    throwInvalidRequest(`filter: invalid escape in the string at position ${at + 1}`);
+    throwInvalid(`filter: invalid escape in the string at position ${at + 1}`);
   }
 }

@@ -1,7 +1,7 @@
 // Access requests and their decisions. All requests of one user in a namespace are one record, so concurrent
 // requests cannot exceed the limits.
 import { encodeHex } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { removeOver } from "#sdk/framework/remove-over.ts";
 import type { Capability } from "#sdk/logical/operation.ts";
@@ -119,14 +119,13 @@ export async function addRequest(
   const open = known?.requests.filter((one) => isOpen(one, nowMs)) ?? [];
   const same = open.find((one) => isSameAccess(one, wish));
   if (same) return same;
-  if (open.length >= MAX_OPEN)
-    throwInvalidRequest(`${MAX_OPEN} of your requests are open: withdraw one first`);
+  if (open.length >= MAX_OPEN) throwInvalid(`${MAX_OPEN} of your requests are open: withdraw one first`);
   const earlier = known?.requests ?? [];
   const finished = earlier.filter((one) => nowMs >= one.untilMs);
   if (earlier.length - finished.length >= MAX_LIVE)
-    throwInvalidRequest(`you have ${MAX_LIVE} open requests and grants: withdraw one first`);
+    throwInvalid(`you have ${MAX_LIVE} open requests and grants: withdraw one first`);
   if (!known && (await storage.list(REQUEST_FOLDER, { limit: MAX_USERS })).length >= MAX_USERS)
-    throwInvalidRequest(`at most ${MAX_USERS} users can have access requests in a namespace`);
+    throwInvalid(`at most ${MAX_USERS} users can have access requests in a namespace`);
   // The record is deleted with its last request, so a plain counter would reuse an ID that was reviewed.
   const last = Math.max((known?.last ?? 0) + 1, Math.floor(nowMs));
   // Each namespace counts separately, but the grants of all of them are stored in one entity.

@@ -1,5 +1,5 @@
 // identity/access/request: lists, reads and decides the access requests of all users.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { isMadeBy } from "#sdk/framework/made-by.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -84,7 +84,7 @@ function withCurrentName(
 function decide(identity: Identity, call: WriteDecision): Response | undefined {
   const { storage, nowMs, transaction, fields: given } = call;
   const { id = "", decision, policy = "", group = "", note = "" } = given;
-  if (decision !== "grant" && decision !== "deny") throwInvalidRequest("decision: expected grant or deny");
+  if (decision !== "grant" && decision !== "deny") throwInvalid("decision: expected grant or deny");
   requireText("note", note);
   const asked = findRequest(storage, id);
   if (!asked) {
@@ -103,7 +103,7 @@ function decide(identity: Identity, call: WriteDecision): Response | undefined {
     });
   const isGranted = decision === "grant";
   if (asked.request.decision?.isGranted && asked.request.untilMs === 0)
-    throwInvalidRequest("this grant is permanent: remove the policy or group membership from the entity");
+    throwInvalid("this grant is permanent: remove the policy or group membership from the entity");
   const ttlSeconds = given.ttl === 0 ? 0 : requireTtl(given.ttl ?? asked.request.ttlSeconds);
   if (isGranted) grantAccess(identity, call, asked, { ttlSeconds, policy, group });
   else revokeGrant(identity, call, asked.person, id);

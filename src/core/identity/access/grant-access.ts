@@ -1,6 +1,6 @@
 // Grants an access request: temporarily as a delegation, or permanently as a policy or group membership.
 // Approvers can grant only what they have themselves, unless they may write policies.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { AccessGrant } from "../../model/access-grant.ts";
 import { type Acl, requireAllowed } from "../../model/acl.ts";
 import { mayWritePolicies } from "../../model/delegation.ts";
@@ -29,12 +29,12 @@ export function grantAccess(
   approval: Approval,
 ): void {
   const { person, request } = asked;
-  if (approval.policy && approval.group) throwInvalidRequest("expected a policy or a group, not both");
+  if (approval.policy && approval.group) throwInvalid("expected a policy or a group, not both");
   // Version 0.1.0 accepted such requests.
   if (!(call.request.namespacePath ?? "").startsWith(person.namespacePath))
-    throwInvalidRequest("the requester's namespace is neither this one nor an ancestor of it");
+    throwInvalid("the requester's namespace is neither this one nor an ancestor of it");
   if ((approval.policy || approval.group) && person.namespace !== call.request.namespace)
-    throwInvalidRequest("the policies and groups of this user belong to another namespace");
+    throwInvalid("the policies and groups of this user belong to another namespace");
   const records = identity.records(call.transaction, person.namespace);
   const entity = identity.currentEntity(call.transaction, person.namespace, person.entityId);
   if (!entity) throw new VaultError("not_found", "the entity of the requester no longer exists");
@@ -141,9 +141,9 @@ function givenPolicies(
 }
 
 function internalGroup(records: IdentityRecords, name: string): string {
-  const found = records.groupByName(name) ?? throwInvalidRequest("group not found");
+  const found = records.groupByName(name) ?? throwInvalid("group not found");
   if (found.type === "external")
-    throwInvalidRequest("the members of an external group are managed by its auth method");
+    throwInvalid("the members of an external group are managed by its auth method");
   return found.id;
 }
 
@@ -158,7 +158,7 @@ function withGiftForGood(
     requireChange(call, `identity/entity/id/${entity.id}`, { policies });
     return { ...entity, policies };
   }
-  if (!group) throwInvalidRequest("ttl: permanent access requires a policy or a group");
+  if (!group) throwInvalid("ttl: permanent access requires a policy or a group");
   const id = internalGroup(records, group);
   requireChange(call, `identity/group/id/${id}`, { member_entity_ids: [entity.id] });
   return { ...entity, groupIds: [...new Set([...entity.groupIds, id])] };

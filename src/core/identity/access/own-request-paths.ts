@@ -1,7 +1,7 @@
 // identity/access/own: the caller's access requests. The policy `default` is enough, even where it is older
 // than these paths, unless a rule denies them.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
@@ -78,7 +78,7 @@ export function ownRequestPaths(identity: Identity): AnyPath<unknown>[] {
           (call) => {
             const own = ownRequest(call);
             if (own.request.decision?.isGranted && own.request.untilMs === 0)
-              throwInvalidRequest(
+              throwInvalid(
                 "permanent access cannot be withdrawn: ask an administrator to remove the policy or group",
               );
             revokeGrant(identity, call, own.person, own.request.id);
@@ -104,7 +104,6 @@ function userOf(identity: Identity, call: SystemReadCall): Requester {
   if (!(request.namespacePath ?? "").startsWith(namespacePath))
     throw permissionDenied("the namespace is neither that of the token nor below it");
   const entity = identity.currentEntity(transaction, namespace, caller.entityId);
-  if (!entity)
-    throwInvalidRequest("access requests require a token with an entity: log in with an auth method");
+  if (!entity) throwInvalid("access requests require a token with an entity: log in with an auth method");
   return { entityId: entity.id, namespace, namespacePath, name: shownName(entity) };
 }

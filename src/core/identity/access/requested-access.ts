@@ -1,5 +1,5 @@
 // Validates the access that a user requests. Approvers rely on these strings, so they must not mislead.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -31,13 +31,13 @@ export function readAccess({
   reason = "",
   ttl,
 }: FieldValues<typeof accessFields>): RequestedAccess {
-  if (paths.length === 0) throwInvalidRequest("paths must be supplied");
-  if (paths.length > MAX_PATHS) throwInvalidRequest(`more than ${MAX_PATHS} paths`);
+  if (paths.length === 0) throwInvalid("paths must be supplied");
+  if (paths.length > MAX_PATHS) throwInvalid(`more than ${MAX_PATHS} paths`);
   const ttlSeconds = requireTtl(ttl || DEFAULT_TTL_SECONDS);
   requireText("reason", reason);
   const words = capabilities.length > 0 ? capabilities : ["read"];
   const unknown = words.find((word) => !REQUESTABLE.includes(word as Capability));
-  if (unknown !== undefined) throwInvalidRequest(`capabilities: expected some of ${REQUESTABLE.join(", ")}`);
+  if (unknown !== undefined) throwInvalid(`capabilities: expected some of ${REQUESTABLE.join(", ")}`);
   return {
     paths: [...new Set(paths.map(pathOf))],
     capabilities: REQUESTABLE.filter((word) => words.includes(word)),
@@ -48,23 +48,22 @@ export function readAccess({
 
 export function requireTtl(ttlSeconds: number): number {
   if (ttlSeconds > 0 && ttlSeconds <= MAX_TTL_SECONDS) return ttlSeconds;
-  return throwInvalidRequest("ttl: expected a duration of up to 30 days");
+  return throwInvalid("ttl: expected a duration of up to 30 days");
 }
 
 export function requireText(what: string, given: string): void {
   if (given.length > MAX_REASON_LENGTH)
-    throwInvalidRequest(`${what} is longer than ${MAX_REASON_LENGTH} characters`);
-  if (MISLEADING.test(given)) throwInvalidRequest(`${what} contains a control character`);
+    throwInvalid(`${what} is longer than ${MAX_REASON_LENGTH} characters`);
+  if (MISLEADING.test(given)) throwInvalid(`${what} contains a control character`);
 }
 
 /** The path as policies match it. Only a final wildcard is allowed, so that approvers can read it. */
 function pathOf(given: string): string {
   const path = given.replace(/^\/+/, "");
-  if (path.length > MAX_PATH_LENGTH)
-    throwInvalidRequest(`a path is longer than ${MAX_PATH_LENGTH} characters`);
-  if (UNSEEN.test(path)) throwInvalidRequest("a path contains an invisible character");
+  if (path.length > MAX_PATH_LENGTH) throwInvalid(`a path is longer than ${MAX_PATH_LENGTH} characters`);
+  if (UNSEEN.test(path)) throwInvalid("a path contains an invisible character");
   const segments = path.replace(/\/?\*?$/, "").split("/");
   if (segments.some((one) => ["", ".", "..", "+"].includes(one)) || /\*.|\{\{/.test(path))
-    throwInvalidRequest("expected paths such as secret/data/shop or secret/data/shop/*");
+    throwInvalid("expected paths such as secret/data/shop or secret/data/shop/*");
   return path;
 }

@@ -1,6 +1,6 @@
 // identity/mfa/login-enforcement: which logins require MFA.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -91,10 +91,10 @@ async function save(identity: Identity, call: WriteEnforcement): Promise<undefin
   const { mfa_method_ids: methodIds = [] } = fields;
   const usable = mfaSettingsFor(transaction, request.namespacePath);
   const known = new Set(allMethods(usable).map(({ id }) => id));
-  if (methodIds.length === 0) throwInvalidRequest("missing method ids");
+  if (methodIds.length === 0) throwInvalid("missing method ids");
   const unknown = methodIds.find((id) => !known.has(id));
   if (unknown !== undefined)
-    throwInvalidRequest("one of the provided method ids doesn't exist: see identity/mfa/method");
+    throwInvalid("one of the provided method ids doesn't exist: see identity/mfa/method");
   const enforcement: Enforcement = {
     id: before?.id ?? randomUuid(),
     name: fields.name ?? "",
@@ -106,14 +106,14 @@ async function save(identity: Identity, call: WriteEnforcement): Promise<undefin
   };
   const { mountAccessors, mountTypes, groupIds, entityIds } = enforcement;
   if ([mountAccessors, mountTypes, groupIds, entityIds].every((ids) => ids.length === 0)) {
-    throwInvalidRequest(
+    throwInvalid(
       "One of auth_method_accessors, auth_method_types, identity_group_ids, identity_entity_ids must be specified",
     );
   }
   await requireKnown(identity, call, enforcement);
   const others = settings.enforcements.filter(({ name }) => name !== enforcement.name);
   if (others.length >= MAX_ENFORCEMENTS)
-    throwInvalidRequest(`at most ${MAX_ENFORCEMENTS} login enforcements are allowed`);
+    throwInvalid(`at most ${MAX_ENFORCEMENTS} login enforcements are allowed`);
   writeMfaSettings(transaction, request.namespace, {
     ...settings,
     enforcements: [...others, enforcement],
@@ -148,8 +148,7 @@ async function requireKnown(
     if (isDone()) return;
   }
   for (const [what, [first]] of Object.entries(unknown))
-    if (first !== undefined)
-      throwInvalidRequest(`one of the ${what} provided is invalid: ${JSON.stringify(first)}`);
+    if (first !== undefined) throwInvalid(`one of the ${what} provided is invalid: ${JSON.stringify(first)}`);
 }
 
 function describe(enforcement: Enforcement, request: Request): JsonObject {

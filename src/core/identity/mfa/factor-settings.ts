@@ -1,5 +1,5 @@
 // MFA methods and login enforcements, stored as one record because every login reads them.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { CodeSettings } from "#sdk/framework/totp/one-time-code.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
@@ -96,6 +96,6 @@ export async function requireUnused(
     const { enforcements } = readMfaSettings(transaction, namespace);
     const user = enforcements.find(({ methodIds }) => methodIds.includes(id));
     if (user)
-      throwInvalidRequest(`login enforcement ${JSON.stringify(user.name)} uses this method: change it first`);
+      throwInvalid(`login enforcement ${JSON.stringify(user.name)} uses this method: change it first`);
   }
 }

@@ -1,7 +1,7 @@
 // identity/mfa/method: MFA methods and the users' TOTP enrollments.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { isAlgorithm } from "#sdk/framework/totp/one-time-code.ts";
 import { formatOtpauthUrl } from "#sdk/framework/totp/otpauth-url.ts";
@@ -119,7 +119,7 @@ function userPath(
       update: systemWrites((call) => {
         const { methods } = mfaSettingsFor(call.transaction, call.request.namespacePath);
         const method = methods.find(({ id }) => id === call.fields.method_id);
-        if (!method) throwInvalidRequest("method_id does not match an MFA method");
+        if (!method) throwInvalid("method_id does not match an MFA method");
         const user = userOf(identity, call, action === "generate");
         const authenticators = new Authenticators(call.transaction, call.request.namespace);
         if (action === "admin-destroy") return void authenticators.remove(user, method.id);
@@ -142,9 +142,9 @@ function userOf(
   isOwn: boolean,
 ): AuthenticatorOwner {
   const id = isOwn ? (caller?.entityId ?? "") : (fields.entity_id ?? "");
-  if (id === "") throwInvalidRequest(isOwn ? "this token has no entity" : "missing entity_id");
+  if (id === "") throwInvalid(isOwn ? "this token has no entity" : "missing entity_id");
   const entity =
-    identity.currentEntity(transaction, request.namespace, id) ?? throwInvalidRequest("invalid entity ID");
+    identity.currentEntity(transaction, request.namespace, id) ?? throwInvalid("invalid entity ID");
   return { entityId: entity.id, formerIds: entity.mergedIds };
 }
 
@@ -179,10 +179,8 @@ function listMethods({ transaction, request }: SystemReadCall, isTotpAlone: bool
 function createMethod(call: MethodWrite): Response {
   const method = checked({ ...NEW_METHOD, id: randomUuid() }, call.fields);
   const settings = readMfaSettings(call.transaction, call.request.namespace);
-  if (settings.methods.length >= MAX_METHODS)
-    throwInvalidRequest(`at most ${MAX_METHODS} MFA methods are allowed`);
-  if (method.name !== "" && findMethod(settings, method.name))
-    throwInvalidRequest("method_name is already in use");
+  if (settings.methods.length >= MAX_METHODS) throwInvalid(`at most ${MAX_METHODS} MFA methods are allowed`);
+  if (method.name !== "" && findMethod(settings, method.name)) throwInvalid("method_name is already in use");
   writeMfaSettings(call.transaction, call.request.namespace, {
     ...settings,
     methods: [...settings.methods, method],
@@ -196,7 +194,7 @@ function changeMethod(call: MethodWrite): undefined {
   const settings = readMfaSettings(call.transaction, call.request.namespace);
   const after = checked(before, call.fields);
   const named = after.name === "" ? undefined : findMethod(settings, after.name);
-  if (named && named.id !== after.id) throwInvalidRequest("method_name is already in use");
+  if (named && named.id !== after.id) throwInvalid("method_name is already in use");
   const methods = settings.methods.map((one) => (one.id === after.id ? after : one));
   writeMfaSettings(call.transaction, call.request.namespace, { ...settings, methods });
 }
@@ -227,20 +225,16 @@ function checked(before: TotpMethod, fields: MethodWrite["fields"]): TotpMethod 
   const digits = fields.digits ?? before.digits;
   const skew = fields.skew ?? before.skew;
   const within = (field: keyof typeof methodFields, value: number, least: number, most: number): number =>
-    value >= least && value <= most
-      ? value
-      : throwInvalidRequest(`${field} must be from ${least} to ${most}`);
+    value >= least && value <= most ? value : throwInvalid(`${field} must be from ${least} to ${most}`);
   const issuer = fields.issuer ?? before.issuer;
-  if (issuer === "") throwInvalidRequest("issuer must be set");
+  if (issuer === "") throwInvalid("issuer must be set");
   return {
     ...before,
     name: fields.method_name ?? before.name,
     issuer,
-    algorithm: isAlgorithm(algorithm)
-      ? algorithm
-      : throwInvalidRequest("algorithm must be SHA1, SHA256 or SHA512"),
-    digits: digits === 6 || digits === 8 ? digits : throwInvalidRequest("digits must be 6 or 8"),
-    skew: skew === 0 || skew === 1 ? skew : throwInvalidRequest("skew must be 0 or 1"),
+    algorithm: isAlgorithm(algorithm) ? algorithm : throwInvalid("algorithm must be SHA1, SHA256 or SHA512"),
+    digits: digits === 6 || digits === 8 ? digits : throwInvalid("digits must be 6 or 8"),
+    skew: skew === 0 || skew === 1 ? skew : throwInvalid("skew must be 0 or 1"),
     periodSeconds: within("period", fields.period ?? before.periodSeconds, 1, 3600),
     keyBytes: within("key_size", fields.key_size ?? before.keyBytes, 16, 512),
     qrPixels: within("qr_size", fields.qr_size ?? before.qrPixels, 0, 2048),

@@ -1,6 +1,6 @@
 // sys/mfa/validate: the second half of a login. The login is evaluated again as if the codes had come with
 // its first request, so the same rules decide.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -25,13 +25,12 @@ export function validatePath(identity: Identity, tokens: Pick<TokenService, "iss
       update: systemWrites(async (call) => {
         const { transaction, request, fields } = call;
         const { mfa_request_id: id = "", mfa_payload: payload } = fields;
-        if (id === "") throwInvalidRequest("missing request ID");
-        if (payload === undefined) throwInvalidRequest("missing mfa payload");
-        const waiting =
-          findWaiting(transaction, request.namespace, id) ?? throwInvalidRequest("invalid request ID");
+        if (id === "") throwInvalid("missing request ID");
+        if (payload === undefined) throwInvalid("missing mfa payload");
+        const waiting = findWaiting(transaction, request.namespace, id) ?? throwInvalid("invalid request ID");
         const { grant, mountAccessor, requestPath, basis } = waiting;
         const mount = identity.mountOf(transaction, request.namespace, mountAccessor);
-        if (!mount) throwInvalidRequest("the auth method of this login has been disabled");
+        if (!mount) throwInvalid("the auth method of this login has been disabled");
         if (
           basis &&
           !isBasisUnchanged(transaction, basis, { namespace: request.namespace, path: requestPath })

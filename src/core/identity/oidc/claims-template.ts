@@ -2,7 +2,7 @@
 // each of which stands for a whole JSON value.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { parseDurationSeconds } from "#lib/base/duration.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type Alias, type Entity, newEntity } from "../entity.ts";
 import type { Group } from "../group.ts";
 import type { Metadata } from "../metadata.ts";
@@ -35,7 +35,7 @@ export function claimsBudget(): ClaimsBudget {
 function spend(budget: ClaimsBudget, length: number): void {
   budget.left -= length;
   if (budget.left < 0)
-    throwInvalidRequest(`template: the rendered claims exceed the limit of ${MAX_CLAIMS_MIB} MiB`);
+    throwInvalid(`template: the rendered claims exceed the limit of ${MAX_CLAIMS_MIB} MiB`);
 }
 
 /** The text of a template, which may be sent as base64. @throws VaultError invalid_request */
@@ -45,7 +45,7 @@ export function readTemplate(sent: string): string {
   const claims = renderClaims(template, nobody());
   for (const name of RESERVED) {
     if (!Object.hasOwn(claims, name)) continue;
-    throwInvalidRequest(
+    throwInvalid(
       `top level key ${JSON.stringify(name)} not allowed. Restricted keys: ${RESERVED.join(", ")}`,
     );
   }
@@ -75,21 +75,21 @@ export function renderClaims(template: string, subject: ClaimsSubject, budget = 
     const expression = written.trim();
     const value = expressionValue(expression, subject);
     if (value === undefined)
-      throwInvalidRequest(`error parsing template: unknown expression ${JSON.stringify(expression)}`);
+      throwInvalid(`error parsing template: unknown expression ${JSON.stringify(expression)}`);
     const json = JSON.stringify(value);
     spend(budget, json.length);
     return json;
   });
   const claims = parsed(text);
   if (typeof claims === "object" && claims !== null && !Array.isArray(claims)) return claims as Claims;
-  throwInvalidRequest("error parsing template JSON: it is not an object");
+  throwInvalid("error parsing template JSON: it is not an object");
 }
 
 function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throwInvalidRequest("error parsing template JSON: put no quotes around {{expressions}}");
+    throwInvalid("error parsing template JSON: put no quotes around {{expressions}}");
   }
 }
 

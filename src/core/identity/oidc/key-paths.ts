@@ -1,5 +1,5 @@
 // identity/oidc/key and identity/oidc/role: the keys and roles of identity tokens.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";
@@ -70,8 +70,7 @@ export function keyPaths(keyWork: KeyWork): AnyPath<unknown>[] {
         update: systemWrites(async (call) => {
           const { name = "", verification_ttl: verificationSeconds } = call.fields;
           const key =
-            readKey(call.storage, name) ??
-            throwInvalidRequest(`no named key found at ${JSON.stringify(name)}`);
+            readKey(call.storage, name) ?? throwInvalid(`no named key found at ${JSON.stringify(name)}`);
           await rotateKey({ ...call, keyWork }, key, verificationSeconds);
         }),
       },
@@ -126,10 +125,10 @@ function settingsOf({ storage, fields }: SystemWriteCall<typeof KEY_FIELDS>) {
   const algorithm = fields.algorithm || before?.algorithm || "RS256";
   const rotationSeconds = fields.rotation_period ?? before?.rotationSeconds ?? DAY_SECONDS;
   const verificationSeconds = fields.verification_ttl ?? before?.verificationSeconds ?? DAY_SECONDS;
-  if (!isAlgorithm(algorithm)) throwInvalidRequest(`unknown signing algorithm ${JSON.stringify(algorithm)}`);
-  if (rotationSeconds < 60) throwInvalidRequest("rotation_period must be at least one minute");
+  if (!isAlgorithm(algorithm)) throwInvalid(`unknown signing algorithm ${JSON.stringify(algorithm)}`);
+  if (rotationSeconds < 60) throwInvalid("rotation_period must be at least one minute");
   if (verificationSeconds > 10 * rotationSeconds) {
-    throwInvalidRequest("verification_ttl cannot be longer than 10x rotation_period");
+    throwInvalid("verification_ttl cannot be longer than 10x rotation_period");
   }
   const allowedClientIds = fields.allowed_client_ids ?? before?.allowedClientIds ?? [];
   return { name, algorithm, rotationSeconds, verificationSeconds, allowedClientIds };
@@ -153,7 +152,7 @@ async function requireLongEnough(
 ): Promise<void> {
   const outlives = (client: Client) => client.key === name && client.idTokenSeconds > verificationSeconds;
   if ((await clients.namesWhere(storage, outlives)).length === 0) return;
-  throwInvalidRequest(
+  throwInvalid(
     `unable to update key ${JSON.stringify(name)} because it is currently referenced by one or more clients with an id_token_ttl greater than ${verificationSeconds} seconds`,
   );
 }
@@ -162,15 +161,12 @@ async function writeRole(keyWork: KeyWork, call: SystemWriteCall<typeof ROLE_FIE
   const { storage, fields } = call;
   const { name = "" } = fields;
   const before = readRole(storage, name);
-  const keyName = fields.key || before?.key || throwInvalidRequest("the key parameter is required");
-  const key =
-    readSettings(storage, keyName) ?? throwInvalidRequest(`cannot find key ${JSON.stringify(keyName)}`);
+  const keyName = fields.key || before?.key || throwInvalid("the key parameter is required");
+  const key = readSettings(storage, keyName) ?? throwInvalid(`cannot find key ${JSON.stringify(keyName)}`);
   if (key === DEFAULT_KEY) await writeKey({ ...call, keyWork }, DEFAULT_KEY);
   const ttlSeconds = fields.ttl ?? before?.ttlSeconds ?? Math.min(DAY_SECONDS, key.verificationSeconds);
   if (ttlSeconds > key.verificationSeconds) {
-    throwInvalidRequest(
-      "a role's token ttl cannot be longer than the verification_ttl of the key it references",
-    );
+    throwInvalid("a role's token ttl cannot be longer than the verification_ttl of the key it references");
   }
   storage.write(roleRecord, ROLES + name, {
     key: keyName,

@@ -2,7 +2,7 @@
 // credentials. That system verifies them with the public keys below `identity/oidc/plugins/`.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { IdentityToken, IdentityTokenRequest } from "#sdk/logical/mount-context.ts";
 import type { StorageView } from "#sdk/logical/storage-view.ts";
 import type { MountEntry } from "../../state/mount-entry.ts";
@@ -26,7 +26,7 @@ export async function mountToken(
   storage: StorageView,
   { mount, version, nowMs, audience, ttlSeconds }: TokenOfMount,
 ): Promise<IdentityToken> {
-  if (audience === "") throwInvalidRequest("an identity token needs an audience");
+  if (audience === "") throwInvalid("an identity token needs an audience");
   const key = await keyOf(options, storage, mount.config.identityTokenKey || DEFAULT_KEY.name);
   const seconds = Math.min(ttlSeconds || USUAL_SECONDS, key.verificationSeconds);
   const issuedAt = Math.floor(nowMs / 1000);
@@ -59,5 +59,5 @@ async function keyOf({ keyWork }: OidcOptions, storage: StorageView, name: strin
   const known = readKey(storage, name);
   if (known) return known;
   if (name === DEFAULT_KEY.name) await writeKey({ storage, nowMs: storage.nowMs, keyWork }, DEFAULT_KEY);
-  return readKey(storage, name) ?? throwInvalidRequest(`key ${JSON.stringify(name)} does not exist`);
+  return readKey(storage, name) ?? throwInvalid(`key ${JSON.stringify(name)} does not exist`);
 }

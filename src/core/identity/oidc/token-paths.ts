@@ -1,7 +1,7 @@
 // identity/oidc/token: signed tokens that prove the caller's identity elsewhere, and the keys for them.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -61,7 +61,7 @@ function configPath(): AnyPath<unknown> {
       update: systemWrites(({ storage, fields }) => {
         const { issuer = "" } = fields;
         if (issuer !== "" && !isIssuer(issuer)) {
-          throwInvalidRequest("invalid issuer, which must include only a scheme, host, and optional port");
+          throwInvalid("invalid issuer, which must include only a scheme, host, and optional port");
         }
         storage.write(configRecord, CONFIG, { issuer });
         if (issuer === "") return undefined;
@@ -140,16 +140,16 @@ async function issue(options: OidcOptions, call: SystemReadCall<typeof TOKEN_FIE
   const { storage, transaction, request, caller } = call;
   const { name = "" } = call.fields;
   const nowMs = options.identity.wallMs();
-  const role = readRole(storage, name) ?? throwInvalidRequest(`role ${JSON.stringify(name)} not found`);
-  const key = readKey(storage, role.key) ?? throwInvalidRequest(`key ${JSON.stringify(role.key)} not found`);
+  const role = readRole(storage, name) ?? throwInvalid(`role ${JSON.stringify(name)} not found`);
+  const key = readKey(storage, role.key) ?? throwInvalid(`key ${JSON.stringify(role.key)} not found`);
   if (!allowsClient(key, role.clientId)) {
-    throwInvalidRequest(
+    throwInvalid(
       `the key ${JSON.stringify(role.key)} does not list the client ID of the role ${JSON.stringify(name)} as an allowed client ID`,
     );
   }
   const records = options.identity.records(transaction, request.namespace);
   const entity = caller?.entityId ? records.entities.byId(caller.entityId) : undefined;
-  if (!entity) throwInvalidRequest("no entity associated with the request's token");
+  if (!entity) throwInvalid("no entity associated with the request's token");
   const { direct, inherited } = records.groupsOf(entity);
   const issuedAt = Math.floor(nowMs / 1000);
   const ttl = Math.min(role.ttlSeconds, key.verificationSeconds);

@@ -1,5 +1,5 @@
 // identity/entity-alias, also `alias` and `persona`: the names by which auth methods know an entity.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textMap } from "#sdk/logical/fields/collections.ts";
 import { givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -90,13 +90,13 @@ function write(identity: Identity, call: WriteAlias): Response | undefined {
   if (metadata) requireMetadata("alias metadata", metadata);
   const records = recordsOf(identity, call);
   if (!id && (accessor === "" || name === ""))
-    throwInvalidRequest("'id' or 'mount_accessor' and 'name' must be provided");
+    throwInvalid("'id' or 'mount_accessor' and 'name' must be provided");
   const mount = accessor === "" ? undefined : requireMount(identity, call, accessor);
   const owner = id ? records.entityByAliasId(id) : records.entityByAlias(mount?.uuid ?? "", name);
   const isRequested = (alias: Alias): boolean => (id ? alias.id === id : alias.mountUuid === mount?.uuid);
   const alias = owner?.aliases.find(isRequested);
   if (owner && alias) return change(records, { owner, alias, mount }, call.fields);
-  if (id || !mount) throwInvalidRequest("invalid alias ID provided");
+  if (id || !mount) throwInvalid("invalid alias ID provided");
   return create(records, mount, call.fields);
 }
 
@@ -106,7 +106,7 @@ function requireMount(
   accessor: string,
 ): MountEntry {
   const mount = identity.mountOf(transaction, request.namespace, accessor);
-  return mount ?? throwInvalidRequest(`invalid mount accessor ${JSON.stringify(accessor)}`);
+  return mount ?? throwInvalid(`invalid mount accessor ${JSON.stringify(accessor)}`);
 }
 
 type AliasFields = WriteAlias["fields"];
@@ -119,10 +119,10 @@ function create(records: IdentityRecords, mount: MountEntry, given: AliasFields)
   const { nowMs, entities } = records;
   const entityId = entityIdOf(given);
   const before = entityId === undefined ? undefined : entities.byId(entityId);
-  if (entityId !== undefined && !before) throwInvalidRequest("invalid canonical ID");
+  if (entityId !== undefined && !before) throwInvalid("invalid canonical ID");
   const entity = before ?? newEntity(nowMs);
   if (entity.aliases.some(({ mountUuid }) => mountUuid === mount.uuid)) {
-    throwInvalidRequest("Alias already exists for requested entity and mount accessor");
+    throwInvalid("Alias already exists for requested entity and mount accessor");
   }
   const { name = "", custom_metadata: customMetadata = null } = given;
   const alias = newAlias(mount, nowMs, { name, customMetadata });
@@ -151,14 +151,14 @@ function change(records: IdentityRecords, { owner, alias, mount }: Owned, given:
   };
   const holder = records.entityByAlias(changed.mountUuid, changed.name);
   if (holder && holder.aliases.find(({ mountUuid }) => mountUuid === changed.mountUuid)?.id !== alias.id) {
-    throwInvalidRequest("alias with combination of mount accessor and name already exists");
+    throwInvalid("alias with combination of mount accessor and name already exists");
   }
   const left = without(owner, alias.id);
   const entityId = entityIdOf(given) ?? owner.id;
   const target = entityId === owner.id ? left : entities.byId(entityId);
-  if (!target) throwInvalidRequest("given 'canonical_id' is not associated with an entity");
+  if (!target) throwInvalid("given 'canonical_id' is not associated with an entity");
   if (target.aliases.some(({ mountUuid }) => mountUuid === changed.mountUuid)) {
-    throwInvalidRequest("Alias cannot be updated as the given entity already has an alias for this mount");
+    throwInvalid("Alias cannot be updated as the given entity already has an alias for this mount");
   }
   const joined = { ...target, aliases: [...target.aliases, changed], updatedAtMs: nowMs };
   if (target === left) entities.save(owner, joined);

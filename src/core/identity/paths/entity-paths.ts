@@ -1,7 +1,7 @@
 // identity/entity: entities by ID and by name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, ignored, text } from "#sdk/logical/fields/scalars.ts";
@@ -80,9 +80,9 @@ function changePaths(identity: Identity): AnyPath<unknown>[] {
           (call) => {
             const { entities } = recordsOf(identity, call);
             const { entity_ids: ids = [] } = call.fields;
-            if (ids.length === 0) throwInvalidRequest("missing entity ids to delete");
+            if (ids.length === 0) throwInvalid("missing entity ids to delete");
             if (ids.length > MAX_BATCH)
-              throwInvalidRequest(`entity_ids exceeds the limit of ${MAX_BATCH} entities per request`);
+              throwInvalid(`entity_ids exceeds the limit of ${MAX_BATCH} entities per request`);
             for (const id of new Set(ids)) remove(entities, entities.byId(id));
           },
           { freesSpace: true },
@@ -96,8 +96,8 @@ function changePaths(identity: Identity): AnyPath<unknown>[] {
       operations: {
         update: systemWrites((call) => {
           const { to_entity_id: into, from_entity_ids: from = [] } = call.fields;
-          if (!into) throwInvalidRequest("missing entity id to merge to");
-          if (from.length === 0) throwInvalidRequest("missing entity ids to merge from");
+          if (!into) throwInvalid("missing entity id to merge to");
+          if (from.length === 0) throwInvalid("missing entity ids to merge from");
           const aliasesToKeep = call.fields.conflicting_alias_ids_to_keep ?? [];
           mergeEntities(recordsOf(identity, call), { into, from, aliasesToKeep });
         }),
@@ -174,9 +174,9 @@ function write(identity: Identity, call: WriteEntity): Response | undefined {
 /** The entity with the id, else with the name. @throws VaultError invalid_request */
 function toChange(records: IdentityRecords, { id, name }: FieldValues<typeof FIELDS>): Entity | undefined {
   const byId = id ? records.entities.byId(id) : undefined;
-  if (id && !byId) throwInvalidRequest("entity not found from id");
+  if (id && !byId) throwInvalid("entity not found from id");
   const byName = name ? records.entityByName(name) : undefined;
-  if (byId && byName && byId.id !== byName.id) throwInvalidRequest("entity name is already in use");
+  if (byId && byName && byId.id !== byName.id) throwInvalid("entity name is already in use");
   return byId ?? byName;
 }
 

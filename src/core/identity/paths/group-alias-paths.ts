@@ -1,5 +1,5 @@
 // identity/group-alias: the name by which an auth method reports an external group.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -73,15 +73,15 @@ function write(identity: Identity, call: WriteAlias): Response | undefined {
   const records = recordsOf(identity, call);
   const { groups, nowMs } = records;
   const owner = id ? records.groupByAliasId(id) : undefined;
-  if (id && !owner) throwInvalidRequest("invalid group alias ID");
-  if (!name) throwInvalidRequest("missing alias name");
-  if (!accessor) throwInvalidRequest("missing mount_accessor");
+  if (id && !owner) throwInvalid("invalid group alias ID");
+  if (!name) throwInvalid("missing alias name");
+  if (!accessor) throwInvalid("missing mount_accessor");
   requireName(name);
   const mount = identity.mountOf(call.transaction, call.request.namespace, accessor);
-  if (!mount) throwInvalidRequest(`invalid mount accessor ${JSON.stringify(accessor)}`);
+  if (!mount) throwInvalid(`invalid mount accessor ${JSON.stringify(accessor)}`);
   const holder = records.groupByAlias(mount.uuid, name);
   if (holder && holder.id !== owner?.id)
-    throwInvalidRequest("combination of mount and group alias name is already in use");
+    throwInvalid("combination of mount and group alias name is already in use");
   const given = groupId ? requireExternal(groups.byId(groupId)) : owner;
   const target = given ?? newGroup(nowMs, { type: "external" });
   const alias = {
@@ -103,8 +103,8 @@ function write(identity: Identity, call: WriteAlias): Response | undefined {
 }
 
 function requireExternal(group: Group | undefined): Group {
-  if (!group) throwInvalidRequest("invalid group ID given in 'canonical_id'");
-  if (group.type !== "external") throwInvalidRequest("alias can't be set on an internal group");
+  if (!group) throwInvalid("invalid group ID given in 'canonical_id'");
+  if (group.type !== "external") throwInvalid("alias can't be set on an internal group");
   return group;
 }
 

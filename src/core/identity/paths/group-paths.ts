@@ -1,6 +1,6 @@
 // identity/group: groups of entities and groups, by id and by name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { ignored, integer, text } from "#sdk/logical/fields/scalars.ts";
@@ -117,15 +117,14 @@ async function write(identity: Identity, call: WriteGroup): Promise<Response | u
   const records = recordsOf(identity, call);
   const before = toChange(records, fields);
   if (fields.cas !== undefined && fields.cas !== (before ? indexOf(before) : 0)) {
-    throwInvalidRequest("check-and-set parameter did not match the current modify_index");
+    throwInvalid("check-and-set parameter did not match the current modify_index");
   }
-  if (before && fields.type && fields.type !== before.type)
-    throwInvalidRequest("group type cannot be changed");
+  if (before && fields.type && fields.type !== before.type) throwInvalid("group type cannot be changed");
   const after = changed(before ?? newGroup(nowMs), fields, nowMs);
   const { member_entity_ids: entities, member_group_ids: groups } = fields;
   if (after.type === "external") {
-    if (entities) throwInvalidRequest("member entities can't be set manually for external groups");
-    if (groups) throwInvalidRequest("member groups can't be set for external groups");
+    if (entities) throwInvalid("member entities can't be set manually for external groups");
+    if (groups) throwInvalid("member groups can't be set for external groups");
   }
   if (entities) await setMembers(records, after.id, entities);
   records.groups.save(before, groups ? withMemberGroups(records, after, groups) : after);
@@ -135,9 +134,9 @@ async function write(identity: Identity, call: WriteGroup): Promise<Response | u
 /** The group with the id, else with the name. @throws VaultError invalid_request */
 function toChange(records: IdentityRecords, { id, name }: FieldValues<typeof FIELDS>): Group | undefined {
   const byId = id ? records.groups.byId(id) : undefined;
-  if (id && !byId) throwInvalidRequest("invalid group ID");
+  if (id && !byId) throwInvalid("invalid group ID");
   const byName = name ? records.groupByName(name) : undefined;
-  if (byId && byName && byId.id !== byName.id) throwInvalidRequest("group name is already in use");
+  if (byId && byName && byId.id !== byName.id) throwInvalid("group name is already in use");
   return byId ?? byName;
 }
 
@@ -146,7 +145,7 @@ function changed(group: Group, fields: FieldValues<typeof FIELDS>, nowMs: number
   if (name) requireName(name);
   if (metadata) requireMetadata("group metadata", metadata);
   if (type && type !== "internal" && type !== "external")
-    throwInvalidRequest(`invalid group type ${JSON.stringify(type)}`);
+    throwInvalid(`invalid group type ${JSON.stringify(type)}`);
   return {
     ...group,
     ...(name && { name }),

@@ -1,5 +1,5 @@
 // identity/lookup: finds an entity or a group by its id, its name or an alias. Nothing found is 204.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../../model/system-path.ts";
@@ -64,14 +64,13 @@ interface Finder<T> {
 function find<T>(identity: Identity, call: Lookup, finder: Finder<T>): T | undefined {
   const { id, name, alias_id: aliasId, alias_name: aliasName, alias_mount_accessor: accessor } = call.fields;
   const ways = [id, name, aliasId, aliasName || accessor].filter(Boolean);
-  if (ways.length === 0) throwInvalidRequest("query parameter not supplied");
+  if (ways.length === 0) throwInvalid("query parameter not supplied");
   if (ways.length > 1)
-    throwInvalidRequest("query parameter conflict; please supply distinct set of query parameters");
+    throwInvalid("query parameter conflict; please supply distinct set of query parameters");
   if (id) return finder.byId(id);
   if (name) return finder.byName(name);
   if (aliasId) return finder.byAliasId(aliasId);
-  if (!aliasName || !accessor)
-    throwInvalidRequest("both 'alias_name' and 'alias_mount_accessor' needs to be set");
+  if (!aliasName || !accessor) throwInvalid("both 'alias_name' and 'alias_mount_accessor' needs to be set");
   const mount = identity.mountOf(call.transaction, call.request.namespace, accessor);
   return mount && finder.byAlias(mount.uuid, aliasName);
 }

@@ -2,7 +2,7 @@
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { commandLine } from "#lib/base/shell-word.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
@@ -165,7 +165,7 @@ async function create(options: NamespacePathOptions, call: WriteCall): Promise<R
   if (before) return { data: describe(changed(transaction, before, fields.custom_metadata)) };
   const outdated = options.outdatedMembers();
   if (outdated.length > 0)
-    throwInvalidRequest(`these nodes do not support namespaces: ${outdated.join(", ")}. Upgrade them first`);
+    throwInvalid(`these nodes do not support namespaces: ${outdated.join(", ")}. Upgrade them first`);
   const customMetadata = textsOf(fields.custom_metadata ?? {});
   const created = await writeNewNamespace(transaction, options, { path, customMetadata });
   return { data: describe(created) };
@@ -175,11 +175,11 @@ function textsOf(given: JsonObject): Record<string, string> {
   const texts: Record<string, string> = Object.create(null);
   for (const [name, value] of Object.entries(given)) {
     if (typeof value !== "string")
-      throwInvalidRequest(`custom_metadata: the value of ${JSON.stringify(name)} must be a string`);
+      throwInvalid(`custom_metadata: the value of ${JSON.stringify(name)} must be a string`);
     texts[name] = value;
   }
   if (JSON.stringify(texts).length > MAX_METADATA_BYTES) {
-    throwInvalidRequest(`custom_metadata: at most ${MAX_METADATA_BYTES} bytes`);
+    throwInvalid(`custom_metadata: at most ${MAX_METADATA_BYTES} bytes`);
   }
   return texts;
 }
@@ -189,7 +189,7 @@ function changed(
   before: NamespaceRecord,
   given: JsonObject | undefined,
 ): NamespaceRecord {
-  if (before.isClosing) throwInvalidRequest(`namespace ${JSON.stringify(before.path)} is being deleted`);
+  if (before.isClosing) throwInvalid(`namespace ${JSON.stringify(before.path)} is being deleted`);
   if (!given) return before;
   const after = { ...before, customMetadata: textsOf(given) };
   transaction.write(namespaceRecord, namespaceKey(before.path), after);
@@ -198,7 +198,7 @@ function changed(
 
 /** `null` removes a key, or all of them in place of `custom_metadata` (RFC 7386). */
 function patch(call: WriteCall): Response {
-  const before = find(call) ?? throwInvalidRequest("namespace not found");
+  const before = find(call) ?? throwInvalid("namespace not found");
   const given = call.request.parameters.get("custom_metadata");
   const isCleared = given instanceof RawJson && given.isNull;
   const merged = isCleared ? {} : { ...before.customMetadata, ...call.fields.custom_metadata };
@@ -213,7 +213,7 @@ async function remove(options: NamespacePathOptions, call: DeleteCall): Promise<
   if (!found) return { warnings: ["requested namespace does not exist"] };
   if (!found.isClosing) {
     const below = await transaction.keys(namespaceKey(found.path), 2);
-    if (below.length > 1) throwInvalidRequest("unable to delete namespace containing child namespaces");
+    if (below.length > 1) throwInvalid("unable to delete namespace containing child namespaces");
     removal.begin(transaction, found);
   }
   if (fields.force) removal.forceLeases(transaction, found);
@@ -240,14 +240,14 @@ async function obstacle(
 function lockable(call: LockCall, action: "lock" | "unlock"): NamespaceRecord {
   return (
     find(call, `sys/namespaces/api-lock/${action}`) ??
-    throwInvalidRequest("namespace not found: the root namespace cannot be locked or unlocked")
+    throwInvalid("namespace not found: the root namespace cannot be locked or unlocked")
   );
 }
 
 function lock(call: LockCall): Response {
   const found = lockable(call, "lock");
   if (found.unlockKeyHash !== undefined)
-    throwInvalidRequest(`namespace ${JSON.stringify(found.path)} is already locked`);
+    throwInvalid(`namespace ${JSON.stringify(found.path)} is already locked`);
   const key = randomBase62(24);
   const unlockKeyHash = hashOfUnlockKey(key);
   call.transaction.write(namespaceRecord, namespaceKey(found.path), { ...found, unlockKeyHash });
@@ -257,10 +257,9 @@ function lock(call: LockCall): Response {
 /** A root token can omit the key, so that a lost key is not fatal. */
 function unlock(call: LockCall): undefined {
   const { unlockKeyHash, ...open } = lockable(call, "unlock");
-  if (unlockKeyHash === undefined)
-    throwInvalidRequest(`namespace ${JSON.stringify(open.path)} is not locked`);
+  if (unlockKeyHash === undefined) throwInvalid(`namespace ${JSON.stringify(open.path)} is not locked`);
   const { unlock_key: key = "" } = call.fields;
   const needsKey = !OMITTED_KEYS.includes(key) || call.caller?.isRoot !== true;
-  if (needsKey && hashOfUnlockKey(key) !== unlockKeyHash) throwInvalidRequest("incorrect unlock key");
+  if (needsKey && hashOfUnlockKey(key) !== unlockKeyHash) throwInvalid("incorrect unlock key");
   call.transaction.write(namespaceRecord, namespaceKey(open.path), open);
 }

@@ -1,6 +1,6 @@
 // Validates the name and path of a new namespace, and writes its records.
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62, randomUuid } from "#lib/crypto/random-text.ts";
 import { type NamespaceRecord, namespaceKey, namespaceRecord } from "../../state/namespace-record.ts";
 import type { Transaction } from "../../state/transaction.ts";
@@ -50,15 +50,15 @@ function requireName(path: string): void {
   const names = path.slice(0, -1).split("/");
   const name = names.at(-1) ?? "";
   if (!NAME.test(name)) {
-    throwInvalidRequest(
+    throwInvalid(
       `${JSON.stringify(name)} is not a valid namespace name: use up to 128 letters, digits and the ` +
         "characters _ - .",
     );
   }
   if (RESERVED.includes(name.toLowerCase())) {
-    throwInvalidRequest(`"${name}" is a reserved path and cannot be used as a namespace name`);
+    throwInvalid(`"${name}" is a reserved path and cannot be used as a namespace name`);
   }
-  if (names.length > MAX_DEPTH) throwInvalidRequest(`path: namespaces can be at most ${MAX_DEPTH} deep`);
+  if (names.length > MAX_DEPTH) throwInvalid(`path: namespaces can be at most ${MAX_DEPTH} deep`);
 }
 
 /** @returns the id of the namespace above */
@@ -66,6 +66,6 @@ function requireParent(transaction: Transaction, path: string): string {
   if (path === "") return ROOT_NAMESPACE;
   const found = transaction.read(namespaceRecord, namespaceKey(path));
   if (!found || found.isClosing)
-    return throwInvalidRequest(`parent namespace ${JSON.stringify(path)} does not exist`);
+    return throwInvalid(`parent namespace ${JSON.stringify(path)} does not exist`);
   return found.id;
 }

@@ -1,7 +1,7 @@
 // sys/plugins/catalog: the engines, auth methods and databases, both built-in and registered.
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { EngineNames } from "../../model/engine-catalog.ts";
@@ -28,7 +28,7 @@ export function requireBuiltinVersion(
   if (requestedVersion === undefined || requestedVersion === null || requestedVersion === "") return;
   if (requestedVersion === BUILTIN_VERSION || `v${requestedVersion}` === BUILTIN_VERSION) return;
   const what = kind === "auth" ? "auth" : "secrets";
-  throwInvalidRequest(`cannot select non-builtin version of ${what} plugin ${type}`);
+  throwInvalid(`cannot select non-builtin version of ${what} plugin ${type}`);
 }
 
 type ReadCall = SystemReadCall<typeof REGISTRATION>;
@@ -116,7 +116,7 @@ function registrationWrites(registry: PluginRegistry) {
 /** All namespaces share the catalog, so a namespace administrator must not change which binaries run. */
 function requireRoot({ request, caller }: WriteCall): void {
   if (request.namespace === ROOT_NAMESPACE || caller?.isRoot) return;
-  throwInvalidRequest(
+  throwInvalid(
     "operation only available in the root namespace: its plugins can be mounted in all namespaces",
   );
 }

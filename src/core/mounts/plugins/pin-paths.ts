@@ -1,5 +1,5 @@
 // sys/plugins/pins: the versions of plugins for all mounts that do not specify one.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { type SystemReadCall, systemPath, systemReads, systemWrites } from "../../model/system-path.ts";
@@ -41,7 +41,7 @@ export function pinPaths(registry: PluginRegistry): AnyPath<unknown>[] {
         }),
         update: systemWrites((call) => {
           const version = pluginVersion(call.fields.version ?? "");
-          if (version === "") throwInvalidRequest("missing plugin version");
+          if (version === "") throwInvalid("missing plugin version");
           registry.pin(call.transaction, { ...named(call), version });
           return {};
         }),

@@ -1,5 +1,5 @@
 // All versions of the registered plugins, and the versions to which some are pinned.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { MountedPlugin } from "../../state/mounted-plugin.ts";
 import {
   PINS_PREFIX,
@@ -61,7 +61,7 @@ export class PluginRegistry {
   require(plugin: PluginId): RegisteredPlugin {
     const { name, version } = plugin;
     const which = version === "" ? name : `${name}, version=${version}`;
-    return this.inUse(plugin) ?? throwInvalidRequest(`plugin not found in the catalog: ${which}`);
+    return this.inUse(plugin) ?? throwInvalid(`plugin not found in the catalog: ${which}`);
   }
 
   /**
@@ -94,7 +94,7 @@ export class PluginRegistry {
 
   async add(transaction: Transaction, plugin: RegisteredPlugin): Promise<void> {
     const { programs } = this.#options;
-    if (!programs.isEnabled) throwInvalidRequest("could not set plugin, plugin directory is not configured");
+    if (!programs.isEnabled) throwInvalid("could not set plugin, plugin directory is not configured");
     await programs.check(plugin);
     transaction.write(pluginRecord, pluginKey(plugin), plugin);
   }
@@ -103,7 +103,7 @@ export class PluginRegistry {
     const key = pluginKey(plugin);
     if (!transaction.has(key)) return;
     if (plugin.version !== "" && this.pinOf(plugin) === plugin.version)
-      throwInvalidRequest("cannot delete a pinned version");
+      throwInvalid("cannot delete a pinned version");
     transaction.delete(key);
   }
 

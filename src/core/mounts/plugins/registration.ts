@@ -1,5 +1,5 @@
 // Parses the registration of a plugin, as leniently as Vault does.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
@@ -27,14 +27,14 @@ type RegistrationFields = FieldValues<typeof REGISTRATION>;
 export function registrationOf(given: RegistrationFields): RegisteredPlugin {
   const { name = "", type = "", version = "", sha256 = "", env = [] } = given;
   if (given.oci_image || given.runtime || given.oci)
-    throwInvalidRequest("plugins do not run in containers: omit oci_image and runtime");
+    throwInvalid("plugins do not run in containers: omit oci_image and runtime");
   if (given.download)
-    throwInvalidRequest("plugins are not downloaded: put the file in each node's plugin directory");
+    throwInvalid("plugins are not downloaded: put the file in each node's plugin directory");
   if (sha256 === "")
-    throwInvalidRequest("sha256 must be provided: the SHA-256 of the plugin's file, in hexadecimal");
-  if (!/^[0-9a-f]{64}$/i.test(sha256)) throwInvalidRequest("sha256: expected 64 hexadecimal digits");
+    throwInvalid("sha256 must be provided: the SHA-256 of the plugin's file, in hexadecimal");
+  if (!/^[0-9a-f]{64}$/i.test(sha256)) throwInvalid("sha256: expected 64 hexadecimal digits");
   const nameless = env.findIndex((entry) => !/^[^=\0]+=/.test(entry));
-  if (nameless >= 0) throwInvalidRequest(`env: expected NAME=value in entry ${nameless + 1}`);
+  if (nameless >= 0) throwInvalid(`env: expected NAME=value in entry ${nameless + 1}`);
   return {
     type: pluginType(type),
     name,
@@ -51,19 +51,17 @@ function commandOf({
   args = [],
 }: RegistrationFields): Pick<RegisteredPlugin, "command" | "args"> {
   const [file = "", ...rest] = command.trim().split(/\s+/);
-  if (file === "")
-    throwInvalidRequest("command must be provided: the name of a file in the plugin directory");
-  if (rest.length > 0 && args.length > 0)
-    throwInvalidRequest("must not specify args in command and args field");
+  if (file === "") throwInvalid("command must be provided: the name of a file in the plugin directory");
+  if (rest.length > 0 && args.length > 0) throwInvalid("must not specify args in command and args field");
   if (file.startsWith("/") || file.split("/").includes("..")) {
-    throwInvalidRequest("command: expected the name of a file in the plugin directory, without its path");
+    throwInvalid("command: expected the name of a file in the plugin directory, without its path");
   }
   return { command: file, args: rest.length > 0 ? rest : args };
 }
 
 export function pluginType(type: string): PluginType {
   const known = PLUGIN_TYPES.find((one) => one === type);
-  return known ?? throwInvalidRequest(`${JSON.stringify(type)} is not a supported plugin type`);
+  return known ?? throwInvalid(`${JSON.stringify(type)} is not a supported plugin type`);
 }
 
 const VERSION = /^v?(\d+)(?:\.(\d+))?(?:\.(\d+))?(-[\dA-Za-z.-]+)?(\+[\dA-Za-z.-]+)?$/;
@@ -72,13 +70,10 @@ const VERSION = /^v?(\d+)(?:\.(\d+))?(?:\.(\d+))?(-[\dA-Za-z.-]+)?(\+[\dA-Za-z.-
 export function pluginVersion(version: string): string {
   if (version === "") return "";
   const [, major, minor = "0", patch = "0", early = "", metadata = ""] = VERSION.exec(version) ?? [];
-  if (major === undefined)
-    throwInvalidRequest(`version ${JSON.stringify(version)} is not a valid semantic version`);
+  if (major === undefined) throwInvalid(`version ${JSON.stringify(version)} is not a valid semantic version`);
   const whole = `v${major}.${minor}.${patch}${early}${metadata}`;
   if (metadata.slice(1).split(".").includes("builtin")) {
-    throwInvalidRequest(
-      `version "${whole}" is not allowed because 'builtin' is a reserved metadata identifier`,
-    );
+    throwInvalid(`version "${whole}" is not allowed because 'builtin' is a reserved metadata identifier`);
   }
   return whole;
 }

@@ -1,6 +1,6 @@
 // sys/plugins/reload: reopens mounts, which clears their caches and restarts plugin processes. Terraform
 // calls it after changing the size of transit's cache.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -48,9 +48,8 @@ export function pluginReloadPaths(mounts: Mounts): AnyPath<unknown>[] {
 
 async function reloadBackend(mounts: Mounts, call: BackendCall): Promise<Response> {
   const { plugin = "", mounts: paths = [], scope } = call.fields;
-  if (plugin !== "" && paths.length > 0)
-    throwInvalidRequest("plugin and mounts cannot be set at the same time");
-  if (plugin === "" && paths.length === 0) throwInvalidRequest("plugin or mounts must be provided");
+  if (plugin !== "" && paths.length > 0) throwInvalid("plugin and mounts cannot be set at the same time");
+  if (plugin === "" && paths.length === 0) throwInvalid("plugin or mounts must be provided");
   const entries =
     plugin === ""
       ? paths.map((path) => mountAt(mounts, call, path))
@@ -61,7 +60,7 @@ async function reloadBackend(mounts: Mounts, call: BackendCall): Promise<Respons
 function mountAt(mounts: Mounts, { request }: SystemWriteCall, path: string): MountEntry {
   const entry = mounts.at(request.namespace, mountPath(path));
   if (entry !== undefined) return entry;
-  throwInvalidRequest(`cannot fetch mount entry on ${JSON.stringify(path)}`);
+  throwInvalid(`cannot fetch mount entry on ${JSON.stringify(path)}`);
 }
 
 async function mountsOf(
@@ -80,7 +79,7 @@ function reload(
   { transaction, request }: SystemWriteCall,
   { entries, scope = "" }: { readonly entries: readonly MountEntry[]; readonly scope: string | undefined },
 ): Response {
-  if (scope !== "" && scope !== "global") throwInvalidRequest("reload scope must be omitted or 'global'");
+  if (scope !== "" && scope !== "global") throwInvalid("reload scope must be omitted or 'global'");
   for (const entry of entries) {
     const { plugin } = entry;
     const renewed = plugin ? { ...entry, plugin: { ...plugin, reloadId: request.id } } : entry;

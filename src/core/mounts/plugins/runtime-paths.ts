@@ -1,5 +1,5 @@
 // sys/plugins/runtimes: Vault's clients ask about container runtimes for plugins. There are none.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -32,7 +32,7 @@ export function pluginRuntimePaths(): AnyPath<unknown>[] {
       operations: {
         read: systemReads(() => undefined),
         update: systemReads(() =>
-          throwInvalidRequest("plugins run as child processes of the server and use no container runtime"),
+          throwInvalid("plugins run as child processes of the server and use no container runtime"),
         ),
         delete: systemReads(() => undefined),
       },

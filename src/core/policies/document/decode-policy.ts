@@ -1,6 +1,6 @@
 // Decodes a policy, which may be sent as HCL, as JSON, or as base64 of either.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { POLICY_LIMITS } from "./policy-limits.ts";
 
 /** The decoded text, which is what gets stored. @throws VaultError too_large, invalid_request */
@@ -9,7 +9,7 @@ export function decodePolicyText(sent: string): string {
   if (sent.length > POLICY_LIMITS.maxTextLength * 2) throw tooLong();
   const text =
     textOrBase64(sent) ??
-    throwInvalidRequest("failed to parse policy: the base64 data does not contain valid UTF-8");
+    throwInvalid("failed to parse policy: the base64 data does not contain valid UTF-8");
   if (text.length > POLICY_LIMITS.maxTextLength) throw tooLong();
   return text;
 }

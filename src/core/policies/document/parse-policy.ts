@@ -3,7 +3,7 @@
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { parseRule, type ReadRule } from "./parse-rule.ts";
 import type { PathPattern } from "./path-pattern.ts";
@@ -66,7 +66,7 @@ function parseDocument(text: string): ReturnType<typeof parseHcl> {
     return parseHcl(text, { maxDepth, maxLength });
   } catch (error) {
     if (!(error instanceof HclError)) throw error;
-    throwInvalidRequest(`failed to parse policy: ${error.message}`);
+    throwInvalid(`failed to parse policy: ${error.message}`);
   }
 }
 

@@ -1,6 +1,6 @@
 // Stored password policies, and password generation for all engines of a thread.
 import type { Random } from "#lib/base/random.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { PasswordMaker } from "#sdk/framework/passwords/password-maker.ts";
 import { DEFAULT_PASSWORD_POLICY, parsePasswordPolicy } from "#sdk/framework/passwords/password-policy.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -45,7 +45,7 @@ export class PasswordPolicies {
       return this.#withoutPolicy.make(random);
     }
     const maker = this.#makerOf(namespace, name);
-    if (!maker) throwInvalidRequest(`no password policy found: ${JSON.stringify(name)} does not exist`);
+    if (!maker) throwInvalid(`no password policy found: ${JSON.stringify(name)} does not exist`);
     return maker.make(random);
   }
 

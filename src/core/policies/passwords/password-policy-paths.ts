@@ -1,5 +1,5 @@
 // sys/policies/password: rules for passwords that engines generate.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { PasswordMaker } from "#sdk/framework/passwords/password-maker.ts";
 import { newPasswordPolicy, parsePasswordPolicy } from "#sdk/framework/passwords/password-policy.ts";
@@ -80,12 +80,12 @@ function generatePassword(call: SystemReadCall<typeof nameFields>): Response {
 function savePolicy(call: SystemWriteCall<typeof policyFields>): undefined {
   const { policy = "", entropy_source: source = "" } = call.fields;
   const key = keyOf(call);
-  if (policy === "") throwInvalidRequest("missing policy");
+  if (policy === "") throwInvalid("missing policy");
   if (source !== "" && source !== "platform")
-    throwInvalidRequest('unsupported entropy source: only "platform" is supported');
+    throwInvalid('unsupported entropy source: only "platform" is supported');
   const text =
     textOrBase64(policy) ??
-    throwInvalidRequest("invalid password policy: the base64 data does not contain valid UTF-8");
+    throwInvalid("invalid password policy: the base64 data does not contain valid UTF-8");
   // Throws if no password can satisfy the rules.
   new PasswordMaker(newPasswordPolicy(text));
   call.transaction.write(passwordPolicyRecord, key, {
@@ -95,7 +95,7 @@ function savePolicy(call: SystemWriteCall<typeof policyFields>): undefined {
 }
 
 function keyOf({ fields, request }: SystemReadCall<typeof nameFields>): string {
-  if (!fields.name) throwInvalidRequest("missing policy name");
+  if (!fields.name) throwInvalid("missing policy name");
   return passwordPolicyPrefix(request.namespace) + fields.name;
 }
 

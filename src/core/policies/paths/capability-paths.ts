@@ -2,7 +2,7 @@
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { oneError, throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { oneError, throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { policyNames, textList } from "#sdk/logical/fields/collections.ts";
@@ -80,7 +80,7 @@ export function capabilityPaths(policies: Policies, tokens: TokenLookup): AnyPat
             return ofHolder(holder, call, "invalid entity_id");
           }
           if (given.length > 0) return ofHolder({ ...inNamespaceOf(request), policies: given }, call, "");
-          if (!fields.token) throwInvalidRequest(oneError("missing token"));
+          if (!fields.token) throwInvalid(oneError("missing token"));
           const holder = tokens.byId(Secret.ofText(fields.token), transaction);
           return andThen(holder, (found) => ofHolder(found, call, "invalid token"));
         }),
@@ -93,7 +93,7 @@ export function capabilityPaths(policies: Policies, tokens: TokenLookup): AnyPat
       operations: {
         update: systemReads<typeof accessorFields>((call): MaybePromise<Response> => {
           const { fields, transaction, request } = call;
-          if (!fields.accessor) throwInvalidRequest("missing accessor");
+          if (!fields.accessor) throwInvalid("missing accessor");
           requirePaths(fields);
           const holder = tokens.byAccessor(request.namespace, fields.accessor, transaction);
           return andThen(holder, (found) => {
@@ -138,7 +138,7 @@ async function responseFor(
   policies: Policies,
   ...[holder, { fields, request }, missing]: Parameters<ResponseFor>
 ): Promise<Response> {
-  if (!holder) throwInvalidRequest(oneError(missing));
+  if (!holder) throwInvalid(oneError(missing));
   const { namespacePath: own = "" } = holder;
   const { namespacePath: requested = "" } = request;
   await policies.load(holder);
@@ -153,9 +153,9 @@ async function responseFor(
 
 function requirePaths(fields: RequestedPaths): readonly string[] {
   const paths = fields.paths?.length ? fields.paths : (fields.path ?? []);
-  if (paths.length === 0) throwInvalidRequest("paths must be supplied");
+  if (paths.length === 0) throwInvalid("paths must be supplied");
   if (paths.some((path) => path.length > MAX_PATH_LENGTH))
-    throwInvalidRequest(`paths: a path exceeds the limit of ${MAX_PATH_LENGTH} characters`);
+    throwInvalid(`paths: a path exceeds the limit of ${MAX_PATH_LENGTH} characters`);
   return paths;
 }
 
@@ -196,9 +196,7 @@ async function withReasons(
     const reasons = reasonsOf(path).map((reason) => ({ ...reason }));
     length += JSON.stringify(reasons).length;
     if (length > MAX_EXPLANATION_MIB * 1024 * 1024)
-      throwInvalidRequest(
-        `explain: the rules exceed the limit of ${MAX_EXPLANATION_MIB} MiB: request fewer paths`,
-      );
+      throwInvalid(`explain: the rules exceed the limit of ${MAX_EXPLANATION_MIB} MiB: request fewer paths`);
     return reasons;
   });
   return { data: { ...response.data, rules } as JsonObject };

@@ -3,7 +3,7 @@
 // A holder is shown only if the caller may read its record and everything that its permissions come from.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -75,7 +75,7 @@ function rulesOfEntity(
   // First, so that the error does not reveal whether the entity exists.
   if (!requests.check({ operation: "read", path: `identity/entity/id/${id}` }))
     throw permissionDenied("no read on the entity");
-  const known = source.entity(transaction, namespace, id) ?? throwInvalidRequest("invalid entity_id");
+  const known = source.entity(transaction, namespace, id) ?? throwInvalid("invalid entity_id");
   if (!visibility(requests, { namespace, namespacePath })(known))
     throw new VaultError(
       "permission_denied",
@@ -103,7 +103,7 @@ async function findHolders(
   { fields, transaction, request, requests }: SystemReadCall<typeof whoFields>,
 ): Promise<Response> {
   const { path = "", capability = "read" } = fields;
-  if (path === "") throwInvalidRequest("path must be supplied");
+  if (path === "") throwInvalid("path must be supplied");
   const holders: JsonObject[] = [];
   let checked = 0;
   const pause = timeSlices(() => requireAwaited(request));

@@ -1,7 +1,7 @@
 // Computes the new record of a policy from the stored one and the request.
 import type { JsonValue } from "#lib/base/json/raw-json.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type Field, type FieldValues, givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, jsonOf, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
@@ -75,7 +75,7 @@ export function replacePolicy({ name, stored, sent, nowMs }: ChangeInput): Promi
 
 /** Changes only the given fields. @throws VaultError invalid_request, too_large */
 export function patchPolicy({ name, stored, sent, nowMs }: ChangeInput): Promise<PolicyChange> {
-  if (!stored) throwInvalidRequest("policy not found");
+  if (!stored) throwInvalid("policy not found");
   // A patch is applied to the record that the transaction read, so it needs no `cas`.
   checkVersion(stored, sent.cas, false);
   const kept = sent.expiration === undefined && sent.ttl === undefined ? stored.expiresAtMs : undefined;
@@ -95,11 +95,11 @@ async function changed(
   content: Pick<PolicyRecord, "text" | "casRequired" | "expiresAtMs" | "allowsSlashes">,
 ): Promise<PolicyChange> {
   if (sent.allow_wildcards_in_identity_templates) {
-    throwInvalidRequest(
+    throwInvalid(
       "allow_wildcards_in_identity_templates cannot be true: users could widen a rule by their choice of name",
     );
   }
-  if (content.text === "") throwInvalidRequest("'policy' parameter not supplied or empty");
+  if (content.text === "") throwInvalid("'policy' parameter not supplied or empty");
   const text = decodePolicyText(content.text);
   const { warnings, isTemplated } = await parsePolicyInSlices(text);
   const expiresAtMs = content.expiresAtMs ?? endOf(sent, nowMs);
@@ -119,21 +119,21 @@ async function changed(
 /** @param cas 0 or -1: the policy must not exist */
 function checkVersion(stored: PolicyRecord | undefined, cas: number | undefined, isRequired: boolean): void {
   if (cas === undefined) {
-    if (isRequired) throwInvalidRequest("check-and-set parameter required for this call");
+    if (isRequired) throwInvalid("check-and-set parameter required for this call");
     return;
   }
   if (cas === -1) {
     if (!stored) return;
-    throwInvalidRequest("check-and-set parameter set to -1 on existing entry");
+    throwInvalid("check-and-set parameter set to -1 on existing entry");
   }
   if (cas !== (stored?.version ?? 0)) {
-    throwInvalidRequest("check-and-set parameter did not match the current version");
+    throwInvalid("check-and-set parameter did not match the current version");
   }
 }
 
 function endOf(sent: SentPolicy, nowMs: number): number | undefined {
   if (sent.expiration !== undefined && sent.ttl !== undefined) {
-    throwInvalidRequest("cannot supply both 'expiration' and 'ttl' for policies");
+    throwInvalid("cannot supply both 'expiration' and 'ttl' for policies");
   }
   if (sent.ttl !== undefined) return nowMs + sent.ttl * 1000;
   return sent.expiration === "never" ? undefined : sent.expiration;
@@ -141,7 +141,7 @@ function endOf(sent: SentPolicy, nowMs: number): number | undefined {
 
 function rejectEnd(name: string, expiresAtMs: number, nowMs: number): void {
   if (expiresAtMs <= nowMs) {
-    throwInvalidRequest("refusing to update policy as expiration time has already elapsed");
+    throwInvalid("refusing to update policy as expiration time has already elapsed");
   }
-  if (name === DEFAULT_POLICY) throwInvalidRequest("the default policy cannot expire");
+  if (name === DEFAULT_POLICY) throwInvalid("the default policy cannot expire");
 }

@@ -1,7 +1,7 @@
 // sys/policies/acl and the older sys/policy.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -130,7 +130,7 @@ export function policyPaths(policies: Policies, needs: { tokens: TokenLookup }):
  */
 function policyNameOf(call: SystemReadCall, stem: string, given: string | undefined): string {
   const name = normalizePolicyName(given ?? "");
-  if (name === "") throwInvalidRequest("missing policy name");
+  if (name === "") throwInvalid("missing policy name");
   requireStoredPath(call, stem + name);
   return name;
 }
@@ -185,7 +185,7 @@ class PolicyHandlers {
   ): Promise<Response | undefined> {
     const given = nameIn(call) ?? "";
     const name = policyNameOf(call, route.stem, given);
-    if (isFixed(name)) throwInvalidRequest(`cannot update "${name}" policy`);
+    if (isFixed(name)) throwInvalid(`cannot update "${name}" policy`);
     const { namespace } = call.request;
     const stored = readForChange(call.transaction, namespace, name);
     // A recovery replaces whatever is stored.
@@ -202,8 +202,8 @@ class PolicyHandlers {
 
   remove(call: SystemWriteCall, route: PolicyRoute): undefined {
     const name = policyNameOf(call, route.stem, nameIn(call));
-    if (name === DEFAULT_POLICY) throwInvalidRequest("cannot delete default policy");
-    if (isFixed(name)) throwInvalidRequest(`cannot delete "${name}" policy`);
+    if (name === DEFAULT_POLICY) throwInvalid("cannot delete default policy");
+    if (isFixed(name)) throwInvalid(`cannot delete "${name}" policy`);
     deletePolicy(call.transaction, call.request.namespace, name);
     call.emitEvent("policy/delete", {
       dataPath: route.stem.slice(SYSTEM_MOUNT.length) + name,

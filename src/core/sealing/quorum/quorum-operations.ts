@@ -1,5 +1,5 @@
 // Operations that need a quorum of key holders, in the memory of one thread. Sealing the node cancels them.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { installRootKey } from "./new-keys.ts";
 import { Rekey, type RekeyDependencies } from "./rekey.ts";
 import type { RekeyTarget } from "./rekey-request.ts";
@@ -32,9 +32,9 @@ export class QuorumOperations {
   async requireKeys(keys: readonly string[]): Promise<void> {
     const { authority } = this.#dependencies;
     const { required } = authority;
-    if (keys.length < required) throwInvalidRequest(`${required} keys are needed`);
+    if (keys.length < required) throwInvalid(`${required} keys are needed`);
     const rejection = await authority.rejection(keys.map(readGivenKey));
-    if (rejection !== undefined) throwInvalidRequest(`unable to authenticate: ${rejection}`);
+    if (rejection !== undefined) throwInvalid(`unable to authenticate: ${rejection}`);
   }
 
   /** Installs a new root key, for a seal that unseals automatically. */
@@ -43,7 +43,7 @@ export class QuorumOperations {
     if (seal && !authority.isShamir) {
       return installRootKey(this.#dependencies, seal, { config: authority.config, writes: [] });
     }
-    throwInvalidRequest(
+    throwInvalid(
       "with a shamir seal the root key can only be rotated with its unseal keys: use sys/rotate/root/init",
     );
   }

@@ -1,6 +1,6 @@
 // sys/rekey…, sys/rekey-recovery-key… and their enveloped forms under sys/rotate/.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -124,7 +124,7 @@ async function requireNonce(
   if (nonce === undefined || nonce === "") return;
   const status = await quorum.rekeyStatus({ target });
   if (status.started && status.nonce !== nonce) {
-    throwInvalidRequest("incorrect nonce supplied; another rekey is in progress");
+    throwInvalid("incorrect nonce supplied; another rekey is in progress");
   }
 }
 
@@ -179,7 +179,7 @@ function backupPath(
     operations: {
       read: systemReads((call): Response => {
         const backup = call.transaction.read(keyBackupRecord, key);
-        if (!backup) throwInvalidRequest("no backed-up keys found");
+        if (!backup) throwInvalid("no backed-up keys found");
         return { data: { nonce: backup.nonce, keys: backup.keys, keys_base64: inBase64(backup.keys) } };
       }),
       delete: systemWrites((call) => {

@@ -1,5 +1,5 @@
 // The parameters of a rekey, and their checks. Pure.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { ShareTexts } from "#seals/shares.ts";
 import { countProblem } from "../seal-records.ts";
 
@@ -13,12 +13,11 @@ export interface RekeyRequest {
 
 export function checkRekeyRequest({ shares, threshold, pgpKeys, backup }: RekeyRequest): void {
   if (backup && pgpKeys.length === 0) {
-    throwInvalidRequest("cannot request a backup of the new keys without providing PGP keys for encryption");
+    throwInvalid("cannot request a backup of the new keys without providing PGP keys for encryption");
   }
-  if (pgpKeys.length > 0 && pgpKeys.length !== shares)
-    throwInvalidRequest("incorrect number of PGP keys for rekey");
+  if (pgpKeys.length > 0 && pgpKeys.length !== shares) throwInvalid("incorrect number of PGP keys for rekey");
   const problem = countProblem(shares, threshold);
-  if (problem !== undefined) throwInvalidRequest(`invalid rekey seal configuration: ${problem}`);
+  if (problem !== undefined) throwInvalid(`invalid rekey seal configuration: ${problem}`);
 }
 
 /** The keys to replace: unseal keys, or recovery keys. */

@@ -1,7 +1,7 @@
 // Creates new unseal or recovery keys, authorized by a quorum of the old ones: one operation at a time, in
 // the leader's memory. With verification, they become valid once enough of them were entered again.
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import type { PgpKey } from "#lib/crypto/pgp-key.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
@@ -105,14 +105,13 @@ export class Rekey {
   async update({ key, nonce }: GivenKey): Promise<RekeyStep> {
     const share = readGivenKey(key);
     const operation = this.#operation;
-    if (!operation) throwInvalidRequest(`no ${this.#target} rekey in progress`);
-    if (operation.made)
-      throwInvalidRequest("rekey operation already finished; verification must be performed");
+    if (!operation) throwInvalid(`no ${this.#target} rekey in progress`);
+    if (operation.made) throwInvalid("rekey operation already finished; verification must be performed");
     const { authority } = this.#dependencies;
     const shares = operation.progress.enter(share, nonce, authority.required);
     if (!shares) return { kind: "progress", status: this.status() };
     const rejection = await authority.rejection(shares);
-    if (rejection !== undefined) throwInvalidRequest(`rekey aborted: unable to authenticate: ${rejection}`);
+    if (rejection !== undefined) throwInvalid(`rekey aborted: unable to authenticate: ${rejection}`);
     this.#requireCurrent(operation);
     this.#isMaking = true;
     try {
@@ -168,14 +167,14 @@ export class Rekey {
     const made = { config, writes: value ? [{ key: backupKey, value }] : [] };
     if (this.#target === "recovery") return installRecoveryKey(this.#dependencies, key, made);
     if (authority.isShamir) return installUnsealKey(this.#dependencies, key, made);
-    if (!seal) throwInvalidRequest(`the ${config.type} seal is not configured on this node`);
+    if (!seal) throwInvalid(`the ${config.type} seal is not configured on this node`);
     return installRootKey(this.#dependencies, seal, made);
   }
 
   verification(): VerificationStatus {
     this.#requireTarget();
     const operation = this.#operation;
-    if (!operation) throwInvalidRequest("no rekey configuration found");
+    if (!operation) throwInvalid("no rekey configuration found");
     const verification = operation.made?.verification;
     return {
       nonce: verification?.nonce ?? "",
@@ -197,12 +196,12 @@ export class Rekey {
     const share = readGivenKey(key);
     const operation = this.#operation;
     const made = operation?.made;
-    if (!operation || !made) throwInvalidRequest("no rekey verification in progress");
+    if (!operation || !made) throwInvalid("no rekey verification in progress");
     const shares = made.verification.enter(share, nonce, operation.request.threshold);
     if (!shares) return { nonce, isComplete: false };
     if (!isKeyOf(shares, made.key)) {
       made.verification.renew();
-      throwInvalidRequest("rekey verification failed; incorrect key shares supplied");
+      throwInvalid("rekey verification failed; incorrect key shares supplied");
     }
     return { nonce, isComplete: true, ...(await this.#install(operation, made)) };
   }
@@ -215,18 +214,18 @@ export class Rekey {
   #requireTarget(): void {
     const { authority, store } = this.#dependencies;
     if (this.#target === "barrier") return;
-    if (authority.isShamir) throwInvalidRequest("recovery rekeying not supported");
+    if (authority.isShamir) throwInvalid("recovery rekeying not supported");
     if (!store.get(RECOVERY_KEY_KEY))
-      throwInvalidRequest("this cluster has no recovery keys: it was initialized without them");
+      throwInvalid("this cluster has no recovery keys: it was initialized without them");
   }
 
   #requireNone(): void {
-    if (this.#operation) throwInvalidRequest("rekey already in progress");
+    if (this.#operation) throwInvalid("rekey already in progress");
   }
 
   #requireCurrent(operation: Operation): void {
     if (this.#operation !== operation || this.#isMaking)
-      throwInvalidRequest("the rekey was completed or canceled in the meantime");
+      throwInvalid("the rekey was completed or canceled in the meantime");
   }
 }
 

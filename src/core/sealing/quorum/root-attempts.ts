@@ -1,7 +1,7 @@
 // Generates a root token, authorized by a quorum of keys. One attempt at a time, in the memory of the leader.
 // The tokens module creates the token once the quorum is complete.
 import { utf8 } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { readPgpKey } from "../share-delivery.ts";
 import { type GivenKey, QuorumProgress, readGivenKey, type ShareAuthority } from "./share-authority.ts";
@@ -71,20 +71,20 @@ export class RootAttempts {
   async update({ key, nonce }: GivenKey): Promise<RootStep> {
     const share = readGivenKey(key);
     const attempt = this.#attempt;
-    if (!attempt) throwInvalidRequest("no root generation in progress");
+    if (!attempt) throwInvalid("no root generation in progress");
     const { required } = this.#authority;
     const shares = attempt.progress.enter(share, nonce, required);
     if (!shares) return { status: this.status(), envelope: undefined };
     const rejection = await this.#authority.rejection(shares);
     if (rejection !== undefined)
-      throwInvalidRequest(`root generation aborted: unable to authenticate: ${rejection}`);
-    if (this.#attempt !== attempt) throwInvalidRequest("no root generation in progress");
+      throwInvalid(`root generation aborted: unable to authenticate: ${rejection}`);
+    if (this.#attempt !== attempt) throwInvalid("no root generation in progress");
     this.#attempt = undefined;
     return { status: { ...this.#statusOf(attempt), progress: required }, envelope: attempt.envelope };
   }
 
   #requireNone(): void {
-    if (this.#attempt) throwInvalidRequest("root generation already in progress");
+    if (this.#attempt) throwInvalid("root generation already in progress");
   }
 
   #statusOf(attempt: Attempt | undefined): RootStatus {
@@ -105,7 +105,7 @@ async function attemptFor({ otp, pgpKey }: RootTokenRequest, made: string): Prom
     const { fingerprint } = await readPgpKey(pgpKey);
     return { progress, envelope: { kind: "pgp", key: pgpKey }, pgpFingerprint: fingerprint };
   }
-  if (pgpKey !== "") throwInvalidRequest("otp and pgp_key cannot be given together");
-  if (utf8(password).length !== ROOT_TOKEN_BYTES) throwInvalidRequest("OTP string has incorrect length");
+  if (pgpKey !== "") throwInvalid("otp and pgp_key cannot be given together");
+  if (utf8(password).length !== ROOT_TOKEN_BYTES) throwInvalid("OTP string has incorrect length");
   return { progress, envelope: { kind: "otp", otp: password }, pgpFingerprint: "" };
 }

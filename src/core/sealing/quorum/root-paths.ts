@@ -3,7 +3,7 @@ import { decodeBase64, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -127,19 +127,19 @@ function updateBody(status: RootStatus, encoded: string, form: QuorumForm): Json
 }
 
 function decode({ encoded_token: encoded = "", otp = "" }: DecodeCall["fields"]): string {
-  if (encoded === "" || otp === "") throwInvalidRequest("provided 'encoded_token' or 'otp' is empty");
+  if (encoded === "" || otp === "") throwInvalid("provided 'encoded_token' or 'otp' is empty");
   const bare = encoded.replace(/(?<!=)=+$/, "");
   const bytes = decodeBase64(bare + "=".repeat((4 - (bare.length % 4)) % 4));
-  if (!bytes) throwInvalidRequest("error decoding base64'd token: illegal base64 data");
+  if (!bytes) throwInvalid("error decoding base64'd token: illegal base64 data");
   const pad = utf8(otp);
   if (pad.length !== bytes.length) {
-    throwInvalidRequest(
+    throwInvalid(
       `error xoring token: length of byte slices is not equivalent: ${bytes.length} != ${pad.length}`,
     );
   }
   try {
     return utf8Text(bytes.map((byte, at) => byte ^ (pad[at] ?? 0)));
   } catch {
-    throwInvalidRequest("wrong one-time password for this token");
+    throwInvalid("wrong one-time password for this token");
   }
 }

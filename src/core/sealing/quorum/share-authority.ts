@@ -1,7 +1,7 @@
 // Verifies key shares on an unsealed node, against the root key or the stored recovery key.
 import type { KeyMemory } from "#core/barrier/key-memory.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { decodeKeyText } from "#seals/key-text.ts";
@@ -29,15 +29,14 @@ export class ShareAuthority {
 
   get config(): SealConfig {
     const stored = this.#dependencies.store.get(SEAL_CONFIG_KEY);
-    if (!stored) throwInvalidRequest("Vault is not initialized");
+    if (!stored) throwInvalid("Vault is not initialized");
     return sealConfigRecord.decode(stored.value);
   }
 
   /** The number of keys needed. @throws VaultError invalid_request when no such keys exist */
   get required(): number {
     const { threshold } = this.config;
-    if (threshold < 1)
-      throwInvalidRequest("this cluster has no recovery keys: it was initialized without them");
+    if (threshold < 1) throwInvalid("this cluster has no recovery keys: it was initialized without them");
     return threshold;
   }
 
@@ -101,15 +100,13 @@ export class QuorumProgress {
   enter(share: Secret, nonce: string, threshold: number): Secret[] | undefined {
     if (nonce !== this.nonce) {
       share.wipe();
-      throwInvalidRequest(
-        `incorrect nonce supplied; nonce for this ${this.#what} operation is "${this.nonce}"`,
-      );
+      throwInvalid(`incorrect nonce supplied; nonce for this ${this.#what} operation is "${this.nonce}"`);
     }
     const before = this.entered;
     const shares = this.#shares.enter(share, threshold);
     if (shares || this.entered > before) return shares;
     // Vault uses "generation" for every such operation.
-    throwInvalidRequest("given key has already been provided during this generation operation");
+    throwInvalid("given key has already been provided during this generation operation");
   }
 
   reset(): void {
@@ -124,6 +121,6 @@ export class QuorumProgress {
 }
 
 export function readGivenKey(text: string): Secret {
-  if (text === "") throwInvalidRequest("'key' must be specified in request body as JSON");
+  if (text === "") throwInvalid("'key' must be specified in request body as JSON");
   return decodeKeyText(text);
 }

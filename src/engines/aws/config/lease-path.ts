@@ -1,6 +1,6 @@
 // aws/config/lease: TTLs of IAM users.
 import { describeDurationFault, formatDuration, parseDurationSeconds } from "#lib/base/duration.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { LeaseTerms } from "#sdk/logical/effects/leased-secret.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -43,11 +43,11 @@ function showLease(_mount: AwsMount, { cachedStorage }: ReadCall<typeof fields>)
 function saveLease(_mount: AwsMount, { cachedStorage, fields: sent }: WriteCall<typeof fields>): undefined {
   const [ttlSeconds, maxTtlSeconds] = (["lease", "lease_max"] as const).map((name) => {
     const given = sent[name] ?? "";
-    if (given === "") throwInvalidRequest(`'${name}' is a required parameter`);
+    if (given === "") throwInvalid(`'${name}' is a required parameter`);
     const seconds = parseDurationSeconds(given);
     return typeof seconds === "number"
       ? seconds
-      : throwInvalidRequest(`Invalid ${name}: it ${describeDurationFault(seconds)}`);
+      : throwInvalid(`Invalid ${name}: it ${describeDurationFault(seconds)}`);
   }) as [number, number];
   cachedStorage.write(leaseRecord, LEASE_KEY, { ttlSeconds, maxTtlSeconds });
 }

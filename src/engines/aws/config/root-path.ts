@@ -2,7 +2,7 @@
 import { ROOT } from "#integrations/clouds/access-keys/credentials.ts";
 import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import { describeRole, withRoleFields } from "#integrations/clouds/aws/role-identity.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { describeWholeRotation, withRotationFields } from "#sdk/framework/rotation-schedule.ts";
 import { addressOf, isWebAddress } from "#sdk/framework/web-address.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
@@ -74,7 +74,7 @@ function saveRoot(
     const value = secretOf({ current: { id, secret, madeAtMs: mount.context.wallMs() } });
     credentials.put(ROOT, ROOT, { connection: AWS, value });
   } else if (id === "") credentials.delete(ROOT, ROOT);
-  else if (id !== current?.id) throwInvalidRequest("secret_key is required with access_key");
+  else if (id !== current?.id) throwInvalid("secret_key is required with access_key");
   if (id) credentials.reschedule(ROOT, ROOT);
   credentials.retryRejected(AWS);
 }
@@ -84,13 +84,13 @@ function useIdentity(
   { credentials }: Pick<WriteCall<RootFields>, "credentials">,
   { access_key: id, secret_key: secret }: FieldValues<RootFields>,
 ): undefined {
-  if (id || secret) throwInvalidRequest("only one of 'access_key' or 'identity_token_audience' can be set");
+  if (id || secret) throwInvalid("only one of 'access_key' or 'identity_token_audience' can be set");
   credentials.delete(ROOT, ROOT);
   credentials.retryRejected(AWS);
 }
 
 function changed(before: RootRecord, sent: FieldValues<RootFields>): RootRecord {
-  if (sent.rotation_policy) throwInvalidRequest("rotation_policy: use rotation_period or rotation_schedule");
+  if (sent.rotation_policy) throwInvalid("rotation_policy: use rotation_period or rotation_schedule");
   requireAddresses(sent);
   return {
     ...rootSettings.after(before, sent),
@@ -104,7 +104,7 @@ function fallbacks(before: RootRecord, sent: FieldValues<RootFields>): RootRecor
   const endpoints = sent.sts_fallback_endpoints ?? before.stsFallbacks.map(({ endpoint }) => endpoint);
   const regions = sent.sts_fallback_regions ?? before.stsFallbacks.map(({ region }) => region);
   if (endpoints.length !== regions.length)
-    throwInvalidRequest("fallback endpoints and fallback regions must be the same length");
+    throwInvalid("fallback endpoints and fallback regions must be the same length");
   return endpoints.map((endpoint, at) => ({ endpoint, region: regions[at] ?? "" }));
 }
 
@@ -117,6 +117,6 @@ function requireAddresses({
   for (const [name, addresses] of Object.entries(sent)) {
     const given = [addresses ?? []].flat().filter((address) => address !== "");
     if (!given.every((address) => isWebAddress(addressOf(address))))
-      throwInvalidRequest(`${name}: expected an http or https URL`);
+      throwInvalid(`${name}: expected an http or https URL`);
   }
 }

@@ -1,5 +1,5 @@
 // aws/creds/:name and aws/sts/:name
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { renderName } from "#lib/templates/render-name.ts";
 import { makesSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { queriesExternal } from "#sdk/logical/effects/query.ts";
@@ -103,9 +103,7 @@ export const credsPaths = ["creds", "sts"].map((folder) =>
 );
 
 function requireRole({ cachedStorage, fields: { name = "" } }: ReadCall<CredsFields>): RoleRecord {
-  return (
-    storedRoles.find(cachedStorage, name) ?? throwInvalidRequest(`Role ${JSON.stringify(name)} not found`)
-  );
+  return storedRoles.find(cachedStorage, name) ?? throwInvalid(`Role ${JSON.stringify(name)} not found`);
 }
 
 /** For legacy roles the path selects the type, so a caller cannot choose a more privileged one. */
@@ -115,7 +113,7 @@ function typeFor({ types, isOld }: RoleRecord, { request }: ReadCall<CredsFields
   const type = types.length > 1 ? (isForUsers ? "iam_user" : "federation_token") : first;
   if (isOld && isForUsers !== (type === "iam_user")) {
     const place = isForUsers ? "creds" : "sts";
-    throwInvalidRequest(
+    throwInvalid(
       `attempted to retrieve ${type} credentials through the ${place} path; this is not allowed for legacy roles`,
     );
   }
@@ -126,11 +124,11 @@ function roleArnOf({ roleArns }: RoleRecord, wanted: string, name: string): stri
   const [only] = roleArns;
   if (wanted === "") {
     if (only === undefined || roleArns.length > 1)
-      throwInvalidRequest("did not supply a role_arn parameter and unable to determine one");
+      throwInvalid("did not supply a role_arn parameter and unable to determine one");
     return only;
   }
   if (roleArns.includes(wanted)) return wanted;
-  return throwInvalidRequest(`role_arn not in allowed role arns for Vault role ${JSON.stringify(name)}`);
+  return throwInvalid(`role_arn not in allowed role arns for Vault role ${JSON.stringify(name)}`);
 }
 
 async function nameOf(
@@ -141,7 +139,7 @@ async function nameOf(
   const template = readRoot(cachedStorage)?.usernameTemplate ?? DEFAULT_NAMES;
   const facts = { Type, DisplayName: asName(caller?.displayName ?? ""), PolicyName: asName(name) };
   const rendered = await renderName(template, facts, context.wallMs());
-  return rendered || throwInvalidRequest("username_template: the resulting name is empty");
+  return rendered || throwInvalid("username_template: the resulting name is empty");
 }
 
 /** Restricts a name to the characters that AWS allows. */

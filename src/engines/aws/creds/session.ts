@@ -4,7 +4,7 @@ import { stsCredentials } from "#integrations/clouds/aws/sts-credentials.ts";
 import type { AwsClient } from "#integrations/clouds/aws-user-keys.ts";
 import { explained, explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { defineStoredSecret } from "#sdk/logical/effects/leased-secret.ts";
 import type { AwsMount } from "../aws-mount.ts";
@@ -62,7 +62,7 @@ export async function openSession(
   if (type === "federation_token") {
     // The session would inherit all of the engine's permissions.
     if (!document && arns.length === 0) {
-      throwInvalidRequest(
+      throwInvalid(
         "must specify at least one of policy_arns or policy_document with federation_token credential_type",
       );
     }

@@ -1,5 +1,5 @@
 // aws/roles/:name: what the credentials of a role may do.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { orNull, type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList, textMap } from "#sdk/logical/fields/collections.ts";
@@ -65,40 +65,38 @@ export function requireConsistent(role: RoleRecord): void {
   const { types } = role;
   const is = (...wanted: readonly CredentialType[]) => types.some((type) => wanted.includes(type));
   const only = (isGiven: unknown, name: string, type: CredentialType) => {
-    if (isGiven && !is(type)) throwInvalidRequest(`cannot supply ${name} when credential_type isn't ${type}`);
+    if (isGiven && !is(type)) throwInvalid(`cannot supply ${name} when credential_type isn't ${type}`);
   };
-  if (types.length === 0) throwInvalidRequest("did not supply credential_type");
+  if (types.length === 0) throwInvalid("did not supply credential_type");
   only(role.roleArns.length, "role_arns", "assumed_role");
   only(role.externalId, "external_id", "assumed_role");
   only(Object.keys(role.sessionTags).length, "session_tags", "assumed_role");
   only(role.boundaryArn, "permissions_boundary_arn", "iam_user");
   if (role.userPath && !is("iam_user"))
-    throwInvalidRequest("user_path parameter only valid for iam_user credential type");
+    throwInvalid("user_path parameter only valid for iam_user credential type");
   if (role.userPath && !USER_PATH.test(role.userPath))
-    throwInvalidRequest(
+    throwInvalid(
       "user_path must begin and end with a slash, such as /teams/web/, and have 512 characters at most",
     );
   if (role.boundaryArn && !ARN.test(role.boundaryArn))
-    throwInvalidRequest("invalid permissions_boundary_arn parameter: no ARN");
+    throwInvalid("invalid permissions_boundary_arn parameter: no ARN");
   if (is("session_token") && (role.policyArns.length > 0 || role.policyDocument))
-    throwInvalidRequest("cannot supply a policy or role when using credential_type session_token");
+    throwInvalid("cannot supply a policy or role when using credential_type session_token");
   const times = { default_sts_ttl: role.defaultTtlSeconds, max_sts_ttl: role.maxTtlSeconds };
   for (const [name, seconds] of Object.entries(times)) {
     if (seconds > 0 && !is("assumed_role", "federation_token", "session_token")) {
-      throwInvalidRequest(
+      throwInvalid(
         `${name} parameter only valid for assumed_role, federation_token, and session_token credential types`,
       );
     }
   }
   if (role.maxTtlSeconds > 0 && role.defaultTtlSeconds > role.maxTtlSeconds)
-    throwInvalidRequest('"default_sts_ttl" value must be less than or equal to "max_sts_ttl" value');
+    throwInvalid('"default_sts_ttl" value must be less than or equal to "max_sts_ttl" value');
 }
 
 function typesIn(given: string): readonly CredentialType[] {
   const type = CREDENTIAL_TYPES.find((one) => one === given);
-  return [
-    type ?? throwInvalidRequest(`unrecognized credential type: not one of ${CREDENTIAL_TYPES.join(", ")}`),
-  ];
+  return [type ?? throwInvalid(`unrecognized credential type: not one of ${CREDENTIAL_TYPES.join(", ")}`)];
 }
 
 /** Whitespace counts toward the policy size limit. */
@@ -111,7 +109,7 @@ export function compact(document: string): string {
     // Rejected below.
   }
   if (typeof value !== "object" || value === null)
-    throwInvalidRequest("cannot parse policy document: expected a JSON object");
+    throwInvalid("cannot parse policy document: expected a JSON object");
   return JSON.stringify(value);
 }
 
@@ -146,16 +144,14 @@ function saveRole(
 function oldRole({ name: _, arn = "", policy = "", ...others }: FieldValues<RoleFields>): RoleRecord {
   const [other] = Object.keys(others);
   if (other === "credential_type")
-    throwInvalidRequest(
-      "cannot supply deprecated role or policy parameters with an explicit credential_type",
-    );
-  if (other) throwInvalidRequest(`cannot supply deprecated role or policy parameters with ${other}`);
-  if (arn && policy) throwInvalidRequest("only one of policy or arn should be provided");
+    throwInvalid("cannot supply deprecated role or policy parameters with an explicit credential_type");
+  if (other) throwInvalid(`cannot supply deprecated role or policy parameters with ${other}`);
+  if (arn && policy) throwInvalid("only one of policy or arn should be provided");
   const role = { ...NEW_ROLE, isOld: true };
   if (policy) return { ...role, types: ["iam_user", "federation_token"], policyDocument: compact(policy) };
   if (/^arn:[^:]+:iam:[^:]*:[^:]*:role\//.test(arn))
     return { ...role, types: ["assumed_role"], roleArns: [arn] };
   if (/^arn:[^:]+:iam:[^:]*:[^:]*:policy\//.test(arn))
     return { ...role, types: ["iam_user"], policyArns: [arn] };
-  return throwInvalidRequest("arn: expected the ARN of a policy or a role");
+  return throwInvalid("arn: expected the ARN of a policy or a role");
 }

@@ -1,6 +1,6 @@
 // broker/approvals/:id: users approve or deny applications' requests.
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { isMadeBy } from "#sdk/framework/made-by.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -61,7 +61,7 @@ function describe({ program, use, askedMs, untilMs, decision }: Approval) {
 function decide(_mount: BrokerMount, call: WriteCall<typeof fields>): undefined {
   const { storage, cachedStorage, nowMs, fields: given } = call;
   const { id = "", decision } = given;
-  if (decision !== "allow" && decision !== "deny") throwInvalidRequest("decision: expected allow or deny");
+  if (decision !== "allow" && decision !== "deny") throwInvalid("decision: expected allow or deny");
   const approval = findApproval(storage, id, nowMs);
   if (!approval) throw new VaultError("not_found", "approval request not found or expired");
   const own = call.subRequests();
@@ -71,7 +71,7 @@ function decide(_mount: BrokerMount, call: WriteCall<typeof fields>): undefined 
       cause: "the token is the application's, or was created by it",
     });
   const ttlSeconds = given.ttl ?? services.find(cachedStorage, approval.use.service)?.approvalTtlSeconds ?? 0;
-  if (ttlSeconds < 0) throwInvalidRequest("ttl must not be negative");
+  if (ttlSeconds < 0) throwInvalid("ttl must not be negative");
   const isOnce = ttlSeconds === 0;
   // A one-time decision expires with its approval request.
   const untilMs = isOnce ? approval.untilMs : nowMs + ttlSeconds * 1000;

@@ -1,5 +1,5 @@
 // Creates the approval request for a use, once, and returns the decision.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { WriteCall } from "#sdk/logical/path.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import type { Program, Use } from "../use/use.ts";
@@ -30,13 +30,13 @@ export async function approvalStatus(
   if (!known) {
     const waiting = await storage.list(APPROVAL_FOLDER, { limit: MAX_APPROVALS });
     if (waiting.length >= MAX_APPROVALS)
-      throwInvalidRequest(`the mount already has ${MAX_APPROVALS} approval requests`);
+      throwInvalid(`the mount already has ${MAX_APPROVALS} approval requests`);
     const pending = waiting.filter((other) => {
       const approval = findApproval(storage, other, nowMs);
       return approval?.program.accessor === program.accessor && !approval.decision;
     });
     if (pending.length >= MAX_PENDING)
-      throwInvalidRequest(`the application already has ${MAX_PENDING} pending approval requests`);
+      throwInvalid(`the application already has ${MAX_PENDING} pending approval requests`);
     writeApproval(storage, id, { program, use, askedMs: nowMs, untilMs: nowMs + PENDING_MS });
     emitEvent("broker/approval-asked", { dataPath: `approvals/${id}`, metadata: { service: use.service } });
   }

@@ -1,5 +1,5 @@
 // Certificates that a proxy presents for service hosts, and the CA that applications trust.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type AuthorityFiles, issueCertificate, makeAuthority } from "#lib/crypto/own-authority.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -60,7 +60,7 @@ async function makeCertificate(_mount: BrokerMount, call: WriteCall<typeof field
     const { hosts = [] } = services.find(cachedStorage, name) ?? {};
     return isHostOf({ hosts: hosts.map((one) => one.replace(/:\d+$/, "")) }, host);
   });
-  if (!isKnown) throwInvalidRequest("host does not match any service");
+  if (!isKnown) throwInvalid("host does not match any service");
   const authority = await authorityOf(cachedStorage);
   const { certificatePem, keyPem } = await certificateFor(authority, host);
   return {

@@ -1,7 +1,7 @@
 // broker/proxy/session and fetch: the proxy presents the token of the application that it serves. Both tokens
 // must allow the use; neither alone gets a credential.
 import { INVALID_TOKEN, isPlainDenial, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { fieldsIn } from "#sdk/framework/secret-fields.ts";
 import { boolean, secret, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
@@ -105,7 +105,7 @@ async function issuedCredential(
 async function programIn(call: ReadCall<typeof sessionFields>): Promise<SubRequests> {
   const { token, address = "" } = call.fields;
   if (!token || token.length === 0 || address === "")
-    throwInvalidRequest("the application's token and address are required");
+    throwInvalid("the application's token and address are required");
   try {
     return await call.subRequestsOf({ token, address });
   } catch (error) {

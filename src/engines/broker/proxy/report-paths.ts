@@ -1,7 +1,7 @@
 // broker/proxy/uses: for proxies of version 0.1.0, which cache credentials and report their uses afterward.
 // Each use becomes a separate request, so that it gets its own audit entry.
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { integer, json, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { BrokerMount } from "../broker-mount.ts";
@@ -40,7 +40,7 @@ const MEMBERS = ["accessor", "host", "method", "path", "status", "time"] as cons
 async function reportAll({ path }: BrokerMount, call: ReadCall<typeof listFields>): Promise<undefined> {
   const list = call.fields.uses?.parse();
   if (!Array.isArray(list) || list.length > MAX_USES)
-    throwInvalidRequest(`uses: expected a list of at most ${MAX_USES}`);
+    throwInvalid(`uses: expected a list of at most ${MAX_USES}`);
   const others = call.subRequests();
   for (const use of list.map(useIn)) {
     const members = MEMBERS.flatMap((name) => (use[name] === undefined ? [] : [[name, use[name]] as const]));
@@ -53,12 +53,12 @@ function useIn(given: unknown): Readonly<Record<string, string>> {
     typeof given === "object" && given && !(given instanceof RawJson) ? given : {},
   );
   const texts = Object.fromEntries(members.map(([name, value]) => [name, String(value)]));
-  if (!/^[^/]+$/.test(texts.service ?? "")) throwInvalidRequest("uses: each use needs a service");
+  if (!/^[^/]+$/.test(texts.service ?? "")) throwInvalid("uses: each use needs a service");
   return texts;
 }
 
 function reportOne(_mount: BrokerMount, { storage, fields }: WriteCall<typeof useFields>): undefined {
   const { name: service = "", accessor = "", host = "", method = "", path = "", status = 0 } = fields;
-  if (!/^[\w.-]+$/.test(accessor)) throwInvalidRequest("accessor is required");
+  if (!/^[\w.-]+$/.test(accessor)) throwInvalid("accessor is required");
   noteUse(storage, { accessor, name: "", entityId: "" }, { service, host, method, path, status });
 }

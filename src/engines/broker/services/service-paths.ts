@@ -1,5 +1,5 @@
 // broker/services/:name and the service templates.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -69,7 +69,7 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   requireWhole(service);
   const others = call.subRequests();
   if (NO_SOURCES.includes(others.mountOf(service.source)?.type ?? ""))
-    throwInvalidRequest(
+    throwInvalid(
       "source: cubbyhole/, identity/, sys/ and auth/token/ cannot be sources, since they depend on the caller",
     );
   const credential = await storedCredential(others, service);
@@ -103,11 +103,11 @@ const MAX_LENGTHS = { hosts: 261, methods: 20, paths: 8192, approve: 8192, allow
 function requireBounded(sent: Call["fields"]): void {
   for (const [field, longest] of Object.entries(MAX_LENGTHS)) {
     const rules = sent[field as keyof typeof MAX_LENGTHS] ?? [];
-    if (rules.length > MAX_RULES) throwInvalidRequest(`${field}: at most ${MAX_RULES} entries`);
+    if (rules.length > MAX_RULES) throwInvalid(`${field}: at most ${MAX_RULES} entries`);
     if (rules.some((rule) => rule.length > longest))
-      throwInvalidRequest(`${field}: an entry has at most ${longest} characters`);
+      throwInvalid(`${field}: an entry has at most ${longest} characters`);
     if (rules.join("").length > MAX_TOTAL_LENGTH)
-      throwInvalidRequest(`${field}: at most ${MAX_TOTAL_LENGTH} characters in total`);
+      throwInvalid(`${field}: at most ${MAX_TOTAL_LENGTH} characters in total`);
   }
 }
 
@@ -115,10 +115,10 @@ function requireBounded(sent: Call["fields"]): void {
 const ODD_PARTS: readonly string[] = ["", ".", ".."];
 
 function requireWhole({ hosts, source, place, placeName }: Settings): void {
-  if (hosts.length === 0) throwInvalidRequest("hosts is required");
-  if (source === "") throwInvalidRequest("source is required: the path of the credential");
+  if (hosts.length === 0) throwInvalid("hosts is required");
+  if (source === "") throwInvalid("source is required: the path of the credential");
   if (source.split("/").some((part) => ODD_PARTS.includes(part)))
-    throwInvalidRequest("source: expected a path with its mount, such as secret/data/github");
+    throwInvalid("source: expected a path with its mount, such as secret/data/github");
   if (place === "query" && placeName === "")
-    throwInvalidRequest("place_name is required: the name of the query parameter");
+    throwInvalid("place_name is required: the name of the query parameter");
 }

@@ -1,7 +1,7 @@
 // A brokered service: its allowed hosts, how the credential is injected, and its source.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { pathProblem } from "#lib/base/request-pattern.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import type { Delegator } from "#sdk/logical/delegator.ts";
@@ -25,7 +25,7 @@ export const serviceFields = {
     text("Template that supplies default settings, such as github. `LIST templates` lists them."),
     {
       take: (name) =>
-        name === "" || Object.hasOwn(TEMPLATES, name) ? name : throwInvalidRequest("template: unknown"),
+        name === "" || Object.hasOwn(TEMPLATES, name) ? name : throwInvalid("template: unknown"),
     },
   ),
   hosts: setting(
@@ -62,9 +62,7 @@ export const serviceFields = {
     {
       first: "header" as Place,
       take: (place) =>
-        PLACES.includes(place || "header")
-          ? ((place || "header") as Place)
-          : throwInvalidRequest("place: unknown"),
+        PLACES.includes(place || "header") ? ((place || "header") as Place) : throwInvalid("place: unknown"),
     },
   ),
   place_name: setting("placeName", text("Name of the header or query parameter. Default: Authorization.")),
@@ -77,7 +75,7 @@ export const serviceFields = {
       take: (format) =>
         format === "" || format.includes(CREDENTIAL)
           ? format
-          : throwInvalidRequest(`place_format must contain ${CREDENTIAL}`),
+          : throwInvalid(`place_format must contain ${CREDENTIAL}`),
     },
   ),
   username: setting("username", text("Username for Basic authentication.")),
@@ -90,7 +88,7 @@ export const serviceFields = {
       take: (given) =>
         /^[\x21-\x7e]*$/.test(given)
           ? given
-          : throwInvalidRequest("placeholder: expected printable ASCII without spaces"),
+          : throwInvalid("placeholder: expected printable ASCII without spaces"),
     },
   ),
   variables: setting(
@@ -152,7 +150,7 @@ function requirePathRule(rule: string): string {
   const problem = pathProblem(rule.replace(/[#?]/g, encodeURIComponent));
   return problem === undefined
     ? rule
-    : throwInvalidRequest(`paths: a path ${problem}; expected paths such as /repos/*`);
+    : throwInvalid(`paths: a path ${problem}; expected paths such as /repos/*`);
 }
 
 /** Stored as given, since `parseCidrs` drops a prefix of full length. */
@@ -164,14 +162,13 @@ function requireNetworks(networks: readonly string[]): readonly string[] {
 /** A rule that can never match would let requests pass without approval. */
 function requireApprovalRule(rule: string): string {
   const [, path] = /^(?:(?:\*|[\w-]+) +)?(\/\S*)$/.exec(rule) ?? [];
-  if (path === undefined)
-    throwInvalidRequest("approve: expected one method and a path, such as POST /merges");
+  if (path === undefined) throwInvalid("approve: expected one method and a path, such as POST /merges");
   const segments = path.replace(/\*$/, "").split("/");
   if (segments.some((segment) => segment !== "*" && segment.includes("*")) || path.endsWith("**"))
-    throwInvalidRequest("approve: * must be a whole path segment, or the last character");
+    throwInvalid("approve: * must be a whole path segment, or the last character");
   return rule;
 }
 
 function allMatch(texts: readonly string[], form: RegExp, rejection: string): readonly string[] {
-  return texts.every((one) => form.test(one)) ? texts : throwInvalidRequest(rejection);
+  return texts.every((one) => form.test(one)) ? texts : throwInvalid(rejection);
 }

@@ -1,6 +1,6 @@
 // Extracts a service's credential from the fields of its source.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { fieldsIn, type SecretFields } from "#sdk/framework/secret-fields.ts";
 import { isKvType } from "#sdk/logical/kv-type.ts";
 import type { SubRequests } from "#sdk/logical/sub-requests.ts";
@@ -34,10 +34,10 @@ export function credentialIn(fields: SecretFields, { sourceField, place }: Sourc
   if (place === "aws") return keyOfAws(fields);
   const names = Object.keys(fields);
   const name = sourceField || (names.length === 1 ? names[0] : undefined);
-  if (name === undefined) throwInvalidRequest("source_field is required: the source has multiple fields");
+  if (name === undefined) throwInvalid("source_field is required: the source has multiple fields");
   const value = Object.hasOwn(fields, name) ? fields[name] : undefined;
   if (typeof value !== "string" || withoutLineEnd(value) === "")
-    throwInvalidRequest("source_field does not name a non-empty string in the source");
+    throwInvalid("source_field does not name a non-empty string in the source");
   return { credential: withoutLineEnd(value) };
 }
 
@@ -48,7 +48,7 @@ function withoutLineEnd(value: string): string {
 
 function keyOfAws({ access_key, secret_key, session_token }: SecretFields): Credential {
   if (typeof access_key !== "string" || typeof secret_key !== "string")
-    throwInvalidRequest("the source has no access_key and secret_key");
+    throwInvalid("the source has no access_key and secret_key");
   return {
     access_key: withoutLineEnd(access_key),
     secret_key: withoutLineEnd(secret_key),

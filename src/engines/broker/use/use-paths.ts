@@ -1,6 +1,6 @@
 // broker/use/:name: the path on which policies grant use of a service. It never returns a credential.
 import { allowsEveryReading, deniesSomeReading, namesRequest } from "#lib/base/request-pattern.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -70,9 +70,8 @@ async function decideUse(mount: BrokerMount, call: WriteCall<typeof useFields>):
   const { name: service = "", host = "", method: given = "", path = "" } = fields;
   const program = programOf(caller);
   const use = { service, host, method: given.toUpperCase(), path };
-  if (host === "" || given === "" || path === "") throwInvalidRequest("host, method and path are required");
-  if (!/^[\w-]{1,32}$/.test(given))
-    throwInvalidRequest("method must be an HTTP method of at most 32 characters");
+  if (host === "" || given === "" || path === "") throwInvalid("host, method and path are required");
+  if (!/^[\w-]{1,32}$/.test(given)) throwInvalid("method must be an HTTP method of at most 32 characters");
   const wanted = requireService(cachedStorage, service);
   requireAllowedUse(wanted, use);
   const approval = namesRequest(wanted.approve, use)

@@ -1,7 +1,7 @@
 // An application's use of a service, and whether the service allows it.
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/base/request-pattern.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { Caller } from "#sdk/logical/request.ts";
 import type { Settings } from "../services/service.ts";
 
@@ -28,7 +28,7 @@ const REMEMBERED_SECONDS = 10;
 export function programOf(caller: Caller | undefined): Program {
   if (!caller) throw permissionDenied("no token");
   if (caller.tokenType === "batch")
-    throwInvalidRequest(
+    throwInvalid(
       "a batch token has no accessor for tracking and revoking its uses: give the application a service token",
     );
   const { accessor, displayName: name, entityId } = caller;

@@ -1,7 +1,7 @@
 // <mount>/apollo/notifications/v2: long polling for changes.
 import { utf8 } from "#lib/base/bytes.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -80,7 +80,7 @@ function knownTo({ notifications = "" }: Call["fields"]): ReadonlyMap<string, nu
     if (name !== "") known.set(withoutProperties(name), id as number);
   }
   if (known.size === 0) rejectForm();
-  if (known.size > MAX_NAMESPACES) throwInvalidRequest(`notifications: at most ${MAX_NAMESPACES} namespaces`);
+  if (known.size > MAX_NAMESPACES) throwInvalid(`notifications: at most ${MAX_NAMESPACES} namespaces`);
   return known;
 }
 
@@ -95,7 +95,7 @@ function listIn(json: string): readonly Partial<Record<"namespaceName" | "notifi
 }
 
 function rejectForm(): never {
-  throwInvalidRequest(
+  throwInvalid(
     'notifications: expected a list such as [{"namespaceName": "application", "notificationId": -1}]',
   );
 }

@@ -1,6 +1,6 @@
 // <mount>/apps
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { givenPolicies } from "#sdk/logical/fields/collections.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
@@ -79,7 +79,7 @@ async function removeApplication(_mount: ConfigMount, call: WriteCall<typeof fie
   if (!applications.find(cachedStorage, application)) return;
   const [namespace] = await listDefinitions(cachedStorage, application, 1);
   if (namespace !== undefined) {
-    throwInvalidRequest(
+    throwInvalid(
       `the application still has namespaces, such as ${namespace}: delete namespaces/${application}/… first`,
     );
   }
@@ -162,10 +162,10 @@ async function changeAccessKey(
   requireApplication(cachedStorage, application);
   requireName("key", name);
   if (secret !== "" && (secret.length < LEAST_SECRET_LETTERS || secret.length > MAX_SECRET_LETTERS))
-    throwInvalidRequest(`secret: expected ${LEAST_SECRET_LETTERS} to ${MAX_SECRET_LETTERS} characters`);
+    throwInvalid(`secret: expected ${LEAST_SECRET_LETTERS} to ${MAX_SECRET_LETTERS} characters`);
   const before = accessKeysOf(application).find(cachedStorage, name);
   if (!before && (await accessKeysOf(application).list(cachedStorage)).length >= MAX_KEYS)
-    throwInvalidRequest(`an application has at most ${MAX_KEYS} access keys: delete one that no client uses`);
+    throwInvalid(`an application has at most ${MAX_KEYS} access keys: delete one that no client uses`);
   const after = {
     secret: secret || before?.secret || randomUuid(),
     policies: policies ? grantablePolicies(policies) : (before?.policies ?? []),

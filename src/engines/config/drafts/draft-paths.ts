@@ -1,7 +1,7 @@
 // <mount>/draft/…: edits the unreleased settings of a namespace.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -90,11 +90,11 @@ function changesIn(
 ): ItemChanges {
   const isProperties = formatOf(namespace) === "properties";
   if (content !== undefined && (isProperties || items))
-    throwInvalidRequest(
+    throwInvalid(
       isProperties ? "content: this namespace has items" : "content: cannot be combined with items",
     );
   if (content !== undefined) return new Map([[CONTENT, content]]);
-  if (!items && !comments) throwInvalidRequest(isProperties ? "items are missing" : "content is missing");
+  if (!items && !comments) throwInvalid(isProperties ? "items are missing" : "content is missing");
   return items ?? new Map();
 }
 
@@ -181,7 +181,7 @@ async function writeItem(_mount: ConfigMount, call: WriteCall<typeof itemFields>
       const at = before.findIndex((item) => item.key === key);
       const known = before[at];
       const text = value ?? known?.value;
-      if (text === undefined) throwInvalidRequest("value is missing");
+      if (text === undefined) throwInvalid("value is missing");
       const note = comment ?? known?.comment;
       const item: Item = { key, value: text, ...(note && { comment: note }) };
       return known ? before.with(at, item) : [...before, item];

@@ -1,5 +1,5 @@
 // The editable settings of a namespace in one cluster. The draft remains after a release.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { WriteCall } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
@@ -44,7 +44,7 @@ export async function changeDraft(call: DraftCall, place: Place, change: DraftCh
   const { storage, cachedStorage, nowMs, caller, emitEvent } = call;
   const before = readDraft(storage, place);
   if (change.cas !== undefined && change.cas !== before.revision)
-    throwInvalidRequest(`cas: the draft is at revision ${before.revision}: another user has changed it`);
+    throwInvalid(`cas: the draft is at revision ${before.revision}: another user has changed it`);
   const items = change.items(before.items);
   await requireItems(formatOf(place.namespace), items);
   await noteCluster(cachedStorage, place.application, requireName("cluster", place.cluster));

@@ -1,7 +1,7 @@
 // A namespace's items, in written order. Formats other than properties have a single item.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textMap } from "#sdk/logical/fields/collections.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import { CONTENT, type Format, requireFormat } from "../namespaces/format.ts";
@@ -21,24 +21,21 @@ const UNUSABLE = /[\u0000-\u001f\u007f]|^\s|\s$/u;
 
 /** @throws VaultError invalid_request naming the limit, never a value */
 export async function requireItems(format: Format, items: readonly Item[]): Promise<void> {
-  if (items.length > MAX_ITEMS) throwInvalidRequest(`items: at most ${MAX_ITEMS} in a namespace`);
+  if (items.length > MAX_ITEMS) throwInvalid(`items: at most ${MAX_ITEMS} in a namespace`);
   let bytes = 0;
   for (const { key, value, comment = "" } of items) {
-    if (key === "") throwInvalidRequest("items: a name is empty");
-    if (key.length > MAX_KEY_LETTERS)
-      throwInvalidRequest(`items: a name has at most ${MAX_KEY_LETTERS} characters`);
+    if (key === "") throwInvalid("items: a name is empty");
+    if (key.length > MAX_KEY_LETTERS) throwInvalid(`items: a name has at most ${MAX_KEY_LETTERS} characters`);
     if (UNUSABLE.test(key))
-      throwInvalidRequest("items: a name contains control characters, or leading or trailing whitespace");
+      throwInvalid("items: a name contains control characters, or leading or trailing whitespace");
     bytes += Buffer.byteLength(key) + Buffer.byteLength(value) + Buffer.byteLength(comment);
   }
   if (bytes > MAX_BYTES)
-    throwInvalidRequest(`items: a namespace has at most ${MAX_BYTES / 1024} KiB, and these have more`);
+    throwInvalid(`items: a namespace has at most ${MAX_BYTES / 1024} KiB, and these have more`);
   if (format === "properties") return;
   const [content] = items;
   if (items.length > 1 || (content && content.key !== CONTENT))
-    throwInvalidRequest(
-      `items: a namespace of the format ${format} has one item, ${CONTENT}, with its whole text`,
-    );
+    throwInvalid(`items: a namespace of the format ${format} has one item, ${CONTENT}, with its whole text`);
   if (content) await requireFormat(format, content.value);
 }
 

@@ -1,6 +1,6 @@
 // References to secrets within values: `${secret:secret/app/db#password}`. Without `#` it is another
 // program's placeholder, such as Spring's `${secret:default}`, and stays as it is.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { parseYamlDocuments } from "#sdk/framework/parse-yaml.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { Format } from "../namespaces/format.ts";
@@ -61,8 +61,7 @@ type Replace = (text: string, quote?: (secret: string) => string) => string;
 async function inYaml(value: string, replaced: Replace): Promise<string> {
   const { visit } = await import("yaml");
   const parsed = await parseYamlDocuments(value);
-  if ("mistake" in parsed)
-    return throwInvalidRequest(`content: not valid YAML at line ${parsed.mistake.line}`);
+  if ("mistake" in parsed) return throwInvalid(`content: not valid YAML at line ${parsed.mistake.line}`);
   if (parsed.documents.length === 0) return value;
   const pause = timeSlices();
   let result = "";
@@ -97,7 +96,7 @@ async function inToml(value: string, replaced: Replace): Promise<string> {
   } catch {
     // The same reason.
   }
-  return throwInvalidRequest(
+  return throwInvalid(
     "content: a secret does not fit into single quotes of TOML: write its reference in double quotes",
   );
 }

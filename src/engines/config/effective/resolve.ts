@@ -1,6 +1,6 @@
 // Resolves secret references. Each is a sub-request with the reader's permissions.
 import { isPlainDenial } from "#lib/base/permission-denied.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { fieldsIn, isVersioned, type SecretFields } from "#sdk/framework/secret-fields.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { SubRequests } from "#sdk/logical/sub-requests.ts";
@@ -41,8 +41,7 @@ async function readSecrets(
   others: SubRequests,
 ): Promise<ReadonlyMap<string, string>> {
   const byPath = Map.groupBy(references, ({ path }) => path);
-  if (byPath.size > MAX_SECRETS)
-    throwInvalidRequest(`the settings refer to more than ${MAX_SECRETS} secrets`);
+  if (byPath.size > MAX_SECRETS) throwInvalid(`the settings refer to more than ${MAX_SECRETS} secrets`);
   const found = new Map<string, string>();
   const pause = timeSlices();
   let size = 0;
@@ -53,9 +52,7 @@ async function readSecrets(
       const secret = secretIn(fields, field, text);
       size += insertedSize(secret, format);
       if (size > MAX_INSERTED_MIB * 1024 * 1024)
-        throwInvalidRequest(
-          `${text}: the resolved secret references exceed the limit of ${MAX_INSERTED_MIB} MiB`,
-        );
+        throwInvalid(`${text}: the resolved secret references exceed the limit of ${MAX_INSERTED_MIB} MiB`);
       found.set(text, secret);
     }
   }
@@ -65,7 +62,7 @@ async function readSecrets(
 function secretIn(fields: SecretFields | undefined, field: string, text: string): string {
   const value = fields && Object.hasOwn(fields, field) ? fields[field] : undefined;
   if (value === undefined || value === null)
-    throwInvalidRequest(`${text}: there is no such ${fields ? "field" : "secret"}`);
+    throwInvalid(`${text}: there is no such ${fields ? "field" : "secret"}`);
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 

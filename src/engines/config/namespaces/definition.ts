@@ -1,5 +1,5 @@
 // A namespace's definition across clusters: who may inherit it, and what it inherits.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
@@ -164,7 +164,7 @@ export async function noteCluster(
   const key = folderOf(application) + cluster;
   if (cachedStorage.read(clusterRecord, key)) return;
   if ((await listClusters(cachedStorage, application)).length >= MAX_CLUSTERS)
-    throwInvalidRequest(`an application has at most ${MAX_CLUSTERS} clusters`);
+    throwInvalid(`an application has at most ${MAX_CLUSTERS} clusters`);
   cachedStorage.write(clusterRecord, key, {});
 }
 

@@ -1,6 +1,6 @@
 // As in Apollo, a namespace's name sets its format: `application` holds properties, `routes.yaml` YAML.
 // Parsers load on first use.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { parseYamlDocuments, requireYamlSize } from "#sdk/framework/parse-yaml.ts";
 
 export type Format = "properties" | "json" | "yaml" | "toml" | "xml" | "text";
@@ -26,7 +26,7 @@ export function formatOf(name: string): Format {
 export async function requireFormat(format: Format, text: string): Promise<void> {
   if (format === "yaml") await requireYamlSize(CONTENT, text);
   const mistake = await findMistake(format, text);
-  if (mistake !== undefined) throwInvalidRequest(`content: not valid ${format.toUpperCase()}${mistake}`);
+  if (mistake !== undefined) throwInvalid(`content: not valid ${format.toUpperCase()}${mistake}`);
 }
 
 /** @returns the position, if the parser reports one */

@@ -1,6 +1,6 @@
 // <mount>/namespaces/:application: the namespaces of an application, without their content.
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -134,11 +134,11 @@ async function newDefinition(
 ): Promise<Definition> {
   requireName("namespace", name.name);
   if (name.name.toLowerCase().endsWith(".properties"))
-    throwInvalidRequest("a namespace with properties has no extension: omit .properties, as in Apollo");
+    throwInvalid("a namespace with properties has no extension: omit .properties, as in Apollo");
   const similar = findSpelling(cachedStorage, name);
-  if (similar !== undefined) throwInvalidRequest(`${similar} exists, and differs only in case`);
+  if (similar !== undefined) throwInvalid(`${similar} exists, and differs only in case`);
   if ((await listDefinitions(cachedStorage, name.application, MAX_NAMESPACES)).length >= MAX_NAMESPACES)
-    throwInvalidRequest(`an application has at most ${MAX_NAMESPACES} namespaces`);
+    throwInvalid(`an application has at most ${MAX_NAMESPACES} namespaces`);
   const id = random.bytes(ID_BYTES).toHex();
   const times = { createdMs: nowMs, updatedMs: nowMs, notification: 0 };
   return { ...name, id, isPublic: false, mergesClusters: false, description: "", ...times };
@@ -158,9 +158,9 @@ async function parentOf(call: ChangeCall, before: Definition): Promise<Namespace
     inherits === before.name ? undefined : findDefinition(cachedStorage, { application, name: inherits });
   const parent = own ?? findPublic(cachedStorage, inherits);
   if (!parent)
-    throwInvalidRequest("inherits: neither this application nor a public one has a namespace of that name");
+    throwInvalid("inherits: neither this application nor a public one has a namespace of that name");
   const isCircle = lineageOf(cachedStorage, parent).some(({ id }) => id === before.id);
-  if (isCircle) throwInvalidRequest("inherits: the namespaces would inherit each other");
+  if (isCircle) throwInvalid("inherits: the namespaces would inherit each other");
   if (!parent.isPublic && !isParentOf(before, parent)) await requireExposable(call, "inherits", parent);
   return shortName(parent);
 }
@@ -190,7 +190,7 @@ async function requireFewLevels(
   if (!parent || isParentOf(before, parent)) return;
   const levels = lineageOf(cachedStorage, parent).length + 1 + (await levelsBelow(cachedStorage, before));
   if (levels > MAX_LEVELS)
-    throwInvalidRequest(`inherits: at most ${MAX_LEVELS} levels, with the namespaces that inherit this one`);
+    throwInvalid(`inherits: at most ${MAX_LEVELS} levels, with the namespaces that inherit this one`);
 }
 
 function isParentOf({ inherits }: Definition, { application, name }: NamespaceName): boolean {
@@ -209,12 +209,12 @@ async function requirePublicity(
   if (before.isPublic && !isPublic) await requireNoChild(cachedStorage, before);
   const other = isPublic ? findPublic(cachedStorage, name) : undefined;
   if (other && other.id !== id)
-    throwInvalidRequest(`public: ${other.application} has a public namespace of that name`);
+    throwInvalid(`public: ${other.application} has a public namespace of that name`);
 }
 
 async function requireNoChild(cachedStorage: ReadCall["cachedStorage"], name: NamespaceName): Promise<void> {
   const heir = await findChild(cachedStorage, name);
-  if (heir !== undefined) throwInvalidRequest(`${heir} inherits this namespace: change that first`);
+  if (heir !== undefined) throwInvalid(`${heir} inherits this namespace: change that first`);
 }
 
 async function removeNamespace(_mount: ConfigMount, call: WriteCall<Fields>): Promise<undefined> {

@@ -1,5 +1,5 @@
 // <mount>/releases/:application/:cluster/:namespace: publishes a draft and lists the release history.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
@@ -61,7 +61,7 @@ export const releasePaths = [
 
 function newestFirst({ cachedStorage, storage, fields: given }: ReadCall<Fields>): readonly Release[] {
   const { limit = STANDARD_SHOWN, older_than: olderThan = 0 } = given;
-  if (limit < 1 || limit > MAX_SHOWN) throwInvalidRequest(`limit: expected a number from 1 to ${MAX_SHOWN}`);
+  if (limit < 1 || limit > MAX_SHOWN) throwInvalid(`limit: expected a number from 1 to ${MAX_SHOWN}`);
   const place = findPlace(cachedStorage, given);
   const last = (place && findHead(cachedStorage, place)?.last) ?? 0;
   const newest = olderThan > 0 ? Math.min(last, olderThan - 1) : last;
@@ -94,11 +94,11 @@ function release(mount: ConfigMount, call: WriteCall<Fields>): Response {
   const { items, content } = chosen(call, place);
   const addresses = parseCidrs("addresses", given.addresses ?? []);
   const labels = given.labels ?? [];
-  if (labels.length > MAX_LABELS) throwInvalidRequest(`labels: at most ${MAX_LABELS}`);
+  if (labels.length > MAX_LABELS) throwInvalid(`labels: at most ${MAX_LABELS}`);
   const isCanary = addresses.length > 0 || labels.length > 0;
   // An empty list names no instance, and must not release to all of them.
   if (!isCanary && (given.addresses ?? given.labels))
-    throwInvalidRequest("addresses, labels: specify at least one instance, or omit both");
+    throwInvalid("addresses, labels: specify at least one instance, or omit both");
   if (!isCanary && isReleased(call, place, head, items)) {
     warn("nothing has changed since the last release: no release was created");
     const last = findRelease(storage, place, head?.active?.release ?? 0);
@@ -159,10 +159,10 @@ function rollBack(mount: ConfigMount, call: Call): Response {
   const { cachedStorage, storage, fields: given } = call;
   const place = requirePlace(cachedStorage, given);
   const head = findHead(cachedStorage, place);
-  if (!head?.active) throwInvalidRequest("nothing was released yet");
+  if (!head?.active) throwInvalid("nothing was released yet");
   const present = findRelease(storage, place, head.active.release);
   const to = given.to ?? present?.before ?? 0;
-  if (to === 0) throwInvalidRequest("there is no earlier release");
+  if (to === 0) throwInvalid("there is no earlier release");
   const target = findRelease(storage, place, to);
   if (!target) throw new VaultError("not_found", "to: there is no release of that number");
   const items = readItems(storage, place, target.content);

@@ -1,6 +1,6 @@
 // A dynamic database account, dropped when its lease expires or is revoked.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { renderName } from "#lib/templates/render-name.ts";
 import { isMadeName } from "#sdk/framework/made-name.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
@@ -114,8 +114,7 @@ export const account = defineExternalSecret<DatabaseMount>()({
   },
   async renew(mount, { username, connection, role: name }, { untilWallMs }, externalCall) {
     const role = storedRoles.find(externalCall.cachedStorage, name);
-    if (!role)
-      throwInvalidRequest(`error during renew: could not find role with name ${JSON.stringify(name)}`);
+    if (!role) throwInvalid(`error during renew: could not find role with name ${JSON.stringify(name)}`);
     const statements = role.connection === connection ? statementsOf(role.renewal) : [];
     const plugin = pluginOf(requireKnown(externalCall.cachedStorage, connection).plugin);
     if (!plugin.supportsExpiration && statements.length === 0) return;
@@ -133,5 +132,5 @@ export async function accountName(
   if (pluginOf(plugin).namesAccounts) return "";
   const template = String(details.username_template ?? "") || pluginOf(plugin).defaultName;
   const name = await renderName(template, { DisplayName: displayName, RoleName: role }, wallMs);
-  return name || throwInvalidRequest("username_template: the resulting name is empty");
+  return name || throwInvalid("username_template: the resulting name is empty");
 }

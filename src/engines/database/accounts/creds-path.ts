@@ -1,6 +1,6 @@
 // database/creds/:name
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { delegates } from "#sdk/logical/effects/delegated.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { makesSecret } from "#sdk/logical/effects/leased-secret.ts";
@@ -89,13 +89,13 @@ async function prepare(
 ) {
   const { name = "" } = fields;
   const role = storedRoles.find(cachedStorage, name);
-  if (!role) throwInvalidRequest(`unknown role: ${name}`);
+  if (!role) throwInvalid(`unknown role: ${name}`);
   const connection = requireConnection(cachedStorage, role.connection);
   requireAllowed(connection, name);
   requireCredentialType(connection, role.credential.type);
-  if (isSelfManaged(connection)) throwInvalidRequest("a self_managed connection only supports static roles");
+  if (isSelfManaged(connection)) throwInvalid("a self_managed connection only supports static roles");
   if (pluginOf(connection.plugin).needsStatements && statementsOf(role.creation).length === 0)
-    throwInvalidRequest("empty creation statements");
+    throwInvalid("empty creation statements");
   const { makePassword, wallMs } = mount.context;
   const displayName = caller?.displayName ?? "";
   const username = await accountName(connection, { displayName, role: name }, wallMs());

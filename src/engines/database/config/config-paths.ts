@@ -1,7 +1,7 @@
 // database/config/:name: how to reach a database, and which roles may use it.
 import { describeDurationFault, parseDurationMs } from "#lib/base/duration.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
@@ -50,8 +50,7 @@ export function requirePem(
 ): void {
   for (const field of AUTHORITIES) {
     const text = sent[field] && !isUnread(field, details) ? textIn(details, field) : "";
-    if (text !== "" && !holdsCertificates(text))
-      throwInvalidRequest(`${field}: expected certificates as PEM`);
+    if (text !== "" && !holdsCertificates(text)) throwInvalid(`${field}: expected certificates as PEM`);
   }
   for (const pair of PAIRS) {
     const [certificate, key] = pair.map((field) => textIn(details, field)) as [string, string];
@@ -62,9 +61,7 @@ export function requirePem(
       passphrase: undefined,
     });
     if (typeof fault === "string")
-      throwInvalidRequest(
-        `${[...new Set(pair)].join(", ")}: expected a certificate and its key as PEM: ${fault}`,
-      );
+      throwInvalid(`${[...new Set(pair)].join(", ")}: expected a certificate and its key as PEM: ${fault}`);
   }
 }
 
@@ -200,14 +197,13 @@ function changed({ context }: DatabaseMount, call: ReadCall<ConfigFields>): Conn
   const { cachedStorage, fields: sent, request } = call;
   const before = readConnection(cachedStorage, sent.name ?? "");
   const plugin = sent.plugin_name ?? before?.plugin ?? "";
-  if (plugin === "") throwInvalidRequest("empty plugin name");
+  if (plugin === "") throwInvalid("empty plugin name");
   const { namesAccounts: isProgram } = requirePlugin(
     plugin,
     context.databases,
     sent.plugin_version ?? String(before?.details.plugin_version ?? ""),
   );
-  if (sent.plugin_version && !isProgram)
-    throwInvalidRequest("plugin_version: built-in plugins have no versions");
+  if (sent.plugin_version && !isProgram) throwInvalid("plugin_version: built-in plugins have no versions");
   const details = {
     ...before?.details,
     ...sentDetails(sent),
@@ -215,12 +211,12 @@ function changed({ context }: DatabaseMount, call: ReadCall<ConfigFields>): Conn
   };
   const lifetime = parseDurationMs(sent.max_connection_lifetime ?? "");
   if (typeof lifetime !== "number")
-    throwInvalidRequest(`max_connection_lifetime ${describeDurationFault(lifetime)}`);
+    throwInvalid(`max_connection_lifetime ${describeDurationFault(lifetime)}`);
   requireRotatable(plugin, sent);
   requirePem(details, sent, pluginOf(plugin).hasOwnKey);
   requireOwnServers(call, { plugin, details }, before);
   if (details.self_managed && plugin !== "postgresql-database-plugin")
-    throwInvalidRequest("self_managed: only supported for PostgreSQL");
+    throwInvalid("self_managed: only supported for PostgreSQL");
   return {
     plugin,
     details,
@@ -250,7 +246,7 @@ function requireOwnServers(
 
 function requireRotatable(plugin: string, sent: FieldValues<ConfigFields>): void {
   if (!pluginOf(plugin).hasOwnKey || !(sent.rotation_period || sent.rotation_schedule)) return;
-  throwInvalidRequest(
+  throwInvalid(
     "rotation_period, rotation_schedule: Coffer logs in to this database with a key, which can only be changed where it was created",
   );
 }

@@ -1,7 +1,7 @@
 // Stored connection settings. The root password is a separate credential, so it can be rotated safely and no
 // response shows it.
 import { matchesGlob } from "#lib/base/glob.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
@@ -55,20 +55,18 @@ export function requireKnown(cachedStorage: ReadStorageView, name: string): Conn
 
 export function requireConnection(cachedStorage: ReadStorageView, name: string): ConnectionRecord {
   const found = readConnection(cachedStorage, name);
-  return (
-    found ?? throwInvalidRequest(`failed to find entry for connection with name: ${JSON.stringify(name)}`)
-  );
+  return found ?? throwInvalid(`failed to find entry for connection with name: ${JSON.stringify(name)}`);
 }
 
 export function requireAllowed({ allowedRoles }: ConnectionRecord, role: string): void {
   if (allowedRoles.some((pattern) => matchesGlob(pattern, role))) return;
-  throwInvalidRequest(`${JSON.stringify(role)} is not an allowed role`);
+  throwInvalid(`${JSON.stringify(role)} is not an allowed role`);
 }
 
 /** @throws VaultError invalid_request when the database has no accounts with credentials of this type */
 export function requireCredentialType({ plugin }: ConnectionRecord, type: CredentialType): void {
   if (pluginOf(plugin).credentialTypes.includes(type)) return;
-  throwInvalidRequest(`unsupported credential_type: ${JSON.stringify(type)}`);
+  throwInvalid(`unsupported credential_type: ${JSON.stringify(type)}`);
 }
 
 /** The engine has no root account there, so each static role logs in as itself. */

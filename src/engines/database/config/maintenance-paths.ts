@@ -1,7 +1,7 @@
 // database/rotate-root/:name, reset/:name and reload/:plugin
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { nextRotationMs } from "#sdk/framework/rotation-schedule.ts";
 import { changesCredential, defineCredential } from "#sdk/logical/effects/credential-kind.ts";
@@ -91,14 +91,13 @@ function rotateRoot(
   const connection = requireConnection(cachedStorage, name);
   const { details, passwordPolicy, plugin } = connection;
   if (pluginOf(plugin).hasOwnKey) {
-    throwInvalidRequest(
+    throwInvalid(
       "unable to rotate root credentials: Coffer logs in to this database with a key, which can only be changed where it was created",
     );
   }
-  if (!details.username)
-    throwInvalidRequest("unable to rotate root credentials: no username in configuration");
+  if (!details.username) throwInvalid("unable to rotate root credentials: no username in configuration");
   if (hasPassword(String(details.connection_url ?? "")))
-    throwInvalidRequest(
+    throwInvalid(
       "unable to rotate root credentials: connection_url contains a password instead of {{password}}",
     );
   const next = Secret.ofText(context.makePassword(passwordPolicy));

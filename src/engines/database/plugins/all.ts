@@ -1,5 +1,5 @@
 // The supported databases, one per line.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { DatabasePrograms } from "#sdk/logical/database-programs.ts";
 import { cassandraPlugin } from "./cassandra/cassandra-plugin.ts";
 import { couchbasePlugin } from "./couchbase/couchbase-plugin.ts";
@@ -55,7 +55,7 @@ export function requirePlugin(
   const reason = OTHERS.includes(name)
     ? `${JSON.stringify(name)} is not built in: register it with "vault plugin register"`
     : "there is no such plugin";
-  return throwInvalidRequest(
+  return throwInvalid(
     `error creating database object: plugin_name: ${reason}; expected one of ${PLUGIN_NAMES.join(", ")}`,
   );
 }

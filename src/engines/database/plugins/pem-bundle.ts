@@ -1,6 +1,6 @@
 // `pem_bundle` and `pem_json`: CAs, and a certificate with its key, in one setting.
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { ClientIdentity } from "#sdk/logical/egress.ts";
 import { type ConnectionDetails, textIn } from "./plugin.ts";
 
@@ -22,7 +22,7 @@ export function readPemBundle(details: ConnectionDetails): PemBundle | undefined
       .map(({ label, der, headers }) => pemOf(label, der, headers));
   const certificates = pems(/^CERTIFICATE$/);
   const [keyPem] = pems(/PRIVATE KEY$/);
-  if (certificates.length === 0) throwInvalidRequest(`${field}: expected certificates as PEM`);
+  if (certificates.length === 0) throwInvalid(`${field}: expected certificates as PEM`);
   if (keyPem === undefined) return { caPem: certificates.join("\n"), identity: undefined };
   const [certificatePem = "", ...authorities] = certificates;
   return { caPem: authorities.join("\n"), identity: { certificatePem, keyPem } };
@@ -34,6 +34,6 @@ function textsIn(json: string): string {
     const { certificate, private_key: key, issuing_ca: authority, ca_chain: chain } = JSON.parse(json);
     return [certificate, key, authority, chain].flat().filter(Boolean).join("\n");
   } catch {
-    return throwInvalidRequest("pem_json: expected JSON from the pki engine");
+    return throwInvalid("pem_json: expected JSON from the pki engine");
   }
 }

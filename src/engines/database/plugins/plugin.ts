@@ -1,7 +1,7 @@
 // The interface that each database implements. Register new ones in `all.ts`.
 import type { Duplex } from "node:stream";
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { DatabasePrograms } from "#sdk/logical/database-programs.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError, type EgressExchange, type SocketPlace } from "#sdk/logical/egress.ts";
@@ -151,9 +151,7 @@ export function withoutSecrets(message: string, secrets: readonly string[]): str
 
 /** For databases that only support passwords. */
 export function passwordOf(credential: CredentialValues, product: string): string {
-  return "password" in credential
-    ? credential.password
-    : throwInvalidRequest(`${product} only supports passwords`);
+  return "password" in credential ? credential.password : throwInvalid(`${product} only supports passwords`);
 }
 
 // `{{username}}` and `{{password}}` in the addresses of databases.
@@ -172,11 +170,10 @@ export function loginOf(
   written: { username?: string | undefined; password?: string | undefined },
 ): LoginTemplate {
   const username = String(details.username ?? "");
-  if (ANY.test(username))
-    throwInvalidRequest("username and/or password cannot contain the template variables");
+  if (ANY.test(username)) throwInvalid("username and/or password cannot contain the template variables");
   const { username: name = "{{username}}", password = PASSWORD } = written;
   if (password !== PASSWORD && ANY.test(password))
-    throwInvalidRequest("connection_url: {{password}} must be the whole password");
+    throwInvalid("connection_url: {{password}} must be the whole password");
   return {
     username: name.replaceAll("{{username}}", username),
     password: password === PASSWORD ? undefined : password,
@@ -190,7 +187,7 @@ export function decodedPart(part: string | undefined): string | undefined {
   try {
     return part && decodeURIComponent(part);
   } catch {
-    return throwInvalidRequest("connection_url: a % in name or password must be written as %25");
+    return throwInvalid("connection_url: a % in name or password must be written as %25");
   }
 }
 

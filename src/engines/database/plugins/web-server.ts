@@ -1,6 +1,6 @@
 // Databases with an HTTP API.
 import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type ApiCall, ApiRejection, type ApiServer, callApi } from "#sdk/framework/server-api.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { type Line, LoginRejected, withoutSecrets } from "./plugin.ts";
@@ -41,8 +41,8 @@ export function readStatement(
   statements: readonly string[],
 ): Readonly<Record<string, unknown>> {
   const [statement = "{}", ...others] = statements;
-  if (others.length > 0) throwInvalidRequest(`${field}: expected one statement, got ${statements.length}`);
-  return objectIn(statement) ?? throwInvalidRequest(`${field}: expected a JSON object`);
+  if (others.length > 0) throwInvalid(`${field}: expected one statement, got ${statements.length}`);
+  return objectIn(statement) ?? throwInvalid(`${field}: expected a JSON object`);
 }
 
 /** `undefined`: the text is not a JSON object. */

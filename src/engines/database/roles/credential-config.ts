@@ -1,5 +1,5 @@
 // credential_type and credential_config of a role: passwords, RSA keys, or certificates from its own CA.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
@@ -36,7 +36,7 @@ export function credentialSettings(
   sent: Readonly<Record<string, string>>,
   warn: (warning: string) => void,
 ): CredentialSettings {
-  if (!isType(type)) throwInvalidRequest(`invalid credential_type: expected one of ${TYPES.join(", ")}`);
+  if (!isType(type)) throwInvalid(`invalid credential_type: expected one of ${TYPES.join(", ")}`);
   const known = Object.entries(sent).filter(([name]) => KNOWN[type].includes(name));
   if (known.length < Object.keys(sent).length)
     warn(`credential_config: a ${type} only supports ${KNOWN[type].join(", ")}`);
@@ -63,7 +63,7 @@ function isType(text: string): text is CredentialType {
 }
 
 function rejectConfig(reason: string): never {
-  throwInvalidRequest(`credential_config validation failed: ${reason}`);
+  throwInvalid(`credential_config validation failed: ${reason}`);
 }
 
 function rsaConfig({

@@ -1,5 +1,5 @@
 // database/roles/:name: what accounts may do, as statements.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textMap, wholeTexts } from "#sdk/logical/fields/collections.ts";
@@ -78,7 +78,7 @@ function warningsOf(role: RoleRecord): string[] {
 function saveRole(_mount: DatabaseMount, call: WriteCall<RoleFields>): undefined {
   const { cachedStorage, fields } = call;
   const { name = "" } = fields;
-  if (staticRoles.has(cachedStorage, name)) throwInvalidRequest("Role and Static Role names must be unique");
+  if (staticRoles.has(cachedStorage, name)) throwInvalid("Role and Static Role names must be unique");
   const known = storedRoles.find(cachedStorage, name);
   const before = known ?? NEW_ROLE;
   const role: RoleRecord = {
@@ -89,7 +89,7 @@ function saveRole(_mount: DatabaseMount, call: WriteCall<RoleFields>): undefined
       call.warn,
     ),
   };
-  if (role.connection === "") throwInvalidRequest("database name is required");
+  if (role.connection === "") throwInvalid("database name is required");
   storedRoles.write(cachedStorage, name, role);
   call.emitEvent(`database/role-${known ? "update" : "create"}`, { metadata: { name } });
   for (const warning of warningsOf(role)) call.warn(warning);

@@ -1,6 +1,6 @@
 // Fills placeholders such as `"{{name}}"` and `'{{password}}'` in role statements. Users control parts of
 // names, and passwords may contain any character, so each value is quoted for its context.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { CredentialType } from "../plugins/plugin.ts";
 import { closingOf, piecesOf, type SqlPiece, type SqlSyntax } from "./sql-text.ts";
 
@@ -72,7 +72,7 @@ function fillQuoted(
   const isPlain = !/['"`;\\]/.test(rest);
   return replaced(text, values, (value, name) => {
     if (HARMLESS.test(value)) return value;
-    if (!isPlain) throwInvalidRequest(`{{${name}}} must stand alone between quotes`);
+    if (!isPlain) throwInvalid(`{{${name}}} must stand alone between quotes`);
     return withoutEnd(value, quote, { ...syntax, hasBackslashes: hasEscapes });
   });
 }
@@ -93,7 +93,7 @@ function fillCode(text: string, values: StatementValues, syntax: SqlSyntax): str
     const end = at + name.length + 4;
     const isPart = /[\w$&}]/.test(text.charAt(at - 1)) || /[\w${]/.test(text.charAt(end));
     if (isPart && /^\w+$/.test(value)) return value;
-    if (isPart) throwInvalidRequest(`{{${name}}} must stand alone, or between quotes`);
+    if (isPart) throwInvalid(`{{${name}}} must stand alone, or between quotes`);
     const isName = name === "name" || name === "username";
     const bare = isName ? /^[A-Za-z_]\w*$/ : /^\d+$/;
     if (syntax.hasBareNames && (isName || name === "expiration") && bare.test(value)) return value;
@@ -124,9 +124,9 @@ function replaced(
   return text.replace(PLACEHOLDER, (whole, name: string, at: number) => {
     const value = Object.hasOwn(values, name) ? values[name] : undefined;
     if (value === undefined && name === "password" && isForKeys)
-      throwInvalidRequest("{{password}} has no value here: see credential_type");
+      throwInvalid("{{password}} has no value here: see credential_type");
     if (value === undefined) return whole;
-    if (value.includes("\0")) throwInvalidRequest(`{{${name}}} contains a NUL character`);
+    if (value.includes("\0")) throwInvalid(`{{${name}}} contains a NUL character`);
     return write(value, name, at);
   });
 }

@@ -1,5 +1,5 @@
 // Splits SQL into code, literals and comments, so that inserted values cannot change the statement.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 export type SqlPiece =
   | { readonly kind: "code" | "comment"; readonly text: string }
@@ -102,7 +102,7 @@ class SqlScanner {
       at++;
       if (depth === 0) return at + 1;
     }
-    return throwInvalidRequest("a comment is not closed");
+    return throwInvalid("a comment is not closed");
   }
 
   #quoted(quote: string): SqlPiece {
@@ -121,7 +121,7 @@ class SqlScanner {
         return { kind: "quoted", quote, text, hasEscapes };
       }
     }
-    return throwInvalidRequest(`a quote ${quote} is not closed`);
+    return throwInvalid(`a quote ${quote} is not closed`);
   }
 
   #dollar(): SqlPiece | undefined {
@@ -129,7 +129,7 @@ class SqlScanner {
     const tag = /^\$(?:[A-Za-z_]\w{0,62})?\$/.exec(this.#text.slice(this.#at, this.#at + 65))?.[0];
     if (tag === undefined) return undefined;
     const end = this.#text.indexOf(tag, this.#at + tag.length);
-    if (end < 0) throwInvalidRequest(`a quote ${tag} is not closed`);
+    if (end < 0) throwInvalid(`a quote ${tag} is not closed`);
     const text = this.#text.slice(this.#at + tag.length, end);
     this.#at = end + tag.length;
     return { kind: "dollar", text };

@@ -1,7 +1,7 @@
 // Stored static roles and their rotated passwords.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { describeRotation, nextRotationMs, type RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
@@ -99,7 +99,7 @@ export const staticCredsPath = definePath<DatabaseMount>()(fields, {
 function showCredential(mount: DatabaseMount, call: ReadCall<typeof fields>): Response {
   const { name = "" } = call.fields;
   const role = staticRoles.find(call.cachedStorage, name);
-  if (!role) throwInvalidRequest(`unknown role: ${name}`);
+  if (!role) throwInvalid(`unknown role: ${name}`);
   requireAllowed(requireConnection(call.cachedStorage, role.connection), name);
   const credential = call.credentials.find(STATIC, name);
   if (!credential?.current)

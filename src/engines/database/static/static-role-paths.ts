@@ -1,6 +1,6 @@
 // database/static-roles/:name and rotate-role/:name
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import {
   describeRotation,
@@ -119,12 +119,12 @@ async function saveRole(
 ): Promise<CredentialChange | undefined> {
   const { cachedStorage, credentials, fields, emitEvent } = call;
   const { name = "" } = fields;
-  if (storedRoles.has(cachedStorage, name)) throwInvalidRequest("Role and Static Role names must be unique");
+  if (storedRoles.has(cachedStorage, name)) throwInvalid("Role and Static Role names must be unique");
   const before = staticRoles.find(cachedStorage, name);
   const changed = changedRole(before, call);
   const connection = readConnection(cachedStorage, changed.connection);
   if (before && before.connection !== changed.connection) {
-    if (!connection) throwInvalidRequest("db_name: there is no such connection");
+    if (!connection) throwInvalid("db_name: there is no such connection");
     connectionFor(name, changed, cachedStorage);
   }
   const skips = before
@@ -168,11 +168,11 @@ function takePassword(
   const value = password || sameByOldName;
   const connection = connectionFor(name, role, cachedStorage);
   if (role.credential.type !== "password" && (value !== "" || isSelfManaged(connection)))
-    throwInvalidRequest(
+    throwInvalid(
       "credential_type: must be password, since a password is set or the connection is self_managed",
     );
   if (value === "" && isSelfManaged(connection))
-    throwInvalidRequest("password: the current password of the account is missing");
+    throwInvalid("password: the current password of the account is missing");
   const width = widthOf(connection);
   credentials.put(STATIC, name, { connection: role.connection, width, value: Secret.ofText(value) });
 }
@@ -187,26 +187,22 @@ function changedRole(
 ): StaticRoleRecord {
   const connection = sent.db_name ?? before?.connection ?? "";
   const username = sent.username ?? before?.username ?? "";
-  if (connection === "") throwInvalidRequest("database name is a required field");
-  if (username === "") throwInvalidRequest("username is a required field to create a static account");
-  if (before && before.username !== username) throwInvalidRequest("cannot update static account username");
+  if (connection === "") throwInvalid("database name is a required field");
+  if (username === "") throwInvalid("username is a required field to create a static account");
+  if (before && before.username !== username) throwInvalid("cannot update static account username");
   const rotation = withRotationFields(before?.rotation ?? NO_ROTATION, sent);
   if (rotation.periodSeconds === 0 && rotation.cron === "")
-    throwInvalidRequest(
-      "one of rotation_schedule or rotation_period must be provided to create a static account",
-    );
+    throwInvalid("one of rotation_schedule or rotation_period must be provided to create a static account");
   const credential = credentialSettings(
     sent.credential_type ?? before?.credential.type ?? "password",
     sent.credential_config ?? before?.credential.config ?? {},
     warn,
   );
   if (credential.type === "client_certificate")
-    throwInvalidRequest("static roles support passwords and RSA keys, but no certificates");
+    throwInvalid("static roles support passwords and RSA keys, but no certificates");
   const statements = sent.rotation_statements ?? before?.statements ?? [];
   if (credential.type === "rsa_private_key" && statements.length === 0)
-    throwInvalidRequest(
-      "rotation_statements: a statement with {{public_key}} is required to set the account's key",
-    );
+    throwInvalid("rotation_statements: a statement with {{public_key}} is required to set the account's key");
   return { connection, username, statements, rotation, credential };
 }
 
@@ -233,7 +229,7 @@ async function rotate(
   const role = staticRoles.find(cachedStorage, name);
   return role
     ? changeOf(mount, { name, role, cachedStorage })
-    : throwInvalidRequest("no static role found for role name");
+    : throwInvalid("no static role found for role name");
 }
 
 async function changeOf(

@@ -1,5 +1,5 @@
 // What role sets and static accounts have in common: a service account, as a credential of the same name.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { type CredentialSteps, changesCredential } from "#sdk/logical/effects/credential-kind.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
@@ -121,9 +121,9 @@ export function rotationPath(
     prepare(_mount, { cachedStorage, credentials, fields: { name = "" } }) {
       const account = findAccount(credentials, folder + name);
       const record = readAccount(cachedStorage, folder + name);
-      if (!account || !record) throwInvalidRequest(`${folder.slice(0, -1)} '${name}' not found`);
+      if (!account || !record) throwInvalid(`${folder.slice(0, -1)} '${name}' not found`);
       if (pattern === "rotate-key" && record.secretType !== TOKEN)
-        throwInvalidRequest("cannot rotate key: it does not issue access tokens");
+        throwInvalid("cannot rotate key: it does not issue access tokens");
       return accountChange(credentials, folder + name, { wish: "have", wanted: wantedOf(account, name) });
     },
   };

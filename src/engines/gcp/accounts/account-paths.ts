@@ -1,5 +1,5 @@
 // gcp/roleset/:name creates a service account; static-account/:name uses an existing one.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { changesCredential } from "#sdk/logical/effects/credential-kind.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
@@ -57,11 +57,10 @@ export const rolesetPaths: AnyPath<GcpMount>[] = [
           ROLESETS,
           ({ name = "", project: sent }, bindings, account) => {
             const project = sent ?? account?.project ?? "";
-            if (project === "") throwInvalidRequest("project argument is required for new role set");
+            if (project === "") throwInvalid("project argument is required for new role set");
             if (account && account.project !== project)
-              throwInvalidRequest("cannot change project for existing role set");
-            if (Object.keys(bindings).length === 0)
-              throwInvalidRequest("bindings are required for new role set");
+              throwInvalid("cannot change project for existing role set");
+            if (Object.keys(bindings).length === 0) throwInvalid("bindings are required for new role set");
             return newAccount(name, project);
           },
         ),
@@ -93,7 +92,7 @@ const MAX_ID_LENGTH = 30;
 
 function newAccount(name: string, project: string): Pick<DesiredAccount, "email" | "own"> {
   if (!/^(?:[a-z][a-z0-9.-]*:)?[a-z][a-z0-9-]*$/.test(project))
-    throwInvalidRequest("project: expected a project ID");
+    throwInvalid("project: expected a project ID");
   const end = `-${randomUuid().slice(0, 8)}`;
   const words = `coffer-${name.toLowerCase().replace(/[^a-z0-9]+/g, "-")}`;
   const id = words.slice(0, MAX_ID_LENGTH - end.length).replace(/-+$/, "") + end;
@@ -143,8 +142,8 @@ export const staticAccountPaths: AnyPath<GcpMount>[] = [
           STATIC_ACCOUNTS,
           ({ service_account_email: sent }, _bindings, account) => {
             const email = sent ?? account?.email ?? "";
-            if (email === "") throwInvalidRequest("email is required");
-            if (account && account.email !== email) throwInvalidRequest("cannot update email");
+            if (email === "") throwInvalid("email is required");
+            if (account && account.email !== email) throwInvalid("cannot update email");
             return { email };
           },
         ),

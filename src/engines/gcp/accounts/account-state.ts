@@ -2,7 +2,7 @@
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
@@ -127,13 +127,12 @@ export function changedRecord(
   warn: (text: string) => void,
 ): AccountRecord {
   if (before && type !== undefined && type !== before.secretType)
-    throwInvalidRequest("cannot change secret_type after creation");
+    throwInvalid("cannot change secret_type after creation");
   const secretType = before?.secretType ?? type ?? TOKEN;
-  if (secretType !== TOKEN && secretType !== KEY)
-    throwInvalidRequest(`secret_type: expected ${TOKEN} or ${KEY}`);
+  if (secretType !== TOKEN && secretType !== KEY) throwInvalid(`secret_type: expected ${TOKEN} or ${KEY}`);
   const scopes = sentScopes ?? before?.scopes ?? [];
   if (secretType === TOKEN && scopes.length === 0)
-    throwInvalidRequest("token_scopes must be provided for access tokens");
+    throwInvalid("token_scopes must be provided for access tokens");
   if (secretType !== TOKEN && sentScopes)
     warn(`ignoring token_scopes, only valid for '${TOKEN}' secret type`);
   return { secretType, scopes: secretType === TOKEN ? scopes : [] };

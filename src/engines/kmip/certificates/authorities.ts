@@ -1,6 +1,6 @@
 // The CAs that a mount trusts: the one that `config` creates, and named ones. An imported CA has no key here,
 // and its certificates identify the client's scope and role.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { Identity } from "./issue.ts";
@@ -31,9 +31,7 @@ export function readAuthority(cachedStorage: ReadStorageView, name: string): Aut
 export function requireAuthority(cachedStorage: ReadStorageView, name: string): Authority {
   const found = readAuthority(cachedStorage, name);
   if (found) return found;
-  return throwInvalidRequest(
-    name === OWN ? "the mount has no CA yet: write its config first" : "CA not found",
-  );
+  return throwInvalid(name === OWN ? "the mount has no CA yet: write its config first" : "CA not found");
 }
 
 export function writeAuthority(cachedStorage: StorageView, name: string, authority: Authority): void {

@@ -1,5 +1,5 @@
 // <mount>/ca: the server's CA certificates, and generated or imported named CAs.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -93,7 +93,7 @@ async function removeAuthority(
 ): Promise<undefined> {
   const listeners = await readListeners(cachedStorage);
   if (listeners.some(({ ca, otherCas }) => ca === name || otherCas.includes(name)))
-    throwInvalidRequest("a listener uses this CA: update the listener first");
+    throwInvalid("a listener uses this CA: update the listener first");
   deleteAuthority(cachedStorage, name);
 }
 
@@ -118,7 +118,7 @@ function importAuthority(
   const { name = "", ca_pem: certificate = "" } = sent;
   const before = readAuthority(cachedStorage, name);
   if (before && !before.clients) requireFree(before);
-  if (!readCertificate(certificate)) throwInvalidRequest("ca_pem must be one PEM-encoded certificate");
+  if (!readCertificate(certificate)) throwInvalid("ca_pem must be one PEM-encoded certificate");
   const scope = sourceOf("scope", sent.scope_name, sent.scope_field);
   const role = sourceOf("role", sent.role_name, sent.role_field);
   writeAuthority(cachedStorage, name, { certificate, key: "", clients: { scope, role } });
@@ -126,17 +126,13 @@ function importAuthority(
 
 function requireFree(before: object | undefined): void {
   if (before)
-    throwInvalidRequest(
-      "a CA with this name exists, and replacing it would lock out its clients: delete it first",
-    );
+    throwInvalid("a CA with this name exists, and replacing it would lock out its clients: delete it first");
 }
 
 function sourceOf(what: string, name = "", field = ""): NameSource {
   if ((name === "") === (field === ""))
-    throwInvalidRequest(`exactly one of ${what}_name and ${what}_field is required`);
+    throwInvalid(`exactly one of ${what}_name and ${what}_field is required`);
   if (name !== "") return { name };
   const known = SUBJECT_FIELDS.find((one) => one === field);
-  return known
-    ? { field: known }
-    : throwInvalidRequest(`${what}_field must be one of ${SUBJECT_FIELDS.join(", ")}`);
+  return known ? { field: known } : throwInvalid(`${what}_field must be one of ${SUBJECT_FIELDS.join(", ")}`);
 }

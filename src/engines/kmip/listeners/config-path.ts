@@ -1,5 +1,5 @@
 // <mount>/config: the CA, the first listener and client certificate defaults. The first write creates the CA.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -25,7 +25,7 @@ const fields = {
     first: [DEFAULT_ADDRESS],
     take: (given) =>
       given.length > MAX_ADDRESSES
-        ? throwInvalidRequest(`listen_addrs can have at most ${MAX_ADDRESSES} addresses`)
+        ? throwInvalid(`listen_addrs can have at most ${MAX_ADDRESSES} addresses`)
         : given.map(requireHostPort),
   }),
   ...serverNameFields,
@@ -85,10 +85,7 @@ export function readConfig(cachedStorage: ReadStorageView): Config | undefined {
 
 /** @throws VaultError invalid_request before the first write */
 export function requireConfig(cachedStorage: ReadStorageView): Config {
-  return (
-    readConfig(cachedStorage) ??
-    throwInvalidRequest("the mount is not configured yet: write its config first")
-  );
+  return readConfig(cachedStorage) ?? throwInvalid("the mount is not configured yet: write its config first");
 }
 
 function showConfig(_mount: KmipMount, { cachedStorage }: ReadCall<ConfigFields>): Response | undefined {

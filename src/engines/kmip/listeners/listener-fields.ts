@@ -1,7 +1,7 @@
 // Settings and validation shared by all listeners.
 import { parseHostPort } from "#lib/address/host-port.ts";
 import { opensslCipherNames } from "#lib/base/cipher-suites.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
 import { setting } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
@@ -18,7 +18,7 @@ export const serverNameFields = {
     {
       take: (names) =>
         names.length > MAX_NAMES
-          ? throwInvalidRequest(`server_hostnames can have at most ${MAX_NAMES} names`)
+          ? throwInvalid(`server_hostnames can have at most ${MAX_NAMES} names`)
           : names,
     },
   ),
@@ -44,7 +44,7 @@ export const tlsLimitFields = {
     take: (names) =>
       names.length === 0 || opensslCipherNames(names)
         ? names
-        : throwInvalidRequest("tls_cipher_suites contains an unknown or insecure suite"),
+        : throwInvalid("tls_cipher_suites contains an unknown or insecure suite"),
   }),
 };
 
@@ -52,18 +52,18 @@ function versionOf(given: string, usual: TlsVersion): TlsVersion {
   if (given === "") return usual;
   return (
     TLS_VERSIONS.find((known) => known === given) ??
-    throwInvalidRequest("the TLS version must be tls12 or tls13: older versions are insecure")
+    throwInvalid("the TLS version must be tls12 or tls13: older versions are insecure")
   );
 }
 
 function ipsOf(given: readonly string[]): readonly string[] {
   if (given.length > MAX_NAMES || given.some((ip) => !addressBytes(ip)))
-    throwInvalidRequest(`server_ips must be a list of at most ${MAX_NAMES} IP addresses`);
+    throwInvalid(`server_ips must be a list of at most ${MAX_NAMES} IP addresses`);
   return given;
 }
 
 /** @throws VaultError invalid_request for anything but host:port */
 export function requireHostPort(address: string): string {
   const parsed = parseHostPort(address);
-  return typeof parsed === "string" ? throwInvalidRequest(`a listen address ${parsed}`) : address;
+  return typeof parsed === "string" ? throwInvalid(`a listen address ${parsed}`) : address;
 }

@@ -1,5 +1,5 @@
 // <mount>/listener/:name: additional listeners, each with its own certificate and client CAs.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -55,11 +55,10 @@ async function saveListener(
 ): Promise<undefined> {
   const before = cachedStorage.read(listenerRecord, FOLDER + name);
   const listener = listenerSettings.after(before ?? listenerSettings.first, sent);
-  if (listener.address === "") throwInvalidRequest("address is required, as host:port");
-  if (listener.ca === "")
-    throwInvalidRequest("ca is required: the name of a CA created with ca/:name/generate");
+  if (listener.address === "") throwInvalid("address is required, as host:port");
+  if (listener.ca === "") throwInvalid("ca is required: the name of a CA created with ca/:name/generate");
   if (listener.minVersion > listener.maxVersion)
-    throwInvalidRequest("tls_min_version is higher than tls_max_version");
+    throwInvalid("tls_min_version is higher than tls_max_version");
   if (listener.address !== before?.address) {
     const named = (await readListeners(cachedStorage)).map(({ address }) => address);
     const siblings = [
@@ -70,8 +69,7 @@ async function saveListener(
   }
   for (const ca of listener.otherCas) requireAuthority(cachedStorage, ca);
   const authority = requireAuthority(cachedStorage, listener.ca);
-  if (authority.key === "")
-    throwInvalidRequest("ca must be a generated CA: an imported CA has no private key");
+  if (authority.key === "") throwInvalid("ca must be a generated CA: an imported CA has no private key");
   const identity = await newServerIdentity(mount, authority, {
     names: listener.names,
     addresses: listener.ips,

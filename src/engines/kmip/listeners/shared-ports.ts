@@ -1,7 +1,7 @@
 // KMIP listeners use SO_REUSEPORT, so the kernel would split a port's connections between two of them instead
 // of rejecting the second.
 import { parseHostPort } from "#lib/address/host-port.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 
@@ -33,9 +33,8 @@ export async function requireFreePorts(
   if (added.length === 0) return;
   const forbidden = added.find((address) => context.mayListen?.(address) === false);
   if (forbidden !== undefined)
-    throwInvalidRequest(`cannot listen on ${forbidden}: kmip_namespace_ports does not include this port`);
+    throwInvalid(`cannot listen on ${forbidden}: kmip_namespace_ports does not include this port`);
   const taken = [...siblings, ...((await context.otherListeners?.()) ?? [])];
   const clash = added.find((address) => taken.some((other) => sharePort(address, other)));
-  if (clash !== undefined)
-    throwInvalidRequest(`cannot listen on ${clash}: another KMIP listener uses this port`);
+  if (clash !== undefined) throwInvalid(`cannot listen on ${clash}: another KMIP listener uses this port`);
 }

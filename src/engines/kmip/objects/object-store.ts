@@ -2,7 +2,7 @@
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { encodeItem, numberIn, sameValue, TYPE } from "#integrations/kmip/message/ttlv.ts";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { sha256Prefix } from "#lib/crypto/sha256.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { bytesRecord } from "#sdk/logical/record.ts";
@@ -141,14 +141,14 @@ export class ObjectStore {
   #requireWithinLimits({ id, attributes, body }: ManagedObject): void {
     this.#changedBytes += sizeOf(attributes) + (body?.value.length ?? 0);
     if (this.#changedBytes > MAX_CHANGED_MIB * 2 ** 20)
-      throwInvalidRequest(`a message can change at most ${MAX_CHANGED_MIB} MiB of objects: split the batch`);
+      throwInvalid(`a message can change at most ${MAX_CHANGED_MIB} MiB of objects: split the batch`);
     const counted = this.#attributeCounts.get(id);
     // Import can replace a large object with a small one, which deletes the old index entries.
     const count = Math.max(attributes.length, counted ?? this.find(id)?.attributes.length ?? 0);
     this.#attributeCounts.set(id, count);
     this.#changedAttributes += count - (counted ?? 0);
     if (this.#changedAttributes > MAX_CHANGED_ATTRIBUTES)
-      throwInvalidRequest(
+      throwInvalid(
         `the objects that a message changes can have at most ${MAX_CHANGED_ATTRIBUTES} attributes in total: split the batch`,
       );
   }

@@ -1,7 +1,7 @@
 // <mount>/scope/:scope/role/:role/credential: client certificates.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { pemOf, readPem } from "#lib/base/pem.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { readCertificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 import { hasWeakNumbers } from "#lib/crypto/x509/new-key.ts";
 import { readCertificateRequest } from "#lib/crypto/x509/request.ts";
@@ -93,7 +93,7 @@ async function listAll(
 }
 
 function requireRole(cachedStorage: ReadStorageView, scope: string, role: string): Role {
-  return readRole(cachedStorage, scope, role) ?? throwInvalidRequest("role not found: create it first");
+  return readRole(cachedStorage, scope, role) ?? throwInvalid("role not found: create it first");
 }
 
 async function generate(mount: KmipMount, call: WriteCall<typeof generateFields>): Promise<Response> {
@@ -113,10 +113,10 @@ async function sign(mount: KmipMount, call: WriteCall<typeof signFields>): Promi
   const { scope = "", role: name = "", csr = "" } = call.fields;
   const role = requireRole(call.cachedStorage, scope, name);
   const request = readCertificateRequest(csr);
-  if (!request?.isSigned) throwInvalidRequest("csr must be one PEM-encoded CSR with a valid signature");
+  if (!request?.isSigned) throwInvalid("csr must be one PEM-encoded CSR with a valid signature");
   const shape = shapeOf(request.key);
   if (!shape || hasWeakNumbers(request.key) || (shape.type === "rsa" && shape.bits < 2048))
-    throwInvalidRequest("csr: the key must be ec, ed25519, or rsa with at least 2048 bits");
+    throwInvalid("csr: the key must be ec, ed25519, or rsa with at least 2048 bits");
   return issueTo(mount, call, { role, client: request });
 }
 
@@ -134,11 +134,10 @@ async function issueTo(
   { role, client: { subject, publicKey }, privateKey }: NewClient,
 ): Promise<Response> {
   const { scope = "", role: name = "", ca: authorityName = role.ca || OWN } = fields;
-  if (role.ca && authorityName !== role.ca) throwInvalidRequest(`ca must be the role's CA, ${role.ca}`);
+  if (role.ca && authorityName !== role.ca) throwInvalid(`ca must be the role's CA, ${role.ca}`);
   const kind = formatOf(fields.format);
   const authority = requireAuthority(cachedStorage, authorityName);
-  if (authority.key === "")
-    throwInvalidRequest("ca must be a generated CA: an imported CA has no private key");
+  if (authority.key === "") throwInvalid("ca must be a generated CA: an imported CA has no private key");
   const ttlSeconds = role.ttlSeconds || requireConfig(cachedStorage).clientTtlSeconds;
   const der = await issue(mount, authority, { subject, publicKey, ttlSeconds });
   const made = readCertificate(der);
@@ -170,10 +169,9 @@ async function revoke(_mount: KmipMount, call: WriteCall<typeof revokeFields>): 
   const { cachedStorage, fields, nowMs } = call;
   const { scope = "", role = "", serial_number: given = "", certificate = "" } = fields;
   if ((given === "") === (certificate === ""))
-    throwInvalidRequest("exactly one of serial_number and certificate is required");
+    throwInvalid("exactly one of serial_number and certificate is required");
   const shown = certificate === "" ? undefined : readCertificate(certificate);
-  if (certificate !== "" && !shown)
-    throwInvalidRequest("certificate must be a PEM-encoded client certificate");
+  if (certificate !== "" && !shown) throwInvalid("certificate must be a PEM-encoded client certificate");
   const isOwn = (name: RoleName | undefined): boolean => name?.scope === scope && name.role === role;
   const serialNumber = shown ? decimalSerial(shown) : requireSerial(given);
   const issued = shown ? credentialOf(cachedStorage, shown) : readCredential(cachedStorage, serialNumber);
@@ -182,14 +180,14 @@ async function revoke(_mount: KmipMount, call: WriteCall<typeof revokeFields>): 
   if (issued?.issuer && isOwn(issued.revokedFrom ?? issued)) return;
   const chain = readCertificates(certificate).filter((one) => one !== undefined);
   if (!shown || !isOwn(await importedClientOf(cachedStorage, shown, chain, nowMs)))
-    throwInvalidRequest(
+    throwInvalid(
       "nothing was revoked: the role has no such certificate; for a client of an imported CA, send certificate with its intermediate CAs",
     );
   revokeImported(cachedStorage, shown, { scope, role });
 }
 
 function requireSerial(text: string): string {
-  return /^\d{1,60}$/.test(text) ? text : throwInvalidRequest("serial_number must be a decimal number");
+  return /^\d{1,60}$/.test(text) ? text : throwInvalid("serial_number must be a decimal number");
 }
 
 /** Finds only this role's credentials: access to its paths must not affect other roles. */
@@ -204,8 +202,7 @@ function ownCredential(
 
 function formatOf(given = "pem"): Format {
   return (
-    FORMATS.find((known) => known === given) ??
-    throwInvalidRequest(`format must be one of ${FORMATS.join(", ")}`)
+    FORMATS.find((known) => known === given) ?? throwInvalid(`format must be one of ${FORMATS.join(", ")}`)
   );
 }
 

@@ -1,6 +1,6 @@
 // A role of a scope: which operations its clients may use, and what their certificates are like.
 import { OPERATION, type OperationName, wordsOf } from "#integrations/kmip/message/vocabulary.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { boolean, ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { ReadCall } from "#sdk/logical/path.ts";
@@ -104,7 +104,7 @@ export function roleAfter(
   const chosen = OPERATIONS.filter((name) => values[fieldOf(name)] !== undefined);
   const whole = [sent.operation_all, sent.operation_none].filter((one) => one === true).length;
   if (whole > 1 || (whole === 1 && chosen.length > 0))
-    throwInvalidRequest(
+    throwInvalid(
       "operation_all and operation_none cannot be combined with each other or with individual operations",
     );
   // On a role that has all operations, naming some can only mean "just these".

@@ -1,6 +1,6 @@
 // <mount>/scope/:scope: objects shared by the scope's roles. They are stored under a unique ID, so a
 // recreated scope starts empty.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -30,7 +30,7 @@ export function dataOfScope(cachedStorage: ReadStorageView, scope: string): stri
 
 /** @throws VaultError invalid_request when there is none */
 export function requireScope(cachedStorage: ReadStorageView, scope: string): void {
-  if (!cachedStorage.has(FOLDER + scope)) throwInvalidRequest("scope not found: create it first");
+  if (!cachedStorage.has(FOLDER + scope)) throwInvalid("scope not found: create it first");
 }
 
 const folderOf = (id: string) => `data/${id}/`;
@@ -72,8 +72,7 @@ async function deleteScope(
   const record = cachedStorage.read(scopeRecord, FOLDER + scope);
   if (!record) return;
   const [first] = await storage.scan(folderOf(record.id), { after: "", limit: 1 });
-  if (first !== undefined && !force)
-    throwInvalidRequest("the scope has objects: set force=true to delete them too");
+  if (first !== undefined && !force) throwInvalid("the scope has objects: set force=true to delete them too");
   cachedStorage.delete(FOLDER + scope);
   storage.write(scopeRecord, DELETED + record.id, record);
   await deleteRoles(cachedStorage, scope);

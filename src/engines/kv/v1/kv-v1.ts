@@ -2,7 +2,7 @@
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { parseDurationSeconds } from "#lib/base/duration.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { objectOf, readMembers } from "#sdk/framework/json/body-object.ts";
 import { scanNames } from "#sdk/framework/list-names.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
@@ -94,9 +94,9 @@ function readValue(engine: KvV1, { storage, fields }: Call): Response | undefine
 function writeValue(_engine: KvV1, call: WriteCall<typeof pathFields>): undefined {
   const { storage, fields, request } = call;
   const path = fields.path ?? "";
-  if (path === "") throwInvalidRequest("missing path");
+  if (path === "") throwInvalid("missing path");
   const { parameters } = request;
-  if (parameters.size === 0) throwInvalidRequest("missing data fields");
+  if (parameters.size === 0) throwInvalid("missing data fields");
   const value = { leaseSeconds: leaseSecondsOf(parameters), data: objectOf(parameters) };
   storage.write(valueRecord, valueKey(path), value);
   call.emitEvent("kv-v1/write");
@@ -104,8 +104,8 @@ function writeValue(_engine: KvV1, call: WriteCall<typeof pathFields>): undefine
 
 function recoverValue(_engine: KvV1, call: WriteCall<typeof pathFields>): undefined {
   const source = call.request.recovery?.source;
-  const path = call.fields.path || throwInvalidRequest("missing path");
-  const value = source?.storage.get(valueKey(source.name)) ?? throwInvalidRequest("no data in the snapshot");
+  const path = call.fields.path || throwInvalid("missing path");
+  const value = source?.storage.get(valueKey(source.name)) ?? throwInvalid("no data in the snapshot");
   call.storage.put(valueKey(path), value);
   call.emitEvent("kv-v1/write");
 }

@@ -1,6 +1,6 @@
 // Check-and-set: a write names the version that it replaces, so that it cannot overwrite a concurrent one.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { integer } from "#sdk/logical/fields/scalars.ts";
 
 const casField = integer(
@@ -16,18 +16,18 @@ export function requireCas(options: JsonObject | undefined, { isRequired, curren
   const given = options?.cas;
   if (given === undefined) {
     if (!isRequired) return;
-    throwInvalidRequest("check-and-set parameter required for this call");
+    throwInvalid("check-and-set parameter required for this call");
   }
   const cas = typeof given === "object" && given !== null ? undefined : casField.parse(String(given ?? ""));
-  if (cas === undefined) throwInvalidRequest("error parsing check-and-set parameter");
+  if (cas === undefined) throwInvalid("error parsing check-and-set parameter");
   if (cas === currentVersion) return;
-  throwInvalidRequest("check-and-set parameter did not match the current version");
+  throwInvalid("check-and-set parameter did not match the current version");
 }
 
 /** The same for a key's metadata. */
 export function requireMetadataCas(given: number | undefined, { isRequired, currentVersion }: CasRule): void {
   if (given === undefined && isRequired)
-    throwInvalidRequest("metadata check-and-set parameter required for this call");
+    throwInvalid("metadata check-and-set parameter required for this call");
   if (given === undefined || given === currentVersion) return;
-  throwInvalidRequest("metadata check-and-set parameter does not match the current version");
+  throwInvalid("metadata check-and-set parameter does not match the current version");
 }

@@ -2,7 +2,7 @@
 import { utf8 } from "#lib/base/bytes.ts";
 import { isMembers, mergePatch } from "#lib/base/json/merge-patch.ts";
 import { type JsonObject, type JsonValue, parseKeepingNumbers, RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import { integer } from "#sdk/logical/fields/scalars.ts";
@@ -25,7 +25,7 @@ type PatchCall = Omit<WriteCall, "fields"> & {
 /** Creates a version by JSON merge patch. The only write that parses the value; numbers keep all digits. */
 function patchData(path: string, call: PatchCall): Response | undefined {
   const { data } = call.fields;
-  if (!data) throwInvalidRequest("no data provided");
+  if (!data) throwInvalid("no data provided");
   const { storage, nowMs } = call;
   const key = readKey(storage, path);
   const info = key && infoOf(storage, key, key.currentVersion);
@@ -101,7 +101,7 @@ function responseOf(
 
 function writeData(path: string, call: WriteCall<typeof dataFields>, mount: KvMount): Response {
   const { data } = call.fields;
-  if (!data) throwInvalidRequest("no data provided");
+  if (!data) throwInvalid("no data provided");
   const key = readKey(call.storage, path) ?? mount.newKey(call.nowMs);
   return writeNewest(call, { type: "kv-v2/data-write", path, key, value: data.bytes });
 }
@@ -203,14 +203,13 @@ function recoverSecret(
   const { storage, nowMs } = call;
   const source = call.request.recovery?.source;
   const old = source && readKey(source.storage, source.name);
-  if (!old) throwInvalidRequest("no data in the snapshot");
+  if (!old) throwInvalid("no data in the snapshot");
   const key = readKey(storage, path);
   const type = "kv-v2/data-write";
   if (source.isCopy || (key && key.currentVersion > 0)) {
     // An earlier version is not what a read of the snapshot returns, and may have been replaced for a reason.
     const info = infoOf(source.storage, old, old.currentVersion);
-    if (!info || isGone(info, nowMs))
-      throwInvalidRequest("the secret's current version is deleted in the snapshot");
+    if (!info || isGone(info, nowMs)) throwInvalid("the secret's current version is deleted in the snapshot");
     const value = versionBytes(source.storage, old, old.currentVersion);
     const { cachedStorage, emitEvent, caller } = call;
     const fields = { options: { cas: key?.currentVersion ?? 0 } };

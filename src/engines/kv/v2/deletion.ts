@@ -1,5 +1,5 @@
 // Deletes, undeletes and destroys versions. Others are skipped, and a repetition changes nothing.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { integerList } from "#sdk/logical/fields/collections.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -52,7 +52,7 @@ export function deleteNewest(
 function versionPath(type: string, summary: string, how: Change) {
   const run = forSecret((path, call: Call) => {
     const versions = call.fields.versions ?? [];
-    if (versions.length === 0) throwInvalidRequest("No version number provided");
+    if (versions.length === 0) throwInvalid("No version number provided");
     const key = readKey(call.storage, path);
     if (key) change(call, { type, path, key, versions }, how);
     return undefined;

@@ -3,7 +3,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { encodeJson } from "#lib/base/json/json-text.ts";
 import { isMembers, mergePatch } from "#lib/base/json/merge-patch.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { setting, settingsOf } from "#sdk/framework/setting.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, json, seconds } from "#sdk/logical/fields/scalars.ts";
@@ -94,5 +94,5 @@ function demand(text: string, what: "key" | "value", maxBytes: number): void {
 }
 
 function rejectMetadata(reason: string): never {
-  throwInvalidRequest(`custom_metadata validation failed: ${reason}`);
+  throwInvalid(`custom_metadata validation failed: ${reason}`);
 }

@@ -1,6 +1,6 @@
 // <mount>/metadata/:path: settings and versions of a key, without its values.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { listFields, scanNames } from "#sdk/framework/list-names.ts";
 import { boolean, integer } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -149,7 +149,7 @@ async function scanDetails(mount: KvMount, call: DetailsCall): Promise<Response>
 async function detailsOf(call: DetailsCall, keys: string[]): Promise<Response> {
   if (keys.length > MAX_DESCRIBED) {
     const reason = `more than ${MAX_DESCRIBED} names: paginate with "limit" and "after"`;
-    throwInvalidRequest(reason);
+    throwInvalid(reason);
   }
   const { custom_metadata_only: isShort = false } = call.fields;
   const info: Record<string, JsonObject> = Object.create(null);

@@ -1,7 +1,7 @@
 // Settings of a mount: defaults for its keys, and the progress of an upgrade.
 import { formatDuration, parseDurationSeconds } from "#lib/base/duration.ts";
 import type { Random } from "#lib/base/random.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { type Field, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, jsonOf } from "#sdk/logical/fields/scalars.ts";
@@ -75,7 +75,7 @@ export function deletionOf(mount: MountSettings, keySeconds: number, nowMs: numb
 /** @throws VaultError invalid_request for a number that is not supported */
 export function checkedMaxVersions(maxVersions: number): number {
   if (maxVersions >= 0 && maxVersions <= MAX_VERSIONS) return maxVersions;
-  throwInvalidRequest(`max_versions: expected a number from 0 to ${MAX_VERSIONS}`);
+  throwInvalid(`max_versions: expected a number from 0 to ${MAX_VERSIONS}`);
 }
 
 /** Formats a duration for responses. */
@@ -136,7 +136,7 @@ export class KvMount {
   requireReady(cachedStorage: ReadStorageView): void {
     if (this.#isReady) return;
     if (readUpgrade(cachedStorage)) {
-      throwInvalidRequest(
+      throwInvalid(
         "Upgrading from non-versioned to versioned data. This backend will be unavailable for a brief period and will resume service shortly.",
       );
     }

@@ -1,6 +1,6 @@
 // ldap/role/:name: dynamic roles.
 import { decodeBase64 } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { renderName, renderText } from "#lib/templates/render-name.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
@@ -71,11 +71,11 @@ async function saveRole(
   { cachedStorage, fields: sent, warn }: WriteCall<RoleFields>,
 ): Promise<undefined> {
   const { name = "" } = sent;
-  if (name === "") throwInvalidRequest("missing role name");
+  if (name === "") throwInvalid("missing role name");
   const role = roleSettings.after(storedRoles.find(cachedStorage, name) ?? roleSettings.first, sent);
   const { creation, deletion, rollback, ttlSeconds, maxTtlSeconds } = role;
-  if (creation === "") throwInvalidRequest("missing creation_ldif");
-  if (deletion === "") throwInvalidRequest("missing deletion_ldif");
+  if (creation === "") throwInvalid("missing creation_ldif");
+  if (deletion === "") throwInvalid("missing deletion_ldif");
   const example = { username: "user", displayName: "token", role: name, issuedAtMs: context.wallMs() };
   for (const [field, ldif] of Object.entries({ creation, deletion, rollback })) {
     if (ldif !== "") await changesOf(`${field}_ldif`, ldif, example);
@@ -102,7 +102,7 @@ export async function accountName(
 ): Promise<string> {
   const facts = { DisplayName: plainName(displayName), RoleName: plainName(role) };
   const name = await renderName(usernameTemplate || DEFAULT_NAMES, facts, issuedAtMs);
-  return name || throwInvalidRequest("username_template: the resulting name is empty");
+  return name || throwInvalid("username_template: the resulting name is empty");
 }
 
 export interface AccountFacts {
@@ -145,6 +145,6 @@ export async function changesOf(
     return parseLdif(text);
   } catch (error) {
     if (!(error instanceof LdifError)) throw error;
-    return throwInvalidRequest(`invalid ${field}: LDIF is invalid: ${error.message}`);
+    return throwInvalid(`invalid ${field}: LDIF is invalid: ${error.message}`);
   }
 }

@@ -1,6 +1,6 @@
 // ldap/library/:name and its status
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { DIRECTORY } from "#sdk/framework/directory/bind-password.ts";
 import { comparable } from "#sdk/framework/directory/names.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
@@ -72,7 +72,7 @@ export const statusPath = definePath<LdapMount>()(nameFields, {
 export function requireLibrary(cachedStorage: ReadStorageView, name: string): LibraryRecord {
   return (
     cachedStorage.read(libraryRecord, LIBRARIES + name) ??
-    throwInvalidRequest(`${JSON.stringify(name)} doesn't exist`)
+    throwInvalid(`${JSON.stringify(name)} doesn't exist`)
   );
 }
 
@@ -107,12 +107,12 @@ function changed({ cachedStorage, fields: sent }: ReadCall<LibraryFields>): {
   removed: readonly string[];
 } {
   const { name = "" } = sent;
-  if (name === "") throwInvalidRequest("missing library name");
+  if (name === "") throwInvalid("missing library name");
   const before = cachedStorage.read(libraryRecord, LIBRARIES + name) ?? librarySettings.first;
   const library = librarySettings.after(before, sent);
-  if (library.accounts.length === 0) throwInvalidRequest('"service_account_names" must be provided');
+  if (library.accounts.length === 0) throwInvalid('"service_account_names" must be provided');
   if (library.maxTtlSeconds > 0 && library.maxTtlSeconds < library.ttlSeconds) {
-    throwInvalidRequest(
+    throwInvalid(
       `max_ttl (${library.maxTtlSeconds} seconds) may not be less than ttl (${library.ttlSeconds} seconds)`,
     );
   }
@@ -135,7 +135,7 @@ function withoutDoubles(usernames: readonly string[]): string[] {
 function requireReturned(cachedStorage: ReadStorageView, usernames: readonly string[]): void {
   const lent = usernames.find((username) => readAccount(cachedStorage, username)?.loan);
   if (lent !== undefined)
-    throwInvalidRequest(`${JSON.stringify(lent)} can't be deleted because it is currently checked out`);
+    throwInvalid(`${JSON.stringify(lent)} can't be deleted because it is currently checked out`);
 }
 
 async function requireAccounts(

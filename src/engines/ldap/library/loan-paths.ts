@@ -1,7 +1,7 @@
 // ldap/library/:name/check-out and check-in, and check-in for others at library/manage/:name
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { DIRECTORY } from "#sdk/framework/directory/bind-password.ts";
@@ -62,7 +62,7 @@ function freeAccount({ cachedStorage, credentials, fields: { name = "" } }: Chec
     (username) => !readAccount(cachedStorage, username)?.loan,
   );
   const isIdle = (username: string) => credentials.find(LENT, username)?.next === undefined;
-  return free.find(isIdle) ?? free[0] ?? throwInvalidRequest("No service accounts available for check-out.");
+  return free.find(isIdle) ?? free[0] ?? throwInvalid("No service accounts available for check-out.");
 }
 
 function lend(username: string, call: CheckOutCall): Response {
@@ -150,9 +150,9 @@ function returnedAccounts(call: WriteCall<CheckInFields>, isForAll: boolean): st
   const mayReturn = (username: string) => isForAll || mayCheckIn(library, username, call);
   for (const username of named) {
     if (!library.accounts.includes(username))
-      throwInvalidRequest(`the library has no account ${JSON.stringify(username)}`);
+      throwInvalid(`the library has no account ${JSON.stringify(username)}`);
     if (isCheckedOut(cachedStorage, username) && !mayReturn(username))
-      throwInvalidRequest(
+      throwInvalid(
         `${JSON.stringify(username)} can't be checked in because it wasn't checked out by the caller`,
       );
   }
@@ -161,7 +161,7 @@ function returnedAccounts(call: WriteCall<CheckInFields>, isForAll: boolean): st
     (username) => isCheckedOut(cachedStorage, username) && mayReturn(username),
   );
   if (own.length > 1) {
-    throwInvalidRequest(
+    throwInvalid(
       'when multiple service accounts are checked out, the "service_account_names" to check in must be provided',
     );
   }

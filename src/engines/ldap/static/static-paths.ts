@@ -1,7 +1,7 @@
 // ldap/static-role/:name, static-cred/:name and rotate-role/:name
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { DIRECTORY } from "#sdk/framework/directory/bind-password.ts";
 import { setPassword } from "#sdk/framework/directory/password.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
@@ -109,7 +109,7 @@ export const staticPaths = [
         staticCredential,
         {
           prepare(mount, { cachedStorage, fields: { name = "" } }) {
-            if (!readStaticRole(cachedStorage, name)) throwInvalidRequest(`role doesn't exist: ${name}`);
+            if (!readStaticRole(cachedStorage, name)) throwInvalid(`role doesn't exist: ${name}`);
             return changeOf(mount, name, cachedStorage);
           },
         },
@@ -144,16 +144,16 @@ function timeOf(wallMs: number): string {
 function saveRole(mount: LdapMount, call: WriteCall<RoleFields>): CredentialChange | undefined {
   const { cachedStorage, credentials, fields: sent } = call;
   const { name = "" } = sent;
-  if (name === "") throwInvalidRequest("missing role name");
+  if (name === "") throwInvalid("missing role name");
   const before = readStaticRole(cachedStorage, name);
   const username = sent.username ?? before?.username ?? "";
-  if (username === "") throwInvalidRequest("username is a required field to manage a static account");
-  if (before && before.username !== username) throwInvalidRequest("cannot update static account username");
+  if (username === "") throwInvalid("username is a required field to manage a static account");
+  if (before && before.username !== username) throwInvalid("cannot update static account username");
   const dn = sent.dn ?? before?.dn ?? "";
-  if (before && before.dn !== dn) throwInvalidRequest("cannot update static account distinguished name (dn)");
+  if (before && before.dn !== dn) throwInvalid("cannot update static account distinguished name (dn)");
   const rotation = withRotationFields(before?.rotation ?? NO_ROTATION, sent);
   if (rotation.periodSeconds === 0 && rotation.cron === "")
-    throwInvalidRequest("rotation_period or rotation_schedule is required to create static accounts");
+    throwInvalid("rotation_period or rotation_schedule is required to create static accounts");
   // Earlier releases let a role's DN change to another user's account, so only a new role claims it.
   take(cachedStorage, { username, ...(!before && { dn }) }, STATIC_ROLES + name);
   cachedStorage.write(staticRoleRecord, STATIC_ROLES + name, { username, dn, rotation });
@@ -193,7 +193,7 @@ function showCredential(
   { cachedStorage, credentials, fields: { name = "" } }: ReadCall<typeof nameFields>,
 ): Response {
   const role = readStaticRole(cachedStorage, name);
-  if (!role) throwInvalidRequest(`unknown role: ${name}`);
+  if (!role) throwInvalid(`unknown role: ${name}`);
   const {
     current,
     previous,

@@ -1,5 +1,5 @@
 // config/acme
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
@@ -97,15 +97,15 @@ function requireValid({
   dns_resolver: resolver,
   max_ttl,
 }: AcmeConfig): void {
-  if (max_ttl < 1) throwInvalidRequest("max_ttl must be greater than zero");
+  if (max_ttl < 1) throwInvalid("max_ttl must be greater than zero");
   if (!EAB_POLICIES.includes(eab_policy))
-    throwInvalidRequest(`eab_policy must be one of ${EAB_POLICIES.join(", ")}`);
+    throwInvalid(`eab_policy must be one of ${EAB_POLICIES.join(", ")}`);
   if (policy.startsWith("external-policy"))
-    throwInvalidRequest("default_directory_policy: external-policy is not supported");
+    throwInvalid("default_directory_policy: external-policy is not supported");
   if (!/^(?:sign-verbatim|forbid|role:\w[\w.-]*)$/.test(policy))
-    throwInvalidRequest("default_directory_policy must be sign-verbatim, forbid or role:<name>");
+    throwInvalid("default_directory_policy must be sign-verbatim, forbid or role:<name>");
   if (resolver !== "" && !/^(?:[\d.]+|\[[\da-f:.]+\]):\d{1,5}$/i.test(resolver))
-    throwInvalidRequest("dns_resolver must be an address and a port, like 10.0.0.2:53");
+    throwInvalid("dns_resolver must be an address and a port, like 10.0.0.2:53");
 }
 
 /** A misspelled name would silently disable the directories. */
@@ -117,11 +117,11 @@ function requireKnownNames(cachedStorage: ReadStorageView, given: Partial<AcmeCo
   } = given;
   const prefix = "role:";
   if (roles.some((role) => role !== "*" && !storedRoles.has(cachedStorage, role)))
-    throwInvalidRequest("allowed_roles names a role that does not exist");
+    throwInvalid("allowed_roles names a role that does not exist");
   if (policy.startsWith(prefix) && !storedRoles.has(cachedStorage, policy.slice(prefix.length)))
-    throwInvalidRequest("default_directory_policy names a role that does not exist");
+    throwInvalid("default_directory_policy names a role that does not exist");
   if (issuers.some((issuer) => issuer !== "*" && !findIssuer(cachedStorage, issuer)))
-    throwInvalidRequest("allowed_issuers names an issuer that does not exist");
+    throwInvalid("allowed_issuers names an issuer that does not exist");
 }
 
 const NONCE_KEY = "acme/nonce-key";

@@ -1,7 +1,7 @@
 // acme/mgmt/account/keyid: operators list and revoke ACME accounts.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -43,7 +43,7 @@ export const managedAccountPaths = [
 function requireAccount({ storage, fields }: Pick<Call, "storage" | "fields">): Account {
   const { keyid = "" } = fields;
   const account = /^[\w-]{1,64}$/.test(keyid) ? accountById(storage, keyid) : undefined;
-  return account ?? throwInvalidRequest("there is no ACME account with this ID");
+  return account ?? throwInvalid("there is no ACME account with this ID");
 }
 
 async function showAccount(_mount: PkiMount, call: Call): Promise<Response> {
@@ -61,9 +61,9 @@ function changeStatus(_mount: PkiMount, call: WriteCall<typeof FIELDS>): Respons
   const { storage, fields, nowMs } = call;
   const { status } = fields;
   const account = requireAccount(call);
-  if (status !== "valid" && status !== "revoked") throwInvalidRequest("status must be valid or revoked");
+  if (status !== "valid" && status !== "revoked") throwInvalid("status must be valid or revoked");
   if (account.status === "deactivated")
-    throwInvalidRequest("the account's owner has deactivated it; this cannot be undone");
+    throwInvalid("the account's owner has deactivated it; this cannot be undone");
   const { revokedMs: _, ...rest } = account;
   const changed: Account = { ...rest, status, ...(status === "revoked" && { revokedMs: nowMs }) };
   writeAccount(storage, changed);

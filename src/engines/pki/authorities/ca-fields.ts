@@ -1,5 +1,5 @@
 // Parameters of paths that create CAs, and the pseudo role that they imply.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { derValue } from "#lib/crypto/x509/der.ts";
 import type { KeyUsage, NameLimits } from "#lib/crypto/x509/extensions.ts";
 import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
@@ -91,7 +91,7 @@ export function caRole(fields: FieldValues<typeof caFields>): Role {
 /** RFC 5280 §4.1.2.6: a CA is found by its name, so it must have one, though not a common name. */
 export function requireSubject(subject: Uint8Array): void {
   if (derValue(subject).content.length === 0)
-    throwInvalidRequest("a CA requires a name: set common_name or organization");
+    throwInvalid("a CA requires a name: set common_name or organization");
 }
 
 export const NO_PATH_WARNING = "max_path_length is 0: this CA cannot have intermediates";
@@ -103,7 +103,7 @@ const MAX_PATH_LENGTH = 100;
 export function constraintsOf(fields: FieldValues<typeof constraintFields>): CaConstraints {
   const { max_path_length: length = -1 } = fields;
   if (length < -1 || length > MAX_PATH_LENGTH)
-    throwInvalidRequest(`max_path_length must be from -1 to ${MAX_PATH_LENGTH}`);
+    throwInvalid(`max_path_length must be from -1 to ${MAX_PATH_LENGTH}`);
   return {
     permitted: limitsOf("permitted", fields),
     excluded: limitsOf("excluded", fields),
@@ -140,13 +140,12 @@ function limitsOf(kind: "permitted" | "excluded", fields: Values): NameLimits {
 
 function requireNames(field: string, names: readonly string[]): readonly string[] {
   const given = names.filter((name) => name !== "");
-  if (given.length > MAX_CONSTRAINTS)
-    throwInvalidRequest(`${field} exceeds the limit of ${MAX_CONSTRAINTS} names`);
+  if (given.length > MAX_CONSTRAINTS) throwInvalid(`${field} exceeds the limit of ${MAX_CONSTRAINTS} names`);
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is refused
   const isRight = !given.some((name) => /[\x00-\x20\x7f-\uffff]/.test(name));
   return isRight
     ? given
-    : throwInvalidRequest(`${field} must contain names like example.org, or .example.org for its subdomains`);
+    : throwInvalid(`${field} must contain names like example.org, or .example.org for its subdomains`);
 }
 
 /** The network's address, then its mask. */
@@ -155,7 +154,7 @@ function networkBytes(field: string, network: string): Uint8Array {
   const address = addressBytes(text);
   // An IPv4 address that is written as IPv6 has four bytes, but a prefix for sixteen.
   if (!address || (address.length === 4 && text.includes(":")))
-    return throwInvalidRequest(`${field} must contain networks like 10.0.0.0/8 or fd00::/8`);
+    return throwInvalid(`${field} must contain networks like 10.0.0.0/8 or fd00::/8`);
   const length = Number(bits ?? address.length * 8);
   const mask = address.map((_, at) => 0xff << (8 - Math.min(8, Math.max(0, length - 8 * at))));
   return Uint8Array.of(...address.map((byte, at) => byte & (mask[at] ?? 0)), ...mask);

@@ -2,7 +2,7 @@
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { pemOf } from "#lib/base/pem.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import {
   basicConstraintsExtension,
@@ -203,12 +203,12 @@ async function caKeyFor(
       return { key: await mount.makeKey(newKeyShape(type, bits)), isExported: exported === "exported" };
     case "existing":
       if (type !== "" || bits !== 0)
-        throwInvalidRequest("key_type and key_bits cannot be combined with an existing key");
+        throwInvalid("key_type and key_bits cannot be combined with an existing key");
       return { key: openKey(requireKey(cachedStorage, reference || "default")), isExported: false };
     case "kms":
       return { key: await mount.managedPair(managedKeyIn(fields)), isExported: false };
     default:
-      return throwInvalidRequest("the last part of the path must be internal, exported, existing or kms");
+      return throwInvalid("the last part of the path must be internal, exported, existing or kms");
   }
 }
 

@@ -1,6 +1,6 @@
 // root/sign-intermediate, issuer/:ref/sign-intermediate
 import { pemOf } from "#lib/base/pem.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { type Certificate, EXTENSIONS, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { NO_NAMES } from "#lib/crypto/x509/general-names.ts";
@@ -130,11 +130,10 @@ async function signIntermediate(mount: PkiMount, call: SignCall): Promise<Respon
 
 /** A CA's path length must be less than its issuer's. */
 export function constraintsBelow({ maxPathLength: most }: Certificate, ca: CaConstraints): CaConstraints {
-  if (most === 0) throwInvalidRequest("the issuer has max_path_length = 0, so it cannot have intermediates");
+  if (most === 0) throwInvalid("the issuer has max_path_length = 0, so it cannot have intermediates");
   if (!Number.isFinite(most)) return ca;
   const { maxPathLength = most - 1 } = ca;
-  if (maxPathLength >= most)
-    throwInvalidRequest(`max_path_length must be less than ${most}, which is the issuer's`);
+  if (maxPathLength >= most) throwInvalid(`max_path_length must be less than ${most}, which is the issuer's`);
   return { ...ca, maxPathLength };
 }
 
@@ -142,7 +141,7 @@ function keyIdFrom(hex: string): Uint8Array | undefined {
   if (hex === "") return undefined;
   const digits = hex.replaceAll(/[:\- ]/g, "");
   const isHex = digits.length % 2 === 0 && /^[0-9a-f]{2,128}$/i.test(digits);
-  return isHex ? Uint8Array.fromHex(digits) : throwInvalidRequest("skid must be hexadecimal");
+  return isHex ? Uint8Array.fromHex(digits) : throwInvalid("skid must be hexadecimal");
 }
 
 // root/sign-self-issued: signs another root as it is, so that clients that trust this CA trust that one too.
@@ -167,15 +166,14 @@ export const signSelfIssuedPaths = [
 
 async function signSelfIssued(mount: PkiMount, { cachedStorage, fields }: SelfIssuedCall): Promise<Response> {
   const root =
-    readCertificate(fields.certificate ?? "") ??
-    throwInvalidRequest("certificate must be one certificate in PEM");
-  if (!root.isCa) throwInvalidRequest("certificate is not a CA certificate");
-  if (!isSelfIssued(root)) throwInvalidRequest("certificate is not self-issued: its issuer is another CA");
+    readCertificate(fields.certificate ?? "") ?? throwInvalid("certificate must be one certificate in PEM");
+  if (!root.isCa) throwInvalid("certificate is not a CA certificate");
+  if (!isSelfIssued(root)) throwInvalid("certificate is not self-issued: its issuer is another CA");
   const issuer = requireIssuer(cachedStorage, fields.issuer_ref || "default", "issuing-certificates");
   const signing = certificateOf(issuer);
   const typeOf = ({ native }: Certificate) => shapeOf(AsymmetricKey.ofCertificate(native))?.type;
   if (fields.require_matching_certificate_algorithms && typeOf(root) !== typeOf(signing))
-    throwInvalidRequest("certificate: its key type differs from the issuer's");
+    throwInvalid("certificate: its key type differs from the issuer's");
   const der = await buildCertificate(
     {
       serialNumber: serialBytes(root.serialNumber),

@@ -1,6 +1,6 @@
 // cel/issue/:role and cel/sign/:role
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { addressText } from "#lib/crypto/x509/ip-address.ts";
 import { valuesOf } from "#lib/crypto/x509/name.ts";
 import type { CertificateRequest } from "#lib/crypto/x509/request.ts";
@@ -60,7 +60,7 @@ async function issue(mount: PkiMount, call: IssueCall, isSigning: boolean): Prom
   const { csr: pem } = parametersOf(call);
   const csr = isSigning ? requireSigningRequest(typeof pem === "string" ? pem : "") : undefined;
   const output = await outputOf(mount, call, csr);
-  const template = output.template ?? throwInvalidRequest("the role's program returned no template");
+  const template = output.template ?? throwInvalid("the role's program returned no template");
   for (const warning of output.warnings ?? []) if (warning !== "") call.warn(warning);
   const issuer = requireIssuer(cachedStorage, output.issuer_ref || "default", "issuing-certificates");
   const validity = validityOf(mount, call, template, issuer);
@@ -123,7 +123,7 @@ async function outputOf(
     identity: (expression) => caller?.identityValue(expression),
   });
   if ("message" in verdict) return verdict.message as OutputMessage;
-  return throwInvalidRequest(
+  return throwInvalid(
     `role ${JSON.stringify(role)} rejected this certificate: ${verdict.rejection || "request denied"}`,
   );
 }

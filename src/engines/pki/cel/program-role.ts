@@ -1,6 +1,6 @@
 // cel/roles: roles whose CEL program defines the certificate. No other role rule limits them.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { type CelProgram, checkedProgram, programField } from "#sdk/framework/cel/cel-program.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -68,5 +68,5 @@ async function save({ cachedStorage, fields }: RoleWrite): Promise<Response> {
 
 export function requireProgram(cachedStorage: ReadStorageView, name: string): CelProgram {
   const role = cachedStorage.read(roleRecord, FOLDER + name);
-  return role?.program ?? throwInvalidRequest("unknown role: write it to cel/roles/<name> first");
+  return role?.program ?? throwInvalid("unknown role: write it to cel/roles/<name> first");
 }

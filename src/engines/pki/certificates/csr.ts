@@ -1,5 +1,5 @@
 // Parses CSRs and selects the extensions to copy.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { EXTENSIONS, type Extension, extensionValue } from "#lib/crypto/x509/certificate.ts";
 import { derValue, derValues } from "#lib/crypto/x509/der.ts";
 import { extension } from "#lib/crypto/x509/extensions.ts";
@@ -7,13 +7,13 @@ import { type CertificateRequest, readCertificateRequest } from "#lib/crypto/x50
 
 /** @throws VaultError invalid_request unless `pem` is a request that its key has signed */
 export function requireSigningRequest(pem: string): CertificateRequest {
-  if (pem.trim() === "") throwInvalidRequest("csr is missing: it must be a certificate request in PEM");
+  if (pem.trim() === "") throwInvalid("csr is missing: it must be a certificate request in PEM");
   const request =
     readCertificateRequest(pem) ??
-    throwInvalidRequest(
+    throwInvalid(
       "csr must be a certificate request in PEM, the only one, with a key of type rsa, ec or ed25519",
     );
-  return request.isSigned ? request : throwInvalidRequest("csr: its signature does not match its key");
+  return request.isSigned ? request : throwInvalid("csr: its signature does not match its key");
 }
 
 /** Whether the CSR requests a CA, which requires permission to sign intermediates. */
@@ -24,7 +24,7 @@ export function requestsCa({ extensions }: CertificateRequest): boolean {
     const [first] = derValues(derValue(constraints).content);
     return first?.tag === 0x01 && first.content[0] !== 0;
   } catch {
-    return throwInvalidRequest("csr: its basic constraints cannot be read");
+    return throwInvalid("csr: its basic constraints cannot be read");
   }
 }
 
@@ -51,7 +51,7 @@ const CA_USAGES = 0x06;
 export function verbatimExtensions({ extensions }: CertificateRequest): ReadonlyMap<string, Uint8Array> {
   const usage = extensionValue(extensions, "keyUsage");
   if (usage && hasCaUsage(usage))
-    throwInvalidRequest(
+    throwInvalid(
       "csr: its key usage has CertSign or CRLSign, which only a CA may have: use sign-intermediate",
     );
   return copiedExtensions(extensions, OF_ISSUER);
@@ -61,6 +61,6 @@ function hasCaUsage(value: Uint8Array): boolean {
   try {
     return ((derValue(value).content[1] ?? 0) & CA_USAGES) !== 0;
   } catch {
-    return throwInvalidRequest("csr: its key usage cannot be read");
+    return throwInvalid("csr: its key usage cannot be read");
   }
 }

@@ -4,7 +4,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { pemOf } from "#lib/base/pem.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
@@ -148,8 +148,7 @@ const rawPaths = [
 
 function serialOf({ fields }: SerialCall): string {
   return (
-    plainSerial(fields.serial ?? "") ??
-    throwInvalidRequest("the serial number must be hexadecimal, like 17:a4:0c")
+    plainSerial(fields.serial ?? "") ?? throwInvalid("the serial number must be hexadecimal, like 17:a4:0c")
   );
 }
 

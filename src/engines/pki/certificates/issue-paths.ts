@@ -1,5 +1,5 @@
 // issue/:role generates a key and certificate; sign/:role and sign-verbatim sign a CSR.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { keyIdOfCa } from "#lib/crypto/x509/signer.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
@@ -110,8 +110,7 @@ function sign(mount: PkiMount, call: WriteCall<typeof signFields>, issuerRef?: s
   const { cachedStorage, fields, warn } = call;
   const role = requireRole(cachedStorage, fields.role ?? "");
   const csr = requireSigningRequest(fields.csr ?? "");
-  if (requestsCa(csr))
-    throwInvalidRequest("csr asks for a CA, which a role does not allow: use sign-intermediate");
+  if (requestsCa(csr)) throwInvalid("csr asks for a CA, which a role does not allow: use sign-intermediate");
   requireAllowedKey(role, csr.key);
   if (role.use_csr_common_name && fields.common_name) {
     warn("common_name is used only if the CSR has none: the role has use_csr_common_name = true");
@@ -129,7 +128,7 @@ function signVerbatim(
 ): Promise<Response> {
   const { cachedStorage, fields, warn } = call;
   const csr = requireSigningRequest(fields.csr ?? "");
-  if (requestsCa(csr)) throwInvalidRequest("csr asks for a CA: use sign-intermediate");
+  if (requestsCa(csr)) throwInvalid("csr asks for a CA: use sign-intermediate");
   warnOfUnknownUsages(fields, warn);
   const role = verbatimRole(fields.role ? requireRole(cachedStorage, fields.role) : undefined, fields);
   requireAllowedKey(role, csr.key);

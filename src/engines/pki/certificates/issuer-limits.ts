@@ -1,5 +1,5 @@
 // Enforces the issuer's name constraints (RFC 5280 §4.2.1.10), since clients would reject the certificate.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { extensionValue, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { allowsNames, describeConstraints } from "#lib/crypto/x509/name-constraints.ts";
 import { certificateOf, type Issuer } from "../issuers/stored-issuers.ts";
@@ -10,7 +10,5 @@ export function requireNamesOfIssuer(issuer: Issuer, der: Uint8Array): void {
   if (!extensionValue(ca.extensions, "nameConstraints")) return;
   const certificate = readCertificate(der);
   if (certificate && allowsNames(ca, certificate)) return;
-  throwInvalidRequest(
-    `a name is not allowed by the name constraints of the issuer: ${describeConstraints(ca)}`,
-  );
+  throwInvalid(`a name is not allowed by the name constraints of the issuer: ${describeConstraints(ca)}`);
 }

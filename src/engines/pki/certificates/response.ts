@@ -2,7 +2,7 @@
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
@@ -23,10 +23,10 @@ export interface ResponseFormat {
 export function formatOf(fields: FieldValues<typeof formatFields>): ResponseFormat {
   const format = fields.format || "pem";
   if (format !== "pem" && format !== "der" && format !== "pem_bundle")
-    return throwInvalidRequest("format must be pem, der or pem_bundle");
+    return throwInvalid("format must be pem, der or pem_bundle");
   const { private_key_format: keyFormat = "" } = fields;
   if (!["", "der", "pem", "pkcs8"].includes(keyFormat))
-    throwInvalidRequest("private_key_format must be der or pkcs8");
+    throwInvalid("private_key_format must be der or pkcs8");
   return { format, isPkcs8: keyFormat === "pkcs8" };
 }
 

@@ -1,5 +1,5 @@
 // The subject's distinguished name.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { ATTRIBUTES, type NameAttribute, writeName } from "#lib/crypto/x509/name.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { RequestedNames } from "../names/requested-names.ts";
@@ -25,7 +25,6 @@ export function subjectOf(role: Role, { commonName, serialNumber, userIds }: Req
   for (const value of userIds) attributes.push({ type: ATTRIBUTES.user_ids, value });
   if (commonName !== "") attributes.push({ type: ATTRIBUTES.common_name, value: commonName });
   if (serialNumber !== "") attributes.push({ type: ATTRIBUTES.serial_number, value: serialNumber });
-  if (attributes.length > MAX_VALUES)
-    throwInvalidRequest(`the subject exceeds the limit of ${MAX_VALUES} values`);
+  if (attributes.length > MAX_VALUES) throwInvalid(`the subject exceeds the limit of ${MAX_VALUES} values`);
   return writeName(attributes);
 }

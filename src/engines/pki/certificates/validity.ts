@@ -1,7 +1,7 @@
 // Computes a certificate's validity period.
 import { formatDurationShort } from "#lib/base/duration.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
@@ -33,12 +33,12 @@ export interface ValidityRequest {
 export function validityFor(request: ValidityRequest): Validity {
   const notAfterMs = withinIssuer(request, endFor(request));
   const notBeforeMs = beginFor(request);
-  if (notAfterMs <= notBeforeMs) throwInvalidRequest("not_after must be later than not_before");
+  if (notAfterMs <= notBeforeMs) throwInvalid("not_after must be later than not_before");
   return { notBeforeMs, notAfterMs };
 }
 
 function timeOf(field: string, value: string): number {
-  return parseRfc3339(value) ?? throwInvalidRequest(`${field} must be a time like 2030-12-31T23:59:59Z`);
+  return parseRfc3339(value) ?? throwInvalid(`${field} must be a time like 2030-12-31T23:59:59Z`);
 }
 
 function beginFor({ fields, role, nowMs }: ValidityRequest): number {
@@ -47,10 +47,10 @@ function beginFor({ fields, role, nowMs }: ValidityRequest): number {
   const { not_before: requested = "" } = fields;
   if (requested === "") return usualMs;
   if (role.not_before_bound === "forbid")
-    throwInvalidRequest("not_before is not allowed by the role: not_before_bound = forbid");
+    throwInvalid("not_before is not allowed by the role: not_before_bound = forbid");
   const requestedMs = timeOf("not_before", requested);
   if (role.not_before_bound === "duration" && requestedMs < usualMs) {
-    throwInvalidRequest(
+    throwInvalid(
       `not_before is earlier than the role allows: not_before_bound = duration, not_before_duration = ${role.not_before_duration}`,
     );
   }
@@ -67,9 +67,9 @@ function endFor(request: ValidityRequest): number {
       warn(`ttl ${inHours(wanted)} is longer than the allowed ${inHours(most)}, which is used instead`);
     return withinBound(role, nowMs + Math.min(wanted, most) * 1000);
   }
-  if (ttl > 0) throwInvalidRequest("ttl and not_after cannot be combined: set one of them");
+  if (ttl > 0) throwInvalid("ttl and not_after cannot be combined: set one of them");
   if (role.not_after_bound === "forbid")
-    throwInvalidRequest("not_after is not allowed by the role: not_after_bound = forbid");
+    throwInvalid("not_after is not allowed by the role: not_after_bound = forbid");
   return withinBound(role, withinLife(request, timeOf("not_after", requested)));
 }
 
@@ -78,7 +78,7 @@ function withinLife(request: ValidityRequest, requestedMs: number): number {
   const { role, nowMs, warn } = request;
   const { wanted, most } = ttlFor(request);
   if (role.not_after_bound === "ttl-limited" && requestedMs > nowMs + Math.min(wanted, most) * 1000)
-    throwInvalidRequest("not_after is later than the role allows: not_after_bound = ttl-limited");
+    throwInvalid("not_after is later than the role allows: not_after_bound = ttl-limited");
   const latestMs = nowMs + most * 1000;
   const isBound = role.max_ttl > 0 && parseRfc3339(role.not_after_bound) === undefined;
   if (!isBound || requestedMs <= latestMs) return requestedMs;
@@ -105,17 +105,14 @@ export function longestLife({ max_ttl: ofRole }: Pick<Role, "max_ttl">, limits: 
 function withinBound({ not_after_bound: bound }: Role, notAfterMs: number): number {
   const latestMs = parseRfc3339(bound);
   if (latestMs !== undefined && notAfterMs > latestMs)
-    throwInvalidRequest(
-      `the certificate would expire later than the role allows: not_after_bound = ${bound}`,
-    );
+    throwInvalid(`the certificate would expire later than the role allows: not_after_bound = ${bound}`);
   return notAfterMs;
 }
 
 function withinIssuer(request: ValidityRequest, notAfterMs: number): number {
   const { issuer, nowMs, fields, role, warn } = request;
   if (!issuer || notAfterMs <= issuer.notAfterMs || issuer.behavior === "permit") return notAfterMs;
-  if (issuer.notAfterMs <= nowMs)
-    throwInvalidRequest("the issuer's certificate has expired: use another issuer");
+  if (issuer.notAfterMs <= nowMs) throwInvalid("the issuer's certificate has expired: use another issuer");
   if (issuer.behavior === "truncate") return issuer.notAfterMs;
   const end = new Date(issuer.notAfterMs).toISOString().slice(0, 19);
   if (!(fields.ttl || fields.not_after || role.ttl || role.not_after)) {
@@ -123,7 +120,7 @@ function withinIssuer(request: ValidityRequest, notAfterMs: number): number {
     warn(`The certificate expires with its issuer, at ${end}Z`);
     return issuer.notAfterMs;
   }
-  return throwInvalidRequest(
+  return throwInvalid(
     `cannot satisfy request, as TTL would result in notAfter beyond the expiration of the CA certificate at ${end}Z: ask for a shorter ttl, or set the issuer's leaf_not_after_behavior to truncate`,
   );
 }

@@ -1,5 +1,5 @@
 // The issuer, CRL and OCSP URLs in certificates.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
@@ -62,7 +62,7 @@ export function changedUrls(
   const values = URL_NAMES.map((name) => [name, fields[name] ?? before?.[name] ?? []] as const);
   for (const [name, urls] of values) {
     if (!isTemplate && !urls.every(isAddress)) {
-      throwInvalidRequest(`${name} must contain URLs like http://pki.example.org/v1/pki/ca`);
+      throwInvalid(`${name} must contain URLs like http://pki.example.org/v1/pki/ca`);
     }
   }
   return { ...NO_URLS, ...Object.fromEntries(values), enable_templating: isTemplate };
@@ -114,11 +114,11 @@ function fill(field: string, url: string, values: Readonly<Record<string, string
     const value = values[name];
     if (value) return value;
     const place = name === "issuer_id" ? "a root has no issuer yet" : "set it in config/cluster";
-    return throwInvalidRequest(
+    return throwInvalid(
       value === undefined ? `${field} has an unknown template` : `${field}: {{${name}}} is empty: ${place}`,
     );
   });
-  return isAddress(text) ? text : throwInvalidRequest(`${field}: a template does not produce a URL`);
+  return isAddress(text) ? text : throwInvalid(`${field}: a template does not produce a URL`);
 }
 
 // config/urls and config/cluster
@@ -164,7 +164,7 @@ function setCluster(_mount: PkiMount, { cachedStorage, fields }: WriteCall<typeo
   const cluster = { path: fields.path ?? before.path, aia_path: fields.aia_path ?? before.aia_path };
   for (const [name, value] of Object.entries(cluster)) {
     if (value !== "" && !isAddress(value))
-      throwInvalidRequest(`${name} must be a URL like https://vault.example.org/v1/pki`);
+      throwInvalid(`${name} must be a URL like https://vault.example.org/v1/pki`);
   }
   writeCluster(cachedStorage, cluster);
   return { data: cluster };

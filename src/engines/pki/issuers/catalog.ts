@@ -1,5 +1,5 @@
 // All issuer and key names in one record: a lookup is one read, and concurrent requests cannot share a name.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
@@ -45,9 +45,7 @@ export function catalogueOf(cachedStorage: ReadStorageView): Catalogue {
 
 export function writeCatalogue(cachedStorage: StorageView, catalogue: Catalogue): void {
   if (Math.max(catalogue.issuers.length, catalogue.keys.length) > MAX_ENTRIES)
-    throwInvalidRequest(
-      `a mount has at most ${MAX_ENTRIES} issuers and keys: delete those that are no longer used`,
-    );
+    throwInvalid(`a mount has at most ${MAX_ENTRIES} issuers and keys: delete those that are no longer used`);
   cachedStorage.write(catalogueRecord, KEY, { ...catalogue, changedMs: cachedStorage.nowMs });
 }
 
@@ -61,12 +59,11 @@ export function resolve(entries: readonly Named[], defaultId: string, reference:
 /** @throws VaultError invalid_request if the name is taken or reserved */
 export function requireFreeName(field: string, entries: readonly Named[], { id, name }: Named): void {
   if (name === "") return;
-  if (name === DEFAULT_REFERENCE)
-    throwInvalidRequest(`${field} must not be "default", which means the default one`);
+  if (name === DEFAULT_REFERENCE) throwInvalid(`${field} must not be "default", which means the default one`);
   if (!NAME.test(name))
-    throwInvalidRequest(`${field} must consist of letters, digits, and dots or hyphens between them`);
+    throwInvalid(`${field} must consist of letters, digits, and dots or hyphens between them`);
   const isTaken = entries.some((other) => other.id !== id && (other.name === name || other.id === name));
-  if (isTaken) throwInvalidRequest(`${field} is already in use`);
+  if (isTaken) throwInvalid(`${field} is already in use`);
 }
 
 /** Part of a list, the oldest first. */

@@ -1,5 +1,5 @@
 // Which issuer is the default: config/issuers, and root/replace at the end of a rotation.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -50,8 +50,7 @@ function chooseDefault(_mount: PkiMount, call: WriteCall<typeof defaultFields>):
   const { cachedStorage, fields, warn } = call;
   const { default: reference = "", default_follows_latest_issuer: follows } = fields;
   const catalogue = catalogueOf(cachedStorage);
-  if (reference === "" && follows === undefined)
-    throwInvalidRequest("default must be the ID or name of an issuer");
+  if (reference === "" && follows === undefined) throwInvalid("default must be the ID or name of an issuer");
   const issuer = reference === "" ? undefined : requireIssuer(cachedStorage, reference);
   if (issuer?.keyId === "") warn("The new default issuer has no private key here: it cannot sign");
   writeCatalogue(cachedStorage, {

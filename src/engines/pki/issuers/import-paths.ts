@@ -1,7 +1,7 @@
 // Imports CA certificates and keys.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { type PemBlock, pemBlocks, pemOf, readPem } from "#lib/base/pem.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
@@ -67,7 +67,7 @@ export const importPaths = [...bundlePaths, certificatesPath, signedPath];
 function blocksOf(field: string, pem: string | undefined, mayHaveKeys: boolean): readonly PemBlock[] {
   const blocks = bundleBlocks(field, pem);
   if (!mayHaveKeys && blocks.some(({ label }) => label.includes("KEY")))
-    throwInvalidRequest(`${field} contains a private key: use issuers/import/bundle for those`);
+    throwInvalid(`${field} contains a private key: use issuers/import/bundle for those`);
   return blocks;
 }
 
@@ -84,8 +84,8 @@ async function importBundle(
     (block) => importKey(cachedStorage, block, ""),
   );
   const certificates = await mapInSlices(blocks.filter(isCertificate), ({ der }, at) => {
-    const certificate = readCertificate(der) ?? throwInvalidRequest(`certificate ${at + 1} cannot be read`);
-    if (!certificate.isCa) throwInvalidRequest(`certificate ${at + 1} is not a CA certificate`);
+    const certificate = readCertificate(der) ?? throwInvalid(`certificate ${at + 1} cannot be read`);
+    if (!certificate.isCa) throwInvalid(`certificate ${at + 1} is not a CA certificate`);
     return certificate;
   });
   const issuers = await mapInSlices(certificates, (certificate) => {
@@ -128,7 +128,7 @@ export function importKey(
   { label, der }: PemBlock,
   name: string,
 ): ReturnType<typeof addKey> {
-  const key = readPrivateKey(pemOf(label, der)) ?? throwInvalidRequest("a private key cannot be read");
+  const key = readPrivateKey(pemOf(label, der)) ?? throwInvalid("a private key cannot be read");
   return addKey(cachedStorage, key, name);
 }
 
@@ -159,14 +159,14 @@ const OTHERS: readonly (readonly [label: RegExp, advice: string])[] = [
  */
 export function bundleBlocks(field: string, pem = ""): readonly PemBlock[] {
   const at = readPem(pem).findIndex(({ der }) => der === undefined);
-  if (at >= 0) throwInvalidRequest(`${field}: block ${at + 1} of the PEM is corrupt or incomplete`);
+  if (at >= 0) throwInvalid(`${field}: block ${at + 1} of the PEM is corrupt or incomplete`);
   const wanted = pemBlocks(pem).filter(({ label }) => !/CRL$|PARAM/.test(label));
-  if (wanted.length === 0) throwInvalidRequest(`${field} must contain PEM data, not DER or a file name`);
+  if (wanted.length === 0) throwInvalid(`${field} must contain PEM data, not DER or a file name`);
   for (const { label, headers } of wanted) {
     const advice = OTHERS.find(([other]) => other.test(label))?.[1];
-    if (advice) throwInvalidRequest(`${field} holds ${advice}`);
+    if (advice) throwInvalid(`${field} holds ${advice}`);
     if (label === "ENCRYPTED PRIVATE KEY" || headers)
-      throwInvalidRequest(`${field}: a private key is encrypted: remove its passphrase first`);
+      throwInvalid(`${field}: a private key is encrypted: remove its passphrase first`);
   }
   return wanted;
 }

@@ -1,7 +1,7 @@
 // <mount>/issuers, issuer/:issuer_ref, and DELETE root, which deletes all issuers.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
@@ -177,7 +177,7 @@ function behaviorOf(
 ): Issuer["leafNotAfterBehavior"] {
   if (value === undefined || value === "") return otherwise;
   if (value === "err" || value === "truncate" || value === "permit") return value;
-  return throwInvalidRequest("leaf_not_after_behavior must be err, truncate or permit");
+  return throwInvalid("leaf_not_after_behavior must be err, truncate or permit");
 }
 
 /** @throws VaultError invalid_request unless the chain begins with the issuer itself */
@@ -189,7 +189,7 @@ function chainFrom(
   const ids = references.map((reference, at) =>
     at === 0 && reference === "self" ? id : requireIssuer(cachedStorage, reference).id,
   );
-  if (ids.length > 0 && ids[0] !== id) throwInvalidRequest("manual_chain must begin with the issuer itself");
+  if (ids.length > 0 && ids[0] !== id) throwInvalid("manual_chain must begin with the issuer itself");
   return ids;
 }
 
@@ -199,15 +199,13 @@ function usageFor(issuer: Issuer, names: readonly string[] | undefined, isPatch:
   const possible = usagesOfCertificate(certificateOf(issuer));
   const isRevoked = issuer.revokedAtMs > 0;
   if (names && isRevoked && wanted.includes("issuing-certificates"))
-    throwInvalidRequest(
+    throwInvalid(
       "usage must not include issuing-certificates: the issuer is revoked. Generate a new issuer with " +
         "a new key",
     );
   const missing = names && wanted.find((usage) => !possible.includes(usage));
   if (missing)
-    throwInvalidRequest(
-      `usage must not include ${missing}: the issuer's certificate does not have that key usage`,
-    );
+    throwInvalid(`usage must not include ${missing}: the issuer's certificate does not have that key usage`);
   return wanted.filter(
     (usage) => possible.includes(usage) && !(isRevoked && usage === "issuing-certificates"),
   );
@@ -217,7 +215,7 @@ function usageOf(names: readonly string[]): readonly Usage[] {
   const known = names.map(
     (name) =>
       USAGES.find((usage) => usage === name) ??
-      throwInvalidRequest(`usage must include one or more of ${USAGES.join(", ")}`),
+      throwInvalid(`usage must include one or more of ${USAGES.join(", ")}`),
   );
   return USAGES.filter((usage) => usage === "read-only" || known.includes(usage));
 }
@@ -226,7 +224,7 @@ function usageOf(names: readonly string[]): readonly Usage[] {
 function requireAlgorithm(issuer: Issuer, value: string): string {
   const known = revocationAlgorithms(certificateOf(issuer));
   if (value === "" || known.includes(value)) return value;
-  return throwInvalidRequest(`revocation_signature_algorithm must be one of ${known.join(", ")}`);
+  return throwInvalid(`revocation_signature_algorithm must be one of ${known.join(", ")}`);
 }
 
 async function removeIssuer(

@@ -1,5 +1,5 @@
 // An issuer's signers for certificates and for CRLs, whose algorithm is configurable.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
 import { keyIdOfCa, type SignatureBits, type SignatureChoice, shapeOf } from "#lib/crypto/x509/signer.ts";
@@ -18,8 +18,7 @@ export function authorityOf(
   choice: SignatureChoice = {},
 ): Authority {
   const stored =
-    keyById(cachedStorage, issuer.keyId) ??
-    throwInvalidRequest("the issuer has no private key in this mount");
+    keyById(cachedStorage, issuer.keyId) ?? throwInvalid("the issuer has no private key in this mount");
   const certificate = certificateOf(issuer);
   return {
     name: sequence(certificate.subject),

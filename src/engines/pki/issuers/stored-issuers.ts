@@ -1,7 +1,7 @@
 // The mount's issuers: certificates of CAs, most of them with a key that signs.
 import { sameBytes } from "#lib/base/bytes.ts";
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { type Certificate, extensionValue, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { derValue } from "#lib/crypto/x509/der.ts";
@@ -55,7 +55,7 @@ export function certificateOf(issuer: Issuer): Certificate {
   if (known) return known;
   const certificate =
     readCertificate(issuer.certificate) ??
-    throwInvalidRequest("a stored issuer is corrupt: delete and import it again");
+    throwInvalid("a stored issuer is corrupt: delete and import it again");
   parsed.set(issuer, certificate);
   return certificate;
 }
@@ -99,18 +99,16 @@ export function requireIssuer(
   const issuer = findIssuer(cachedStorage, reference);
   if (!issuer) {
     if (reference === NEXT_REFERENCE)
-      return throwInvalidRequest("no issuer is named next: create one with root/rotate");
-    if (reference !== DEFAULT_REFERENCE)
-      return throwInvalidRequest("no issuer of this mount has this ID or name");
-    return throwInvalidRequest(
+      return throwInvalid("no issuer is named next: create one with root/rotate");
+    if (reference !== DEFAULT_REFERENCE) return throwInvalid("no issuer of this mount has this ID or name");
+    return throwInvalid(
       "no default issuer currently configured: generate or import one, or set config/issuers",
     );
   }
   if (usage === "read-only") return issuer;
   if (!issuer.usage.includes(usage))
-    throwInvalidRequest(`the issuer may not be used for this: its usage lacks ${usage}`);
-  if (issuer.keyId === "")
-    throwInvalidRequest("the issuer has no private key in this mount, so it cannot sign");
+    throwInvalid(`the issuer may not be used for this: its usage lacks ${usage}`);
+  if (issuer.keyId === "") throwInvalid("the issuer has no private key in this mount, so it cannot sign");
   return issuer;
 }
 

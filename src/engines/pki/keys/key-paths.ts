@@ -1,6 +1,6 @@
 // <mount>/keys, key/:key_ref, config/keys.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { keyIdOf, shapeOf } from "#lib/crypto/x509/signer.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { managedKeyFields, managedKeyIn } from "#sdk/framework/managed-key-fields.ts";
@@ -122,7 +122,7 @@ async function generate(
 ): Promise<Response> {
   const { exported, key_name: name = "", key_type: type = "", key_bits: bits = 0 } = fields;
   if (exported !== "internal" && exported !== "exported" && exported !== "kms")
-    throwInvalidRequest("the last part of the path must be internal, exported or kms");
+    throwInvalid("the last part of the path must be internal, exported or kms");
   const key =
     exported === "kms"
       ? await mount.managedPair(managedKeyIn(fields))
@@ -143,7 +143,7 @@ async function importOne(
   const blocks = bundleBlocks("pem_bundle", fields.pem_bundle);
   const [block] = blocks;
   if (!block || blocks.length > 1 || !block.label.includes("KEY"))
-    throwInvalidRequest("pem_bundle must contain one private key in PEM");
+    throwInvalid("pem_bundle must contain one private key in PEM");
   await loadKeys(cachedStorage);
   const { id, name: kept } = importKey(cachedStorage, block, name);
   if (name !== "" && name !== kept) warn("The mount already has this key: its name is unchanged");
@@ -172,7 +172,7 @@ function remove(
   const stored = findKey(cachedStorage, fields.key_ref ?? "");
   if (!stored) return undefined;
   const users = allIssuers(cachedStorage).filter(({ keyId }) => keyId === stored.id);
-  if (users.length > 0) throwInvalidRequest(`${users.length} issuers use this key: delete them first`);
+  if (users.length > 0) throwInvalid(`${users.length} issuers use this key: delete them first`);
   return deleteKey(cachedStorage, stored.id)
     ? { warnings: ["This was the default key: see config/keys"] }
     : undefined;

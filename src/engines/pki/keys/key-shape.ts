@@ -1,5 +1,5 @@
 // Types and sizes of keys: as requests name them, and as roles allow them.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { hasWeakNumbers } from "#lib/crypto/x509/new-key.ts";
 import {
@@ -17,11 +17,11 @@ type KeyType = keyof typeof SIZES;
 /** @param type "" for rsa. @param bits 0 for the usual size. */
 export function newKeyShape(type: string, bits: number): KeyShape {
   const known = type === "" ? "rsa" : type;
-  if (!isKeyType(known)) return throwInvalidRequest("key_type must be rsa, ec or ed25519");
+  if (!isKeyType(known)) return throwInvalid("key_type must be rsa, ec or ed25519");
   // Ed25519 has only one size.
   if (bits === 0 || known === "ed25519") return { type: known, bits: SIZES[known][0] };
   if ((SIZES[known] as readonly number[]).includes(bits)) return { type: known, bits };
-  return throwInvalidRequest(
+  return throwInvalid(
     `key_bits must be one of ${SIZES[known].toSorted((a, b) => a - b).join(", ")} for key_type ${known}`,
   );
 }
@@ -35,7 +35,7 @@ export function signatureBits(bits = 0): SignatureBits | undefined {
   if (bits === 0) return undefined;
   return (
     SIGNATURE_BITS.find((known) => known === bits) ??
-    throwInvalidRequest("signature_bits must be 0, 256, 384 or 512")
+    throwInvalid("signature_bits must be 0, 256, 384 or 512")
   );
 }
 
@@ -55,16 +55,16 @@ const LEAST_BITS = { rsa: 2048, ec: 224, ed25519: 256 } as const;
 /** @throws VaultError invalid_request, naming the rule */
 export function requireAllowedKey(role: Pick<Role, "key_type" | "key_bits">, key: AsymmetricKey): void {
   const shape =
-    shapeOf(key) ?? throwInvalidRequest("csr: its key must be of type rsa, ec (P-224 to P-521) or ed25519");
+    shapeOf(key) ?? throwInvalid("csr: its key must be of type rsa, ec (P-224 to P-521) or ed25519");
   const { type, bits } = shape;
   if (role.key_type !== "any" && role.key_type !== type)
-    throwInvalidRequest(`csr: its key is of type ${type}, but the role has key_type = ${role.key_type}`);
+    throwInvalid(`csr: its key is of type ${type}, but the role has key_type = ${role.key_type}`);
   const least = role.key_type === "any" ? LEAST_BITS[type] : Math.max(role.key_bits, LEAST_BITS[type]);
   if (bits < least) {
     const rule = least === role.key_bits ? "the role has key_bits" : `the minimum for ${type} is`;
-    throwInvalidRequest(`csr: its key has ${bits} bits, but ${rule} = ${least}`);
+    throwInvalid(`csr: its key has ${bits} bits, but ${rule} = ${least}`);
   }
-  if (hasWeakNumbers(key)) throwInvalidRequest("csr: its RSA key is unsafe: invalid exponent or modulus");
+  if (hasWeakNumbers(key)) throwInvalid("csr: its RSA key is unsafe: invalid exponent or modulus");
 }
 
 interface KeyValues {
@@ -76,7 +76,7 @@ interface KeyValues {
 export function keyForRole(role: Role, fields: KeyValues, warn: (warning: string) => void): KeyShape {
   if (role.key_type === "any") {
     if (!fields.key_type)
-      throwInvalidRequest("key_type is missing: the role has key_type = any, so the request must choose");
+      throwInvalid("key_type is missing: the role has key_type = any, so the request must choose");
     return newKeyShape(fields.key_type ?? "", fields.key_bits ?? 0);
   }
   if (fields.key_type || fields.key_bits)

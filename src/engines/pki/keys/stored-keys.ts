@@ -1,6 +1,6 @@
 // Private keys of the mount: those of its issuers, and of intermediates that wait for their certificate.
 import { decodeBase64, encodeBase64, utf8 } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { digestOf } from "#lib/crypto/hash-function.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
@@ -29,7 +29,7 @@ export function openKey(stored: StoredKey): AsymmetricKey {
   const { secret, managed } = stored;
   const der =
     decodeBase64(managed?.publicKey ?? secret) ??
-    throwInvalidRequest("a stored key is corrupt: delete and import it again");
+    throwInvalid("a stored key is corrupt: delete and import it again");
   const key = managed ? AsymmetricKey.ofManaged(der, managed.id) : AsymmetricKey.ofSecret(der);
   opened.set(stored, key);
   return key;
@@ -47,7 +47,7 @@ export function findKey(cachedStorage: ReadStorageView, reference: string): Stor
 }
 
 export function requireKey(cachedStorage: ReadStorageView, reference: string): StoredKey {
-  return findKey(cachedStorage, reference) ?? throwInvalidRequest("key_ref names no key of this mount");
+  return findKey(cachedStorage, reference) ?? throwInvalid("key_ref names no key of this mount");
 }
 
 /** Finds a key that the mount has already. @param key the private or the public one */
@@ -97,7 +97,7 @@ export function addKey(
   name: string,
   id = randomUuid(),
 ): KeyEntry {
-  if (!shapeOf(key)) throwInvalidRequest("keys must be of type rsa, ec (P-224 to P-521) or ed25519");
+  if (!shapeOf(key)) throwInvalid("keys must be of type rsa, ec (P-224 to P-521) or ed25519");
   const catalogue = catalogueOf(cachedStorage);
   const known = entryOfKey(cachedStorage, key);
   if (known) {

@@ -1,6 +1,6 @@
 // Checks whether a role allows the name of a host or an email address, and says which rule forbids it.
 import { MatchBudget } from "#lib/base/match-budget.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { DomainSet } from "#sdk/framework/domain-set.ts";
 import { filledTemplate } from "#sdk/framework/identity-template.ts";
 import type { Caller } from "#sdk/logical/request.ts";
@@ -29,7 +29,7 @@ const LOCAL = ["localhost", "localdomain"];
 const UNPRINTABLE = /[\x00-\x20\x7f-\uffff]/;
 
 export function rejectByRule({ roleName }: NameRules, what: string, rule: string): never {
-  return throwInvalidRequest(
+  return throwInvalid(
     `${what} not allowed by ${roleName === "" ? "this role" : `role ${roleName}`}: ${rule}`,
   );
 }

@@ -1,5 +1,5 @@
 // The names that a certificate gets from parameters or a CSR, checked against the role.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { NO_NAMES, type SubjectNames } from "#lib/crypto/x509/general-names.ts";
 import { addressBytes } from "#lib/crypto/x509/ip-address.ts";
 import { valuesOf } from "#lib/crypto/x509/name.ts";
@@ -88,16 +88,14 @@ const MAX_NAMES_MIB = 1;
 export function requireFewNames(lists: readonly (readonly unknown[] | undefined)[]): void {
   const count = lists.reduce((sum, list) => sum + (list?.length ?? 0), 0);
   if (count > MAX_NAMES)
-    throwInvalidRequest(
+    throwInvalid(
       `${count} subject alternative names and user IDs exceed the limit of ${MAX_NAMES} per certificate`,
     );
   const length = lists
     .flat()
     .reduce<number>((sum, name) => sum + (typeof name === "string" ? name.length : 0), 0);
   if (length > MAX_NAMES_MIB << 20)
-    throwInvalidRequest(
-      `the subject alternative names and user IDs exceed the limit of ${MAX_NAMES_MIB} MiB`,
-    );
+    throwInvalid(`the subject alternative names and user IDs exceed the limit of ${MAX_NAMES_MIB} MiB`);
 }
 
 function unique(texts: readonly string[]): string[] {
@@ -109,15 +107,14 @@ function commonNameFor({ role, fields, csr }: NameRequest): string {
     csr && role.use_csr_common_name ? valuesOf(csr.subjectAttributes, "common_name").at(-1) : "";
   const name = requested || fields.common_name || "";
   if (name === "" && role.require_cn)
-    throwInvalidRequest("the common_name field is required, unless the role has require_cn = false");
+    throwInvalid("the common_name field is required, unless the role has require_cn = false");
   return name;
 }
 
 function namesOfFields(fields: NameValues): SubjectNames {
   const addresses = (fields.ip_sans ?? []).map(
     (address) =>
-      addressBytes(address) ??
-      throwInvalidRequest("ip_sans must contain addresses like 192.0.2.1 or 2001:db8::1"),
+      addressBytes(address) ?? throwInvalid("ip_sans must contain addresses like 192.0.2.1 or 2001:db8::1"),
   );
   return {
     ...namesOf("alt_names", fields.alt_names ?? [], true),
@@ -133,9 +130,7 @@ function namesOf(field: string, names: readonly string[], isStrict: boolean): Su
   const hosts = names.filter((name) => name !== "" && !name.includes("@"));
   const dns = hosts.flatMap((name) => {
     const host = asciiHostName(name);
-    return (
-      host ?? (isStrict ? throwInvalidRequest(`${field} must contain host names and email addresses`) : [])
-    );
+    return host ?? (isStrict ? throwInvalid(`${field} must contain host names and email addresses`) : []);
   });
   return { ...NO_NAMES, dns, emails };
 }

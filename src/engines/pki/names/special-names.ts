@@ -1,6 +1,6 @@
 // Rules of a role for names that are neither hosts nor email addresses.
 import { MatchBudget } from "#lib/base/match-budget.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { OtherName } from "#lib/crypto/x509/general-names.ts";
 import { addressText } from "#lib/crypto/x509/ip-address.ts";
 import { addressesIn, holdsAddress } from "#sdk/framework/bound-cidrs.ts";
@@ -22,7 +22,7 @@ export function requireUris(request: NameRules, uris: readonly string[]): void {
   const budget = new MatchBudget("the role's allowed_uri_sans");
   for (const [at, uri] of uris.entries()) {
     if (!isPlainUri(uri))
-      throwInvalidRequest("uri_sans must contain URIs like spiffe://example.org/web, without relative parts");
+      throwInvalid("uri_sans must contain URIs like spiffe://example.org/web, without relative parts");
     if (allowed.some((pattern) => budget.matchesGlob(pattern, uri))) continue;
     rejectByRule(
       request,
@@ -73,9 +73,7 @@ export function parseOtherNames(field: string, texts: readonly string[]): OtherN
   return texts.map((text) => {
     const [, oid, value] = OTHER_NAME.exec(text) ?? [];
     if (oid === undefined || value === undefined)
-      return throwInvalidRequest(
-        `${field} must contain names like 1.3.6.1.4.1.311.20.2.3;UTF8:ann@example.org`,
-      );
+      return throwInvalid(`${field} must contain names like 1.3.6.1.4.1.311.20.2.3;UTF8:ann@example.org`);
     return { oid, value };
   });
 }

@@ -1,6 +1,6 @@
 // config/crl: the validity of CRLs and OCSP responses, and when CRLs are rebuilt.
 import { parseDurationSeconds } from "#lib/base/duration.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
@@ -89,7 +89,7 @@ function changed(before: CrlConfig, given: FieldValues<typeof fields>): CrlConfi
     ...settings
   } = given;
   if (isCrossCluster || isUnified || isUnifiedEverywhere)
-    throwInvalidRequest("unified revocation is not supported: it requires performance replication");
+    throwInvalid("unified revocation is not supported: it requires performance replication");
   const config: CrlConfig = { ...before, ...settings };
   requireValid(effective(config));
   return config;
@@ -100,22 +100,18 @@ function requireValid(config: CrlConfig): void {
   const graceMs = durationMs("auto_rebuild_grace_period", config.auto_rebuild_grace_period);
   const deltaMs = durationMs("delta_rebuild_interval", config.delta_rebuild_interval);
   durationMs("ocsp_expiry", config.ocsp_expiry);
-  if (expiryMs === 0) throwInvalidRequest("expiry must be longer than 0");
+  if (expiryMs === 0) throwInvalid("expiry must be longer than 0");
   if (config.enable_delta && !config.auto_rebuild)
-    throwInvalidRequest(
-      "enable_delta requires auto_rebuild: without it, the complete CRL is always up to date",
-    );
+    throwInvalid("enable_delta requires auto_rebuild: without it, the complete CRL is always up to date");
   if (config.auto_rebuild && graceMs >= expiryMs)
-    throwInvalidRequest("auto_rebuild_grace_period must be shorter than expiry");
+    throwInvalid("auto_rebuild_grace_period must be shorter than expiry");
   if (config.enable_delta && (deltaMs === 0 || deltaMs >= expiryMs))
-    throwInvalidRequest("delta_rebuild_interval must be longer than 0 and shorter than expiry");
+    throwInvalid("delta_rebuild_interval must be longer than 0 and shorter than expiry");
 }
 
 export function durationMs(field: string, value: string): number {
   const parsed = parseDurationSeconds(value);
-  return typeof parsed === "number"
-    ? parsed * 1000
-    : throwInvalidRequest(`${field} must be a duration like 72h`);
+  return typeof parsed === "number" ? parsed * 1000 : throwInvalid(`${field} must be a duration like 72h`);
 }
 
 export type ListKind = "complete" | "delta";

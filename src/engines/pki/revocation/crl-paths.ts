@@ -1,6 +1,6 @@
 // Serves CRLs as DER, PEM or JSON, without a token.
 import { pemOf } from "#lib/base/pem.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -122,7 +122,7 @@ function issuerOfLists(cachedStorage: ReadStorageView, reference: string): Issue
     return requireIssuer(cachedStorage, reference, "crl-signing");
   } catch (error) {
     if (!(error instanceof VaultError)) throw error;
-    return throwInvalidRequest(`unable to find a CRL: ${error.message}`);
+    return throwInvalid(`unable to find a CRL: ${error.message}`);
   }
 }
 

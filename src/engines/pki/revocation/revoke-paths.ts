@@ -1,7 +1,7 @@
 // revoke, revoke-with-key, issuer/:issuer_ref/revoke, certs/revoked.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
@@ -84,22 +84,19 @@ type RevokeCall = WriteCall<typeof revokeFields>;
 /** @throws VaultError invalid_request when the mount has not issued it */
 function certificateFor({ storage, fields }: RevokeCall): Certificate {
   const { serial_number: serial = "", certificate: pem = "" } = fields;
-  if ((serial === "") === (pem === "")) throwInvalidRequest("set either serial_number or certificate");
-  if (pem !== "")
-    return readCertificate(pem) ?? throwInvalidRequest("certificate must be one certificate in PEM");
-  const plain =
-    plainSerial(serial) ?? throwInvalidRequest("serial_number must be hexadecimal, like 17:a4:0c");
+  if ((serial === "") === (pem === "")) throwInvalid("set either serial_number or certificate");
+  if (pem !== "") return readCertificate(pem) ?? throwInvalid("certificate must be one certificate in PEM");
+  const plain = plainSerial(serial) ?? throwInvalid("serial_number must be hexadecimal, like 17:a4:0c");
   const stored =
-    findCertificate(storage, plain) ?? throwInvalidRequest("certificate with this serial number not found");
-  return readCertificate(stored.der) ?? throwInvalidRequest("the stored certificate is corrupt");
+    findCertificate(storage, plain) ?? throwInvalid("certificate with this serial number not found");
+  return readCertificate(stored.der) ?? throwInvalid("the stored certificate is corrupt");
 }
 
 function requireItsKey({ native }: Certificate, pem: string): void {
   const key =
-    readPrivateKey(pem) ??
-    throwInvalidRequest("private_key must be a private key in PEM, without a passphrase");
+    readPrivateKey(pem) ?? throwInvalid("private_key must be a private key in PEM, without a passphrase");
   if (!key.matches(AsymmetricKey.ofCertificate(native)))
-    throwInvalidRequest("private_key does not belong to the certificate");
+    throwInvalid("private_key does not belong to the certificate");
 }
 
 async function revoke(
@@ -110,7 +107,7 @@ async function revoke(
   const isIssuer = (await parsedIssuers(call.cachedStorage)).some(
     (one) => certificateOf(one).serialNumber === certificate.serialNumber,
   );
-  if (isIssuer) throwInvalidRequest("this is an issuer's certificate: revoke it with issuer/<ref>/revoke");
+  if (isIssuer) throwInvalid("this is an issuer's certificate: revoke it with issuer/<ref>/revoke");
   const revoked = revokeCertificate(mount, call, { certificate, reason: 0 });
   if (revoked !== undefined) return { data: revocationResponse(revoked) };
   return {
@@ -144,8 +141,8 @@ export function revokeCertificate(
   const issuer =
     (stored && issuerById(cachedStorage, stored.issuerId)) ?? issuerOf(cachedStorage, certificate);
   if (stored && !Buffer.from(stored.der).equals(der))
-    throwInvalidRequest("another certificate has this serial number");
-  if (!issuer && !stored) throwInvalidRequest("certificate was not issued by an issuer of this mount");
+    throwInvalid("another certificate has this serial number");
+  if (!issuer && !stored) throwInvalid("certificate was not issued by an issuer of this mount");
   const issuerId = issuer?.id ?? "";
   const revokedAtMs = mount.wallMs();
   if (notAfterMs < revokedAtMs && !crlConfigOf(cachedStorage).allow_expired_cert_revocation) return undefined;

@@ -3,7 +3,7 @@ import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { pemOf } from "#lib/base/pem.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { extension } from "#lib/crypto/x509/extensions.ts";
 import { readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
@@ -79,11 +79,11 @@ async function sign(
     next_update: next = "72h",
     format = "pem",
   } = fields;
-  if (number < 0) throwInvalidRequest("crl_number must not be negative");
-  if (base < -1) throwInvalidRequest("delta_crl_base_number must be -1 or greater");
-  if (format !== "pem" && format !== "der") throwInvalidRequest("format must be pem or der");
+  if (number < 0) throwInvalid("crl_number must not be negative");
+  if (base < -1) throwInvalid("delta_crl_base_number must be -1 or greater");
+  if (format !== "pem" && format !== "der") throwInvalid("format must be pem or der");
   const lifeMs = durationMs("next_update", next);
-  if (lifeMs === 0) throwInvalidRequest("next_update must be longer than 0");
+  if (lifeMs === 0) throwInvalid("next_update must be longer than 0");
   const issuer = requireIssuer(cachedStorage, fields.issuer_ref ?? "", "crl-signing");
   const { name, keyId, signer } = revocationAuthorityOf(mount, cachedStorage, issuer);
   const thisUpdateMs = mount.wallMs();
@@ -106,7 +106,7 @@ function signList(mount: PkiMount, call: ReadCall<typeof signFields>): Promise<R
   const { revoked_certs: revoked = [], extensions = [] } = call.fields;
   const entries = revoked.map((entry, at) => entryOf(entry, `revoked_certs: entry ${at + 1}`));
   if (new Set(entries.map(({ serial }) => serial)).size < entries.length)
-    throwInvalidRequest("revoked_certs has a serial number twice");
+    throwInvalid("revoked_certs has a serial number twice");
   return sign(mount, call, {
     entries: Buffer.concat(entries.map(({ der }) => der)),
     extensions: extensionsOf(extensions, "extensions"),
@@ -116,11 +116,11 @@ function signList(mount: PkiMount, call: ReadCall<typeof signFields>): Promise<R
 function entryOf(entry: JsonObject, place: string): { serial: string; der: Uint8Array } {
   const serial =
     plainSerial(String(entry.serial_number ?? "")) ??
-    throwInvalidRequest(`${place} needs a serial_number in hexadecimal`);
+    throwInvalid(`${place} needs a serial_number in hexadecimal`);
   const time = entry.revocation_time;
   const revokedAtMs = typeof time === "number" ? time * 1000 : parseRfc3339(String(time ?? ""));
   if (revokedAtMs === undefined || !isYear(revokedAtMs))
-    throwInvalidRequest(`${place} needs a revocation_time like 2030-12-31T23:59:59Z, or in seconds`);
+    throwInvalid(`${place} needs a revocation_time like 2030-12-31T23:59:59Z, or in seconds`);
   const given = Array.isArray(entry.extensions) ? (entry.extensions as readonly JsonObject[]) : [];
   const extensions = extensionsOf(given, place);
   return {
@@ -139,24 +139,24 @@ function extensionsOf(values: readonly JsonObject[], place: string): Uint8Array[
     const { id, critical, value } = given ?? {};
     const bytes = typeof value === "string" ? decodeBase64(value) : undefined;
     if (!bytes || !/^[0-2](?:\.\d{1,39}){1,64}$/.test(String(id)))
-      return throwInvalidRequest(`${place}: an extension needs an id like 2.5.29.21, and a value in base64`);
+      return throwInvalid(`${place}: an extension needs an id like 2.5.29.21, and a value in base64`);
     return extension(String(id), bytes, critical === true);
   });
 }
 
 function resignLists(mount: PkiMount, call: ReadCall<typeof resignFields>): Promise<Response> {
   const { crls = [] } = call.fields;
-  if (crls.length === 0) throwInvalidRequest("crls must contain CRLs in PEM");
+  if (crls.length === 0) throwInvalid("crls must contain CRLs in PEM");
   const issuer = requireIssuer(call.cachedStorage, call.fields.issuer_ref ?? "", "crl-signing");
   const key = AsymmetricKey.ofCertificate(certificateOf(issuer).native);
   const entries = new Map<string, Uint8Array>();
   const lists = crls.flatMap((pem, at) => {
     const read = readRevocationLists(pem);
-    return read.length > 0 ? read : throwInvalidRequest(`crls: list ${at + 1} cannot be read`);
+    return read.length > 0 ? read : throwInvalid(`crls: list ${at + 1} cannot be read`);
   });
   for (const [at, list] of lists.entries()) {
     if (!isSignedBy(list.signature, key))
-      throwInvalidRequest(`crls: list ${at + 1} was not signed by this issuer's key`);
+      throwInvalid(`crls: list ${at + 1} was not signed by this issuer's key`);
     for (const { serialNumber, der } of list.entries()) {
       if (!entries.has(serialNumber)) entries.set(serialNumber, der);
     }

@@ -1,5 +1,5 @@
 // Translates key usages and purposes from the names in requests to those in certificates.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { KEY_USAGES, type KeyUsage } from "#lib/crypto/x509/extensions.ts";
 import type { Role } from "./role.ts";
 
@@ -55,7 +55,7 @@ export function keyUsagesOf(names: readonly string[]): KeyUsage[] {
 /** Omits unknown names too. @throws VaultError invalid_request for an invalid OID */
 export function extendedUsagesOf(names: readonly string[], oids: readonly string[]): string[] {
   if (!oids.every((oid) => OID.test(oid)))
-    throwInvalidRequest("ext_key_usage_oids must contain OIDs like 1.3.6.1.5.5.7.3.1");
+    throwInvalid("ext_key_usage_oids must contain OIDs like 1.3.6.1.5.5.7.3.1");
   return [...names.flatMap((name) => purposeNamed(name) ?? []), ...oids];
 }
 

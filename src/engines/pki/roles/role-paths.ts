@@ -1,7 +1,7 @@
 // <mount>/roles and <mount>/roles/:name.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
@@ -107,11 +107,11 @@ function checkedRole(before: Role, fields: FieldValues<typeof roleFields>): Role
     allowed_ip_sans_cidr: parseCidrs("allowed_ip_sans_cidr", changed.allowed_ip_sans_cidr),
   });
   if (role.max_ttl > 0 && role.ttl > role.max_ttl)
-    throwInvalidRequest('"ttl" value must be less than "max_ttl" value');
+    throwInvalid('"ttl" value must be less than "max_ttl" value');
   usagesOfRole(role);
   policiesOf(role.policy_identifiers);
   if (!SERIAL_NUMBER_SOURCES.includes(role.serial_number_source))
-    throwInvalidRequest("serial_number_source must be json-csr or json");
+    throwInvalid("serial_number_source must be json-csr or json");
   if (role.allowed_other_sans.join() !== "*") parseOtherNames("allowed_other_sans", role.allowed_other_sans);
   requireTimes(role);
   return role;
@@ -128,18 +128,16 @@ function validationsOf(names: readonly string[]): readonly string[] {
   if (names.length === 0) return CN_VALIDATIONS;
   const plain = [...new Set(names.map((name) => name.toLowerCase()))];
   if (plain.join() === "disabled" || plain.every((name) => CN_VALIDATIONS.includes(name))) return plain;
-  return throwInvalidRequest("cn_validations must contain email, hostname or both, or only disabled");
+  return throwInvalid("cn_validations must contain email, hostname or both, or only disabled");
 }
 
 function requireTimes({ not_before, not_after, not_before_bound, not_after_bound }: Role): void {
   for (const [name, value] of Object.entries({ not_before, not_after })) {
     if (value !== "" && parseRfc3339(value) === undefined)
-      throwInvalidRequest(`${name} must be a time like 2030-12-31T23:59:59Z`);
+      throwInvalid(`${name} must be a time like 2030-12-31T23:59:59Z`);
   }
   if (!NOT_BEFORE_BOUNDS.includes(not_before_bound))
-    throwInvalidRequest("not_before_bound must be permit, duration or forbid");
+    throwInvalid("not_before_bound must be permit, duration or forbid");
   if (!NOT_AFTER_BOUNDS.includes(not_after_bound) && parseRfc3339(not_after_bound) === undefined)
-    throwInvalidRequest(
-      "not_after_bound must be permit, ttl-limited, forbid, or a time like 2030-12-31T23:59:59Z",
-    );
+    throwInvalid("not_after_bound must be permit, ttl-limited, forbid, or a time like 2030-12-31T23:59:59Z");
 }

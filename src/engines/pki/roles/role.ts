@@ -1,6 +1,6 @@
 // A role limits which certificates may be issued. It is stored as the API shows it.
 import type { JsonValue } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Policy } from "#lib/crypto/x509/extensions.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
@@ -114,8 +114,7 @@ export const storedRoles = new StoredFolder(
 
 export function requireRole(cachedStorage: ReadStorageView, name: string): Role {
   return (
-    storedRoles.find(cachedStorage, name) ??
-    throwInvalidRequest("unknown role: write it to roles/<name> first")
+    storedRoles.find(cachedStorage, name) ?? throwInvalid("unknown role: write it to roles/<name> first")
   );
 }
 
@@ -165,7 +164,7 @@ export function policiesOf(identifiers: readonly string[]): Policy[] {
       OID.test(String(oid)) && [notice, cps].every((one) => one === undefined || typeof one === "string");
     return isRight
       ? { oid, notice, cps }
-      : throwInvalidRequest(
+      : throwInvalid(
           'policy_identifiers must contain OIDs or objects like {"oid": "1.3.6.1.4.1.7.8", "cps": "https://…"}',
         );
   });

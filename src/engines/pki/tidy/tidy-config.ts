@@ -1,6 +1,6 @@
 // Options of tidy and auto-tidy.
 import { describeDurationFault, formatDuration, parseDurationMs } from "#lib/base/duration.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -72,8 +72,8 @@ export function changedOptions<Options extends TidyOptions>(
   { tidy_revocation_list: isOldName = false, ...given }: FieldValues<typeof tidyFields>,
 ): Options {
   const options: Options = { ...before, ...given };
-  if (options.safety_buffer < 1) throwInvalidRequest("safety_buffer must be greater than zero");
-  if (options.issuer_safety_buffer < 1) throwInvalidRequest("issuer_safety_buffer must be greater than zero");
+  if (options.safety_buffer < 1) throwInvalid("safety_buffer must be greater than zero");
+  if (options.issuer_safety_buffer < 1) throwInvalid("issuer_safety_buffer must be greater than zero");
   return {
     ...options,
     pause_duration: asDuration(options.pause_duration),
@@ -86,8 +86,7 @@ export function changedOptions<Options extends TidyOptions>(
 /** As Vault shows it: "1m0s" for 60. */
 function asDuration(given: string): string {
   const milliseconds = parseDurationMs(given);
-  if (typeof milliseconds !== "number")
-    throwInvalidRequest(`pause_duration ${describeDurationFault(milliseconds)}`);
+  if (typeof milliseconds !== "number") throwInvalid(`pause_duration ${describeDurationFault(milliseconds)}`);
   return formatDuration(milliseconds);
 }
 
@@ -104,7 +103,7 @@ export function writeAutoTidy(
 ): AutoTidy {
   const config = changedOptions(autoTidyOf(cachedStorage), fields);
   if (config.enabled && !removesSomething(config))
-    throwInvalidRequest("auto-tidy requires at least one of the tidy_… settings");
+    throwInvalid("auto-tidy requires at least one of the tidy_… settings");
   cachedStorage.write(autoRecord, KEY, config);
   return config;
 }

@@ -1,6 +1,6 @@
 // Which users or hosts a certificate is for, as far as the role allows.
 import { MatchBudget } from "#lib/base/match-budget.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { DomainSet } from "#sdk/framework/domain-set.ts";
 import { filledTemplate } from "#sdk/framework/identity-template.ts";
 import { itemsIn } from "#sdk/logical/fields/collections.ts";
@@ -13,9 +13,7 @@ const CONTROL_CHARACTER = /[\x00-\x1f\x7f]/;
 
 /** @throws VaultError invalid_request, naming the parameter */
 export function requireOneLine(field: string, value: string): string {
-  return CONTROL_CHARACTER.test(value)
-    ? throwInvalidRequest(`${field} must not contain control characters`)
-    : value;
+  return CONTROL_CHARACTER.test(value) ? throwInvalid(`${field} must not contain control characters`) : value;
 }
 
 /** A certificate with more is unreadable for OpenSSH (SSHKEY_CERT_MAX_PRINCIPALS). */
@@ -43,9 +41,7 @@ export function principalsFor(role: CaRole, wanted: NamesRequest): string[] {
     return [];
   }
   if (names.length > MAX_PRINCIPALS)
-    throwInvalidRequest(
-      `valid_principals: OpenSSH reads at most ${MAX_PRINCIPALS} principals from a certificate`,
-    );
+    throwInvalid(`valid_principals: OpenSSH reads at most ${MAX_PRINCIPALS} principals from a certificate`);
   const rule = type === "user" ? "allowed_users" : "allowed_domains";
   const isAllowed = ruleOf(role, type, isForDefault(role, type) ? defaults : namesIn(role, rule, caller));
   for (const [at, name] of names.entries()) {
@@ -55,7 +51,7 @@ export function principalsFor(role: CaRole, wanted: NamesRequest): string[] {
     const shown = /^[\w.@-]{1,64}$/.test(name) ? ` (${name})` : "";
     const what =
       requested.length > 0 ? `name ${at + 1} of valid_principals${shown}` : "the role's own default_user";
-    throwInvalidRequest(
+    throwInvalid(
       `${what} is not allowed by the role: ${rule} = [${itemsIn(role[rule]).join(", ")}]${hostRules(role, type)}`,
     );
   }
@@ -63,13 +59,12 @@ export function principalsFor(role: CaRole, wanted: NamesRequest): string[] {
 }
 
 function rejectNoNames({ default_user: user }: CaRole, type: CertificateType): never {
-  if (type === "host")
-    throwInvalidRequest("missing valid_principals: name the hosts that the certificate is for");
+  if (type === "host") throwInvalid("missing valid_principals: name the hosts that the certificate is for");
   const way =
     user === ""
       ? "or give the role a default_user"
       : "since your identity has no value for the role's default_user";
-  throwInvalidRequest(`missing valid_principals: name the users, ${way}`);
+  throwInvalid(`missing valid_principals: name the users, ${way}`);
 }
 
 /** A role with only a default user allows that user, or none if its template yields no name. */

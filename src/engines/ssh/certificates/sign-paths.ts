@@ -1,7 +1,7 @@
 // <mount>/sign/:role signs the client's key; <mount>/issue/:role also generates it.
 import { encodeBase64, encodeHex } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { filledTemplate } from "#sdk/framework/identity-template.ts";
@@ -121,11 +121,9 @@ async function signKey(mount: SshMount, call: Call, { role, key }: SignRequest):
 }
 
 function typeFor(role: CaRole, { cert_type: type = "user" }: Values): CertificateType {
-  if (type !== "user" && type !== "host") throwInvalidRequest("cert_type must be either 'user' or 'host'");
+  if (type !== "user" && type !== "host") throwInvalid("cert_type must be either 'user' or 'host'");
   if (role[`allow_${type}_certificates`]) return type;
-  return throwInvalidRequest(
-    `cert_type '${type}' is not allowed by role: allow_${type}_certificates = false`,
-  );
+  return throwInvalid(`cert_type '${type}' is not allowed by role: allow_${type}_certificates = false`);
 }
 
 function ttlFor({ limits }: SshMount, role: CaRole, { ttl: requested = 0 }: Values): number {
@@ -133,7 +131,7 @@ function ttlFor({ limits }: SshMount, role: CaRole, { ttl: requested = 0 }: Valu
   const most = role.max_ttl > 0 ? Math.min(role.max_ttl, ownMaxTtlSeconds) : maxTtlSeconds;
   if (requested > most) {
     const rule = most === role.max_ttl ? "the role's max_ttl" : "the mount's max_lease_ttl";
-    throwInvalidRequest(`ttl is larger than maximum allowed ${most}, ${rule}`);
+    throwInvalid(`ttl is larger than maximum allowed ${most}, ${rule}`);
   }
   return requested || Math.min(role.ttl || limits.defaultTtlSeconds, most);
 }
@@ -142,7 +140,7 @@ function keyIdFor(role: CaRole, { fields, caller }: Call, key: SshPublicKey): st
   const { key_id: requested = "" } = fields;
   if (requested !== "") {
     if (!role.allow_user_key_ids)
-      throwInvalidRequest("setting key_id is not allowed by role: allow_user_key_ids = false");
+      throwInvalid("setting key_id is not allowed by role: allow_user_key_ids = false");
     return requireOneLine("key_id", requested);
   }
   const values: Readonly<Record<string, string>> = {
@@ -195,15 +193,13 @@ type Rule = "allowed_critical_options" | "allowed_extensions";
 function requireAllowed(requested: Options, field: string, rule: Rule, role: CaRole): void {
   const allowed = itemsIn(role[rule]);
   if (new Set(Object.keys(requested)).isSubsetOf(new Set(allowed))) return;
-  throwInvalidRequest(
-    `${field} contains an entry that the role does not allow: ${rule} = [${allowed.join(", ")}]`,
-  );
+  throwInvalid(`${field} contains an entry that the role does not allow: ${rule} = [${allowed.join(", ")}]`);
 }
 
 function namedOnly(field: string, options: Options): Options {
   withinOptionLimit(field, options);
   for (const name of Object.keys(options)) {
-    if (requireOneLine(field, name) === "") throwInvalidRequest(`${field} contains a value without a name`);
+    if (requireOneLine(field, name) === "") throwInvalid(`${field} contains a value without a name`);
   }
   return options;
 }

@@ -1,7 +1,7 @@
 // <mount>/config/ca, config/issuers, issuers, issuers/import, issuer/:issuer_ref.
 import { sameBytes } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
@@ -95,8 +95,7 @@ const defaultIssuerPath = definePath<SshMount>()(defaultFields, {
   operations: {
     read: reads((_mount, { cachedStorage }) => ({
       data: {
-        default:
-          defaultIssuerId(cachedStorage) ?? throwInvalidRequest("no default issuer currently configured"),
+        default: defaultIssuerId(cachedStorage) ?? throwInvalid("no default issuer currently configured"),
       },
     })),
     update: writes(chooseDefault, { summary: "Choose the default issuer." }),
@@ -153,13 +152,13 @@ function asText({ publicKey }: Issuer): Response {
 async function showDefault(_mount: SshMount, { cachedStorage }: ReadCall): Promise<Response> {
   const issuer = await findIssuer(cachedStorage, DEFAULT_REFERENCE);
   // The Terraform provider recognizes Vault's message and recreates the issuer.
-  return issuer ? shown(issuer) : throwInvalidRequest("keys haven't been configured yet");
+  return issuer ? shown(issuer) : throwInvalid("keys haven't been configured yet");
 }
 
 /** Scripts get rerun, and hosts that trust the first key would reject certificates of a second. */
 function addFirst(mount: SshMount, call: WriteCall<typeof newIssuerFields>): Promise<Response> {
   if (defaultIssuerId(call.cachedStorage) !== undefined)
-    throwInvalidRequest("keys are already configured; delete them before reconfiguring");
+    throwInvalid("keys are already configured; delete them before reconfiguring");
   return addIssuer(mount, call, true);
 }
 
@@ -199,7 +198,7 @@ async function listAll(
 async function renameIssuer(_mount: SshMount, call: WriteCall<typeof referenceFields>): Promise<Response> {
   const issuer = await namedIssuer(call);
   const { issuer_name: name = "" } = call.fields;
-  if (name === "") throwInvalidRequest("expected non-empty issuer name");
+  if (name === "") throwInvalid("expected non-empty issuer name");
   await requireFreeName(call.cachedStorage, name, issuer.id);
   const renamed = { ...issuer, name };
   if (name !== issuer.name) writeIssuer(call.cachedStorage, renamed);
@@ -224,7 +223,7 @@ async function deleteAll(_mount: SshMount, { cachedStorage }: WriteCall): Promis
 async function chooseDefault(_mount: SshMount, call: WriteCall<typeof defaultFields>): Promise<Response> {
   const { default: reference = "" } = call.fields;
   if (reference === "" || reference === DEFAULT_REFERENCE)
-    throwInvalidRequest("default must be the ID or name of an issuer");
+    throwInvalid("default must be the ID or name of an issuer");
   const { id } = await requireIssuer(call.cachedStorage, reference);
   if (defaultIssuerId(call.cachedStorage) !== id) setDefaultIssuer(call.cachedStorage, id);
   return { data: { default: id } };
@@ -233,13 +232,11 @@ async function chooseDefault(_mount: SshMount, call: WriteCall<typeof defaultFie
 async function keyFor({ work }: SshMount, fields: Values): Promise<AsymmetricKey> {
   const { private_key: secret = "", public_key: line = "", generate_signing_key: generates } = fields;
   if (generates && (secret !== "" || line !== ""))
-    throwInvalidRequest(
-      "public_key and private_key must not be set when generate_signing_key is set to true",
-    );
+    throwInvalid("public_key and private_key must not be set when generate_signing_key is set to true");
   if (secret !== "") return providedKey(secret, line);
-  if (line !== "") throwInvalidRequest("private_key is missing: it is required with public_key");
+  if (line !== "") throwInvalid("private_key is missing: it is required with public_key");
   if (generates === false)
-    throwInvalidRequest("private_key is missing: set it, or set generate_signing_key to true");
+    throwInvalid("private_key is missing: set it, or set generate_signing_key to true");
   const kind = newKeyKind(fields.key_type || "rsa", fields.key_bits ?? 0);
   return AsymmetricKey.ofSecret((await work.make((rsa) => generateKeyBytes(kind, rsa))).secret);
 }
@@ -248,6 +245,6 @@ function providedKey(secret: string, line: string): AsymmetricKey {
   const key = parsePrivateKey(secret);
   const blob = publicBlob(key);
   if (line !== "" && !sameBytes(parsePublicKey("public_key", line).blob, blob))
-    throwInvalidRequest("public_key does not belong to private_key");
+    throwInvalid("public_key does not belong to private_key");
   return key;
 }

@@ -1,6 +1,6 @@
 // The mount's issuers: keys that sign certificates. One of them is the default.
 import { decodeBase64, encodeBase64, encodeHex } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -31,8 +31,7 @@ export function keyOf(issuer: Issuer): AsymmetricKey {
   const known = opened.get(issuer);
   if (known) return known;
   const der =
-    decodeBase64(issuer.secret) ??
-    throwInvalidRequest("the stored issuer is corrupt: delete and import it again");
+    decodeBase64(issuer.secret) ?? throwInvalid("the stored issuer is corrupt: delete and import it again");
   const key = AsymmetricKey.ofSecret(der);
   opened.set(issuer, key);
   return key;
@@ -73,8 +72,8 @@ export async function findIssuer(
 export async function requireIssuer(cachedStorage: ReadStorageView, reference: string): Promise<Issuer> {
   const issuer = await findIssuer(cachedStorage, reference);
   if (issuer) return issuer;
-  if (reference !== DEFAULT_REFERENCE) throwInvalidRequest("issuer_ref names no issuer of this mount");
-  return throwInvalidRequest("no default issuer currently configured: write to config/ca first");
+  if (reference !== DEFAULT_REFERENCE) throwInvalid("issuer_ref names no issuer of this mount");
+  return throwInvalid("no default issuer currently configured: write to config/ca first");
 }
 
 /** @throws VaultError invalid_request when the name may not be given to the issuer with this id */
@@ -85,11 +84,11 @@ export async function requireFreeName(
 ): Promise<void> {
   if (name === "") return;
   if (name === DEFAULT_REFERENCE)
-    throwInvalidRequest('issuer_name must not be "default", which means the default issuer');
+    throwInvalid('issuer_name must not be "default", which means the default issuer');
   if (!NAME.test(name))
-    throwInvalidRequest("issuer_name must consist of letters, digits, and dots or hyphens between them");
+    throwInvalid("issuer_name must consist of letters, digits, and dots or hyphens between them");
   const other = await findIssuer(cachedStorage, name);
-  if (other && other.id !== id) throwInvalidRequest("issuer name already in use");
+  if (other && other.id !== id) throwInvalid("issuer name already in use");
 }
 
 /** An issuer with an id that its key determines, so that importing a key again finds it. */

@@ -4,7 +4,7 @@ import { ByteReader } from "#lib/base/byte-reader.ts";
 import { concatBytes, encodeBase64, sameBytes, utf8 } from "#lib/base/bytes.ts";
 import { pemBlocks } from "#lib/base/pem.ts";
 import type { Random } from "#lib/base/random.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, type CurveName, type KeyKind } from "#lib/crypto/asymmetric-key.ts";
 import { CURVES, pointOf } from "#lib/crypto/ecdsa/curve-point.ts";
 import { ecOfNumbers } from "#lib/crypto/ecdsa/ec-numbers.ts";
@@ -27,20 +27,18 @@ const MAX_RSA_BITS = 8192;
 export function parsePrivateKey(text: string): AsymmetricKey {
   const keys = pemBlocks(text).filter(({ label }) => label.endsWith("PRIVATE KEY"));
   if (keys.some(({ label, headers }) => label.startsWith("ENCRYPTED") || headers)) rejectEncrypted();
-  if (keys.length > 1) throwInvalidRequest("private_key must contain one key");
+  if (keys.length > 1) throwInvalid("private_key must contain one key");
   try {
     const openssh = keys.find(({ label }) => label === OPENSSH);
     return openssh ? parseOpenssh(openssh.der) : AsymmetricKey.ofSecretPem(text);
   } catch (error) {
     if (error instanceof VaultError) throw error;
-    return throwInvalidRequest(
-      "private_key could not be read: expected the whole file that ssh-keygen writes",
-    );
+    return throwInvalid("private_key could not be read: expected the whole file that ssh-keygen writes");
   }
 }
 
 function rejectEncrypted(): never {
-  throwInvalidRequest("private_key is encrypted: remove its passphrase first, with ssh-keygen -p");
+  throwInvalid("private_key is encrypted: remove its passphrase first, with ssh-keygen -p");
 }
 
 function parseOpenssh(bytes: Uint8Array): AsymmetricKey {
@@ -49,7 +47,7 @@ function parseOpenssh(bytes: Uint8Array): AsymmetricKey {
   if (readText(reader) !== "none") rejectEncrypted();
   readString(reader);
   readString(reader);
-  if (reader.u32() !== 1) throwInvalidRequest("private_key must contain one key");
+  if (reader.u32() !== 1) throwInvalid("private_key must contain one key");
   readString(reader);
   const secret = new ByteReader(readString(reader));
   secret.raw(BLOCK_BYTES);
@@ -69,7 +67,7 @@ function secretNumbers(reader: ByteReader): AsymmetricKey {
     return rsaOfNumbers({ n, e, d, p: number(), q: number() });
   }
   const curve = curveNamed(type.replace("ecdsa-sha2-", ""));
-  if (!curve) throwInvalidRequest("private_key must be an RSA, ECDSA or Ed25519 key");
+  if (!curve) throwInvalid("private_key must be an RSA, ECDSA or Ed25519 key");
   readString(reader);
   return ecOfNumbers(curve, { ...pointOf(readString(reader)), d: number() });
 }
@@ -100,7 +98,7 @@ export function newKeyKind(type: string, bits: number): NewKeyKind {
     case "ssh-rsa":
       if (bits === 0 || (bits >= MIN_RSA_BITS && bits <= MAX_RSA_BITS))
         return { type: "rsa", bits: bits || 4096 };
-      return throwInvalidRequest(`key_bits must be from ${MIN_RSA_BITS} to ${MAX_RSA_BITS} for an RSA key`);
+      return throwInvalid(`key_bits must be from ${MIN_RSA_BITS} to ${MAX_RSA_BITS} for an RSA key`);
     case "ed25519":
     case "ssh-ed25519":
       return { type: "ed25519" };
@@ -109,12 +107,12 @@ export function newKeyKind(type: string, bits: number): NewKeyKind {
       const curve = curveNamed(`nistp${bits || 256}`);
       return curve
         ? { type: "ec", curve }
-        : throwInvalidRequest("key_bits must be 256, 384 or 521 for an ECDSA key");
+        : throwInvalid("key_bits must be 256, 384 or 521 for an ECDSA key");
     }
   }
   const curve = curveNamed(type.replace(/^ecdsa-sha2-/, ""));
   if (curve && type.startsWith("ecdsa-sha2-")) return { type: "ec", curve };
-  return throwInvalidRequest("key_type must be rsa, ec or ed25519");
+  return throwInvalid("key_type must be rsa, ec or ed25519");
 }
 
 /** How an RSA key signs. Other keys have one algorithm each. */

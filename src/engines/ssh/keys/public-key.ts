@@ -3,7 +3,7 @@
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import { concatBytes, decodeBase64, encodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { AsymmetricKey, CurveName } from "#lib/crypto/asymmetric-key.ts";
 import { CURVES, pointOf } from "#lib/crypto/ecdsa/curve-point.ts";
 import { ecNumbersOf, ecOfNumbers } from "#lib/crypto/ecdsa/ec-numbers.ts";
@@ -46,12 +46,12 @@ const KEY_LINE = /(?:ssh|ecdsa|sk)-\S+ +AAAA/g;
 export function parsePublicKey(field: string, text: string): SshPublicKey {
   const lines = text.split(/[\r\n]+/).map((line) => line.trim());
   const given = lines.join("\n").trim();
-  if (given === "") throwInvalidRequest(`missing ${field}`);
+  if (given === "") throwInvalid(`missing ${field}`);
   if ((given.match(KEY_LINE) ?? []).length > 1)
-    throwInvalidRequest(`${field} must contain one key, like ~/.ssh/id_ed25519.pub`);
+    throwInvalid(`${field} must contain one key, like ~/.ssh/id_ed25519.pub`);
   const blob = decodeBase64(CONTENT.exec(given)?.[0] ?? "");
   if (!blob || blob.length === 0)
-    throwInvalidRequest(`${field} is not an SSH public key: expected a line like "ssh-ed25519 AAAA…"`);
+    throwInvalid(`${field} is not an SSH public key: expected a line like "ssh-ed25519 AAAA…"`);
   return parseBlob(field, blob);
 }
 
@@ -64,7 +64,7 @@ function parseBlob(field: string, blob: Uint8Array): SshPublicKey {
     return { type, blob, ...known };
   } catch (error) {
     if (error instanceof Error && error.name === "VaultError") throw error;
-    throwInvalidRequest(`${field} is corrupt: copy the whole line of the .pub file`);
+    throwInvalid(`${field} is corrupt: copy the whole line of the .pub file`);
   }
 }
 
@@ -90,8 +90,8 @@ function knownKey(field: string, type: string, reader: ByteReader): Pick<SshPubl
     }
   }
   if (type.includes("-cert-v01@"))
-    throwInvalidRequest(`${field} is a certificate: send the key, whose file has no -cert in its name`);
-  return throwInvalidRequest(`${field} must be an RSA, ECDSA or Ed25519 key`);
+    throwInvalid(`${field} is a certificate: send the key, whose file has no -cert in its name`);
+  return throwInvalid(`${field} must be an RSA, ECDSA or Ed25519 key`);
 }
 
 function rsaBits(field: string, reader: ByteReader): number {
@@ -100,7 +100,7 @@ function rsaBits(field: string, reader: ByteReader): number {
   const bits = modulusBits(rsaOfPublicNumbers({ n, e }));
   const isSound = e >= 3n && e % 2n === 1n && n % 2n === 1n;
   if (!isSound || bits < MIN_RSA_BITS || bits > MAX_RSA_BITS) {
-    throwInvalidRequest(
+    throwInvalid(
       `${field} is an RSA key that OpenSSH rejects: it must have ${MIN_RSA_BITS} to ${MAX_RSA_BITS} bits`,
     );
   }
@@ -139,7 +139,7 @@ export function publicBlob(key: AsymmetricKey): Uint8Array {
     case "ed25519":
       return concatBytes(string("ssh-ed25519"), string(rawEd25519Public(key.toBytes())));
     case "other":
-      return throwInvalidRequest("private_key must be an RSA, ECDSA or Ed25519 key");
+      return throwInvalid("private_key must be an RSA, ECDSA or Ed25519 key");
   }
 }
 

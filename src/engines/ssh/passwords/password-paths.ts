@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { isWithin } from "#sdk/framework/bound-cidrs.ts";
@@ -83,12 +83,12 @@ function givePassword(
   const ip = addressOf(fields.ip);
   const username = fields.username || role.default_user;
   if (username !== role.default_user && !allowsUser(role, username)) {
-    throwInvalidRequest(
+    throwInvalid(
       `username is not allowed by the role: allowed_users = [${itemsIn(role.allowed_users).join(", ")}]`,
     );
   }
   if (!allowsAddress(cachedStorage, name, role, ip))
-    throwInvalidRequest(`ip is not allowed by the role: cidr_list = [${itemsIn(role.cidr_list).join(", ")}]`);
+    throwInvalid(`ip is not allowed by the role: cidr_list = [${itemsIn(role.cidr_list).join(", ")}]`);
   const ttlSeconds = limits.defaultTtlSeconds;
   const use = { username, ip, role: name, endsMs: nowMs + ttlSeconds * 1000 };
   const { password: key, internal } = makePassword(storage, use);
@@ -99,8 +99,8 @@ function givePassword(
 }
 
 function addressOf(ip = ""): string {
-  if (ip === "") throwInvalidRequest("missing ip");
-  return isIP(ip) === 0 || ip.includes("%") ? throwInvalidRequest("ip must be an IPv4 or IPv6 address") : ip;
+  if (ip === "") throwInvalid("missing ip");
+  return isIP(ip) === 0 || ip.includes("%") ? throwInvalid("ip must be an IPv4 or IPv6 address") : ip;
 }
 
 function allowsUser({ allowed_users: allowed }: OtpRole, username: string): boolean {
@@ -133,7 +133,7 @@ function verifyPassword(
 ): Response {
   const { otp = "" } = fields;
   if (otp === ECHO_REQUEST) return { data: { message: ECHO_RESPONSE } };
-  const use = takePassword(storage, otp, nowMs) ?? throwInvalidRequest("OTP not found");
+  const use = takePassword(storage, otp, nowMs) ?? throwInvalid("OTP not found");
   return { data: { username: use.username, ip: use.ip, role_name: use.role } };
 }
 
@@ -141,9 +141,9 @@ function writeRoles(
   _mount: SshMount,
   { cachedStorage, fields: { roles = [] } }: WriteCall<typeof fields>,
 ): undefined {
-  if (roles.length === 0) throwInvalidRequest("missing roles");
+  if (roles.length === 0) throwInvalid("missing roles");
   if (!roles.every((role) => storedRoles.has(cachedStorage, role)))
-    throwInvalidRequest("roles names a role that does not exist");
+    throwInvalid("roles names a role that does not exist");
   cachedStorage.write(zeroAddressRecord, KEY, roles);
 }
 

@@ -1,5 +1,5 @@
 // <mount>/roles and <mount>/roles/:role.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { withSent } from "#sdk/framework/setting.ts";
@@ -90,29 +90,27 @@ function checkedRole(fields: Values): Role {
       return caRole(fields);
     case undefined:
     case "":
-      return throwInvalidRequest("missing key_type: it must be ca or otp");
+      return throwInvalid("missing key_type: it must be ca or otp");
     default:
-      return throwInvalidRequest("key_type must be ca or otp");
+      return throwInvalid("key_type must be ca or otp");
   }
 }
 
 function otpRole(fields: Values): OtpRole {
   const { default_user = "", allowed_users = "", cidr_list = "", exclude_cidr_list = "" } = fields;
-  if (default_user === "") throwInvalidRequest("missing default_user: a role of key_type otp needs one");
+  if (default_user === "") throwInvalid("missing default_user: a role of key_type otp needs one");
   parseCidrs("cidr_list", itemsIn(cidr_list));
   parseCidrs("exclude_cidr_list", itemsIn(exclude_cidr_list));
   const port = fields.port || DEFAULT_PORT;
-  if (port < 1 || port > 65_535) throwInvalidRequest("port must be from 1 to 65535");
+  if (port < 1 || port > 65_535) throwInvalid("port must be from 1 to 65535");
   return { key_type: "otp", default_user, allowed_users, cidr_list, exclude_cidr_list, port };
 }
 
 function caRole(fields: Values): CaRole {
   const { ttl = 0, max_ttl = 0 } = fields;
   if (!fields.allow_user_certificates && !fields.allow_host_certificates)
-    throwInvalidRequest(
-      "Either 'allow_user_certificates' or 'allow_host_certificates' must be set to 'true'",
-    );
-  if (ttl > max_ttl && max_ttl !== 0) throwInvalidRequest("ttl must not be longer than max_ttl");
+    throwInvalid("Either 'allow_user_certificates' or 'allow_host_certificates' must be set to 'true'");
+  if (ttl > max_ttl && max_ttl !== 0) throwInvalid("ttl must not be longer than max_ttl");
   const given = {
     ...fields,
     allowed_user_key_lengths: parseKeyLengths(fields.allowed_user_key_lengths ?? {}),
@@ -125,7 +123,7 @@ function caRole(fields: Values): CaRole {
 function algorithmOf(name = ""): CaRole["algorithm_signer"] {
   if (name === "" || name === "default") return "default";
   if (Object.hasOwn(RSA_ALGORITHMS, name)) return name as RsaAlgorithm;
-  return throwInvalidRequest("algorithm_signer must be default, rsa-sha2-256, rsa-sha2-512 or ssh-rsa");
+  return throwInvalid("algorithm_signer must be default, rsa-sha2-256, rsa-sha2-512 or ssh-rsa");
 }
 
 const rolePath = definePath<SshMount>()(roleFields, {

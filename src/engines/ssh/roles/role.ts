@@ -1,6 +1,6 @@
 // A role limits certificates or one-time passwords. It is stored as the API shows it.
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { StoredFolder } from "#sdk/framework/stored-folder.ts";
 import { itemsIn, textMap } from "#sdk/logical/fields/collections.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
@@ -60,9 +60,9 @@ export function requireRole<T extends Role["key_type"]>(
   name: string,
   type: T,
 ): Extract<Role, { key_type: T }> {
-  const role = storedRoles.find(cachedStorage, name) ?? throwInvalidRequest("unknown role");
+  const role = storedRoles.find(cachedStorage, name) ?? throwInvalid("unknown role");
   if (role.key_type === type) return role as Extract<Role, { key_type: T }>;
-  return throwInvalidRequest(
+  return throwInvalid(
     type === "ca"
       ? "the role issues one-time passwords: its key_type must be ca to sign keys"
       : "the role signs keys: its key_type must be otp to issue one-time passwords",
@@ -87,7 +87,7 @@ function lengthsOf(value: JsonValue): readonly number[] {
   const items = Array.isArray(value) ? value : itemsIn(String(value));
   const lengths = items.map((item) => (/^\s*\d{1,5}\s*$/.test(String(item)) ? Number(item) : Number.NaN));
   if (lengths.some(Number.isNaN)) {
-    throwInvalidRequest(
+    throwInvalid(
       'allowed_user_key_lengths must contain bit lengths by key type, like {"rsa": [2048, 4096], "ed25519": 0}',
     );
   }
@@ -102,9 +102,9 @@ export function requireAllowedKey(allowed: KeyLengths, key: SshPublicKey, hasUsu
   const hasOneSize = key.family === "ed25519" || (key.family === "ecdsa" && isNamed);
   if (isNamed && hasOneSize) return;
   if (lengths.length === 0)
-    throwInvalidRequest(`public_key is of type ${key.family}, not allowed by the role: ${ruleOf(allowed)}`);
+    throwInvalid(`public_key is of type ${key.family}, not allowed by the role: ${ruleOf(allowed)}`);
   if (hasOneSize || lengths.includes(key.bits) || (hasUsualSize && lengths.includes(0))) return;
-  throwInvalidRequest(`public_key has ${key.bits} bits, not allowed by the role: ${ruleOf(allowed)}`);
+  throwInvalid(`public_key has ${key.bits} bits, not allowed by the role: ${ruleOf(allowed)}`);
 }
 
 function ruleOf(allowed: KeyLengths): string {
@@ -131,7 +131,7 @@ const MAX_OPTIONS = 1000;
 /** @throws VaultError invalid_request */
 export function withinOptionLimit<T extends object>(field: string, options: T): T {
   if (Object.keys(options).length > MAX_OPTIONS)
-    throwInvalidRequest(`${field} exceeds the limit of ${MAX_OPTIONS} entries`);
+    throwInvalid(`${field} exceeds the limit of ${MAX_OPTIONS} entries`);
   return options;
 }
 

@@ -1,6 +1,6 @@
 // Reads a backup's JSON. Absent fields read as empty, wrong types are rejected, and integers keep all digits.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { EcNumbers } from "#lib/crypto/ecdsa/ec-numbers.ts";
 import type { RsaNumbers, RsaPublicNumbers } from "#lib/crypto/rsa/rsa-numbers.ts";
 
@@ -76,7 +76,7 @@ export class BackupNode {
 }
 
 function rejectForm(): never {
-  throwInvalidRequest("failed to restore the backup: it is not a valid backup");
+  throwInvalid("failed to restore the backup: it is not a valid backup");
 }
 
 /** Key material in Vault's backups: bytes for symmetric keys and Ed25519, plain numbers for others. */

@@ -2,7 +2,7 @@
 // its numbers, and its settings are checked like those of a request.
 import { decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { chainOfDer } from "#lib/crypto/certificate-chain.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import { keyTypes } from "../key-types/key-types.ts";
@@ -158,5 +158,5 @@ function materialOf(entry: BackupNode): BackupMaterial {
 }
 
 function rejectBackup(reason: string): never {
-  throwInvalidRequest(`failed to restore the backup: ${reason}`);
+  throwInvalid(`failed to restore the backup: ${reason}`);
 }

@@ -1,6 +1,6 @@
 // Creation, import and export of asymmetric keys, the same for all their types.
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, generateKeyBytes, type KeyKind } from "#lib/crypto/asymmetric-key.ts";
 import type { BackupMaterial } from "../backup/backup-format.ts";
 import type { KeyMaterial, KeyVersion } from "../keys/key-settings.ts";
@@ -34,7 +34,7 @@ export function isPrivate(material: KeyMaterial): boolean {
 /** @throws VaultError invalid_request when the private half is not here */
 export function requirePrivate(version: KeyVersion, purpose: string): AsymmetricKey {
   if (isPrivate(version)) return keyOf(version);
-  throwInvalidRequest(`requested version for ${purpose} does not contain a private part`);
+  throwInvalid(`requested version for ${purpose} does not contain a private part`);
 }
 
 /** The differences between the types. */
@@ -61,7 +61,7 @@ function checked(wanted: KnownKind, half: string, parse: () => AsymmetricKey): A
   const key = parsed(half, parse);
   const { kind } = key;
   if (kind.type === wanted.type && describe(kind) === describe(wanted)) return key;
-  throwInvalidRequest(`expected a key of ${describe(wanted)}, got ${describe(kind)}`);
+  throwInvalid(`expected a key of ${describe(wanted)}, got ${describe(kind)}`);
 }
 
 function parsed(half: string, parse: () => AsymmetricKey): AsymmetricKey {
@@ -69,7 +69,7 @@ function parsed(half: string, parse: () => AsymmetricKey): AsymmetricKey {
     return parse();
   } catch {
     const form = half === "private" ? "PKCS #8 DER" : "PEM";
-    throwInvalidRequest(`error parsing ${half} key: expected ${form}`);
+    throwInvalid(`error parsing ${half} key: expected ${form}`);
   }
 }
 

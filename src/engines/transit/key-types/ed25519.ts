@@ -1,6 +1,6 @@
 // Ed25519 keys. A derived key has a key pair for each context, its seed derived from the 64 bytes of the key.
 import { decodeBase64, EMPTY_BYTES, encodeBase64 } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import {
   ED25519_BYTES,
@@ -46,7 +46,7 @@ function requirePure({ isDigest, hash }: SignatureScheme, signatureContext: stri
     (isDigest && "prehashed must be false") ||
     (hash === "sha2-512" && "hash_algorithm must not be set") ||
     (signatureContext !== "" && "signature_context must be empty");
-  if (problem) throwInvalidRequest(`only Pure Ed25519 signatures supported, ${problem}`);
+  if (problem) throwInvalid(`only Pure Ed25519 signatures supported, ${problem}`);
 }
 
 function signingKey(use: KeyUse): AsymmetricKey {

@@ -1,7 +1,7 @@
 // The capabilities of a key type. `key-types.ts` has one row per type.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Random } from "#lib/base/random.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { HashName } from "#lib/crypto/hash-function.ts";
 import type { FindManagedKey, ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
@@ -112,5 +112,5 @@ export interface Signer {
 /** Only PKCS #1 v1.5 signatures support "none". */
 export function requireHash(hash: HashName | "none"): HashName {
   if (hash !== "none") return hash;
-  throwInvalidRequest("hash_algorithm=none requires both prehashed=true and signature_algorithm=pkcs1v15");
+  throwInvalid("hash_algorithm=none requires both prehashed=true and signature_algorithm=pkcs1v15");
 }

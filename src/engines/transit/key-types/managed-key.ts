@@ -1,5 +1,5 @@
 // HSM keys: a version stores the public key and a reference to the private one.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { curveOf } from "#lib/crypto/ecdsa/digest-signature.ts";
 import { verifyEcdsa } from "#lib/crypto/ecdsa/ecdsa.ts";
@@ -16,7 +16,7 @@ import { managedKeyIdIn, managedSecret } from "./managed-secret.ts";
 
 export const MANAGED_KEY_TYPE = "managed_key";
 
-const stays = () => throwInvalidRequest("a managed key cannot leave its HSM");
+const stays = () => throwInvalid("a managed key cannot leave its HSM");
 
 const material: MaterialRules = {
   async make({ work, managedKey }) {
@@ -37,11 +37,11 @@ const cipher: Cipher = {
   canConverge: false,
   encrypt(use, plaintext) {
     const managed = managedKeyOf(use);
-    if (managed.scheme !== "oaep") throwInvalidRequest(`the managed key ${managed.name} is for signatures`);
+    if (managed.scheme !== "oaep") throwInvalid(`the managed key ${managed.name} is for signatures`);
     const key = keyOf(use.version);
     const capacity = longestOaepMessage(key);
     if (plaintext.length > capacity)
-      throwInvalidRequest(`plaintext is too long for the key: at most ${capacity} bytes`);
+      throwInvalid(`plaintext is too long for the key: at most ${capacity} bytes`);
     return encryptOaep(key, plaintext);
   },
   decrypt: (use, sealed) => managedKeyOf(use).decrypt(sealed),
@@ -54,7 +54,7 @@ const signer: Signer = {
     const managed = managedKeyOf(use);
     const isRsa = managed.scheme === "pss" || managed.scheme === "pkcs1v15";
     if (isRsa && scheme.isPaddingNamed && scheme.padding !== managed.scheme)
-      throwInvalidRequest(
+      throwInvalid(
         `signature_algorithm: the mechanism of the managed key ${managed.name} requires ${managed.scheme}`,
       );
     const digest = isDigest || hash === "none" ? input : digestOf(hash, input);

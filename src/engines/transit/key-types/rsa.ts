@@ -1,5 +1,5 @@
 // RSA keys: signatures by PSS and PKCS #1 v1.5, encryption by OAEP with SHA-256 or by PKCS #1 v1.5.
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { decryptOaep, encryptOaep, longestOaepMessage } from "#lib/crypto/rsa/oaep.ts";
 import { decryptPkcs1, encryptPkcs1, longestPkcs1Message } from "#lib/crypto/rsa/pkcs1-encryption.ts";
@@ -47,7 +47,7 @@ const cipher: Cipher = {
     const capacity = isOaep ? longestOaepMessage(key) : longestPkcs1Message(key);
     if (plaintext.length <= capacity)
       return isOaep ? encryptOaep(key, plaintext) : encryptPkcs1(key, plaintext);
-    throwInvalidRequest(`plaintext is too long for the key: at most ${capacity} bytes`);
+    throwInvalid(`plaintext is too long for the key: at most ${capacity} bytes`);
   },
   decrypt({ version, work, padding }, sealed) {
     const key = requirePrivate(version, "decryption");
@@ -74,7 +74,7 @@ function schemeOf({ padding, hash, saltLength, isDigest }: SignatureScheme): Rsa
 function requireSalt(key: AsymmetricKey, { padding, hash, saltLength }: SignatureScheme): void {
   if (padding !== "pss" || hash === "none" || typeof saltLength === "string") return;
   if (fitsSalt(key, hash, saltLength)) return;
-  throwInvalidRequest(`requested salt length ${saltLength} is invalid`);
+  throwInvalid(`requested salt length ${saltLength} is invalid`);
 }
 
 /** A RangeError means that the input does not fit the key. */

@@ -1,6 +1,6 @@
 // Symmetric keys for AES-GCM, ChaCha20-Poly1305 and HMAC.
 import { EMPTY_BYTES, encodeBase64 } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import {
   type AeadCipher,
   type AeadKey,
@@ -51,7 +51,7 @@ function rawMaterial(name: string, isSize: (length: number) => boolean, bytes?: 
   const fromSecret = (secret: Uint8Array): KeyMaterial => {
     if (isSize(secret.length)) return materialOf(secret);
     const reason = `invalid key size ${secret.length} bytes for key type ${name}`;
-    throwInvalidRequest(reason);
+    throwInvalid(reason);
   };
   return {
     make: ({ random, keySize }) => materialOf(random.bytes(bytes ?? keySize)),
@@ -99,7 +99,7 @@ export function derive(
   material: (version: KeyVersion) => Uint8Array,
 ): Uint8Array {
   if (context.length === 0) {
-    throwInvalidRequest(
+    throwInvalid(
       "missing 'context' for key derivation; the key was created using a derived key, which means additional, per-request information must be included in order to perform operations with the key",
     );
   }

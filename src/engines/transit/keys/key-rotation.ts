@@ -1,5 +1,5 @@
 // Rotates keys, by request and automatically.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
 import type { StorageView } from "#sdk/logical/storage-view.ts";
 import type { TransitMount } from "../transit-mount.ts";
@@ -19,8 +19,7 @@ export async function rotate(
   managedKey?: ManagedKeyReference,
 ): Promise<TransitKey> {
   const { imported, allowImportedRotation, keySize } = key.settings;
-  if (imported && !allowImportedRotation)
-    throwInvalidRequest(`imported key ${key.name} does not allow rotation`);
+  if (imported && !allowImportedRotation) throwInvalid(`imported key ${key.name} does not allow rotation`);
   const added = await mount.newVersion(key.type, keySize, input.nowMs, managedKey);
   const rotated = withVersion(input.cachedStorage, key, added);
   const written = { ...rotated, settings: { ...rotated.settings, imported: false } };

@@ -1,6 +1,6 @@
 // Checks the settings of a new key and creates it.
 import { assert } from "#lib/base/assert.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import { findKeyType, keyTypes } from "../key-types/key-types.ts";
@@ -12,7 +12,7 @@ export function requireKeyType(name: string): KeyType {
   const type = findKeyType(name);
   if (type) return type;
   const known = keyTypes().map((each) => each.name);
-  throwInvalidRequest(`unknown key type: expected one of ${known.join(", ")}`);
+  throwInvalid(`unknown key type: expected one of ${known.join(", ")}`);
 }
 
 export interface NewKeyRequest {
@@ -31,20 +31,18 @@ export function checkedNewKey({ name, type, settings }: NewKeyRequest): Omit<Tra
 }
 
 function requireDerivable(type: KeyType, { derived, convergent }: KeySettings): void {
-  if (convergent && !derived) throwInvalidRequest("convergent encryption requires derivation to be enabled");
+  if (convergent && !derived) throwInvalid("convergent encryption requires derivation to be enabled");
   if (derived && !type.canDerive)
-    throwInvalidRequest(
-      `key derivation and convergent encryption not supported for keys of type ${type.name}`,
-    );
+    throwInvalid(`key derivation and convergent encryption not supported for keys of type ${type.name}`);
   if (convergent && !type.cipher?.canConverge)
-    throwInvalidRequest(`convergent encryption not supported for keys of type ${type.name}`);
+    throwInvalid(`convergent encryption not supported for keys of type ${type.name}`);
 }
 
 function requireSize({ name, sizes }: KeyType, size: number): void {
   if (!sizes) {
-    if (size !== 0) throwInvalidRequest(`key_size is not valid for algorithm ${name}`);
+    if (size !== 0) throwInvalid(`key_size is not valid for algorithm ${name}`);
   } else if (size < sizes.min || size > sizes.max) {
-    throwInvalidRequest(`invalid key_size ${size}: expected ${sizes.min} to ${sizes.max} bytes`);
+    throwInvalid(`invalid key_size ${size}: expected ${sizes.min} to ${sizes.max} bytes`);
   }
 }
 
@@ -52,7 +50,7 @@ const MIN_PERIOD_SECONDS = 3600;
 
 export function requirePeriod(seconds: number): number {
   if (seconds === 0 || seconds >= MIN_PERIOD_SECONDS) return seconds;
-  return throwInvalidRequest("auto rotate period must be 0 to disable or at least an hour");
+  return throwInvalid("auto rotate period must be 0 to disable or at least an hour");
 }
 
 export function createKey(cachedStorage: StorageView, request: NewKeyRequest, first: NewVersion): TransitKey {
@@ -93,11 +91,11 @@ export function versionToUse(
 ): KeyVersion {
   if (asked === 0 || asked === key.latest) return newestOf(key);
   const { minEncryption, minDecryption } = key.settings;
-  if (asked < 0) throwInvalidRequest(`requested version for ${purpose} is negative`);
+  if (asked < 0) throwInvalid(`requested version for ${purpose} is negative`);
   if (asked > key.latest)
-    throwInvalidRequest(`requested version for ${purpose} is higher than the latest key version`);
+    throwInvalid(`requested version for ${purpose} is higher than the latest key version`);
   if (asked < Math.max(minEncryption, minDecryption))
-    throwInvalidRequest(`requested version for ${purpose} is less than the minimum encryption key version`);
+    throwInvalid(`requested version for ${purpose} is less than the minimum encryption key version`);
   return existingVersion(cachedStorage, key, asked);
 }
 

@@ -1,5 +1,5 @@
 // A key with its settings and versions. These objects are shared between requests and immutable.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import type { KeySettings, KeyVersion } from "./key-settings.ts";
 
@@ -31,5 +31,5 @@ export function newestOf(key: TransitKey): KeyVersion {
 /** @throws VaultError invalid_request for a soft-deleted key */
 export function requireUsable(key: TransitKey): TransitKey {
   if (!key.settings.softDeleted) return key;
-  throwInvalidRequest("refusing to use soft-deleted key");
+  throwInvalid("refusing to use soft-deleted key");
 }

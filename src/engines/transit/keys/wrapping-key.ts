@@ -1,7 +1,7 @@
 // The mount's RSA key for wrapping imported keys (BYOK), created on first use.
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { concatBytes, EMPTY_BYTES } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { unwrapKey, wrapKey } from "#lib/crypto/aes-key-wrap.ts";
 import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
 import { decryptOaep, encryptOaep, type OaepHash } from "#lib/crypto/rsa/oaep.ts";
@@ -54,7 +54,7 @@ export async function unwrapImported(
   const key = unwrapKey(ephemeral ?? EMPTY_BYTES, bytes.subarray(BITS / 8));
   ephemeral?.fill(0);
   if (key) return key;
-  throwInvalidRequest("the ciphertext is not a key wrapped for this mount's wrapping key");
+  throwInvalid("the ciphertext is not a key wrapped for this mount's wrapping key");
 }
 
 function unwrapEphemeral(

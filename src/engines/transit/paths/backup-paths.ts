@@ -1,5 +1,5 @@
 // <mount>/backup/:name and <mount>/restore: a whole key as one unencrypted string.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { secretBase64 } from "#sdk/framework/json/base64-field.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
@@ -42,8 +42,8 @@ export const backupPaths = [backupPath, ...restorePaths];
 
 function backUp(_mount: TransitMount, call: WriteCall<typeof backupFields>): Response {
   const key = requireUsable(requireKey(call, `key "${nameOf(call)}" not found`));
-  if (!key.settings.exportable) throwInvalidRequest("exporting is disallowed on the policy");
-  if (!key.settings.allowPlaintextBackup) throwInvalidRequest("plaintext backup is disallowed on the policy");
+  if (!key.settings.exportable) throwInvalid("exporting is disallowed on the policy");
+  if (!key.settings.allowPlaintextBackup) throwInvalid("plaintext backup is disallowed on the policy");
   const backedUp: TransitKey = { ...key, backedUp: { timeMs: call.nowMs, version: key.latest } };
   writeKey(call.cachedStorage, backedUp);
   const json = writeBackup(call.cachedStorage, backedUp);
@@ -54,13 +54,13 @@ function backUp(_mount: TransitMount, call: WriteCall<typeof backupFields>): Res
 
 function restore(_mount: TransitMount, call: RestoreCall): undefined {
   const { fields, cachedStorage } = call;
-  if (!fields.backup || fields.backup.length === 0) return throwInvalidRequest("'backup' must be supplied");
+  if (!fields.backup || fields.backup.length === 0) return throwInvalid("'backup' must be supplied");
   const backup = readBackup(fields.backup);
   const name = fields.name || backup.name;
   if (!/^\w(?:[\w.-]*\w)?$/.test(name))
-    throwInvalidRequest("the name of the key is not one of letters, digits, '.', '-' and '_'");
+    throwInvalid("the name of the key is not one of letters, digits, '.', '-' and '_'");
   const existing = readKey(cachedStorage, name);
-  if (existing && fields.force !== true) throwInvalidRequest(`key "${name}" already exists`);
+  if (existing && fields.force !== true) throwInvalid(`key "${name}" already exists`);
   if (existing) deleteKey(cachedStorage, existing);
   writeKey(cachedStorage, archiveOldest(cachedStorage, restoredKey(backup, name, call.nowMs)));
 }
@@ -69,7 +69,7 @@ function restoredKey(backup: BackedUpKey, name: string, nowMs: number): TransitK
   const { type, settings, latest, versions, backedUp } = backup;
   const checked = checkedNewKey({ name, type, settings });
   const problem = versionsProblem(latest, settings);
-  if (problem) throwInvalidRequest(problem);
+  if (problem) throwInvalid(problem);
   const restored = { timeMs: nowMs, version: latest };
   return { ...checked, latest, recent: versions, backedUp, restored };
 }

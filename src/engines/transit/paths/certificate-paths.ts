@@ -1,5 +1,5 @@
 // <mount>/keys/:name/csr and /set-certificate: certificates for keys that cannot be exported.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type ChainFault, normalChain } from "#lib/crypto/certificate-chain.ts";
 import { makeCertificateRequest } from "#lib/crypto/certificate-request.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
@@ -50,8 +50,8 @@ type NamedCall = Pick<ReadCall, "cachedStorage"> & {
 
 function signingKey(call: NamedCall): TransitKey {
   const key = requireUsable(requireKey(call, `key with provided name '${nameOf(call)}' not found`));
-  if (!key.type.signer) throwInvalidRequest(`key type '${key.type.name}' does not support signing`);
-  if (key.settings.derived) throwInvalidRequest("operation not supported for keys with derivation enabled");
+  if (!key.type.signer) throwInvalid(`key type '${key.type.name}' does not support signing`);
+  if (key.settings.derived) throwInvalid("operation not supported for keys with derivation enabled");
   return key;
 }
 
@@ -59,21 +59,20 @@ function selectVersion({ cachedStorage, fields }: NamedCall, key: TransitKey, fa
   if (fields.version === undefined) return newestOf(key);
   const isUsable = fields.version >= key.settings.minDecryption;
   const version = isUsable ? findVersion(cachedStorage, key, fields.version) : undefined;
-  return version ?? throwInvalidRequest(`${failure}: no such key version`);
+  return version ?? throwInvalid(`${failure}: no such key version`);
 }
 
 async function makeCsr({ work }: TransitMount, call: ReadCall<typeof csrFields>): Promise<Response> {
   const key = signingKey(call);
   const failure = "could not create the csr";
   const version = selectVersion(call, key, failure);
-  if (!isPrivate(version))
-    throwInvalidRequest(`${failure}: private key not imported for key version selected`);
+  if (!isPrivate(version)) throwInvalid(`${failure}: private key not imported for key version selected`);
   const template = call.fields.csr || undefined;
   try {
     const csr = await work.use(() => makeCertificateRequest(keyOf(version), template));
     return { data: { csr, name: key.name, type: key.type.name } };
   } catch (error) {
-    if (error instanceof RangeError) return throwInvalidRequest("could not decode PEM CSR");
+    if (error instanceof RangeError) return throwInvalid("could not decode PEM CSR");
     throw error;
   }
 }
@@ -94,9 +93,9 @@ function setCertificate(_mount: TransitMount, call: WriteCall<typeof certificate
   const version = selectVersion(call, key, "failed to persist certificate chain");
   const given = call.fields.certificate_chain ?? "";
   if (given.length > MAX_CHAIN_LENGTH)
-    throwInvalidRequest(`certificate_chain is longer than ${MAX_CHAIN_LENGTH} characters`);
+    throwInvalid(`certificate_chain is longer than ${MAX_CHAIN_LENGTH} characters`);
   const chain = normalChain(given, keyOf(version));
-  if (typeof chain === "string") return throwInvalidRequest(FAULTS[chain]);
+  if (typeof chain === "string") return throwInvalid(FAULTS[chain]);
   writeKey(
     call.cachedStorage,
     withChanged(call.cachedStorage, key, { ...version, certificateChain: chain.pem }),

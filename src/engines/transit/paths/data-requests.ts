@@ -1,6 +1,6 @@
 // Parameters that several data operations share, for single requests and for items of a batch.
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { base64, secretBase64 } from "#sdk/framework/json/base64-field.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { EncryptionPadding } from "../key-types/key-type.ts";
@@ -21,7 +21,7 @@ interface Nonce {
 }
 
 export function rejectNonce({ nonce }: Nonce): void {
-  if (nonce && nonce.length > 0) throwInvalidRequest("provided nonce not allowed for this key");
+  if (nonce && nonce.length > 0) throwInvalid("provided nonce not allowed for this key");
 }
 
 interface Context {
@@ -53,9 +53,7 @@ export function optionsOf(
 
 function paddingOf(name: string | undefined): EncryptionPadding | undefined {
   if (name === undefined || name === "") return undefined;
-  return name === "oaep" || name === "pkcs1v15"
-    ? name
-    : throwInvalidRequest(`unknown padding scheme: ${name}`);
+  return name === "oaep" || name === "pkcs1v15" ? name : throwInvalid(`unknown padding scheme: ${name}`);
 }
 
 export function requireSameContexts(items: readonly { values: Context }[]): void {
@@ -63,10 +61,10 @@ export function requireSameContexts(items: readonly { values: Context }[]): void
   const isSet = (item: { values: Context } | undefined) =>
     item !== undefined && contextOf(item.values).length > 0;
   if (items.every((item) => isSet(item) === isSet(first))) return;
-  throwInvalidRequest("context should be set either in all the request blocks or in none");
+  throwInvalid("context should be set either in all the request blocks or in none");
 }
 
 export function requireCiphertext(text: VersionedText | undefined): VersionedText {
-  if (text === undefined || text === "missing") throwInvalidRequest("missing ciphertext to decrypt");
+  if (text === undefined || text === "missing") throwInvalid("missing ciphertext to decrypt");
   return text;
 }

@@ -1,5 +1,5 @@
 // <mount>/datakey/:plaintext/:name: generates a data key for envelope encryption.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
@@ -43,10 +43,9 @@ export const datakeyPath = definePath<TransitMount>()(datakeyFields, {
 
 function makeDatakey({ random, work }: TransitMount, call: ReadCall<typeof datakeyFields>): Response {
   const { fields, cachedStorage } = call;
-  if (!KINDS.includes(fields.plaintext ?? ""))
-    throwInvalidRequest("Invalid path, must be 'plaintext' or 'wrapped'");
+  if (!KINDS.includes(fields.plaintext ?? "")) throwInvalid("Invalid path, must be 'plaintext' or 'wrapped'");
   const bits = fields.bits ?? DEFAULT_BITS;
-  if (!SIZES.includes(bits)) throwInvalidRequest("invalid bit length");
+  if (!SIZES.includes(bits)) throwInvalid("invalid bit length");
   rejectNonce(fields);
   const key = requireKeyToUse(call);
   const datakey = random.bytes(bits / 8);

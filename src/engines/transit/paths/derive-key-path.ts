@@ -1,6 +1,6 @@
 // <mount>/derive-key/:name: HKDF-SHA256 derives a key from a shared secret (ECDH, NIST SP 800-56A §5.7.1.2).
 // It is stored as an imported key; deriving again under the same name adds a version.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, sharedSecret } from "#lib/crypto/asymmetric-key.ts";
 import { hkdfExpand, hkdfExtract } from "#lib/crypto/hkdf.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
@@ -38,14 +38,11 @@ function deriveKey(mount: TransitMount, call: DeriveCall): undefined {
   const { fields, cachedStorage } = call;
   const peer = peerOf(fields.peer_public_key ?? "");
   const algorithm = fields.key_derivation_algorithm || ALGORITHM;
-  if (algorithm !== ALGORITHM)
-    throwInvalidRequest(`key derivation algorithm not supported: expected ${ALGORITHM}`);
+  if (algorithm !== ALGORITHM) throwInvalid(`key derivation algorithm not supported: expected ${ALGORITHM}`);
   const type = derivedType(fields.derived_key_type || DEFAULT_KEY_TYPE);
   const existing = findKey(call);
   if (existing && (existing.type !== type || !existing.settings.imported))
-    throwInvalidRequest(
-      `the name belongs to a key of type ${existing.type.name} that was not derived or imported`,
-    );
+    throwInvalid(`the name belongs to a key of type ${existing.type.name} that was not derived or imported`);
   const material = type.material.fromSecret(agree(baseVersion(call), peer, type.keyBytes ?? 0));
   const request = { name: nameOf(call), type, settings: { imported: true } };
   const key = existing ?? { ...checkedNewKey(request), recent: [] };
@@ -53,29 +50,28 @@ function deriveKey(mount: TransitMount, call: DeriveCall): undefined {
 }
 
 function peerOf(pem: string): AsymmetricKey {
-  if (pem === "") throwInvalidRequest("peer public key not provided");
+  if (pem === "") throwInvalid("peer public key not provided");
   try {
     return AsymmetricKey.ofPublicPem(pem);
   } catch {
-    return throwInvalidRequest("failed to parse supplied peer public key: expected PEM");
+    return throwInvalid("failed to parse supplied peer public key: expected PEM");
   }
 }
 
 function derivedType(name: string): KeyType {
   const type = requireKeyType(name);
-  return type.keyBytes ? type : throwInvalidRequest(`a key of type ${name} is not derived by agreement`);
+  return type.keyBytes ? type : throwInvalid(`a key of type ${name} is not derived by agreement`);
 }
 
 function baseVersion({ fields, cachedStorage }: DeriveCall): KeyVersion {
   const base = readKey(cachedStorage, fields.base_key_name ?? "");
-  if (!base) return throwInvalidRequest("specified base key not found");
-  if (!base.type.canAgree)
-    throwInvalidRequest(`base key type ${base.type.name} does not support key agreement`);
+  if (!base) return throwInvalid("specified base key not found");
+  if (!base.type.canAgree) throwInvalid(`base key type ${base.type.name} does not support key agreement`);
   return versionToUse(cachedStorage, requireUsable(base), fields.base_key_version ?? 0, "encryption");
 }
 
 function agree(version: KeyVersion, peer: AsymmetricKey, length: number): Uint8Array {
   const secret = sharedSecret(requirePrivate(version, "key agreement"), peer);
-  if (!secret) return throwInvalidRequest("the peer's public key is not on the curve of the base key");
+  if (!secret) return throwInvalid("the peer's public key is not on the curve of the base key");
   return hkdfExpand(hkdfExtract(secret), NO_INFO, length);
 }

@@ -1,7 +1,7 @@
 // <mount>/encrypt, decrypt and rewrap/:name. Encryption creates a missing key if the caller may `create`.
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { JsonBytes } from "#sdk/framework/json/json-bytes.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
@@ -90,7 +90,7 @@ function encryptData(mount: TransitMount, call: EncryptCall): MaybePromise<Respo
 }
 
 function requirePlaintext({ plaintext }: FieldValues<typeof itemFields>): void {
-  if (!plaintext) throwInvalidRequest("missing plaintext to encrypt");
+  if (!plaintext) throwInvalid("missing plaintext to encrypt");
 }
 
 function findOrMakeKey(
@@ -106,7 +106,7 @@ function findOrMakeKey(
 /** @throws VaultError invalid_request when the mount forbids this, or for this type of key */
 async function makeKey(mount: TransitMount, call: EncryptCall, isDerived: boolean): Promise<EncryptingKey> {
   const { cachedStorage, nowMs } = call;
-  if (isUpsertDisabled(cachedStorage)) throwInvalidRequest("encryption key not found");
+  if (isUpsertDisabled(cachedStorage)) throwInvalid("encryption key not found");
   const request = newKeyRequestOf(call, isDerived);
   const checked = checkedNewKey(request);
   const first = await mount.newVersion(request.type, 0, nowMs);
@@ -123,9 +123,9 @@ function newKeyRequestOf(call: EncryptCall, isDerived: boolean): NewKeyRequest {
   const { type: typeName = DEFAULT_KEY_TYPE, convergent_encryption: convergent = false } = call.fields;
   const type = requireKeyType(typeName);
   if (!type.cipher?.takesAssociatedData)
-    throwInvalidRequest(`a key of type ${type.name} cannot be created by encrypting`);
+    throwInvalid(`a key of type ${type.name} cannot be created by encrypting`);
   if (convergent && !isDerived)
-    throwInvalidRequest("convergent encryption requires derivation to be enabled, so context is required");
+    throwInvalid("convergent encryption requires derivation to be enabled, so context is required");
   return { name: nameOf(call), type, settings: { derived: isDerived, convergent } };
 }
 

@@ -1,7 +1,7 @@
 // <mount>/export/:type/:name: returns keys unencrypted if they are exportable. Public keys always are.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -51,8 +51,7 @@ const KINDS: Readonly<Record<string, ExportKind>> = {
     problem: ({ signer }) =>
       signer ? undefined : "certificate chain not supported for keys that do not support signing",
     show: (_type, { certificateChain }) =>
-      certificateChain ||
-      throwInvalidRequest("selected key version does not have a certificate chain imported"),
+      certificateChain || throwInvalid("selected key version does not have a certificate chain imported"),
   },
 };
 
@@ -73,8 +72,7 @@ export const exportPaths = ["export/:type/:name", "export/:type/:name/:version"]
 function exportKey(_mount: TransitMount, call: ReadCall<typeof exportFields>): Response | undefined {
   const { type: kindName = "", version: asked } = call.fields;
   const kind = Object.hasOwn(KINDS, kindName) ? KINDS[kindName] : undefined;
-  if (!kind)
-    return throwInvalidRequest(`invalid export type: expected one of ${Object.keys(KINDS).join(", ")}`);
+  if (!kind) return throwInvalid(`invalid export type: expected one of ${Object.keys(KINDS).join(", ")}`);
   const key = findKey(call);
   if (!key) return undefined;
   requireExportable(key, kind);
@@ -88,10 +86,9 @@ function exportKey(_mount: TransitMount, call: ReadCall<typeof exportFields>): R
 }
 
 function requireExportable(key: TransitKey, kind: ExportKind): void {
-  if (kind.isSecret && !key.settings.exportable)
-    throwInvalidRequest("private key material is not exportable");
+  if (kind.isSecret && !key.settings.exportable) throwInvalid("private key material is not exportable");
   const problem = kind.problem(key.type);
-  if (problem) throwInvalidRequest(problem);
+  if (problem) throwInvalid(problem);
   if (kind.isSecret) requireUsable(key);
 }
 
@@ -103,17 +100,17 @@ export function selectVersions(
 ): readonly KeyVersion[] {
   if (asked === undefined || asked === "") return usableVersions(cachedStorage, key);
   if (asked === "latest") return [newestOf(key)];
-  if (!/^-?\d{1,9}$/.test(asked)) throwInvalidRequest("invalid key version");
+  if (!/^-?\d{1,9}$/.test(asked)) throwInvalid("invalid key version");
   const number = Number(asked);
   if (number < key.settings.minDecryption)
-    throwInvalidRequest("version for export is below minimum decryption version");
+    throwInvalid("version for export is below minimum decryption version");
   const version = findVersion(cachedStorage, key, number);
   if (version) return [version];
-  throwInvalidRequest("version does not exist or cannot be found");
+  throwInvalid("version does not exist or cannot be found");
 }
 
 function showSecret({ material }: KeyType, version: KeyVersion): string {
-  if (version.secret.length === 0) return throwInvalidRequest("this version has no private part to export");
+  if (version.secret.length === 0) return throwInvalid("this version has no private part to export");
   return material.exportSecret(version);
 }
 
@@ -142,16 +139,16 @@ export const byokExportPaths = [
 
 function exportWrapped(_mount: TransitMount, { cachedStorage, fields }: ByokCall): Response {
   const wrapping = readKey(cachedStorage, fields.destination ?? "");
-  if (!wrapping) return throwInvalidRequest("no such destination key to export to");
+  if (!wrapping) return throwInvalid("no such destination key to export to");
   const source = readKey(cachedStorage, fields.source ?? "");
-  if (!source) return throwInvalidRequest("no such source key for export");
+  if (!source) return throwInvalid("no such source key for export");
   requireRsa(requireUsable(wrapping));
-  if (!source.settings.exportable) throwInvalidRequest("key is not exportable");
+  if (!source.settings.exportable) throwInvalid("key is not exportable");
   requireUsable(source);
   const hash = hashOf(fields.hash);
   const keys: JsonObject = Object.fromEntries(
     selectVersions(cachedStorage, source, fields.version).map((version) => {
-      if (version.secret.length === 0) throwInvalidRequest("a version has no private part to export");
+      if (version.secret.length === 0) throwInvalid("a version has no private part to export");
       const material = source.type.material.toImport(version);
       return [version.number, encodeBase64(wrapForExport(keyOf(newestOf(wrapping)), material, hash))];
     }),
@@ -162,5 +159,5 @@ function exportWrapped(_mount: TransitMount, { cachedStorage, fields }: ByokCall
 /** The destination must be an RSA key, which encrypts by OAEP. */
 function requireRsa({ type }: TransitKey): void {
   if (type.cipher && type.material.fromPublicPem) return;
-  throwInvalidRequest("unsupported key type in use; must be a rsa key");
+  throwInvalid("unsupported key type in use; must be a rsa key");
 }

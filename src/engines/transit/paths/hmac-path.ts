@@ -1,6 +1,6 @@
 // <mount>/hmac/:name: computes HMACs with the version's separate HMAC key.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type HashName, hmacOf } from "#lib/crypto/hash-function.ts";
 import { secretBase64 } from "#sdk/framework/json/base64-field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -45,7 +45,7 @@ interface CodeKey {
 
 const authentication = new ItemOperation(itemFields, {
   run({ version, hash }: CodeKey, { input }) {
-    if (!input) return throwInvalidRequest("missing input for HMAC");
+    if (!input) return throwInvalid("missing input for HMAC");
     return { version: version.number, bytes: hmacOf(hash, version.hmacKey, input) };
   },
   show: ({ version, bytes }) => ({ hmac: versionPrefix(version) + bytes.toBase64() }),
@@ -64,12 +64,9 @@ function hmacData(_mount: TransitMount, call: HmacCall): MaybePromise<Response> 
 function versionOf(cachedStorage: HmacCall["cachedStorage"], key: TransitKey, asked: number): KeyVersion {
   const { minEncryption, minDecryption } = key.settings;
   const number = asked === 0 ? key.latest : asked;
-  if (number > key.latest)
-    throwInvalidRequest(`key version does not exist; latest key version is ${key.latest}`);
+  if (number > key.latest) throwInvalid(`key version does not exist; latest key version is ${key.latest}`);
   if (number < Math.max(1, minEncryption, minDecryption))
-    throwInvalidRequest("cannot generate HMAC: version is too old (disallowed by policy)");
+    throwInvalid("cannot generate HMAC: version is too old (disallowed by policy)");
   const version = findVersion(cachedStorage, key, number);
-  return version && version.hmacKey.length > 0
-    ? version
-    : throwInvalidRequest("this version has no key for HMAC");
+  return version && version.hmacKey.length > 0 ? version : throwInvalid("this version has no key for HMAC");
 }

@@ -1,5 +1,5 @@
 // <mount>/wrapping_key, keys/:name/import and import_version: imports external keys.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { isOaepHash, type OaepHash } from "#lib/crypto/rsa/oaep.ts";
 import { base64 } from "#sdk/framework/json/base64-field.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -76,7 +76,7 @@ async function readWrappingKey({ work }: TransitMount, { cachedStorage }: WriteC
 
 async function importKey(mount: TransitMount, call: WriteCall<typeof importFields>): Promise<undefined> {
   if (findKey(call))
-    throwInvalidRequest(
+    throwInvalid(
       "the import path cannot be used with an existing key; use import_version to add a version to it",
     );
   const type = requireKeyType(call.fields.type ?? DEFAULT_KEY_TYPE);
@@ -94,7 +94,7 @@ function newKeyRequestOf(
   const allowImportedRotation = fields.allow_rotation ?? false;
   const autoRotateSeconds = fields.auto_rotate_period ?? 0;
   if (autoRotateSeconds > 0 && !allowImportedRotation)
-    throwInvalidRequest("allow_rotation must be set to true if auto-rotation is enabled");
+    throwInvalid("allow_rotation must be set to true if auto-rotation is enabled");
   return {
     name: nameOf(call),
     type,
@@ -117,12 +117,12 @@ async function importVersion(
   const missing = `no key found with name ${nameOf(call)}; to import a new key, use the import/ endpoint`;
   const key = requireKey(call, missing);
   if (!key.settings.imported)
-    throwInvalidRequest("the import_version endpoint can only be used with an imported key");
+    throwInvalid("the import_version endpoint can only be used with an imported key");
   const asked = call.fields.version;
   if (asked !== undefined) return completeVersion(mount, call, { key, asked });
   const material = await givenMaterial(mount, call, key.type);
   if (key.type.sizes && material.secret.length !== key.settings.keySize)
-    throwInvalidRequest(`expected a key of ${key.settings.keySize} bytes, as the others are`);
+    throwInvalid(`expected a key of ${key.settings.keySize} bytes, as the others are`);
   const version = mount.versionOf(key.type, material, call.nowMs);
   writeKey(call.cachedStorage, withVersion(call.cachedStorage, key, version));
 }
@@ -133,15 +133,14 @@ async function completeVersion(
   call: MaterialCall,
   { key, asked }: { key: TransitKey; asked: number },
 ): Promise<undefined> {
-  if (!key.type.material.fromPublicPem)
-    throwInvalidRequest("provided type does not support importing key versions");
+  if (!key.type.material.fromPublicPem) throwInvalid("provided type does not support importing key versions");
   const version = findVersion(call.cachedStorage, key, asked);
-  if (!version) return throwInvalidRequest("no such version of the key");
-  if (version.secret.length > 0) throwInvalidRequest("private key imported, key version cannot be updated");
+  if (!version) return throwInvalid("no such version of the key");
+  if (version.secret.length > 0) throwInvalid("private key imported, key version cannot be updated");
   const material = await givenMaterial(mount, call, key.type);
-  if (material.secret.length === 0) throwInvalidRequest("expected the private half of the version");
+  if (material.secret.length === 0) throwInvalid("expected the private half of the version");
   if (!keyOfMaterial(material).matches(keyOfMaterial(version)))
-    throwInvalidRequest("cannot import key, key pair does not match");
+    throwInvalid("cannot import key, key pair does not match");
   writeKey(call.cachedStorage, withChanged(call.cachedStorage, key, { ...version, ...material }));
 }
 
@@ -152,14 +151,13 @@ async function givenMaterial(
 ): Promise<KeyMaterial> {
   const { ciphertext, public_key: pem = "" } = call.fields;
   if (ciphertext && ciphertext.length > 0) {
-    if (pem !== "") throwInvalidRequest("provide either a ciphertext or a public_key, not both");
+    if (pem !== "") throwInvalid("provide either a ciphertext or a public_key, not both");
     const wrapped = { bytes: ciphertext, hash: hashOf(call.fields.hash_function) };
     const secret = await unwrapImported(call.cachedStorage, work, wrapped);
     return type.material.fromSecret(secret);
   }
-  if (pem === "") throwInvalidRequest("provide a ciphertext or a public_key");
-  if (!type.material.fromPublicPem)
-    return throwInvalidRequest("provided type does not support public_key import");
+  if (pem === "") throwInvalid("provide a ciphertext or a public_key");
+  if (!type.material.fromPublicPem) return throwInvalid("provided type does not support public_key import");
   return type.material.fromPublicPem(pem);
 }
 
@@ -167,5 +165,5 @@ export function hashOf(name: string | undefined): OaepHash {
   const wanted = (name || "SHA256").toLowerCase();
   return isOaepHash(wanted)
     ? wanted
-    : throwInvalidRequest("unknown hash function: expected SHA1, SHA224, SHA256, SHA384 or SHA512");
+    : throwInvalid("unknown hash function: expected SHA1, SHA224, SHA256, SHA384 or SHA512");
 }

@@ -1,7 +1,7 @@
 // <mount>/keys and <mount>/keys/:name: creates, reads, lists and deletes keys.
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { base64 } from "#sdk/framework/json/base64-field.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { managedKeyFields, managedKeyIn } from "#sdk/framework/managed-key-fields.ts";
@@ -105,7 +105,7 @@ function removeKey(_mount: TransitMount, call: WriteCall<typeof keyFields>): und
   const name = nameOf(call);
   const key = requireKey(call, `error deleting policy ${name}: could not delete key; not found`);
   if (!key.settings.deletionAllowed)
-    throwInvalidRequest(`error deleting policy ${name}: deletion is not allowed for this key`);
+    throwInvalid(`error deleting policy ${name}: deletion is not allowed for this key`);
   deleteKey(call.cachedStorage, key);
 }
 
@@ -126,7 +126,7 @@ export function findKey(call: NamesKey): TransitKey | undefined {
 export function requireKey(call: NamesKey, rejection: string): TransitKey {
   const key = findKey(call);
   if (key) return key;
-  throwInvalidRequest(rejection);
+  throwInvalid(rejection);
 }
 
 /** For encryption or signatures. @throws VaultError when it does not exist or is soft-deleted */
@@ -165,7 +165,7 @@ function configure(_mount: TransitMount, call: ConfigCall): Response {
   const key = requireKey(call, `no existing key named ${nameOf(call)} could be found`);
   const settings = changed(call, key);
   const problem = versionsProblem(key.latest, settings);
-  if (problem) throwInvalidRequest(problem);
+  if (problem) throwInvalid(problem);
   const written = { ...key, settings };
   writeKey(call.cachedStorage, written);
   return described(call, written);

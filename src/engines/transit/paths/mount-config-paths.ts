@@ -1,5 +1,5 @@
 // <mount>/config/keys and <mount>/cache-config: settings for all keys of the mount.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -62,7 +62,7 @@ function configureCache(_mount: TransitMount, call: WriteCall<typeof cacheFields
   const size = call.fields.size ?? 0;
   if (size !== 0 && size < MIN_SIZE) {
     const reason = `size must be 0 or a value greater or equal to ${MIN_SIZE}`;
-    throwInvalidRequest(reason);
+    throwInvalid(reason);
   }
   if (size !== 0) call.warn("the size is stored, but has no effect: the server limits its cache of keys");
   call.cachedStorage.write(cacheRecord, CACHE_CONFIG, { size });

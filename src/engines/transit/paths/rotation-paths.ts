@@ -1,5 +1,5 @@
 // <mount>/keys/:name/rotate, /trim, /soft-delete and /soft-delete-restore.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { managedKeyFields, managedKeyIn } from "#sdk/framework/managed-key-fields.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { integer } from "#sdk/logical/fields/scalars.ts";
@@ -59,9 +59,9 @@ async function rotateKey(mount: TransitMount, call: WriteCall<typeof rotateField
 function trimKey(_mount: TransitMount, call: WriteCall<typeof trimFields>): Response {
   const key = requireKey(call, "invalid key name");
   const wanted = call.fields.min_available_version;
-  if (wanted === undefined) throwInvalidRequest("missing min_available_version");
+  if (wanted === undefined) throwInvalid("missing min_available_version");
   const problem = trimProblem(key, wanted);
-  if (problem) throwInvalidRequest(problem);
+  if (problem) throwInvalid(problem);
   const kept = trimmed(call.cachedStorage, key, wanted);
   writeKey(call.cachedStorage, kept);
   return described(call, kept);

@@ -1,7 +1,7 @@
 // <mount>/sign/:name and verify/:name.
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { hmacOf } from "#lib/crypto/hash-function.ts";
 import { secretBase64 } from "#sdk/framework/json/base64-field.ts";
@@ -83,7 +83,7 @@ function signData({ work }: TransitMount, call: SignCall): MaybePromise<Response
 /** @throws VaultError invalid_request for a type of key that cannot sign */
 export function requireSigner({ type }: TransitKey, purpose: "signing" | "verification"): Signer {
   if (type.signer) return type.signer;
-  throwInvalidRequest(`key type ${type.name} does not support ${purpose}`);
+  throwInvalid(`key type ${type.name} does not support ${purpose}`);
 }
 
 function sign(access: SigningAccess, values: FieldValues<typeof itemFields>): MaybePromise<Signature> {
@@ -148,7 +148,7 @@ function verifyData({ work }: TransitMount, call: VerifyCall): MaybePromise<Resp
 /** @throws VaultError invalid_request when there is nothing to verify */
 function isHmacAlone({ signature, hmac }: Values): boolean {
   if (signature === undefined && hmac === undefined)
-    throwInvalidRequest("neither a 'signature' nor an 'hmac' were given to verify");
+    throwInvalid("neither a 'signature' nor an 'hmac' were given to verify");
   return signature === undefined;
 }
 
@@ -156,9 +156,9 @@ function isHmacAlone({ signature, hmac }: Values): boolean {
 function areHmacs(items: readonly BatchItem<typeof verifyItemFields>[]): boolean {
   const hasHmacs = items.some(({ values }) => values.hmac !== undefined);
   const hasSignatures = items.some(({ values }) => values.signature !== undefined);
-  if (!hasHmacs && !hasSignatures) throwInvalidRequest("no batch_input elements have 'signature' or 'hmac'");
+  if (!hasHmacs && !hasSignatures) throwInvalid("no batch_input elements have 'signature' or 'hmac'");
   if (hasHmacs && hasSignatures)
-    throwInvalidRequest("elements of batch_input must all provide 'signature' or all provide 'hmac'");
+    throwInvalid("elements of batch_input must all provide 'signature' or all provide 'hmac'");
   return hasHmacs;
 }
 
@@ -185,7 +185,7 @@ function hmacVerifier({ key, cachedStorage }: KeyAccess, fields: Parameters<type
     const given = parseVersioned(values.hmac, decoders.asn1);
     const { version: number, bytes } = requireReadable(key, given, "invalid HMAC");
     const { hmacKey } = existingVersion(cachedStorage, key, number);
-    if (hmacKey.length === 0) throwInvalidRequest("this version has no key for HMAC");
+    if (hmacKey.length === 0) throwInvalid("this version has no key for HMAC");
     return equalSecrets(bytes, hmacOf(hash, hmacKey, values.input ?? EMPTY_BYTES));
   };
 }

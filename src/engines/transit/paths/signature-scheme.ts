@@ -1,5 +1,5 @@
 // Reads the signature scheme from a request's parameters.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { HASH_NAMES, type HashName, isHashName } from "#lib/crypto/hash-function.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { SignatureScheme } from "../key-types/key-type.ts";
@@ -45,7 +45,7 @@ export function schemeOf(values: Values, { type }: Pick<TransitKey, "type">): Si
     isDigest: values.prehashed ?? false,
   };
   if (scheme.hash === "none" && !(scheme.isDigest && scheme.padding === "pkcs1v15"))
-    throwInvalidRequest("hash_algorithm=none requires both prehashed=true and signature_algorithm=pkcs1v15");
+    throwInvalid("hash_algorithm=none requires both prehashed=true and signature_algorithm=pkcs1v15");
   return scheme;
 }
 
@@ -59,27 +59,26 @@ function hashOf({ urlalgorithm, hash_algorithm, algorithm }: Values): HashName |
   const name = urlalgorithm || hash_algorithm || algorithm || DEFAULT_HASH;
   return isHashName(name) || name === "none"
     ? name
-    : throwInvalidRequest(`invalid hash algorithm: expected ${KNOWN}`);
+    : throwInvalid(`invalid hash algorithm: expected ${KNOWN}`);
 }
 
 /** For HMAC, which has no older parameter names. */
 export function hmacHashOf({ urlalgorithm, algorithm, hash_algorithm }: Values): HashName {
   const name = urlalgorithm || algorithm || hash_algorithm || DEFAULT_HASH;
-  return isHashName(name) ? name : throwInvalidRequest(`unsupported algorithm: expected ${KNOWN}`);
+  return isHashName(name) ? name : throwInvalid(`unsupported algorithm: expected ${KNOWN}`);
 }
 
 function oneOf<T extends string>(value: string | undefined, known: readonly [T, ...T[]], what: string): T {
   if (value === undefined) return known[0];
   return (
-    known.find((name) => name === value) ??
-    throwInvalidRequest(`invalid ${what}: expected ${known.join(" or ")}`)
+    known.find((name) => name === value) ?? throwInvalid(`invalid ${what}: expected ${known.join(" or ")}`)
   );
 }
 
 function saltLengthOf(value: string): SignatureScheme["saltLength"] {
   if (value === "auto" || value === "hash") return value;
   const isNumber = /^-?\d{1,9}$/.test(value);
-  if (!isNumber) throwInvalidRequest("salt length neither 'auto', 'hash', nor an int");
+  if (!isNumber) throwInvalid("salt length neither 'auto', 'hash', nor an int");
   // The name that Go gives this option, which clients use.
   return value === "-1" ? "hash" : Number(value);
 }

@@ -1,5 +1,5 @@
 // Access keys as rotatable credentials: those of existing users, and the engine's root key.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
 import { type CredentialKind, changesCredential } from "#sdk/logical/effects/credential-kind.ts";
 import type { Credential } from "#sdk/logical/effects/credentials.ts";
@@ -141,7 +141,7 @@ export function rotateRootPath<M extends KeyedMount>(
             const { credentials } = call;
             const root = credentials.find(ROOT, ROOT);
             if (!ringOf(root?.current).current) {
-              throwInvalidRequest(idMember === "access_key" ? NO_KEY : "config has no credentials yet");
+              throwInvalid(idMember === "access_key" ? NO_KEY : "config has no credentials yet");
             }
             requireIdle(root);
             return { name: ROOT, connection, next: newIntent(mount.context, "rotate") };

@@ -1,5 +1,5 @@
 // static-roles/:name and static-creds/:name of every engine whose cloud has users with access keys
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import {
   describeRotation,
@@ -101,15 +101,15 @@ function saveRole(
   const { name = "" } = sent;
   const before = staticRoles.find(cachedStorage, name);
   const username = sent.username ?? before?.username ?? "";
-  if (username === "") throwInvalidRequest('missing "username" parameter');
+  if (username === "") throwInvalid('missing "username" parameter');
   if (before && before.username !== username) {
-    throwInvalidRequest("username cannot be changed: delete the static role and create another one");
+    throwInvalid("username cannot be changed: delete the static role and create another one");
   }
   const rotation = withRotationFields(before?.rotation ?? NO_ROTATION, sent);
   if (rotation.periodSeconds === 0 && rotation.cron === "")
-    throwInvalidRequest('missing "rotation_period" parameter');
+    throwInvalid('missing "rotation_period" parameter');
   if (rotation.cron === "" && rotation.periodSeconds < MIN_PERIOD_SECONDS) {
-    throwInvalidRequest(`role rotation period out of range: must be ${MIN_PERIOD_SECONDS} seconds or more`);
+    throwInvalid(`role rotation period out of range: must be ${MIN_PERIOD_SECONDS} seconds or more`);
   }
   requireOnlyRole(call, username);
   owners.write(cachedStorage, username, { role: name });
@@ -123,7 +123,7 @@ function saveRole(
 function requireOnlyRole({ cachedStorage, fields: { name } }: WriteCall<RoleFields>, username: string): void {
   const owner = owners.find(cachedStorage, username);
   if (owner && owner.role !== name)
-    throwInvalidRequest(`the static role ${JSON.stringify(owner.role)} already manages this user`);
+    throwInvalid(`the static role ${JSON.stringify(owner.role)} already manages this user`);
 }
 
 function endKeys(

@@ -1,5 +1,5 @@
 // A mount's AWS identity: its access key, a role that trusts its identity tokens, or the server's own.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { CloudAccount } from "../cloud-account.ts";
@@ -31,7 +31,7 @@ export function awsMountAccount(
     const obtain = () => firstReached(stsApis, ({ url }) => assumeByIdentity(identity, url, context));
     return new CloudAccount({ files: [], isAboutCredentials, obtain }, context);
   }
-  const obtain = context.ownIdentity.awsKeys ?? throwInvalidRequest(missing);
+  const obtain = context.ownIdentity.awsKeys ?? throwInvalid(missing);
   return new CloudAccount(serverIdentity(missing, { obtain, isAboutCredentials }), context);
 }
 

@@ -1,6 +1,6 @@
 // A role of AWS that trusts identity tokens of this cluster: a mount works as it without an access key.
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import {
   describeIdentity,
   IDENTITY_TOKEN_FIELDS,
@@ -33,8 +33,7 @@ export function withRoleFields(before: RoleIdentity | undefined, sent: SentRole)
   const identity = withIdentityFields(before, sent);
   const roleArn = sent.role_arn ?? before?.roleArn ?? "";
   if (!identity) return undefined;
-  if (roleArn === "")
-    throwInvalidRequest("missing required 'role_arn' when 'identity_token_audience' is set");
+  if (roleArn === "") throwInvalid("missing required 'role_arn' when 'identity_token_audience' is set");
   return { ...identity, roleArn };
 }
 

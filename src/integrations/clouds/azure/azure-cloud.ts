@@ -1,6 +1,6 @@
 // The separate clouds of Azure
 // (https://learn.microsoft.com/azure/azure-government/documentation-government-developer-guide).
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 export interface AzureCloud {
   /** Gives tokens, and publishes the keys that sign them. */
@@ -36,7 +36,6 @@ export function azureCloud(environment: string): AzureCloud {
   if (name === "") return PUBLIC;
   const known = Object.hasOwn(CLOUDS, name) ? CLOUDS[name] : undefined;
   return (
-    known ??
-    throwInvalidRequest("environment: expected AzurePublicCloud, AzureUSGovernmentCloud or AzureChinaCloud")
+    known ?? throwInvalid("environment: expected AzurePublicCloud, AzureUSGovernmentCloud or AzureChinaCloud")
   );
 }

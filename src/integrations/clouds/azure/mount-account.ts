@@ -1,5 +1,5 @@
 // A mount's Azure identity: an application, by its secret or by identity tokens, or the server's own.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { identityTokens } from "#sdk/framework/identity-token-fields.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
 import { isAboutToken } from "../bearer-token.ts";
@@ -25,7 +25,7 @@ export function mountAccount(
   if (clientSecret !== "") return applicationAccount(credentials, clientSecret, part, context);
   if (identity) return applicationAccount(credentials, identityTokens(context, identity), part, context);
   const missing = "config has no client_secret";
-  const make = context.ownIdentity.azureToken ?? throwInvalidRequest(missing);
+  const make = context.ownIdentity.azureToken ?? throwInvalid(missing);
   const cloud = azureCloud(environment);
   const wanted = { resource: cloud[part], authority: cloud.authority, tenantId, clientId };
   const source = { obtain: () => make(wanted), isAboutCredentials: isAboutToken };

@@ -1,5 +1,5 @@
 // The key file of a service account, as mounts keep it.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { isJsonObject, parseJson } from "#lib/client/json-text.ts";
 
 export interface AccountKeyFacts {
@@ -25,11 +25,11 @@ export function accountKeyFacts(
   try {
     file = parseJson(text);
   } catch {
-    throwInvalidRequest(`${field}: expected the JSON of a key file`);
+    throwInvalid(`${field}: expected the JSON of a key file`);
   }
   const { type, client_email: email, private_key: key, ...more } = isJsonObject(file) ? file : {};
   if (!isJsonObject(file) || (type !== undefined && type !== "service_account"))
-    throwInvalidRequest(`${field}: ${EXPECTED}`);
+    throwInvalid(`${field}: ${EXPECTED}`);
   if (!(type && typeof email === "string" && typeof key === "string"))
     warn?.(`cannot call Google Cloud yet: ${field}: ${EXPECTED}`);
   const read = (name: string) => (typeof more[name] === "string" ? more[name] : "");

@@ -1,5 +1,5 @@
 // Settings of mounts that work as a service account which trusts identity tokens of this cluster.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import {
   describeIdentity,
   IDENTITY_TOKEN_FIELDS,
@@ -29,10 +29,10 @@ export function withFederationFields(
   const identity = withIdentityFields(before, sent);
   const email = sent.service_account_email ?? before?.email ?? "";
   if (!identity && sent.service_account_email)
-    throwInvalidRequest("service_account_email is used only with identity_token_audience");
+    throwInvalid("service_account_email is used only with identity_token_audience");
   if (!identity) return undefined;
   if (email === "")
-    throwInvalidRequest("missing required 'service_account_email' when 'identity_token_audience' is set");
+    throwInvalid("missing required 'service_account_email' when 'identity_token_audience' is set");
   return { ...identity, email };
 }
 

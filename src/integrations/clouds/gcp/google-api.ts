@@ -1,7 +1,7 @@
 // Calls Google Cloud APIs with a key file, as an account that trusts identity tokens, or as the server.
 import { utf8 } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { identityTokens } from "#sdk/framework/identity-token-fields.ts";
 import type { EgressExchangeRequest } from "#sdk/logical/egress.ts";
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
@@ -67,7 +67,7 @@ export class GoogleApi {
       return new GoogleApi({ files: [], isAboutCredentials, obtain }, context, endpoints);
     }
     const missing = "config has no credentials";
-    const obtain = context.ownIdentity.googleToken ?? throwInvalidRequest(missing);
+    const obtain = context.ownIdentity.googleToken ?? throwInvalid(missing);
     return new GoogleApi(serverIdentity(missing, { obtain, isAboutCredentials }), context, endpoints);
   }
 

@@ -1,6 +1,6 @@
 // Other addresses for Google's services, as private networks have them.
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { addressOf, isWebAddress } from "#sdk/framework/web-address.ts";
 
 /** The services that may have another address, by the names that Vault gives them. */
@@ -20,12 +20,10 @@ export function withEndpoints(
 ): GoogleEndpoints {
   for (const [name, endpoint] of Object.entries(sent)) {
     if (!Object.hasOwn(SERVICES, name)) {
-      throwInvalidRequest(
-        "invalid custom endpoint type. Available types are: 'api', 'iam', 'crm', 'compute'",
-      );
+      throwInvalid("invalid custom endpoint type. Available types are: 'api', 'iam', 'crm', 'compute'");
     }
     if (endpoint !== "" && !isWebAddress(addressOf(endpoint)))
-      throwInvalidRequest(`custom_endpoint: ${name}: expected a host or an http or https URL`);
+      throwInvalid(`custom_endpoint: ${name}: expected a host or an http or https URL`);
   }
   const entries = Object.entries({ ...before, ...sent }).filter(([, endpoint]) => endpoint !== "");
   return Object.fromEntries(entries);

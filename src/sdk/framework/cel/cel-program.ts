@@ -2,7 +2,7 @@
 // order, then a final one that yields a message, a rejection string or false.
 import { setImmediate } from "node:timers/promises";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import { timeSlices } from "../time-slices.ts";
 import type { CelEnvironment, Message } from "./evaluator.ts";
@@ -29,23 +29,23 @@ const NAME = /^[A-Za-z_]\w*$/;
 
 /** @throws VaultError invalid_request, naming the part that is wrong */
 export async function checkedProgram(given: JsonObject | undefined): Promise<CelProgram> {
-  if (given === undefined) throwInvalidRequest("missing required field 'cel_program'");
+  if (given === undefined) throwInvalid("missing required field 'cel_program'");
   const { variables = [], expression } = given;
   if (typeof expression !== "string" || expression.trim() === "")
-    throwInvalidRequest("cel_program.expression cannot be empty");
+    throwInvalid("cel_program.expression cannot be empty");
   const program = { variables: variablesOf(variables ?? []), expression };
   const length = partsOf(program).reduce((sum, part) => sum + part.expression.length, 0);
-  if (length > MAX_CHARACTERS) throwInvalidRequest(`cel_program is longer than ${MAX_CHARACTERS} characters`);
+  if (length > MAX_CHARACTERS) throwInvalid(`cel_program is longer than ${MAX_CHARACTERS} characters`);
   const { faultInSyntax } = await loadEvaluator();
   const pause = timeSlices();
   for (const { place, expression: text } of partsOf(program)) {
     if ((text.match(TOKEN)?.length ?? 0) > MAX_TOKENS)
-      throwInvalidRequest(
+      throwInvalid(
         `cel_program: ${place} exceeds the limit of ${MAX_TOKENS} tokens: move parts of it to variables`,
       );
     await pause();
     const fault = faultInSyntax(text);
-    if (fault !== undefined) throwInvalidRequest(`invalid CEL syntax in ${place}: ${fault}`);
+    if (fault !== undefined) throwInvalid(`invalid CEL syntax in ${place}: ${fault}`);
   }
   return program;
 }
@@ -58,12 +58,11 @@ async function loadEvaluator() {
 }
 
 function variablesOf(given: unknown): CelProgram["variables"] {
-  if (!Array.isArray(given))
-    throwInvalidRequest("cel_program.variables must be a list of {name, expression}");
+  if (!Array.isArray(given)) throwInvalid("cel_program.variables must be a list of {name, expression}");
   return given.map((one: unknown, at) => {
     const { name, expression } = (one ?? {}) as Record<string, unknown>;
     if (typeof name !== "string" || !NAME.test(name) || typeof expression !== "string")
-      throwInvalidRequest(
+      throwInvalid(
         `cel_program.variables[${at}] must have a name of letters, digits and _, and an expression`,
       );
     return { name, expression };
@@ -96,7 +95,7 @@ export async function runProgram(program: CelProgram, surroundings: CelEnvironme
   for (const { place, name, expression } of partsOf(program)) {
     await pause();
     const outcome = await evaluator.evaluate(expression, pause);
-    if ("fault" in outcome) throwInvalidRequest(`cel_program: ${place}: ${outcome.fault}`);
+    if ("fault" in outcome) throwInvalid(`cel_program: ${place}: ${outcome.fault}`);
     if (name !== undefined) evaluator.define(name, outcome.value);
     result = outcome.value;
   }
@@ -104,7 +103,6 @@ export async function runProgram(program: CelProgram, surroundings: CelEnvironme
   if (result === false) return { rejection: "" };
   return {
     message:
-      evaluator.messageOf(result) ??
-      throwInvalidRequest("cel_program returned neither a message nor a rejection"),
+      evaluator.messageOf(result) ?? throwInvalid("cel_program returned neither a message nor a rejection"),
   };
 }

@@ -1,7 +1,7 @@
 // Rotates the password of the Bind DN, on request or automatically. Afterward only Coffer knows it.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type CredentialKind, changesCredential } from "#sdk/logical/effects/credential-kind.ts";
 import type { Credential, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
@@ -78,7 +78,7 @@ export function rotateBindPath<M extends DirectoryMount>(
         {
           prepare({ makePassword }, { cachedStorage }: WriteCall<None>) {
             const directory = readConfig(cachedStorage)?.directory;
-            if (!directory?.binddn || !directory.bindpass) throwInvalidRequest(missing);
+            if (!directory?.binddn || !directory.bindpass) throwInvalid(missing);
             const next = Secret.ofText(makePassword(directory.password_policy));
             return { name: BIND, connection: DIRECTORY, next };
           },

@@ -1,6 +1,6 @@
 // LDAP settings shared by the auth method and the secrets engine: servers, Bind DN and user search.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { itemsIn } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
@@ -112,18 +112,17 @@ function serversOf(directory: DirectorySettings): string[] {
 
 function requireUsable(config: DirectorySettings, schemas: readonly string[]): void {
   if (addressesOf(config).length === 0 || !addressesOf(config).every(isAddress)) {
-    throwInvalidRequest("url: expected comma-separated addresses like ldaps://ldap.example.com");
+    throwInvalid("url: expected comma-separated addresses like ldaps://ldap.example.com");
   }
   if (!isFilterTemplate(config.userfilter, ["UserAttr", "Username"]))
-    throwInvalidRequest("invalid userfilter: only {{.UserAttr}} and {{.Username}} are filled in");
+    throwInvalid("invalid userfilter: only {{.UserAttr}} and {{.Username}} are filled in");
   if (!isFilterTemplate(config.groupfilter, ["UserDN", "Username"]))
-    throwInvalidRequest("invalid groupfilter: only {{.UserDN}} and {{.Username}} are filled in");
+    throwInvalid("invalid groupfilter: only {{.UserDN}} and {{.Username}} are filled in");
   if (!ALIAS_RULES.includes(config.dereference_aliases))
-    throwInvalidRequest(`invalid dereference_aliases: expected ${ALIAS_RULES.join(", ")}`);
-  if (!schemas.includes(config.schema))
-    throwInvalidRequest(`invalid schema: expected ${schemas.join(" or ")}`);
+    throwInvalid(`invalid dereference_aliases: expected ${ALIAS_RULES.join(", ")}`);
+  if (!schemas.includes(config.schema)) throwInvalid(`invalid schema: expected ${schemas.join(" or ")}`);
   if (config.rotation_url !== "" && !isAddress(config.rotation_url)) {
-    throwInvalidRequest("rotation_url: expected an address like ldaps://ldap.example.com");
+    throwInvalid("rotation_url: expected an address like ldaps://ldap.example.com");
   }
   requireTls(config);
 }
@@ -133,20 +132,19 @@ function requireTls(config: DirectorySettings): void {
   // Imported settings may have a lower minimum. Connections still use at least TLS 1.2.
   const minimums = ["tls10", "tls11", "tls12", "tls13"];
   if (!minimums.includes(config.tls_min_version))
-    throwInvalidRequest(`invalid 'tls_min_version': expected "tls12" or "tls13"`);
+    throwInvalid(`invalid 'tls_min_version': expected "tls12" or "tls13"`);
   if (!["tls12", "tls13"].includes(config.tls_max_version))
-    throwInvalidRequest(
+    throwInvalid(
       `invalid 'tls_max_version': expected "tls12" or "tls13", since older versions are not secure`,
     );
   if (config.tls_max_version < config.tls_min_version)
-    throwInvalidRequest("'tls_max_version' must be greater than or equal to 'tls_min_version'");
+    throwInvalid("'tls_max_version' must be greater than or equal to 'tls_min_version'");
   if (certificate !== "" && !holdsCertificates(certificate))
-    throwInvalidRequest("failed to parse server tls cert: expected PEM");
-  if ((own === "") !== (key === ""))
-    throwInvalidRequest("both client_tls_cert and client_tls_key must be set");
+    throwInvalid("failed to parse server tls cert: expected PEM");
+  if ((own === "") !== (key === "")) throwInvalid("both client_tls_cert and client_tls_key must be set");
   if (own === "") return;
   const found = inspectCertificatePair({ certificatePem: own, keyPem: key, passphrase: undefined });
-  if (typeof found === "string") throwInvalidRequest(`failed to parse client X509 key pair: ${found}`);
+  if (typeof found === "string") throwInvalid(`failed to parse client X509 key pair: ${found}`);
 }
 
 function isAddress(address: string): boolean {

@@ -14,7 +14,7 @@ import { DEFAULT_JSON_LIMITS } from "#lib/base/json/json-limits.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { JsonScanner } from "#lib/base/json/scan-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { type PublicKey, readPublicKeys } from "#lib/crypto/public-key.ts";
 import type { Egress } from "#sdk/logical/egress.ts";
 
@@ -185,8 +185,7 @@ export function parsePublicKeys(field: string, pems: readonly string[]): PublicK
   return pems.flatMap((pem, at) => {
     const keys = readPublicKeys(pem);
     return (
-      keys ??
-      throwInvalidRequest(`${field}: number ${at + 1} is neither a public key nor a certificate in PEM form`)
+      keys ?? throwInvalid(`${field}: number ${at + 1} is neither a public key nor a certificate in PEM form`)
     );
   });
 }

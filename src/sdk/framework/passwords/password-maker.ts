@@ -2,7 +2,7 @@
 // but is too slow when the rules are rarely met by chance.
 import { assert } from "#lib/base/assert.ts";
 import type { Random } from "#lib/base/random.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { CharsetRule, PasswordPolicy } from "./password-policy.ts";
 
 /** Characters that count toward the same rules. */
@@ -66,7 +66,7 @@ export class PasswordMaker {
       length,
     };
     if (this.#waysOf(this.#whole) > 0n) return;
-    throwInvalidRequest("unable to construct test password from provided policy: are the rules impossible?");
+    throwInvalid("unable to construct test password from provided policy: are the rules impossible?");
   }
 
   make(random: Random): string {
@@ -142,7 +142,7 @@ export class PasswordMaker {
 }
 
 function rejectOverlap(): never {
-  throwInvalidRequest("invalid password policy: too many rules with the same characters");
+  throwInvalid("invalid password policy: too many rules with the same characters");
 }
 
 /** @param demanding the rules that have a minimum */

@@ -2,7 +2,7 @@
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 const MIN_LENGTH = 4;
 const MAX_LENGTH = 100;
@@ -50,7 +50,7 @@ function checked(policy: PasswordPolicy): PasswordPolicy {
     rejectText(`${count} occurred:\n${faults.map((fault) => `\t* ${fault}\n`).join("")}\n`);
   }
   if (policy.length < MIN_LENGTH || policy.length > MAX_LENGTH)
-    throwInvalidRequest(`passwords must be between ${MIN_LENGTH} and ${MAX_LENGTH} characters`);
+    throwInvalid(`passwords must be between ${MIN_LENGTH} and ${MAX_LENGTH} characters`);
   return policy;
 }
 
@@ -107,5 +107,5 @@ function faultsOf({ length, rules }: PasswordPolicy): string[] {
 }
 
 function rejectText(reason: string): never {
-  throwInvalidRequest(`invalid password policy: ${reason}`);
+  throwInvalid(`invalid password policy: ${reason}`);
 }

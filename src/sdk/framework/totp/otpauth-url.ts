@@ -1,7 +1,7 @@
 // `otpauth://totp/<issuer>:<account>?secret=…`, the form in which services and authenticator apps exchange
 // keys. https://github.com/google/google-authenticator/wiki/Key-Uri-Format
 import { encodeBase32 } from "#lib/base/base32.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { CodeSettings } from "./one-time-code.ts";
 
 /** Unparsed values from the URL; `undefined` if absent. */
@@ -42,9 +42,9 @@ const ESCAPED_AND = /&(?:amp|#38|#x26);|\\u0026/gi;
 /** @throws VaultError invalid_request when `text` is no URL of a time-based key */
 export function parseOtpauthUrl(text: string): OtpauthUrl {
   const url = URL.parse(text.replaceAll(ESCAPED_AND, "&"));
-  if (url?.protocol !== "otpauth:") throwInvalidRequest("url must begin with otpauth://totp/");
+  if (url?.protocol !== "otpauth:") throwInvalid("url must begin with otpauth://totp/");
   if (url.host.toLowerCase() !== "totp") {
-    throwInvalidRequest(
+    throwInvalid(
       "url must begin with otpauth://totp/: keys of other kinds, such as hotp, have no time-based codes",
     );
   }
@@ -56,8 +56,7 @@ export function parseOtpauthUrl(text: string): OtpauthUrl {
   return {
     issuer: said("issuer") ?? (cut < 0 ? undefined : label.slice(0, cut).trim()),
     accountName: label.slice(cut + 1).trim(),
-    secret:
-      said("secret") ?? throwInvalidRequest("url has no secret: it must contain secret=<key in base32>"),
+    secret: said("secret") ?? throwInvalid("url has no secret: it must contain secret=<key in base32>"),
     algorithm: said("algorithm"),
     digits: said("digits"),
     period: said("period"),
@@ -68,6 +67,6 @@ function labelOf({ pathname }: URL): string {
   try {
     return decodeURIComponent(pathname.replace(/^\//, ""));
   } catch {
-    throwInvalidRequest("url has a label with an invalid %-escape");
+    throwInvalid("url has a label with an invalid %-escape");
   }
 }

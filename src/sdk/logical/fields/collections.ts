@@ -1,7 +1,7 @@
 // Fields for lists, maps and objects.
 import { utf8 } from "#lib/base/bytes.ts";
 import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type Field, givesAnyRight } from "./field.ts";
 import { fieldOf } from "./scalars.ts";
 
@@ -49,9 +49,7 @@ function requireFewItems(value: JsonValue): void {
     for (const separator of SEPARATORS) {
       for (let at = item.indexOf(separator); at >= 0; at = item.indexOf(separator, at + 1)) {
         if (++count > MAX_SEPARATORS)
-          throwInvalidRequest(
-            `a list parameter exceeds the limit of ${MAX_SEPARATORS} commas and line breaks`,
-          );
+          throwInvalid(`a list parameter exceeds the limit of ${MAX_SEPARATORS} commas and line breaks`);
       }
     }
   }
@@ -141,7 +139,7 @@ function unpacked(value: JsonValue, begins = /^\s*\{/): JsonValue {
 /** A map or list in one string gets around the limits on JSON. @throws VaultError */
 function requireFewEntries(count: number): void {
   if (count > MAX_SEPARATORS)
-    throwInvalidRequest(`a parameter sent as one string exceeds the limit of ${MAX_SEPARATORS} entries`);
+    throwInvalid(`a parameter sent as one string exceeds the limit of ${MAX_SEPARATORS} entries`);
 }
 
 function pairsIn(text: string): readonly string[] {

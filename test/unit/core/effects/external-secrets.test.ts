@@ -1,7 +1,7 @@
 // Accounts on another server, from the request to their end.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { accountsCore, leaseKeys } from "#test/effects/accounts-core.ts";
@@ -281,7 +281,7 @@ test("data that were restored in another cluster touch no account until an opera
 
 test("passwords that cannot be made now are reported, and keep nobody from revoking accounts", async () => {
   let hasPolicy = true;
-  const random = () => (hasPolicy ? randomBase62(12) : throwInvalidRequest("no password policy found"));
+  const random = () => (hasPolicy ? randomBase62(12) : throwInvalid("no password policy found"));
   const { core, server } = await accountsCore({ random, periodMs: 60_000 });
   const robots = Array.from({ length: 10 }, (_, at) => `robot${at}`);
   for (const name of robots) {

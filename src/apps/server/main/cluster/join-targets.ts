@@ -9,7 +9,7 @@ import { utf8Text } from "#lib/base/bytes.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";
 import { cleanPem } from "#lib/base/pem.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 
 /** @throws Error when a file cannot be read */
 export function retryTargets({ cluster }: StorageOptions, ownApiAddr: string): JoinTarget[] {
@@ -56,7 +56,7 @@ export async function findMembers(
   environment: Readonly<Record<string, string | undefined>>,
 ): Promise<readonly string[]> {
   const pods = parseAutoJoin(Secret.ofText(search));
-  if (typeof pods === "string") throwInvalidRequest(`auto_join ${pods}`);
+  if (typeof pods === "string") throwInvalid(`auto_join ${pods}`);
   const endpoint = kubernetesEndpoint(environment, pods.serviceAccount);
   if (endpoint === undefined) {
     throw new Error(

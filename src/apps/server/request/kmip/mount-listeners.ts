@@ -6,7 +6,7 @@ import { Transaction } from "#core/state/transaction.ts";
 import { sharePort } from "#engines/kmip/listeners/shared-ports.ts";
 import { type WantedListener, wantedListeners } from "#engines/kmip/listeners/wanted-listeners.ts";
 import { parseHostPort } from "#lib/address/host-port.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type LocalMountDependencies, localMountData } from "../local-mount-data.ts";
 
 export interface MountListener {
@@ -67,7 +67,7 @@ export async function requireFreePorts(
   const taken = await otherListeners(live, entry);
   const clash = listeners.find(({ wanted }) => taken.some((other) => sharePort(wanted.address, other)));
   if (clash)
-    throwInvalidRequest(
+    throwInvalid(
       `the mount listens on ${clash.wanted.address}, but another KMIP listener now uses this port`,
     );
 }

@@ -11,7 +11,7 @@ import type { StateCache } from "#core/state/state-cache.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { ResponseWrapping } from "#core/wrapping/response-wrapping.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { PluginHostOptions } from "#plugins/host/plugin-host.ts";
@@ -193,7 +193,7 @@ async function wrapForPlugin(
   mount: MountEntry,
   { data, ttlSeconds, isSigned }: WrappingRequest,
 ): Promise<WrappedData> {
-  if (ttlSeconds < 1) throwInvalidRequest("wrapped data must have a TTL of at least one second");
+  if (ttlSeconds < 1) throwInvalid("wrapped data must have a TTL of at least one second");
   const format = isSigned ? "jwt" : undefined;
   const request = {
     namespace: storedAt(mount).namespace,
@@ -213,5 +213,5 @@ async function wrapForPlugin(
     (transaction) => wrapping.wrap(transaction, outcome, request, undefined),
     { request: { ...request, operation: "wrap" } },
   );
-  return result.wrap ?? throwInvalidRequest("there is no data to wrap");
+  return result.wrap ?? throwInvalid("there is no data to wrap");
 }

@@ -1,7 +1,7 @@
 // identity/mfa/method/duo, /okta and /pingid: MFA methods of external services.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { oktaAddress, oktaHost } from "#sdk/framework/okta-address.ts";
 import { kept } from "#sdk/framework/stored-secret.ts";
@@ -102,7 +102,7 @@ function pathsOf(type: ServiceType): AnyPath<unknown>[] {
           return method && { data: describeService(method, call.request) };
         }),
         update: systemWrites((call) => {
-          const before = methodOf(call, type) ?? throwInvalidRequest("MFA method of this type not found");
+          const before = methodOf(call, type) ?? throwInvalid("MFA method of this type not found");
           save(call, type, before, before);
         }),
         delete: systemWrites(async (call) => {
@@ -134,9 +134,9 @@ function save(call: WriteMethod, type: ServiceType, common: Common, before?: Ser
   const usernameFormat = requireFormat(fields.username_format ?? common.usernameFormat);
   const method = READERS[type](fields, { id, name, usernameFormat }, before);
   const named = name === "" ? undefined : findMethod(settings, name);
-  if (named && named.id !== id) throwInvalidRequest("method_name is already in use");
+  if (named && named.id !== id) throwInvalid("method_name is already in use");
   const others = settings.serviceMethods.filter((one) => one.id !== id);
-  if (others.length >= MAX_METHODS) throwInvalidRequest(`at most ${MAX_METHODS} MFA methods are allowed`);
+  if (others.length >= MAX_METHODS) throwInvalid(`at most ${MAX_METHODS} MFA methods are allowed`);
   const serviceMethods = [...others, method];
   writeMfaSettings(transaction, request.namespace, { ...settings, serviceMethods });
   return method;
@@ -154,7 +154,7 @@ function requireFormat(format: string): string {
   const unknown = [...format.matchAll(/\{\{(.*?)\}\}/g)].find(
     ([, expression = ""]) => !parseTemplateExpression(expression.trim()),
   );
-  if (unknown) throwInvalidRequest(`username_format: unknown expression ${unknown[0]}`);
+  if (unknown) throwInvalid(`username_format: unknown expression ${unknown[0]}`);
   return format;
 }
 
@@ -164,10 +164,10 @@ function readDuo(sent: Sent, common: Common, known?: ServiceMethod): DuoMethod {
   const isSamePlace = apiHostname === before?.apiHostname;
   const secretKey = sent.secret_key || kept(isSamePlace, before?.secretKey);
   const integrationKey = sent.integration_key || before?.integrationKey || "";
-  if (secretKey === "") throwInvalidRequest("secret_key is empty");
-  if (integrationKey === "") throwInvalidRequest("integration_key is empty");
-  if (apiHostname === "") throwInvalidRequest("api_hostname is empty");
-  if (!isSafeAddress(duoAddress(apiHostname))) throwInvalidRequest("api_hostname is not a valid host name");
+  if (secretKey === "") throwInvalid("secret_key is empty");
+  if (integrationKey === "") throwInvalid("integration_key is empty");
+  if (apiHostname === "") throwInvalid("api_hostname is empty");
+  if (!isSafeAddress(duoAddress(apiHostname))) throwInvalid("api_hostname is not a valid host name");
   const pushInfo = sent.push_info ?? before?.pushInfo ?? "";
   const usesPasscode = sent.use_passcode ?? before?.usesPasscode ?? false;
   return { ...common, type: "duo", secretKey, integrationKey, apiHostname, pushInfo, usesPasscode };
@@ -177,12 +177,12 @@ function readOkta(sent: Sent, common: Common, known?: ServiceMethod): OktaMethod
   const before = known?.type === "okta" ? known : undefined;
   const orgName = sent.org_name ?? before?.orgName ?? "";
   const baseUrl = sent.base_url || before?.baseUrl || oktaHost(sent.production);
-  if (orgName === "") throwInvalidRequest("org_name must be set");
+  if (orgName === "") throwInvalid("org_name must be set");
   const address = oktaAddress({ orgName, baseUrl });
-  if (!isSafeAddress(address)) throwInvalidRequest("org_name and base_url do not form a valid address");
+  if (!isSafeAddress(address)) throwInvalid("org_name and base_url do not form a valid address");
   const isSamePlace = before !== undefined && oktaAddress(before) === address;
   const apiToken = sent.api_token || kept(isSamePlace, before?.apiToken);
-  if (apiToken === "") throwInvalidRequest("api_token must be set");
+  if (apiToken === "") throwInvalid("api_token must be set");
   const byPrimaryEmail = sent.primary_email ?? before?.byPrimaryEmail ?? false;
   return { ...common, type: "okta", orgName, baseUrl, apiToken, byPrimaryEmail };
 }
@@ -200,15 +200,14 @@ const PINGID_KEYS = [
 function readPingid(sent: Sent, common: Common, known?: ServiceMethod): PingidMethod {
   const before = known?.type === "pingid" ? known : undefined;
   const { settings_file_base64: file = "" } = sent;
-  if (file === "")
-    return before ? { ...before, ...common } : throwInvalidRequest("settings_file_base64 is empty");
-  const bytes = decodeBase64(file) ?? throwInvalidRequest("settings_file_base64 is not valid base64");
+  if (file === "") return before ? { ...before, ...common } : throwInvalid("settings_file_base64 is empty");
+  const bytes = decodeBase64(file) ?? throwInvalid("settings_file_base64 is not valid base64");
   const given = new Map<string, string>();
   for (const line of utf8Text(bytes).split(/\r?\n/)) {
     const [, key = "", value = ""] = /^\s*([^#=\s][^=]*?)\s*=\s*(.*?)\s*$/.exec(line) ?? [];
     if (key === "") continue;
     if (!PINGID_KEYS.some((one) => one === key))
-      throwInvalidRequest(`unknown key ${JSON.stringify(key)} in pingid settings file`);
+      throwInvalid(`unknown key ${JSON.stringify(key)} in pingid settings file`);
     given.set(key, value);
   }
   const settingOf = (key: (typeof PINGID_KEYS)[number]): string => given.get(key) ?? "";
@@ -224,11 +223,10 @@ function readPingid(sent: Sent, common: Common, known?: ServiceMethod): PingidMe
     authenticatorUrl: settingOf("authenticator_url"),
   };
   if (!pingidKey(method.base64Key)?.length)
-    throwInvalidRequest("pingid settings file: use_base64_key is not a valid key");
-  if (!isSafeAddress(method.idpUrl))
-    throwInvalidRequest("pingid settings file: idp_url is not an https address");
+    throwInvalid("pingid settings file: use_base64_key is not a valid key");
+  if (!isSafeAddress(method.idpUrl)) throwInvalid("pingid settings file: idp_url is not an https address");
   if (method.token === "" || method.orgAlias === "")
-    throwInvalidRequest("pingid settings file: token or org_alias is missing");
+    throwInvalid("pingid settings file: token or org_alias is missing");
   return method;
 }
 

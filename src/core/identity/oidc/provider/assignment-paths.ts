@@ -1,5 +1,5 @@
 // identity/oidc/assignment: the users who may log in to an application.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -29,8 +29,7 @@ export function assignmentPaths(): AnyPath<unknown>[] {
         }),
         update: systemWrites(({ storage, fields }) => {
           const { name = "" } = fields;
-          if (name === ALLOW_ALL)
-            throwInvalidRequest(`modification of assignment "${ALLOW_ALL}" not allowed`);
+          if (name === ALLOW_ALL) throwInvalid(`modification of assignment "${ALLOW_ALL}" not allowed`);
           const before = assignments.read(storage, name);
           assignments.write(storage, name, {
             entityIds: distinct(fields.entity_ids) ?? before?.entityIds ?? [],
@@ -45,7 +44,7 @@ export function assignmentPaths(): AnyPath<unknown>[] {
 
 async function remove({ storage, fields }: WriteAssignment): Promise<undefined> {
   const { name = "" } = fields;
-  if (name === ALLOW_ALL) throwInvalidRequest(`deletion of assignment "${ALLOW_ALL}" not allowed`);
+  if (name === ALLOW_ALL) throwInvalid(`deletion of assignment "${ALLOW_ALL}" not allowed`);
   const users = await clients.namesWhere(storage, (client) => client.assignments.includes(name));
   requireUnreferenced(`assignment ${JSON.stringify(name)}`, "clients", users);
   assignments.delete(storage, name);

@@ -1,6 +1,6 @@
 // identity/oidc/client: the applications to which users log in.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { nameList, textList } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";
@@ -69,9 +69,8 @@ async function write(keyWork: KeyWork, call: WriteClient): Promise<undefined> {
   const { name = "" } = fields;
   const before = clients.read(storage, name);
   const keyName = fields.key || before?.key || DEFAULT_KEY.name;
-  if (before && before.key !== keyName) throwInvalidRequest("key modification is not allowed");
-  const key =
-    readSettings(storage, keyName) ?? throwInvalidRequest(`key ${JSON.stringify(keyName)} does not exist`);
+  if (before && before.key !== keyName) throwInvalid("key modification is not allowed");
+  const key = readSettings(storage, keyName) ?? throwInvalid(`key ${JSON.stringify(keyName)} does not exist`);
   const after = {
     ...(before ?? newClient(fields.client_type || "confidential")),
     key: keyName,
@@ -82,12 +81,12 @@ async function write(keyWork: KeyWork, call: WriteClient): Promise<undefined> {
     accessTokenSeconds: fields.access_token_ttl ?? before?.accessTokenSeconds ?? DAY_SECONDS,
   };
   if (before && fields.client_type && describe(before).client_type !== fields.client_type) {
-    throwInvalidRequest("client_type modification is not allowed");
+    throwInvalid("client_type modification is not allowed");
   }
   const unknown = after.assignments.find((one) => !assignments.has(storage, one));
-  if (unknown !== undefined) throwInvalidRequest(`assignment ${JSON.stringify(unknown)} does not exist`);
+  if (unknown !== undefined) throwInvalid(`assignment ${JSON.stringify(unknown)} does not exist`);
   if (after.idTokenSeconds > key.verificationSeconds) {
-    throwInvalidRequest(
+    throwInvalid(
       "a client's id_token_ttl cannot be greater than the verification_ttl of the key it references",
     );
   }
@@ -97,7 +96,7 @@ async function write(keyWork: KeyWork, call: WriteClient): Promise<undefined> {
 
 function newClient(type: string): Pick<Client, "clientId" | "secret"> {
   if (!TYPES.includes(type))
-    throwInvalidRequest(`invalid client_type ${JSON.stringify(type)}: ${TYPES.join(" or ")}`);
+    throwInvalid(`invalid client_type ${JSON.stringify(type)}: ${TYPES.join(" or ")}`);
   return {
     clientId: randomBase62(32),
     secret: type === "public" ? "" : `hvo_secret_${randomBase62(64)}`,
@@ -109,7 +108,7 @@ const NO_PLACES = new Set(["javascript:", "data:", "vbscript:", "blob:", "about:
 
 function requireAddress(uri: string): string {
   if (URL.canParse(uri) && !NO_PLACES.has(new URL(uri).protocol)) return uri;
-  throwInvalidRequest(
+  throwInvalid(
     "redirect_uris contains an invalid address: use full URLs, such as https://app.example/callback",
   );
 }

@@ -1,6 +1,6 @@
 // identity/oidc/provider: OIDC providers, and what clients read about them without a token.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -88,7 +88,7 @@ export function providerPaths(apiAddress: ApiAddress): AnyPath<unknown>[] {
         update: systemWrites(write),
         delete: systemWrites(({ storage, fields: { name = "" } }) => {
           if (name === DEFAULT_PROVIDER)
-            throwInvalidRequest(`deletion of OIDC provider "${DEFAULT_PROVIDER}" not allowed`);
+            throwInvalid(`deletion of OIDC provider "${DEFAULT_PROVIDER}" not allowed`);
           providers.delete(storage, name);
         }),
       },
@@ -101,7 +101,7 @@ function write({ storage, fields, warn }: WriteProvider): undefined {
   const { name = "", issuer } = fields;
   const before = providers.read(storage, name);
   if (issuer && !isIssuer(issuer)) {
-    throwInvalidRequest(
+    throwInvalid(
       "invalid issuer, which must include only a scheme, host, and optional port (e.g. https://example.com:8200)",
     );
   }
@@ -111,7 +111,7 @@ function write({ storage, fields, warn }: WriteProvider): undefined {
     scopes: distinct(fields.scopes_supported) ?? before?.scopes ?? [],
   };
   const unknown = after.scopes.find((scope) => scope === OPENID || !scopes.has(storage, scope));
-  if (unknown !== undefined) throwInvalidRequest(`scope ${JSON.stringify(unknown)} does not exist`);
+  if (unknown !== undefined) throwInvalid(`scope ${JSON.stringify(unknown)} does not exist`);
   const conflict = conflictBetween(storage, after.scopes);
   if (conflict) warn(`${conflict}: a client cannot request both`);
   if (issuer) {

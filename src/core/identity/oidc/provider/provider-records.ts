@@ -1,6 +1,6 @@
 // Stored records of the OIDC provider: applications (clients), who may log in to them (assignments), and the
 // claims that they may read (scopes).
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
@@ -138,7 +138,7 @@ export function distinct(names: readonly string[] | undefined): string[] | undef
 /** @param record such as `key "a"` @param users names of what needs it @throws VaultError if there are any */
 export function requireUnreferenced(record: string, kind: string, users: readonly string[]): void {
   if (users.length === 0) return;
-  throwInvalidRequest(
+  throwInvalid(
     `unable to delete ${record} because it is currently referenced by these ${kind}: ${users.join(", ")}`,
   );
 }

@@ -1,5 +1,5 @@
 // identity/oidc/scope: user claims that an application may request.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../model/system-path.ts";
@@ -31,7 +31,7 @@ export function scopePaths(): AnyPath<unknown>[] {
         }),
         update: systemWrites(({ storage, fields }) => {
           const { name = "", description, template } = fields;
-          if (name === OPENID) throwInvalidRequest(`the "${OPENID}" scope name is reserved`);
+          if (name === OPENID) throwInvalid(`the "${OPENID}" scope name is reserved`);
           const before = scopes.read(storage, name);
           scopes.write(storage, name, {
             description: description ?? before?.description ?? "",

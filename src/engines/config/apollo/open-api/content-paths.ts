@@ -2,7 +2,7 @@
 import { utf8 } from "#lib/base/bytes.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { throwInvalidRequest, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -76,13 +76,12 @@ export const openItemPaths = [
 
 async function writeItem(call: WriteCall<Fields>, kind: "create" | "update" | "either"): Promise<Response> {
   const { key = "", value, comment } = call.fields;
-  if (key === "" || value === undefined)
-    throwInvalidRequest(key === "" ? "key is missing" : "value is missing");
+  if (key === "" || value === undefined) throwInvalid(key === "" ? "key is missing" : "value is missing");
   const item: Item = { key, value, ...(comment && { comment }) };
   const draft = await changeDraft(call, placeOf(call), {
     items(before) {
       const at = before.findIndex((known) => known.key === key);
-      if (at >= 0 && kind === "create") throwInvalidRequest("key: this item already exists");
+      if (at >= 0 && kind === "create") throwInvalid("key: this item already exists");
       if (at < 0 && kind === "update") throw new VaultError("not_found", "key: there is no such item");
       return at < 0 ? [...before, item] : before.with(at, item);
     },

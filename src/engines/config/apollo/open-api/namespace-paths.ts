@@ -1,5 +1,5 @@
 // Clusters and namespaces in Apollo's open API.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import { requireApplication } from "../../applications/application.ts";
@@ -47,7 +47,7 @@ export const openNamespacePaths = [
       update: writes(async (_mount, call) => {
         const { application = "", name = "" } = call.fields;
         requireApplication(call.cachedStorage, application);
-        if (name === "") throwInvalidRequest("name is missing");
+        if (name === "") throwInvalid("name is missing");
         await noteCluster(call.cachedStorage, application, requireName("name", name));
         return plain({ name, appId: application });
       }),
@@ -95,7 +95,7 @@ export const openNamespacePaths = [
           isPublic = false,
           comment = "",
         } = call.fields;
-        if (name === "") throwInvalidRequest("name is missing");
+        if (name === "") throwInvalid("name is missing");
         const isNamed = format === "properties" || name.endsWith(`.${format}`);
         const namespace = isNamed ? name : `${name}.${format}`;
         const { cachedStorage, storage, nowMs, emitEvent, request } = call;

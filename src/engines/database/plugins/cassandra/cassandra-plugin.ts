@@ -1,5 +1,5 @@
 // Apache Cassandra. The driver is loaded with the first connection, since few clusters need it.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError, type SocketTls } from "#sdk/logical/egress.ts";
 import { readPemBundle } from "../pem-bundle.ts";
@@ -44,10 +44,10 @@ export const cassandraPlugin: DatabasePlugin<CassandraSettings> = {
       .map((host) => host.trim())
       .filter((host) => host !== "");
     const username = textIn(details, "username");
-    if (hosts.length === 0) throwInvalidRequest("hosts cannot be empty");
-    if (username === "") throwInvalidRequest("username cannot be empty");
+    if (hosts.length === 0) throwInvalid("hosts cannot be empty");
+    if (username === "") throwInvalid("username cannot be empty");
     const consistency = CONSISTENCIES.indexOf(textIn(details, "consistency").toUpperCase() || "QUORUM");
-    if (consistency < 0) throwInvalidRequest(`consistency: expected one of ${CONSISTENCIES.join(", ")}`);
+    if (consistency < 0) throwInvalid(`consistency: expected one of ${CONSISTENCIES.join(", ")}`);
     const bundle = readPemBundle(details);
     const certifiedName = textIn(details, "tls_server_name");
     const tls = { caPem: "", ...bundle, certifiedName, isUnverified: details.insecure_tls === true };
@@ -121,8 +121,7 @@ class CassandraSession extends StatementSession {
   override async create(account: NewAccount): Promise<void> {
     const { username } = account;
     // Cassandra 5 fails to escape the quote when it drops the user, so the user would remain.
-    if (username.includes("'"))
-      throwInvalidRequest("username_template: names in Cassandra must not contain '");
+    if (username.includes("'")) throwInvalid("username_template: names in Cassandra must not contain '");
     if (await this.exists(username))
       throw new RejectedCallError("taken", `the user ${JSON.stringify(username)} already exists`);
     await super.create(account);

@@ -1,6 +1,6 @@
 // Couchbase local users, through the REST API (docs.couchbase.com/server/current/rest-api/rbac.html).
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { type ApiServer, isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
@@ -35,7 +35,7 @@ export const couchbasePlugin: DatabasePlugin<CouchbaseSettings> = {
   settingsOf(details) {
     const username = textIn(details, "username");
     const hosts = hostsIn(details);
-    if (username === "") throwInvalidRequest("username cannot be empty");
+    if (username === "") throwInvalid("username cannot be empty");
     const trust = { isUnverified: details.insecure_tls === true, caPem: authoritiesIn(details) };
     return { servers: hosts.map((url) => ({ product: "Couchbase", url, ...trust })), username };
   },
@@ -59,10 +59,10 @@ export const couchbasePlugin: DatabasePlugin<CouchbaseSettings> = {
 
 function hostsIn(details: ConnectionDetails): string[] {
   const written = textIn(details, "hosts");
-  if (written === "") throwInvalidRequest("hosts cannot be empty");
+  if (written === "") throwInvalid("hosts cannot be empty");
   const isSecure = details.tls === true || written.startsWith("couchbases://");
   if (details.tls === true && !written.startsWith("couchbases://")) {
-    throwInvalidRequest("hosts list must start with couchbases:// for TLS connection");
+    throwInvalid("hosts list must start with couchbases:// for TLS connection");
   }
   return written.split(",").map((part) => {
     const [host = ""] = part
@@ -72,19 +72,15 @@ function hostsIn(details: ConnectionDetails): string[] {
     const hasPort = /:\d+$/.test(host) && !host.endsWith("]");
     const port = isSecure ? TLS_PORT : PORT;
     const url = `${isSecure ? "https" : "http"}://${host}${hasPort ? "" : `:${port}`}`;
-    return host !== "" && URL.canParse(url)
-      ? url
-      : throwInvalidRequest("hosts: expected couchbase://host1,host2");
+    return host !== "" && URL.canParse(url) ? url : throwInvalid("hosts: expected couchbase://host1,host2");
   });
 }
 
 function authoritiesIn(details: ConnectionDetails): string {
   const encoded = textIn(details, "base64pem");
-  if (encoded === "") return details.tls === true ? throwInvalidRequest("base64pem cannot be empty") : "";
+  if (encoded === "") return details.tls === true ? throwInvalid("base64pem cannot be empty") : "";
   const pem = utf8Text(decodeBase64(encoded) ?? new Uint8Array());
-  return holdsCertificates(pem)
-    ? pem
-    : throwInvalidRequest("base64pem: expected certificates as PEM, in base64");
+  return holdsCertificates(pem) ? pem : throwInvalid("base64pem: expected certificates as PEM, in base64");
 }
 
 /** For a role without statements, as in Vault. */
@@ -120,7 +116,7 @@ class CouchbaseSession implements Session {
       Object.entries(sent).map(([name, value]) => [name.toLowerCase(), value]),
     ) as { roles?: Role[]; groups?: string[] };
     if (!Array.isArray(roles) || !Array.isArray(groups))
-      throwInvalidRequest(`${field}: roles and groups must be lists`);
+      throwInvalid(`${field}: roles and groups must be lists`);
     if (await this.exists(username))
       throw new RejectedCallError("taken", `the user ${JSON.stringify(username)} already exists`);
     const password = passwordOf(credential, "couchbase");
@@ -168,7 +164,7 @@ class CouchbaseSession implements Session {
 
 /** `data_reader[bucket:scope:collection]` */
 function textOf({ role, bucket_name: bucket, scope_name: scope, collection_name: collection }: Role): string {
-  if (!role) throwInvalidRequest('creation_statements: each role needs a name: {"role": "ro_admin"}');
+  if (!role) throwInvalid('creation_statements: each role needs a name: {"role": "ro_admin"}');
   const place = [bucket, scope, collection].filter((part) => part && part !== "*");
   if (bucket === "*") return `${role}[*]`;
   return place.length === 0 ? role : `${role}[${place.join(":")}]`;

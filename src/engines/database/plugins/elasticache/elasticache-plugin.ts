@@ -4,7 +4,7 @@ import { type StaticKeys, staticAwsAccount } from "#integrations/clouds/aws/stat
 import { explained } from "#integrations/clouds/rejected-call.ts";
 import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import { xmlText } from "#integrations/clouds/xml-text.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import {
@@ -37,10 +37,9 @@ export const elasticachePlugin: DatabasePlugin<ElasticacheSettings> = {
   defaultName: "{{.RoleName}}",
   settingsOf(details) {
     const region = textIn(details, "region") || regionIn(textIn(details, "url"));
-    if (region === "")
-      throwInvalidRequest("region is missing: set the region of the cluster, such as eu-west-1");
+    if (region === "") throwInvalid("region is missing: set the region of the cluster, such as eu-west-1");
     if (!/^[a-z]{2,4}(-[a-z]+)+-\d$/.test(region))
-      throwInvalidRequest("region: expected an AWS region, such as eu-west-1");
+      throwInvalid("region: expected an AWS region, such as eu-west-1");
     // The fallbacks are legacy field names.
     const id = textIn(details, "access_key_id") || textIn(details, "username");
     return { api: elasticacheApi(region), keys: { id, secret: textIn(details, "secret_access_key") } };
@@ -49,8 +48,7 @@ export const elasticachePlugin: DatabasePlugin<ElasticacheSettings> = {
   serversOf: () => [],
   async connect({ api, keys }, password, line) {
     const secret = keys.secret || password;
-    if (keys.id === "" || secret === "")
-      throwInvalidRequest("access_key_id and secret_access_key are missing");
+    if (keys.id === "" || secret === "") throwInvalid("access_key_id and secret_access_key are missing");
     return new ElasticacheSession(api, { ...keys, secret }, line);
   },
 };

@@ -1,6 +1,6 @@
 // Elasticsearch: users of its native realm (elastic.co/docs/api/doc/elasticsearch/group/endpoint-security).
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type ApiServer, afterFirstStep, isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
@@ -29,11 +29,11 @@ export const elasticsearchPlugin: DatabasePlugin<ElasticsearchSettings> = {
     '{{ printf "v-%s-%s-%s-%s" (.DisplayName | truncate 15) (.RoleName | truncate 15) (random 20) (unix_time) | truncate 100 }}',
   settingsOf(details) {
     const [url, username] = [textIn(details, "url"), textIn(details, "username")];
-    if (username === "") throwInvalidRequest('"username" must be provided');
-    if (url === "") throwInvalidRequest('"url" must be provided');
-    if (!isWebAddress(url)) throwInvalidRequest("url must begin with https:// or http://");
+    if (username === "") throwInvalid('"username" must be provided');
+    if (url === "") throwInvalid('"url" must be provided');
+    if (!isWebAddress(url)) throwInvalid("url must begin with https:// or http://");
     if (textIn(details, "ca_path") !== "")
-      throwInvalidRequest("ca_path is not supported: pass the certificates as ca_cert");
+      throwInvalid("ca_path is not supported: pass the certificates as ca_cert");
     const [certificatePem, keyPem] = [textIn(details, "client_cert"), textIn(details, "client_key")];
     const server = {
       product: "Elasticsearch",
@@ -83,7 +83,7 @@ class ElasticsearchSession implements Session {
     const hasOwn =
       typeof definition === "object" && definition !== null && Object.keys(definition).length > 0;
     if (hasRoles && hasOwn)
-      throwInvalidRequest('"elasticsearch_roles" and "elasticsearch_role_definition" are mutually exclusive');
+      throwInvalid('"elasticsearch_roles" and "elasticsearch_role_definition" are mutually exclusive');
     const password = passwordOf(credential, "elasticsearch");
     // Both are deleted with the user, so neither may exist already.
     if ((await this.exists(username)) || (await this.#has("role", username)))

@@ -1,5 +1,5 @@
 // InfluxDB 1.x, whose users are managed with InfluxQL (docs.influxdata.com/influxdb/v1/administration).
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { ApiServer } from "#sdk/framework/server-api.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { readPemBundle } from "../pem-bundle.ts";
@@ -24,11 +24,11 @@ export const influxdbPlugin: DatabasePlugin<InfluxdbSettings> = {
   settingsOf(details) {
     const [host, username] = [textIn(details, "host"), textIn(details, "username")];
     const port = Number(details.port ?? DEFAULT_PORT) || DEFAULT_PORT;
-    if (host === "") throwInvalidRequest("host cannot be empty");
-    if (username === "") throwInvalidRequest("username cannot be empty");
+    if (host === "") throwInvalid("host cannot be empty");
+    if (username === "") throwInvalid("username cannot be empty");
     const bundle = readPemBundle(details);
     const url = `${details.tls === true || bundle ? "https" : "http"}://${host}:${port}`;
-    if (!URL.canParse(url)) throwInvalidRequest("host, port: expected the name of a server and its port");
+    if (!URL.canParse(url)) throwInvalid("host, port: expected the name of a server and its port");
     const trust = { isUnverified: details.insecure_tls === true, ...bundle };
     return { server: { product: "InfluxDB", url, ...trust }, username };
   },

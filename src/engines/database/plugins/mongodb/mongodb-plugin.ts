@@ -1,7 +1,7 @@
 // MongoDB. The driver is loaded with the first connection, since few clusters need it.
 import { cleanPem } from "#lib/base/pem.ts";
 import { trustOnly } from "#lib/base/trust-anchors.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import {
@@ -186,10 +186,10 @@ const REJECTED: Readonly<Record<string, string>> = {
 
 function readAddress(details: ConnectionDetails): MongodbAddress {
   const written = textIn(details, "connection_url");
-  if (written === "") throwInvalidRequest("connection_url cannot be empty");
+  if (written === "") throwInvalid("connection_url cannot be empty");
   const { scheme, user, password, hosts, rest = "" } = FORM.exec(written)?.groups ?? {};
   if (!scheme || !hosts) {
-    throwInvalidRequest("connection_url: expected mongodb://{{username}}:{{password}}@host:27017/admin");
+    throwInvalid("connection_url: expected mongodb://{{username}}:{{password}}@host:27017/admin");
   }
   requireKnown(new URLSearchParams(rest.replace(/^[^?]*/, "")));
   return {
@@ -202,8 +202,8 @@ function readAddress(details: ConnectionDetails): MongodbAddress {
 function requireKnown(options: URLSearchParams): void {
   for (const [name, value] of options) {
     const reason = REJECTED[name.toLowerCase()];
-    if (reason) throwInvalidRequest(`connection_url: ${name} is not supported: ${reason}`);
+    if (reason) throwInvalid(`connection_url: ${name} is not supported: ${reason}`);
     if (name.toLowerCase() === "authmechanism" && !MECHANISMS.includes(value))
-      throwInvalidRequest(`connection_url: authMechanism: expected one of ${MECHANISMS.join(", ")}`);
+      throwInvalid(`connection_url: authMechanism: expected one of ${MECHANISMS.join(", ")}`);
   }
 }

@@ -1,6 +1,6 @@
 // Accounts of MongoDB. Statements are JSON: the roles of a new account, and the database that it belongs to.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import {
@@ -136,12 +136,12 @@ function databasesIn({ users }: Readonly<Record<string, unknown>>): string[] {
 /** Accepts objects, as Vault does, and names, as MongoDB does. */
 function rolesOf(sent: unknown): unknown[] {
   if (!Array.isArray(sent) || sent.length === 0)
-    throwInvalidRequest("roles array is required in creation statement");
+    throwInvalid("roles array is required in creation statement");
   return sent.map((role: unknown) => {
     if (typeof role === "string") return role;
     const { role: name, db } = (role ?? {}) as { role?: unknown; db?: unknown };
     if (typeof name !== "string")
-      throwInvalidRequest('creation_statements: each role needs a name: {"role": "readWrite"}');
+      throwInvalid('creation_statements: each role needs a name: {"role": "readWrite"}');
     return db ? { role: name, db } : name;
   });
 }
@@ -168,8 +168,7 @@ export interface WriteConcern {
 export function readWriteConcern(sent: string): WriteConcern | undefined {
   if (sent === "") return undefined;
   const given = objectIn(sent) ?? objectIn(decodedText(sent));
-  if (!given)
-    throwInvalidRequest('write_concern: expected JSON such as {"wmode": "majority", "wtimeout": 5000}');
+  if (!given) throwInvalid('write_concern: expected JSON such as {"wmode": "majority", "wtimeout": 5000}');
   // Keys are case-insensitive, as in Vault.
   const known = Object.fromEntries(Object.entries(given).map(([name, value]) => [name.toLowerCase(), value]));
   const { w, wmode, wtimeout, j, fsync } = known;
@@ -184,7 +183,7 @@ function numberIn(name: string, value: unknown): number {
   if (value === undefined || value === null) return 0;
   return Number.isSafeInteger(value)
     ? Number(value)
-    : throwInvalidRequest(`write_concern: ${name} must be an integer`);
+    : throwInvalid(`write_concern: ${name} must be an integer`);
 }
 
 function decodedText(text: string): string {

@@ -1,7 +1,7 @@
 // MongoDB Atlas: database users of a project, by its Administration API
 // (https://www.mongodb.com/docs/atlas/reference/api-resources-spec/v2/#tag/Database-Users).
 import { encodeHex, utf8 } from "#lib/base/bytes.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { md5Of } from "#lib/crypto/hash-function.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { ApiRejection, type ApiServer, isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
@@ -37,10 +37,10 @@ export const mongodbatlasPlugin: DatabasePlugin<AtlasSettings> = {
     const [name, key, project] = ["public_key", "private_key", "project_id"].map((field) =>
       textIn(details, field),
     ) as [string, string, string];
-    if (name === "") throwInvalidRequest("public_key is not set");
-    if (key === "") throwInvalidRequest("private_key is not set");
+    if (name === "") throwInvalid("public_key is not set");
+    if (key === "") throwInvalid("private_key is not set");
     if (!/^[0-9a-f]{24}$/.test(project))
-      throwInvalidRequest("project_id: expected the 24 hexadecimal digits of a project");
+      throwInvalid("project_id: expected the 24 hexadecimal digits of a project");
     return { name, key, project };
   },
   // The key signs requests and is never sent.
@@ -81,7 +81,7 @@ class MongodbatlasSession implements Session {
     const field = "creation_statements";
     const { database_name: databaseName, roles, scopes } = readStatement(field, statements);
     if (!Array.isArray(roles) || roles.length === 0)
-      throwInvalidRequest("roles array is required in creation statement");
+      throwInvalid("roles array is required in creation statement");
     const password = passwordOf(credential, "mongodbatlas");
     const user = {
       username,

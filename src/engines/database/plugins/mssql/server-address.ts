@@ -1,6 +1,6 @@
 // `connection_url` of an SQL Server, as Vault's driver takes it (github.com/microsoft/go-mssqldb): an
 // address, or `server=…;user id=…`.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type ConnectionDetails, decodedPart, type LoginTemplate, loginOf, textIn } from "../plugin.ts";
 
 export interface ServerAddress extends LoginTemplate {
@@ -36,16 +36,16 @@ const TRUE = ["true", "yes", "1", "t", "mandatory"];
 
 export function readAddress(details: ConnectionDetails): ServerAddress {
   const written = textIn(details, "connection_url");
-  if (written === "") throwInvalidRequest("connection_url cannot be empty");
+  if (written === "") throwInvalid("connection_url cannot be empty");
   const words = written.includes("://") ? wordsOfUrl(written) : wordsOfList(written);
   requireKnown(words);
   const [name = "", port = words.get("port") || DEFAULT_PORT] = (words.get("server") ?? "")
     .replace(/^tcp:/i, "")
     .split(",");
   const [host = "", instance = words.get("instance") ?? ""] = name.split("\\");
-  if (host === "") throwInvalidRequest("connection_url: the server is missing");
+  if (host === "") throwInvalid("connection_url: the server is missing");
   if (instance !== "" && !words.has("port") && !name.includes(","))
-    throwInvalidRequest(`connection_url: use the port of the instance ${instance} instead of its name`);
+    throwInvalid(`connection_url: use the port of the instance ${instance} instead of its name`);
   const encrypt = words.get("encrypt")?.toLowerCase() ?? "";
   const trust = words.get("trustservercertificate")?.toLowerCase();
   return {
@@ -65,7 +65,7 @@ type Words = ReadonlyMap<string, string>;
 
 function wordsOfUrl(written: string): Words {
   const { user, password, host, port, instance, options } = FORM.exec(written)?.groups ?? {};
-  if (!host) throwInvalidRequest("connection_url: expected sqlserver://{{username}}:{{password}}@host:1433");
+  if (!host) throwInvalid("connection_url: expected sqlserver://{{username}}:{{password}}@host:1433");
   const login = { "user id": user, password };
   const words = new Map<string, string>([["server", host.replace(/^\[|\]$/g, "")]]);
   for (const [name, value] of Object.entries(login)) if (value) words.set(name, decodedPart(value));
@@ -82,7 +82,7 @@ function wordsOfList(written: string): Words {
     if (name.trim() !== "") words.set(keyOf(name), value.join("=").trim());
   }
   if (!words.has("server")) {
-    throwInvalidRequest(
+    throwInvalid(
       "connection_url: expected sqlserver://{{username}}:{{password}}@host:1433, or server=…;user id=…",
     );
   }
@@ -96,12 +96,12 @@ function keyOf(name: string): string {
 
 function requireKnown(words: Words): void {
   if (words.has("certificate")) {
-    throwInvalidRequest(
+    throwInvalid(
       "connection_url: certificate is not supported, since it refers to a file: pass the certificates as tls_ca",
     );
   }
   if (words.has("fedauth"))
-    throwInvalidRequest("connection_url: fedauth is not supported: use an account of the server");
+    throwInvalid("connection_url: fedauth is not supported: use an account of the server");
   if (words.get("tlsmin") === "1.3")
-    throwInvalidRequest("connection_url: tlsmin=1.3 is not supported: use encrypt=strict");
+    throwInvalid("connection_url: tlsmin=1.3 is not supported: use encrypt=strict");
 }

@@ -1,6 +1,6 @@
 // connection_url of MySQL, in the form of Go's driver (github.com/go-sql-driver/mysql#dsn-data-source-name):
 // `{{username}}:{{password}}@tcp(127.0.0.1:3306)/database`
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { SocketPlace } from "#sdk/logical/egress.ts";
 import { type ConnectionDetails, type LoginTemplate, loginOf, textIn } from "../plugin.ts";
 
@@ -28,7 +28,7 @@ const NARROWING = ["allowNativePasswords"];
 
 export function readAddress(details: ConnectionDetails): ServerAddress {
   const url = textIn(details, "connection_url").trim();
-  if (url === "") throwInvalidRequest("connection_url cannot be empty");
+  if (url === "") throwInvalid("connection_url cannot be empty");
   const { login, net = "", address = "", database = "", query } = FORM.exec(url)?.groups ?? rejectForm();
   const colon = login?.indexOf(":") ?? -1;
   const written = {
@@ -40,13 +40,13 @@ export function readAddress(details: ConnectionDetails): ServerAddress {
   const hasFields = textIn(details, "tls_ca") !== "" || textIn(details, "tls_certificate_key") !== "";
   const tls = hasFields ? "on" : TLS[word.toLowerCase()];
   if (!tls)
-    throwInvalidRequest(
+    throwInvalid(
       "connection_url: tls must be true, false, skip-verify or preferred; pass certificates as tls_ca",
     );
   const narrowing = NARROWING.find((name) => words.has(name) && !isTrue(words.get(name)));
-  if (narrowing) throwInvalidRequest(`connection_url: ${narrowing} cannot be turned off in Coffer`);
+  if (narrowing) throwInvalid(`connection_url: ${narrowing} cannot be turned off in Coffer`);
   if (words.has("serverPubKey"))
-    throwInvalidRequest("connection_url: serverPubKey is not supported by Coffer: use tls=true");
+    throwInvalid("connection_url: serverPubKey is not supported by Coffer: use tls=true");
   const sendsClearPassword = isTrue(words.get("allowCleartextPasswords"));
   return { ...loginOf(details, written), place: placeOf(net, address), database, tls, sendsClearPassword };
 }
@@ -59,17 +59,17 @@ function isTrue(text: string | null): boolean {
 function placeOf(net: string, address: string): SocketPlace {
   if (net === "unix") return { path: address };
   if (!["tcp", "tcp4", "tcp6", ""].includes(net))
-    throwInvalidRequest("connection_url: expected tcp(host:port) or unix(/path)");
+    throwInvalid("connection_url: expected tcp(host:port) or unix(/path)");
   if (address.includes(","))
-    throwInvalidRequest("connection_url: expected one host: lists are not supported for MySQL");
+    throwInvalid("connection_url: expected one host: lists are not supported for MySQL");
   const { host, port } =
     /^(?<host>\[[^\]]*\]|[^:]*)(?::(?<port>\d{1,5}))?$/.exec(address)?.groups ?? rejectForm();
   const number = Number(port ?? DEFAULT_PORT);
-  if (number < 1 || number > 65_535) throwInvalidRequest("connection_url: the port must be from 1 to 65535");
+  if (number < 1 || number > 65_535) throwInvalid("connection_url: the port must be from 1 to 65535");
   return { host: host?.replace(/^\[|\]$/g, "") || "127.0.0.1", port: number };
 }
 
 /** Does not repeat the text, since it may contain a password. */
 function rejectForm(): never {
-  throwInvalidRequest("connection_url: expected {{username}}:{{password}}@tcp(host:3306)/");
+  throwInvalid("connection_url: expected {{username}}:{{password}}@tcp(host:3306)/");
 }

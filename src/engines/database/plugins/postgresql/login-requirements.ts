@@ -1,7 +1,7 @@
 // What a connection_url requires of the login (https://www.postgresql.org/docs/current/libpq-connect.html):
 // if a server does not meet these requirements, no password is sent.
 import type { EventEmitter } from "node:events";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { LoginRejected } from "../plugin.ts";
 
 /** Login methods that servers request. `none`: no password, as with `trust` or a certificate. */
@@ -34,11 +34,11 @@ export function loginRequirements(words: ReadonlyMap<string, string>): LoginRequ
   for (const [name, harmless] of Object.entries(UNSUPPORTED)) {
     const value = words.get(name) || harmless[0];
     if (value !== undefined && !harmless.includes(value))
-      throwInvalidRequest(`connection_url: ${name}=${value} is not supported by Coffer`);
+      throwInvalid(`connection_url: ${name}=${value} is not supported by Coffer`);
   }
   const binding = words.get("channel_binding") || "prefer";
   if (!["disable", "prefer", "require"].includes(binding))
-    throwInvalidRequest("connection_url: channel_binding must be disable, prefer or require");
+    throwInvalid("connection_url: channel_binding must be disable, prefer or require");
   const minTls = tlsVersion(words, "ssl_min_protocol_version");
   const maxTls = tlsVersion(words, "ssl_max_protocol_version");
   return {
@@ -57,13 +57,13 @@ function methodsOf(text: string): readonly LoginMethod[] | undefined {
   const names = isExcluding ? named.map((one) => one.slice(1)) : named;
   const unknown = names.find((one) => ![...METHODS, ...FOREIGN_METHODS].includes(one));
   if (unknown !== undefined) {
-    throwInvalidRequest(
+    throwInvalid(
       `connection_url: require_auth: expected some of ${METHODS.join(", ")}, or some of them each with !`,
     );
   }
   const methods = METHODS.filter((method) => names.includes(method) !== isExcluding);
   if (methods.length === 0) {
-    throwInvalidRequest(
+    throwInvalid(
       `connection_url: require_auth: Coffer supports ${METHODS.slice(1).join(", ")} or a certificate (none)`,
     );
   }
@@ -74,7 +74,7 @@ function tlsVersion(words: ReadonlyMap<string, string>, name: string): TlsVersio
   const text = words.get(name);
   if (!text) return undefined;
   const version = TLS_VERSIONS.find((one) => one.toLowerCase() === text.toLowerCase());
-  return version ?? throwInvalidRequest(`connection_url: ${name} must be one of ${TLS_VERSIONS.join(", ")}`);
+  return version ?? throwInvalid(`connection_url: ${name} must be one of ${TLS_VERSIONS.join(", ")}`);
 }
 
 // Enforces the login requirements of a connection: the driver accepts whatever method a server wants.

@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import type { Client, DatabaseError } from "pg";
 import { cleanPem } from "#lib/base/pem.ts";
 import { trustOnly } from "#lib/base/trust-anchors.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import {
@@ -49,9 +49,9 @@ export const postgresqlPlugin: DatabasePlugin<PostgresqlSettings> = {
   settingsOf(details) {
     const authentication = textIn(details, "password_authentication") || "password";
     if (authentication !== "password" && authentication !== "scram-sha-256")
-      throwInvalidRequest('password_authentication: expected "password" or "scram-sha-256"');
+      throwInvalid('password_authentication: expected "password" or "scram-sha-256"');
     if (textIn(details, "auth_type") !== "")
-      throwInvalidRequest("auth_type: cloud IAM authentication is not supported yet");
+      throwInvalid("auth_type: cloud IAM authentication is not supported yet");
     return {
       ...readAddress(details),
       caPem: textIn(details, "tls_ca"),

@@ -1,7 +1,7 @@
 // connection_url of PostgreSQL: a URL, or `host=… user=…` as libpq reads it
 // (https://www.postgresql.org/docs/current/libpq-connect.html#LIBPQ-CONNSTRING).
 import { addressWords } from "#lib/base/postgresql-address.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { SocketPlace } from "#sdk/logical/egress.ts";
 import { type ConnectionDetails, type LoginTemplate, loginOf, textIn } from "../plugin.ts";
 import { type LoginRequirements, loginRequirements } from "./login-requirements.ts";
@@ -55,15 +55,15 @@ export function readAddress(details: ConnectionDetails): ServerAddress {
   const usesSystemAuthorities = words.get("sslrootcert") === "system";
   const file = FILES.find((name) => words.has(name) && !(name === "sslrootcert" && usesSystemAuthorities));
   if (file)
-    throwInvalidRequest(
+    throwInvalid(
       `connection_url: ${file} refers to a file; pass its content as tls_ca, tls_certificate or private_key`,
     );
   const login = loginOf(details, { username: words.get("user"), password: words.get("password") });
   const sslMode =
     words.get("sslmode") ?? (details.tls_ca || usesSystemAuthorities ? "verify-full" : "prefer");
-  if (!isMode(sslMode)) throwInvalidRequest(`connection_url: sslmode must be one of ${MODES.join(", ")}`);
+  if (!isMode(sslMode)) throwInvalid(`connection_url: sslmode must be one of ${MODES.join(", ")}`);
   if (usesSystemAuthorities && sslMode !== "verify-full")
-    throwInvalidRequest("connection_url: sslrootcert=system requires sslmode=verify-full");
+    throwInvalid("connection_url: sslrootcert=system requires sslmode=verify-full");
   const places = placesOf(words);
   return {
     ...login,
@@ -85,7 +85,7 @@ function wantsPrimary(words: ReadonlyMap<string, string>): boolean {
   const required = words.get("target_session_attrs") ?? "any";
   if (required === "any") return false;
   if (required === "read-write" || required === "primary") return true;
-  return throwInvalidRequest(
+  return throwInvalid(
     "connection_url: target_session_attrs must be read-write: standbys cannot create accounts",
   );
 }
@@ -93,8 +93,7 @@ function wantsPrimary(words: ReadonlyMap<string, string>): boolean {
 /** 0: without a limit, as in libpq. */
 function connectMsOf(words: ReadonlyMap<string, string>): number | undefined {
   const text = words.get("connect_timeout") ?? "0";
-  if (!/^\d{1,6}$/.test(text))
-    throwInvalidRequest("connection_url: connect_timeout must be a number of seconds");
+  if (!/^\d{1,6}$/.test(text)) throwInvalid("connection_url: connect_timeout must be a number of seconds");
   return Number(text) * 1000 || undefined;
 }
 
@@ -104,7 +103,7 @@ function placesOf(words: ReadonlyMap<string, string>): PostgresqlPlace[] {
   const hosts = addresses ?? names;
   const ports = (words.get("port") ?? "").split(",");
   if (ports.length > 1 && ports.length !== hosts.length)
-    throwInvalidRequest("connection_url: expected one port, or one for each host");
+    throwInvalid("connection_url: expected one port, or one for each host");
   return hosts.map((host, at) => {
     const place = placeOf(host || names[at] || "localhost", ports[at] ?? ports[0] ?? "");
     return addresses && names[at] ? { ...place, certifiedName: names[at] } : place;
@@ -114,6 +113,6 @@ function placesOf(words: ReadonlyMap<string, string>): PostgresqlPlace[] {
 function placeOf(host: string, text: string): SocketPlace {
   const port = Number(text || DEFAULT_PORT);
   if (!Number.isInteger(port) || port < 1 || port > 65_535)
-    throwInvalidRequest("connection_url: the port must be from 1 to 65535");
+    throwInvalid("connection_url: the port must be from 1 to 65535");
   return host.startsWith("/") ? { path: `${host}/.s.PGSQL.${port}` } : { host, port };
 }

@@ -1,5 +1,5 @@
 // Settings that only the registered plugin of a database supports.
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { jsonOf } from "#sdk/logical/fields/scalars.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
 import type { ConnectionDetails } from "../plugin.ts";
@@ -23,8 +23,7 @@ export function programDetails(
     if (Object.hasOwn(known, name) && name !== "plugin_version") continue;
     const value = jsonOf(parameter);
     if (value === null) continue;
-    if (!SCALARS.includes(typeof value))
-      throwInvalidRequest(`${name}: expected a string, a number or a boolean`);
+    if (!SCALARS.includes(typeof value)) throwInvalid(`${name}: expected a string, a number or a boolean`);
     details[name] = value as string | number | boolean;
   }
   return details;

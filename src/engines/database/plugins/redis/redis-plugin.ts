@@ -1,7 +1,7 @@
 // Redis 6 and later, and Valkey: accounts are entries of the server's access control list.
 import type { Duplex } from "node:stream";
 import type { Redis } from "ioredis";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError, type SocketPlace, type SocketTls } from "#sdk/logical/egress.ts";
 import {
@@ -40,7 +40,7 @@ export const redisPlugin: DatabasePlugin<RedisSettings> = {
   settingsOf(details) {
     const mode = textIn(details, "persistence_mode").toUpperCase();
     if (mode !== "" && mode !== "NONE" && !PERSISTENCE[mode])
-      throwInvalidRequest('persistence_mode: expected "ACLFILE", "REWRITE" or "None"');
+      throwInvalid('persistence_mode: expected "ACLFILE", "REWRITE" or "None"');
     return { ...addressOf(details), persist: PERSISTENCE[mode] };
   },
   serversOf: ({ place }) => [place.host],
@@ -119,22 +119,21 @@ function addressOf(details: ConnectionDetails): Omit<RedisSettings, "persist"> {
   const url = textIn(details, "connection_url");
   if (url !== "") return addressOfUrl(url, details);
   const [host, port] = [textIn(details, "host"), Number(details.port ?? DEFAULT_PORT)];
-  if (host === "") throwInvalidRequest("host cannot be empty");
-  if (!Number.isInteger(port) || port < 1 || port > 65_535)
-    throwInvalidRequest("port must be from 1 to 65535");
+  if (host === "") throwInvalid("host cannot be empty");
+  if (!Number.isInteger(port) || port < 1 || port > 65_535) throwInvalid("port must be from 1 to 65535");
   const login = loginOf(details, {});
-  if (login.username === "") throwInvalidRequest("username cannot be empty");
+  if (login.username === "") throwInvalid("username cannot be empty");
   return { ...login, place: { host, port, tls: tlsOf(details, details.tls === true) } };
 }
 
 function addressOfUrl(url: string, details: ConnectionDetails): Omit<RedisSettings, "persist"> {
   if (textIn(details, "host") !== "")
-    throwInvalidRequest("cannot specify both connection_url and individual connection parameters");
+    throwInvalid("cannot specify both connection_url and individual connection parameters");
   const form =
     /^(?:redis|valkey)(?<secure>s?):\/\/(?:(?<user>[^:@/]*)(?::(?<password>[^@/]*))?@)?(?<server>[^@/?]+)\/?$/;
   const { secure, user, password, server } = form.exec(url)?.groups ?? {};
   const isServer = server !== undefined && URL.canParse(`http://${server}`);
-  if (!isServer) throwInvalidRequest("connection_url: expected redis://{{username}}:{{password}}@host:6379");
+  if (!isServer) throwInvalid("connection_url: expected redis://{{username}}:{{password}}@host:6379");
   const { hostname, port } = new URL(`http://${server}`);
   return {
     ...loginOf(details, { username: decodedPart(user), password: decodedPart(password) }),

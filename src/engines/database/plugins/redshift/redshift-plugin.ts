@@ -1,6 +1,6 @@
 // Amazon Redshift: PostgreSQL's protocol with a different account model.
 import type { Client, DatabaseError } from "pg";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { StatementValues } from "../../statements/fill-statement.ts";
@@ -84,7 +84,7 @@ class RedshiftSession extends StatementSession {
   ): Promise<void> {
     // Whether a backslash escapes the next character depends on the cluster's settings.
     if (Object.values(values).some((value) => value.includes("\\")))
-      throwInvalidRequest(`${field}: names and passwords in Redshift must not contain backslashes`);
+      throwInvalid(`${field}: names and passwords in Redshift must not contain backslashes`);
     await super.run(field, statements, values);
   }
 

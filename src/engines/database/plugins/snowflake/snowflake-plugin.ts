@@ -2,7 +2,7 @@
 // passwords, so Coffer logs in with a key.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { cleanPem } from "#lib/base/pem.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { digestOf } from "#lib/crypto/hash-function.ts";
 import type { ApiServer } from "#sdk/framework/server-api.ts";
@@ -33,15 +33,15 @@ export const snowflakePlugin: DatabasePlugin<SnowflakeSettings> = {
     '{{ printf "v_%s_%s_%s_%s" (.DisplayName | truncate 32) (.RoleName | truncate 32) (random 20) (unix_time) | truncate 255 | replace "-" "_" }}',
   settingsOf(details) {
     const url = textIn(details, "connection_url");
-    if (url === "") throwInvalidRequest("connection_url cannot be empty");
+    if (url === "") throwInvalid("connection_url cannot be empty");
     const { host, database = "", schema = "", options } = FORM.exec(url)?.groups ?? {};
     if (!host)
-      throwInvalidRequest("connection_url: expected account.snowflakecomputing.com/database?warehouse=name");
+      throwInvalid("connection_url: expected account.snowflakecomputing.com/database?warehouse=name");
     const username = textIn(details, "username");
-    if (username === "") throwInvalidRequest("username is missing: it must be the user with the public key");
+    if (username === "") throwInvalid("username is missing: it must be the user with the public key");
     const keyPem = textIn(details, "private_key");
     if (keyPem === "") {
-      throwInvalidRequest(
+      throwInvalid(
         "private_key is missing: Snowflake's API requires the key for the user's RSA_PUBLIC_KEY instead of a password",
       );
     }
@@ -184,8 +184,6 @@ async function keyLogin({ host, username, keyPem }: User, nowMs: number): Promis
       .setExpirationTime(now + LIFETIME_SECONDS)
       .sign(await importPKCS8(cleanPem(keyPem), "RS256"));
   } catch {
-    return throwInvalidRequest(
-      "private_key: expected the PEM of an RSA key in PKCS #8, without a passphrase",
-    );
+    return throwInvalid("private_key: expected the PEM of an RSA key in PKCS #8, without a passphrase");
   }
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
-import { throwInvalidRequest } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { ALL_PROGRAMS, catalogueCore } from "./stage/catalogue-core.ts";
 
 const sha256 = "ab".repeat(32);
@@ -105,7 +105,7 @@ test("only a registered version can be pinned", async () => {
 test("a program that does not fit is refused when it is registered, and not kept", async () => {
   const core = await aServer({
     isEnabled: true,
-    check: async () => throwInvalidRequest("checksums did not match"),
+    check: async () => throwInvalid("checksums did not match"),
   });
   const { status, errors } = await core.post("sys/plugins/catalog/secret/a", program);
   assert.deepEqual([status, errors], [400, ["checksums did not match"]]);
