@@ -2,7 +2,7 @@ import type { RawBody } from "#sdk/logical/path.ts";
 
 export interface RequestedPath {
   readonly path: string;
-  readonly askedNamespace?: string | undefined;
+  readonly givenNamespace?: string | undefined;
 }
 
 /** The traits of paths that must be known before a request is complete. */

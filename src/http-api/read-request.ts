@@ -17,8 +17,8 @@ import { NO_PARAMETERS, parseQuery, queryFlag } from "./parameters.ts";
 import type { PathLookup } from "./path-lookup.ts";
 import { type ReadBodyOptions, readParameters } from "./request-body.ts";
 import {
-  askedNamespace,
   checkFurtherHeaders,
+  givenNamespace,
   IncomingHeaders,
   type PickedHeaders,
   pickHeaders,
@@ -34,7 +34,7 @@ function operationOf(
   query: ReadonlyMap<string, Parameter>,
   { supportsHead, recovers }: { readonly supportsHead: boolean; readonly recovers: boolean },
 ): Operation {
-  if (query.size > 0 && asksForHelp(query)) return "help";
+  if (query.size > 0 && wantsHelp(query)) return "help";
   switch (method) {
     case "GET":
       return query.size > 0 ? questionOf(query) : "read";
@@ -66,7 +66,7 @@ function questionOf(query: ReadonlyMap<string, Parameter>): Operation {
 }
 
 /** Any value counts, as in Vault. */
-function asksForHelp(query: ReadonlyMap<string, Parameter>): boolean {
+function wantsHelp(query: ReadonlyMap<string, Parameter>): boolean {
   const help = query.get("help");
   return help !== undefined && help !== "";
 }
@@ -115,18 +115,18 @@ export function readRequest(
   const rawPath = rawPathOf(target);
   if (outsidePath === undefined && !rawPath.startsWith(PREFIX)) throw new NonApiPathError(incoming);
   const query = parseQuery(rawQueryOf(target));
-  const asked = askedNamespace(headers.namespace);
+  const asked = givenNamespace(headers.namespace);
   const isBase64 = (whole: string) =>
-    options.paths?.endsWithBase64({ path: whole, askedNamespace: asked }) === true;
+    options.paths?.endsWithBase64({ path: whole, givenNamespace: asked }) === true;
   const path = outsidePath ?? canonicalPath(rawPath.slice(PREFIX.length), isBase64);
   const { method = "" } = incoming;
   const supportsHead =
-    method === "HEAD" && options.paths?.supportsHead({ path, askedNamespace: asked }) === true;
+    method === "HEAD" && options.paths?.supportsHead({ path, givenNamespace: asked }) === true;
   const recovery = recoveryOf(headers, query);
   const operation = operationOf(method, query, { supportsHead, recovers: recovery.size > 0 });
   const parameters = operation === "recover" ? recovery : query;
   const request = requestOf(incoming, { headers, operation, path, query: parameters }, options);
-  if (asked !== undefined) request.askedNamespace = asked;
+  if (asked !== undefined) request.givenNamespace = asked;
   if (supportsHead) request.isHead = true;
   if (operation !== "update" && operation !== "patch") return request;
   return andThen(readParameters(exchange, { headers, request }, options), (parameters) => {

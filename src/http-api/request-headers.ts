@@ -160,7 +160,7 @@ const NAMESPACE_PATH = /^[\w-][\w.-]*(?:\/[\w-][\w.-]*)*$/;
 const ROOT = /^(?:root|admin)(?:\/+|$)/;
 
 /** The namespace in a header; `undefined`: the root. The core decides whether it exists. */
-export function askedNamespace(header: string | undefined): string | undefined {
+export function givenNamespace(header: string | undefined): string | undefined {
   if (header === undefined) return undefined;
   const name = withoutSlashes(header).replace(ROOT, "");
   if (name === "") return undefined;

@@ -33,7 +33,7 @@ const OTHERS: Readonly<Record<string, string>> = {
 };
 
 const all = await writtenFields();
-const giving = all.filter(({ field }) => field.givesRights === "any");
+const giving = all.filter(({ field }) => field.grantsAccess === "any");
 const titleOf = ({ mount, path, name }: WrittenField): string => `${mount} ${path} ${name}`;
 
 test("whatever may give rights says who may give them, or stands here", () => {
@@ -41,7 +41,7 @@ test("whatever may give rights says who may give them, or stands here", () => {
     ({ mount, name, field }) =>
       MAY_GIVE.test(name) &&
       !GIVES_NOTHING.test(name) &&
-      !field.givesRights &&
+      !field.grantsAccess &&
       !field.isIgnored &&
       !ELSEWHERE.includes(mount),
   );

@@ -1,8 +1,8 @@
 // Finds the command, runs it, and turns failures into a message and an exit code.
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import {
-  asksForHelp,
   FlagError,
+  isHelpFlag,
   type ParsedFlags,
   parseFlags,
   splitFlag,
@@ -107,7 +107,7 @@ function normalizedWords(words: readonly string[]): readonly string[] {
 async function explain(terminal: Terminal, subject: GroupSubject, words: readonly string[]): Promise<number> {
   const { groupHelp, unknownCommand } = await import("./help.ts");
   const [word] = words;
-  if (word !== undefined && asksForHelp(word)) {
+  if (word !== undefined && isHelpFlag(word)) {
     terminal.out(groupHelp(subject));
     return 0;
   }

@@ -1,6 +1,6 @@
 // The HSM libraries of this thread. Seals and managed keys that use one library share its process.
 import type { KmsLibrary } from "#config/kms-library.ts";
-import type { AskToken } from "#core/managed-keys/managed-keys.ts";
+import type { CallHsm } from "#core/managed-keys/managed-keys.ts";
 import { PinAttempts } from "#integrations/pkcs11/pin-attempts.ts";
 import { TokenModules } from "#integrations/pkcs11/token-module.ts";
 import { TokenError } from "#integrations/pkcs11/token-work.ts";
@@ -10,7 +10,7 @@ import { tokenProgram } from "./threads/worker-threads.ts";
 export const tokenModules = new TokenModules({ program: tokenProgram(), environment: process.env });
 
 /** @param server has the currently configured libraries */
-export function hsmCaller(server: () => { readonly kmsLibraries: readonly KmsLibrary[] }): AskToken {
+export function hsmCaller(server: () => { readonly kmsLibraries: readonly KmsLibrary[] }): CallHsm {
   const attempts = new Map<string, PinAttempts>();
   return async (name, { tenant = "", ...question }) => {
     const { library } = server().kmsLibraries.find((one) => one.name === name) ?? {};

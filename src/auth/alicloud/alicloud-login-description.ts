@@ -1,9 +1,9 @@
-import { type Description, rolesIn, TOKEN_RIGHTS } from "#sdk/logical/description.ts";
+import { type Description, rolesIn, TOKEN_ACCESS } from "#sdk/logical/description.ts";
 
 export const alicloudLogin: Description = {
   type: "alicloud",
   kind: "auth",
   about: "Authenticate with an Alibaba Cloud RAM role",
   lists: [rolesIn("role")],
-  forms: { role: { groups: [["Who can log in", "arn"], TOKEN_RIGHTS] } },
+  forms: { role: { groups: [["Who can log in", "arn"], TOKEN_ACCESS] } },
 };

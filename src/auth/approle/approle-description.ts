@@ -1,4 +1,4 @@
-import { type Description, rolesIn, TOKEN_RIGHTS } from "#sdk/logical/description.ts";
+import { type Description, rolesIn, TOKEN_ACCESS } from "#sdk/logical/description.ts";
 
 export const approle: Description = {
   type: "approle",
@@ -38,7 +38,7 @@ export const approle: Description = {
   forms: {
     role: {
       groups: [
-        TOKEN_RIGHTS,
+        TOKEN_ACCESS,
         ["Secret IDs", "bind_secret_id secret_id_ttl secret_id_num_uses secret_id_bound_cidrs"],
       ],
     },

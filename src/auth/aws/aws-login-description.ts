@@ -1,4 +1,4 @@
-import { type Description, rolesIn, TOKEN_RIGHTS } from "#sdk/logical/description.ts";
+import { type Description, rolesIn, TOKEN_ACCESS } from "#sdk/logical/description.ts";
 
 export const awsLogin: Description = {
   type: "aws",
@@ -10,7 +10,7 @@ export const awsLogin: Description = {
       groups: [
         ["Who can log in", "auth_type bound_iam_principal_arn resolve_aws_unique_ids"],
         ["Allowed instances", "bound_ami_id bound_region bound_account_id role_tag"],
-        TOKEN_RIGHTS,
+        TOKEN_ACCESS,
       ],
     },
     client: { groups: [["AWS account", "access_key secret_key iam_server_id_header_value"]] },

@@ -1,4 +1,4 @@
-import { type Description, rolesIn, TOKEN_RIGHTS } from "#sdk/logical/description.ts";
+import { type Description, rolesIn, TOKEN_ACCESS } from "#sdk/logical/description.ts";
 
 export const cert: Description = {
   type: "cert",
@@ -32,7 +32,7 @@ export const cert: Description = {
           "Who may log in",
           "certificate allowed_common_names allowed_dns_sans allowed_organizations allowed_organizational_units",
         ],
-        TOKEN_RIGHTS,
+        TOKEN_ACCESS,
       ],
     },
   },

@@ -2,10 +2,10 @@
 import type { Logger } from "#lib/base/logger.ts";
 import { type Certificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 import {
+  ocspRequestFor,
   ocspServersOf,
   type ProvenStatus,
   provenStatus,
-  questionAbout,
 } from "#lib/crypto/x509/ocsp-proof.ts";
 import type { Egress } from "#sdk/logical/egress.ts";
 import type { OcspSettings } from "./role.ts";
@@ -112,7 +112,7 @@ export class OcspStatuses {
       method: "POST",
       url,
       headers: HEADERS,
-      body: questionAbout(question),
+      body: ocspRequestFor(question),
       caPem: settings.ocsp_ca_certificates,
       ...(!isConfigured && { namedBy: "" }),
     });

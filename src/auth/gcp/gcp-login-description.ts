@@ -1,4 +1,4 @@
-import { type Description, rolesIn, TOKEN_RIGHTS } from "#sdk/logical/description.ts";
+import { type Description, rolesIn, TOKEN_ACCESS } from "#sdk/logical/description.ts";
 
 export const gcpLogin: Description = {
   type: "gcp",
@@ -8,6 +8,6 @@ export const gcpLogin: Description = {
   setup: { path: "config", text: "Google Cloud account", needs: ["client_email"] },
   forms: {
     config: { groups: [["Google Cloud account", "credentials"]] },
-    role: { groups: [["Who can log in", "type bound_service_accounts bound_projects"], TOKEN_RIGHTS] },
+    role: { groups: [["Who can log in", "type bound_service_accounts bound_projects"], TOKEN_ACCESS] },
   },
 };

@@ -1,4 +1,4 @@
-import { type Description, TOKEN_RIGHTS } from "#sdk/logical/description.ts";
+import { type Description, TOKEN_ACCESS } from "#sdk/logical/description.ts";
 
 export const github: Description = {
   type: "github",
@@ -17,7 +17,7 @@ export const github: Description = {
       },
     ],
     example: "",
-    isForPeople: true,
+    isForUsers: true,
   },
   lists: [
     {
@@ -36,5 +36,5 @@ export const github: Description = {
     },
   ],
   setup: { path: "config", text: "The organization", needs: ["organization"] },
-  forms: { config: { groups: [["Who may log in", "organization base_url"], TOKEN_RIGHTS] } },
+  forms: { config: { groups: [["Who may log in", "organization base_url"], TOKEN_ACCESS] } },
 };

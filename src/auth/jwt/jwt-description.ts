@@ -60,7 +60,7 @@ export const jwt: Description = {
       },
     ],
     example: "role=ci jwt=@token.jwt",
-    isForPeople: true,
+    isForUsers: true,
     isAtProvider: true,
   },
 };
@@ -74,7 +74,7 @@ export const oidc: Description = {
     summary: "Logs in through an OIDC provider in a browser.",
     fields: [role],
     example: "role=staff",
-    isForPeople: true,
+    isForUsers: true,
     isAtProvider: true,
     isNotForAgents: true,
   },

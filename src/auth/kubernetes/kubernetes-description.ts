@@ -1,4 +1,4 @@
-import { type Description, rolesIn, TOKEN_RIGHTS } from "#sdk/logical/description.ts";
+import { type Description, rolesIn, TOKEN_ACCESS } from "#sdk/logical/description.ts";
 
 export const kubernetes: Description = {
   type: "kubernetes",
@@ -30,7 +30,7 @@ export const kubernetes: Description = {
     role: {
       groups: [
         ["Who may log in", "bound_service_account_names bound_service_account_namespaces audience"],
-        TOKEN_RIGHTS,
+        TOKEN_ACCESS,
       ],
     },
     config: {

@@ -1,4 +1,4 @@
-import { type Description, PASSWORD_FIELDS, TOKEN_RIGHTS } from "#sdk/logical/description.ts";
+import { type Description, PASSWORD_FIELDS, TOKEN_ACCESS } from "#sdk/logical/description.ts";
 
 export const ldap: Description = {
   type: "ldap",
@@ -10,7 +10,7 @@ export const ldap: Description = {
     summary: "Logs in with an LDAP username and password.",
     fields: PASSWORD_FIELDS,
     example: "username=sally",
-    isForPeople: true,
+    isForUsers: true,
   },
   lists: [
     {
@@ -35,7 +35,7 @@ export const ldap: Description = {
         ["The directory", "url binddn bindpass certificate starttls"],
         ["How users are found", "userdn userattr userfilter upndomain"],
         ["How groups are found", "groupdn groupattr groupfilter"],
-        TOKEN_RIGHTS,
+        TOKEN_ACCESS,
       ],
     },
   },

@@ -2,7 +2,7 @@
 // while its login is pending. The number is stored, so any node can return it.
 import { utf8 } from "#lib/base/bytes.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
-import { removeOver } from "#sdk/framework/remove-over.ts";
+import { removeExpired } from "#sdk/framework/remove-over.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, reads } from "#sdk/logical/path.ts";
@@ -50,5 +50,5 @@ export function removeOldNumbers(
   after: string | undefined,
 ): Promise<string | undefined> {
   const step = { folder: FOLDER, record: challengeRecord, after };
-  return removeOver(storage, step, ({ endsAtMs }) => endsAtMs <= storage.nowMs);
+  return removeExpired(storage, step, ({ endsAtMs }) => endsAtMs <= storage.nowMs);
 }

@@ -1,4 +1,4 @@
-import { type Description, PASSWORD_FIELDS, TOKEN_RIGHTS } from "#sdk/logical/description.ts";
+import { type Description, PASSWORD_FIELDS, TOKEN_ACCESS } from "#sdk/logical/description.ts";
 
 export const okta: Description = {
   type: "okta",
@@ -17,7 +17,7 @@ export const okta: Description = {
       },
     ],
     example: "username=sally",
-    isForPeople: true,
+    isForUsers: true,
   },
   lists: [
     {
@@ -36,5 +36,5 @@ export const okta: Description = {
     },
   ],
   setup: { path: "config", text: "The organization", needs: ["org_name"] },
-  forms: { config: { groups: [["The organization", "org_name api_token base_url"], TOKEN_RIGHTS] } },
+  forms: { config: { groups: [["The organization", "org_name api_token base_url"], TOKEN_ACCESS] } },
 };

@@ -1,4 +1,4 @@
-import { type Description, PASSWORD_FIELDS, TOKEN_RIGHTS } from "#sdk/logical/description.ts";
+import { type Description, PASSWORD_FIELDS, TOKEN_ACCESS } from "#sdk/logical/description.ts";
 
 export const radius: Description = {
   type: "radius",
@@ -9,7 +9,7 @@ export const radius: Description = {
     summary: "Logs in with a RADIUS username and password.",
     fields: PASSWORD_FIELDS,
     example: "username=ann",
-    isForPeople: true,
+    isForUsers: true,
   },
   lists: [
     {
@@ -23,7 +23,7 @@ export const radius: Description = {
   setup: { path: "config", text: "The server", needs: ["host", "secret"] },
   forms: {
     config: {
-      groups: [["The server", "host port secret require_message_authenticator"], TOKEN_RIGHTS],
+      groups: [["The server", "host port secret require_message_authenticator"], TOKEN_ACCESS],
     },
   },
 };

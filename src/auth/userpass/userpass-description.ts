@@ -1,4 +1,4 @@
-import { type Description, PASSWORD_FIELDS, TOKEN_RIGHTS } from "#sdk/logical/description.ts";
+import { type Description, PASSWORD_FIELDS, TOKEN_ACCESS } from "#sdk/logical/description.ts";
 
 export const userpass: Description = {
   type: "userpass",
@@ -10,7 +10,7 @@ export const userpass: Description = {
     summary: "Logs in with a username and password.",
     fields: PASSWORD_FIELDS,
     example: "username=sally",
-    isForPeople: true,
+    isForUsers: true,
   },
   lists: [
     {
@@ -21,5 +21,5 @@ export const userpass: Description = {
       empty: "No users yet. Create one with a password and policies.",
     },
   ],
-  forms: { users: { groups: [["Who may log in", "password"], TOKEN_RIGHTS] } },
+  forms: { users: { groups: [["Who may log in", "password"], TOKEN_ACCESS] } },
 };

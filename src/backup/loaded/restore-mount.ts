@@ -66,7 +66,7 @@ export async function restoreMount(
     const request = { path, namespacePath: entry.namespacePath ?? "", operation: "recover" } as const;
     const { result: renamed } = await transactor.run(
       async (transaction) => {
-        await removal.endReturn(transaction, namespace, entry);
+        await removal.finishRecovery(transaction, namespace, entry);
         transaction.emitEvent(by.event);
         return recoverLimits(reader, transaction, entry);
       },

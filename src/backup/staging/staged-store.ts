@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { AUTOPILOT_KEY } from "#cluster/membership/autopilot/autopilot-config.ts";
 import { HEADERS_KEY } from "#core/audit/audited-headers.ts";
 import { CORS_KEY } from "#core/configuration/cors.ts";
-import { PAGE_HEADERS_KEY } from "#core/configuration/ui-headers.ts";
+import { UI_HEADERS_KEY } from "#core/configuration/ui-headers.ts";
 import { QUOTA_SETTINGS_KEY } from "#core/quotas/rate-limits.ts";
 import { ROTATION_KEY } from "#core/sealing/rotation.ts";
 import { OWNER_KEY } from "#core/state/effects-owner-record.ts";
@@ -52,7 +52,7 @@ const LISTED = [
   ...USER_DATA,
   CORS_KEY,
   QUOTA_SETTINGS_KEY,
-  PAGE_HEADERS_KEY,
+  UI_HEADERS_KEY,
   HEADERS_KEY,
   AUTOPILOT_KEY,
   ROTATION_KEY,

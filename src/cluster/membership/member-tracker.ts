@@ -192,7 +192,7 @@ export class MemberTracker {
     if (!this.#isRemoved) this.#former?.tick(this.#options.clock.monotonicMs());
     if (this.#condition === this.#announced) return;
     this.#announced = this.#condition;
-    this.network.emitEvent();
+    this.network.announce();
     this.#announceChange();
   }
 
@@ -211,7 +211,7 @@ export class MemberTracker {
     const credentials = await openCredentials(dataDirectory, record.nodeId);
     this.#pins = pins;
     this.network.setCredentials(credentials);
-    this.network.emitEvent();
+    this.network.announce();
     this.#announceChange();
   }
 

@@ -18,7 +18,7 @@ import {
   type ActivityQuery,
 } from "./activity-query.ts";
 import { type GapReason, type LogFindings, mergeFindings, type RepeatedEvent } from "./found-events.ts";
-import type { RightsPaths } from "./permission-paths.ts";
+import type { AccessPaths } from "./permission-paths.ts";
 
 export interface NodeFindings extends LogFindings {
   readonly node: string;
@@ -32,7 +32,7 @@ export interface ActivityPathOptions {
   /** The entity ID of the user with this name, who may belong to an ancestor namespace. */
   entityNamed(transaction: Transaction, namespacePath: string, name: string): string | undefined;
   nameOfEntity(transaction: Transaction, namespacePath: string, id: string): string | undefined;
-  rightsPaths(): RightsPaths;
+  rightsPaths(): AccessPaths;
   wallMs(): number;
 }
 

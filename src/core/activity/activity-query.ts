@@ -1,7 +1,7 @@
 // Selects audit log entries for an activity query.
 import { isKvType } from "#sdk/logical/kv-type.ts";
 import type { ActivityEvent, FoundEvent } from "./activity-event.ts";
-import { changesRights, type RightsPaths } from "./permission-paths.ts";
+import { type AccessPaths, changesAccess } from "./permission-paths.ts";
 
 /** `secrets`: changes of kv secrets. `rights`: changes of policies, groups, entities, roles and users. */
 export const ACTIVITY_KINDS = {
@@ -11,11 +11,11 @@ export const ACTIVITY_KINDS = {
   login: ({ deed }) => deed === "login",
   refused: ({ errorCode }) => REJECTIONS.has(errorCode),
   secrets: (event) => isChange(event) && isKvType(event.mountType),
-  rights: (event, { rightsPaths }) => isChange(event) && changesRights(event, rightsPaths),
+  rights: (event, { rightsPaths }) => isChange(event) && changesAccess(event, rightsPaths),
   "root-tokens": ({ makesRootToken }) => makesRootToken,
 } as const satisfies Record<
   string,
-  (event: ActivityEvent, query: { rightsPaths?: RightsPaths | undefined }) => boolean
+  (event: ActivityEvent, query: { rightsPaths?: AccessPaths | undefined }) => boolean
 >;
 
 export type ActivityKind = keyof typeof ACTIVITY_KINDS;
@@ -34,7 +34,7 @@ export interface ActivityQuery {
   /** Empty: all. */
   readonly kinds: readonly ActivityKind[];
   /** For the kind `rights`. */
-  readonly rightsPaths?: RightsPaths | undefined;
+  readonly rightsPaths?: AccessPaths | undefined;
   readonly sinceMs: number;
   readonly beforeMs: number;
   /** The maximum number of distinct events. */

@@ -5,17 +5,19 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import type { ActivityEvent } from "./activity-event.ts";
 
 /** Declared patterns by `sys`, `identity` or `auth/<type>`. */
-export type RightsPaths = Readonly<Record<string, readonly string[]>>;
+export type AccessPaths = Readonly<Record<string, readonly string[]>>;
 
 export function rightsPatterns(paths: readonly AnyPath<unknown>[]): readonly string[] {
-  const givesRights = (fields: Fields) => Object.values(fields).some((field) => field.givesRights);
-  return paths.filter((path) => path.changesRights || givesRights(path.fields)).map(({ pattern }) => pattern);
+  const grantsAccess = (fields: Fields) => Object.values(fields).some((field) => field.grantsAccess);
+  return paths
+    .filter((path) => path.changesAccess || grantsAccess(path.fields))
+    .map(({ pattern }) => pattern);
 }
 
 /** @param declared absent in a query from a node of version 0.1.0 */
-export function changesRights(
+export function changesAccess(
   { path, mountPoint, mountType }: ActivityEvent,
-  declared: RightsPaths = {},
+  declared: AccessPaths = {},
 ): boolean {
   const [first = ""] = path.split("/", 1);
   if (first !== "auth" && first !== "sys" && first !== "identity") return false;

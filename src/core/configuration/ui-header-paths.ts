@@ -13,7 +13,7 @@ import {
   systemWrites,
 } from "../model/system-path.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { PAGE_HEADERS_KEY, pageHeadersRecord, type UiHeaders } from "./ui-headers.ts";
+import { UI_HEADERS_KEY, type UiHeaders, uiHeadersRecord } from "./ui-headers.ts";
 
 /** Every response for the web UI contains all of them, and clients accept about 16 KiB of headers. */
 const MAX_HEADERS = 50;
@@ -69,7 +69,7 @@ function inAnyCase<C extends ReadCall>(call: C): C {
 }
 
 function stored(transaction: Pick<Transaction, "read">): UiHeaders {
-  return transaction.read(pageHeadersRecord, PAGE_HEADERS_KEY) ?? {};
+  return transaction.read(uiHeadersRecord, UI_HEADERS_KEY) ?? {};
 }
 
 function list(transaction: Transaction): Response | undefined {
@@ -100,7 +100,7 @@ function update({ fields, transaction, warn }: WriteCall): Response {
   if (JSON.stringify(all).length > MAX_TOTAL_LENGTH) {
     throwInvalid(`values: all headers together can have at most ${MAX_TOTAL_LENGTH} characters`);
   }
-  transaction.write(pageHeadersRecord, PAGE_HEADERS_KEY, all);
+  transaction.write(uiHeadersRecord, UI_HEADERS_KEY, all);
   if (name === CSP)
     warn(
       "this Content-Security-Policy is sent in addition to the web UI's own: it can only add restrictions",
@@ -116,8 +116,8 @@ function isUnchanged(name: string, values: readonly string[]): boolean {
 function remove({ fields, transaction }: WriteCall): undefined {
   const { [headerCase(fields.header)]: removed, ...others } = stored(transaction);
   if (!removed) return;
-  if (Object.keys(others).length === 0) transaction.delete(PAGE_HEADERS_KEY);
-  else transaction.write(pageHeadersRecord, PAGE_HEADERS_KEY, others);
+  if (Object.keys(others).length === 0) transaction.delete(UI_HEADERS_KEY);
+  else transaction.write(uiHeadersRecord, UI_HEADERS_KEY, others);
 }
 
 /** `x-frame-options` → `X-Frame-Options`. */

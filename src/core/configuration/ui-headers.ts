@@ -5,5 +5,5 @@ import { clusterKey } from "#storage/key-areas.ts";
 /** Values by header name, in the form `X-Frame-Options`. */
 export type UiHeaders = Readonly<Record<string, readonly string[]>>;
 
-export const pageHeadersRecord = jsonRecord<UiHeaders>("page-headers", 1);
-export const PAGE_HEADERS_KEY = clusterKey("core", "page-headers");
+export const uiHeadersRecord = jsonRecord<UiHeaders>("page-headers", 1);
+export const UI_HEADERS_KEY = clusterKey("core", "page-headers");

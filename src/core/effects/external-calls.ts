@@ -1,5 +1,5 @@
 // Runs external calls with a concurrency limit and a deadline, while the client waits and this node leads.
-import { PAUSE_ENDED } from "#lib/base/clock.ts";
+import { PAUSE_ABORTED } from "#lib/base/clock.ts";
 import type { ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { Connection } from "#sdk/logical/effects/intent.ts";
@@ -122,7 +122,7 @@ class ExternalCallLimits {
 
   /** Stops watching the client and the node. */
   end(): void {
-    this.#watch.abort(PAUSE_ENDED);
+    this.#watch.abort(PAUSE_ABORTED);
   }
 
   #abort(reason: string): void {

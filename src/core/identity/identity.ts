@@ -5,9 +5,9 @@ import { permissionDenied } from "#lib/base/permission-denied.ts";
 import type { EgressExchange } from "#sdk/logical/egress.ts";
 import type {
   CallerIdentity,
-  FactoredLogin,
   IdentityService,
   LoginIdentity,
+  MfaLogin,
   MissingFactor,
   ReportedGroups,
   TemplateContext,
@@ -33,7 +33,7 @@ import { IdentityRecords } from "./identity-records.ts";
 import { IdentityTemplates } from "./identity-templates.ts";
 import { idRecord } from "./indexed-records.ts";
 import type { Metadata } from "./metadata.ts";
-import { missingFactor } from "./mfa/missing-factor.ts";
+import { missingMfa } from "./mfa/missing-factor.ts";
 import { MfaServices } from "./mfa/services/factor-services.ts";
 
 const MAX_KNOWN = 16_384;
@@ -143,8 +143,8 @@ export class Identity implements IdentityService {
     return currentEntity(this.records(transaction, namespace), id);
   }
 
-  missingFactor(transaction: Transaction, login: FactoredLogin): MaybePromise<MissingFactor | undefined> {
-    return missingFactor(transaction, login, {
+  missingMfa(transaction: Transaction, login: MfaLogin): MaybePromise<MissingFactor | undefined> {
+    return missingMfa(transaction, login, {
       wallMs: () => this.#options.wallMs(),
       services: this.#services,
       templatesOf: (entityId) => this.#templatesOf(transaction, login.origin.namespace, entityId),

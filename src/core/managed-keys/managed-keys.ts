@@ -1,12 +1,12 @@
 // Managed keys for engines: each mount finds those that it may use.
 import type {
+  HsmRequest,
   KeyAddress,
   Mechanism,
   NewKey,
   OperationName,
   ResponseOf,
   TokenHash,
-  TokenQuestion,
 } from "#integrations/pkcs11/token-work.ts";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
 import type { Logger } from "#lib/base/logger.ts";
@@ -34,14 +34,14 @@ import {
  * @param question `tenant` is the caller's top-level namespace, or "" for the root namespace
  * @throws VaultError
  */
-export type AskToken = <K extends OperationName>(
+export type CallHsm = <K extends OperationName>(
   library: string,
-  question: TokenQuestion<K> & { readonly tenant?: string },
+  question: HsmRequest<K> & { readonly tenant?: string },
 ) => Promise<ResponseOf<K>>;
 
 export interface ManagedKeysOptions {
   readonly cache: StateCache;
-  readonly askToken: AskToken;
+  readonly callHsm: CallHsm;
   readonly transactor: Transactor;
   readonly logger: Logger;
 }
@@ -201,13 +201,10 @@ class TokenKey implements ManagedKey {
     return result;
   }
 
-  #ask<K extends OperationName>(
-    operation: K,
-    argument: TokenQuestion<K>["argument"],
-  ): Promise<ResponseOf<K>> {
+  #ask<K extends OperationName>(operation: K, argument: HsmRequest<K>["argument"]): Promise<ResponseOf<K>> {
     const { library, slot, tokenLabel, pin } = this.#record;
     const token = { slot: slot === "" ? undefined : Number(slot), label: tokenLabel || undefined };
-    return this.#options.askToken(library, {
+    return this.#options.callHsm(library, {
       access: { token, pin: utf8(pin) },
       operation,
       argument,

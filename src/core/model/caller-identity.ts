@@ -92,7 +92,7 @@ export interface TokenIdentity {
   readonly groupIds: readonly string[];
 }
 
-export interface FactoredLogin {
+export interface MfaLogin {
   readonly grant: AuthGrant;
   readonly origin: LoginOrigin;
   /** `undefined`: the auth method reported no user. */
@@ -114,7 +114,7 @@ export interface IdentityService {
    */
   logIn(transaction: Transaction, login: LoginIdentity): TokenIdentity | undefined;
   /** `undefined`: the login needs no MFA, or has passed it. */
-  missingFactor(transaction: Transaction, login: FactoredLogin): MaybePromise<MissingFactor | undefined>;
+  missingMfa(transaction: Transaction, login: MfaLogin): MaybePromise<MissingFactor | undefined>;
   /** Updates the entity's external groups to those that a renewal reported. */
   renew(transaction: Transaction, token: TokenEntry, reported: ReportedGroups): void;
   /** Policies of the external groups that an auth mount reports by these names, and of their parents. */

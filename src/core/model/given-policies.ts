@@ -37,7 +37,7 @@ export function escalatingPolicies(
 }
 
 /**
- * Checks a write to a record that assigns policies (`givesRights: "own"` on a field): the policies in the
+ * Checks a write to a record that assigns policies (`grantsAccess: "own"` on a field): the policies in the
  * request or, if there are none, the stored ones. @throws VaultError permission_denied
  */
 export function checkNoEscalation(
@@ -48,7 +48,7 @@ export function checkNoEscalation(
 ): void {
   if (call.operation === "delete") return;
   if (storedSource) requireReadable(sourceIn(fields, call) ?? storedSource(engine, call), token);
-  const sent = Object.keys(call.fields).filter((name) => fields[name]?.givesRights === "own");
+  const sent = Object.keys(call.fields).filter((name) => fields[name]?.grantsAccess === "own");
   const given = sent.length > 0 ? sent.flatMap((name) => call.fields[name]) : storedPolicies?.(engine, call);
   if (!given || given.length === 0) return;
   const { path, namespace } = call.request;
@@ -78,7 +78,7 @@ function denyGift(reason: string, path: string): never {
 }
 
 function sourceIn(fields: Fields, call: ReadCall): string | undefined {
-  const name = Object.keys(call.fields).find((one) => fields[one]?.givesRights === "path");
+  const name = Object.keys(call.fields).find((one) => fields[one]?.grantsAccess === "path");
   return name === undefined ? undefined : String(call.fields[name]);
 }
 

@@ -69,7 +69,7 @@ export interface TokenService {
 }
 
 /** MFA passcodes by method ID or name. */
-export type FactorCodes = ReadonlyMap<string, string>;
+export type MfaCodes = ReadonlyMap<string, string>;
 
 /** A rejection is returned after the commit, so that what it recorded, such as a wrong code, is kept. */
 export type IssuedLogin = { readonly minted: MintedToken } | { readonly rejection: VaultError };
@@ -83,7 +83,7 @@ export interface LoginOrigin {
   /** The same object for all runs of the request. */
   request: Pick<Request, "remainingMs">;
   /** Absent: the client sent none, and may send them later. */
-  codes?: FactorCodes | undefined;
+  codes?: MfaCodes | undefined;
 }
 
 export interface NewJob<S extends JsonObject = JsonObject> {

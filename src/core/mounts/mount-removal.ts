@@ -114,7 +114,7 @@ export class MountRemoval implements JobKind<Removal> {
   }
 
   /** Completes the recovery, once all records are written. @throws as `requireReturning` */
-  async endReturn(transaction: Transaction, namespace: string, entry: MountEntry): Promise<void> {
+  async finishRecovery(transaction: Transaction, namespace: string, entry: MountEntry): Promise<void> {
     this.requireReturning(transaction, entry);
     transaction.delete(jobKey(this.#idOf(entry)));
     await this.#options.mounts.putBack(transaction, namespace, entry);

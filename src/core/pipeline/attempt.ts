@@ -63,7 +63,7 @@ export interface AttemptDependencies {
   logTimeMs(): number;
   appliedIndex(): number;
   /** Whether a DR failover may lose the newest entries, which then record the requests that wrote them. */
-  hasOtherSites(): boolean;
+  hasDrSecondary(): boolean;
   findRoute(namespace: string, path: string): Route | undefined;
   /** Finds a path that each node serves locally. */
   findNodeRoute(path: string): Route | undefined;
@@ -112,7 +112,7 @@ export class Attempt {
       barrier: dependencies.barrier,
       nowMs: dependencies.logTimeMs(),
       isRetry: previous !== undefined,
-      writtenBy: dependencies.hasOtherSites() ? { request, accessor: principal?.entry.accessor } : undefined,
+      writtenBy: dependencies.hasDrSecondary() ? { request, accessor: principal?.entry.accessor } : undefined,
     });
   }
 
@@ -367,7 +367,7 @@ export class Attempt {
   }
 
   get #authorization(): AuthorizedRequest {
-    if (!this.#authorized) throw new TypeError("run() was called before decide()");
+    if (!this.#authorized) throw new TypeError("run() was called before authorizeRequest()");
     return this.#authorized;
   }
 

@@ -14,7 +14,7 @@ import { KEYRING_KEY } from "../barrier/keyring.ts";
 import { DamagedRecordError } from "../barrier/sealed-record.ts";
 import type { FailureCounters } from "../lockout/failure-counters.ts";
 import type { DefaultLockouts } from "../lockout/lockout-rule.ts";
-import type { AskToken } from "../managed-keys/managed-keys.ts";
+import type { CallHsm } from "../managed-keys/managed-keys.ts";
 import { EncryptionCounter } from "../sealing/encryption-counter.ts";
 import { Proposer } from "../state/proposer.ts";
 import { StateCache } from "../state/state-cache.ts";
@@ -40,7 +40,7 @@ export interface ThreadDependencies {
   passwords: PasswordHasher;
   keyWork: KeyWork;
   loginFailures: FailureCounters;
-  askToken: AskToken;
+  callHsm: CallHsm;
   lockouts: DefaultLockouts;
   systemLimits: MountLimits;
   /** Tells this thread's proposals from those of others. */
@@ -79,7 +79,7 @@ export function createCoreResources(dependencies: ThreadDependencies) {
   let sequence = 0;
   const nextId = (): ProposalId => ({ origin, sequence: ++sequence, sentAtMs: logTimeMs() });
   const proposer = new Proposer({ consensus, logger, nextId, monotonicMs });
-  const hasOtherSites = (): boolean => status.get("otherSites") === 1;
-  const transactor = new Transactor({ store, barrier, cache, proposer, logTimeMs, hasOtherSites });
+  const hasDrSecondary = (): boolean => status.get("otherSites") === 1;
+  const transactor = new Transactor({ store, barrier, cache, proposer, logTimeMs, hasDrSecondary });
   return { ...dependencies, status, barrier, cache, proposer, transactor, nextId, logTimeMs, monotonicMs };
 }

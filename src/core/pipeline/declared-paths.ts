@@ -15,7 +15,7 @@ export interface DeclaredPathsOptions {
   readonly findRoute: (requested: RequestedPath) => Route | undefined;
 }
 
-type RequestedPath = Pick<Request, "path"> & { readonly askedNamespace?: string | undefined };
+type RequestedPath = Pick<Request, "path"> & { readonly givenNamespace?: string | undefined };
 
 export class DeclaredPaths {
   readonly system: readonly AnyPath<unknown>[];

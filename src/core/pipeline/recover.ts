@@ -101,9 +101,9 @@ async function recover(recovery: Recovery): Promise<Response | undefined> {
 
 /** A namespace prefix in the target's path may be in the source's too. */
 function sourceOf({ request, snapshot }: Recovery): string {
-  const { path, namespacePath = "", askedNamespace } = request;
+  const { path, namespacePath = "", givenNamespace } = request;
   const given = snapshotParameter(request, SNAPSHOT_PARAMETERS.source).replace(/^\/+/, "");
-  const prefix = namespacePath.slice(askedNamespace === undefined ? 0 : askedNamespace.length + 1);
+  const prefix = namespacePath.slice(givenNamespace === undefined ? 0 : givenNamespace.length + 1);
   const relative = given.slice(prefix.length);
   // A mount may have the name of its namespace.
   const hasPrefix = given.startsWith(prefix) && snapshot.findRoute(request.namespace, relative)?.match;

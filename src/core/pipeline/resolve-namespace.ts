@@ -26,7 +26,7 @@ export function resolveNamespace(dependencies: PlacingDependencies, request: Req
   if (located) return withOwnToken(dependencies, located);
   const route = dependencies.findNodeRoute(request.path);
   if (route && accessOf(route, request) === "none") return request;
-  const place = `${request.askedNamespace}/`;
+  const place = `${request.givenNamespace}/`;
   throw new VaultError(
     "unsupported_path",
     `${noHandler(place + request.path)} namespace not found: ${place}`,
@@ -38,7 +38,7 @@ export function withOwnToken({ tokens, locate, logTimeMs }: PlacingDependencies,
   if (!ABOUT_ITSELF.has(request.path)) return request;
   const place = tokens.placeOf(request.token, logTimeMs());
   if (!place || place.namespace === request.namespace) return request;
-  const { askedNamespace, namespacePath, ...unplaced } = request;
+  const { givenNamespace, namespacePath, ...unplaced } = request;
   const path = (place.namespacePath ?? "") + request.path;
   return locate({ ...unplaced, namespace: ROOT_NAMESPACE, path }) ?? request;
 }

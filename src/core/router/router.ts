@@ -53,7 +53,7 @@ export class Router {
   }
 
   /** The mount at exactly `path`, even while it is being disabled or moved, so that leases can be revoked. */
-  findEnding(namespace: string, path: string): OpenMount | undefined {
+  findClosing(namespace: string, path: string): OpenMount | undefined {
     const key = mountKey(namespace, path);
     return this.#opened(key, this.#options.cache.read(mountRecord, key));
   }

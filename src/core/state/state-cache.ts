@@ -2,7 +2,7 @@
 // key. A record is read and cached synchronously, so it is never older than a change that was processed.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { assert } from "#lib/base/assert.ts";
-import { PAUSE_ENDED, type Pause } from "#lib/base/clock.ts";
+import { PAUSE_ABORTED, type Pause } from "#lib/base/clock.ts";
 import type { RecordKind } from "#sdk/logical/record.ts";
 import { isAnnounced, type KeyArea } from "#storage/key-areas.ts";
 import type { KvReader } from "#storage/kv-store.ts";
@@ -60,7 +60,7 @@ export class StateCache {
   /** Like `changed`, with a timeout. */
   async changedWithin(ms: number, pause: Pause, signal: AbortSignal): Promise<void> {
     const over = new AbortController();
-    const end = (): void => over.abort(PAUSE_ENDED);
+    const end = (): void => over.abort(PAUSE_ABORTED);
     signal.addEventListener("abort", end);
     await Promise.race([pause(ms, over.signal), this.changed(over.signal)]);
     signal.removeEventListener("abort", end);

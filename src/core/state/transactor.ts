@@ -15,7 +15,7 @@ export interface TransactorOptions {
   proposer: Proposer;
   logTimeMs(): number;
   /** Whether a DR failover may lose the newest entries. Absent: no. */
-  hasOtherSites?(): boolean;
+  hasDrSecondary?(): boolean;
 }
 
 export class Transactor {
@@ -35,8 +35,8 @@ export class Transactor {
   ): Promise<Committed<T>> {
     const attempt = async (isRetry: boolean): Promise<Try<T>> => {
       this.#options.cache.refresh();
-      const { store, barrier, logTimeMs, hasOtherSites } = this.#options;
-      const writtenBy = hasOtherSites?.() ? origin : undefined;
+      const { store, barrier, logTimeMs, hasDrSecondary } = this.#options;
+      const writtenBy = hasDrSecondary?.() ? origin : undefined;
       const transaction = new Transaction({ store, barrier, nowMs: logTimeMs(), isRetry, writtenBy });
       return { transaction, result: await work(transaction) };
     };

@@ -195,7 +195,7 @@ export class Tokens implements TokenService {
       customMetadata: grant.settings.aliasMetadata,
     });
     const { entityId = "", policies = [] } = identity ?? {};
-    return andThen(identities.missingFactor(transaction, { grant, origin, identity }), (lacking) => {
+    return andThen(identities.missingMfa(transaction, { grant, origin, identity }), (lacking) => {
       if (lacking && "rejection" in lacking) return lacking;
       if (lacking) return { minted: noTokenYet(entityId, lacking.requirement) };
       const token = this.#issuer.issue(transaction, { ...spec, entityId });

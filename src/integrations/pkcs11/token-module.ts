@@ -2,12 +2,12 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import {
+  type HsmRequest,
   type OperationName,
   type RequestMessage,
   type ResponseMessage,
   type ResponseOf,
   TokenError,
-  type TokenQuestion,
 } from "./token-work.ts";
 
 export interface TokenModuleOptions {
@@ -55,7 +55,7 @@ export class TokenModule {
   }
 
   /** @throws TokenError */
-  ask<K extends OperationName>(question: TokenQuestion<K>): Promise<ResponseOf<K>> {
+  ask<K extends OperationName>(question: HsmRequest<K>): Promise<ResponseOf<K>> {
     const { responseMs = RESPONSE_MS } = this.#options;
     if (this.#waiting.size >= MAX_WAITING)
       return Promise.reject(
@@ -151,7 +151,7 @@ export class TokenModules {
   }
 
   /** @throws TokenError */
-  ask<K extends OperationName>(library: string, question: TokenQuestion<K>): Promise<ResponseOf<K>> {
+  ask<K extends OperationName>(library: string, question: HsmRequest<K>): Promise<ResponseOf<K>> {
     const module = this.#modules.get(library) ?? new TokenModule(library, this.#options);
     this.#modules.set(library, module);
     return module.ask(question);

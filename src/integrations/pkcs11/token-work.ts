@@ -63,14 +63,14 @@ export type OperationName = keyof TokenOperations;
 type ArgumentOf<K extends OperationName> = Parameters<TokenOperations[K]>[0];
 export type ResponseOf<K extends OperationName> = ReturnType<TokenOperations[K]>;
 
-export interface TokenQuestion<K extends OperationName = OperationName> {
+export interface HsmRequest<K extends OperationName = OperationName> {
   readonly access: TokenAccess;
   readonly operation: K;
   readonly argument: ArgumentOf<K>;
 }
 
 /** To the child process. */
-export interface RequestMessage extends TokenQuestion {
+export interface RequestMessage extends HsmRequest {
   readonly id: number;
   /** Names of rejected PINs, which are not sent to the tokens again. */
   readonly rejectedPins: readonly string[];

@@ -10,4 +10,4 @@ export interface Clock {
 export type Pause = (ms: number, signal?: AbortSignal) => Promise<void>;
 
 /** Abort reason for a pause. Without a reason, `abort` creates an exception with a costly stack. */
-export const PAUSE_ENDED = "over";
+export const PAUSE_ABORTED = "over";

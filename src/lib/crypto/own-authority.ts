@@ -7,7 +7,7 @@ import {
   type CertificateOptions,
   DAY_MS,
   encodeCertificate,
-  type MadeCertificate,
+  type NewCertificate,
   SERIAL_BYTES,
   TLS_PURPOSES,
 } from "./self-signed-certificate.ts";
@@ -17,10 +17,10 @@ import { makeKey } from "./x509/new-key.ts";
 
 const AUTHORITY_DAYS = 3650;
 
-export type AuthorityFiles = Pick<MadeCertificate, "certificatePem" | "keyPem">;
+export type AuthorityFiles = Pick<NewCertificate, "certificatePem" | "keyPem">;
 
 /** ECDSA P-256, valid for ten years and backdated a day for clock skew. */
-export async function makeAuthority(commonName: string): Promise<AuthorityFiles> {
+export async function createCa(commonName: string): Promise<AuthorityFiles> {
   const key = await makeKey({ type: "ec", bits: 256 });
   const der = await signOwnCertificate(key, {
     subject: writeName([{ type: ATTRIBUTES.common_name, value: commonName }]),

@@ -11,7 +11,7 @@ export const generateRsaOnPool: RsaGenerator = async (bits) =>
   (await generate("rsa", optionsFor(bits))).privateKey;
 
 /** Blocks the calling thread. */
-export function generateRsaHere(bits: number): Uint8Array {
+export function generateRsaSync(bits: number): Uint8Array {
   return generateKeyPairSync("rsa", optionsFor(bits)).privateKey;
 }
 

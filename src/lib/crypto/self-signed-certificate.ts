@@ -23,7 +23,7 @@ export interface CertificateOptions {
   commonName?: string;
 }
 
-export interface MadeCertificate {
+export interface NewCertificate {
   certificatePem: string;
   /** PKCS #8. */
   keyPem: string;
@@ -36,7 +36,7 @@ export const SERIAL_BYTES = 16;
 export const TLS_PURPOSES = ["1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"];
 
 /** ECDSA P-256, backdated a day for clock skew (vault#11150). */
-export async function makeSelfSignedCertificate(options: CertificateOptions): Promise<MadeCertificate> {
+export async function makeSelfSignedCertificate(options: CertificateOptions): Promise<NewCertificate> {
   const { names, validDays = 365, commonName = names[0] ?? "coffer" } = options;
   const key = await makeKey({ type: "ec", bits: 256 });
   const subject = writeName([{ type: ATTRIBUTES.common_name, value: commonName }]);
@@ -67,7 +67,7 @@ export function alternativeNames({ names, addresses }: CertificateOptions): read
   return extension ? [extension] : [];
 }
 
-export function encodeCertificate(der: Uint8Array, key: AsymmetricKey): MadeCertificate {
+export function encodeCertificate(der: Uint8Array, key: AsymmetricKey): NewCertificate {
   return {
     certificatePem: `${pemOf("CERTIFICATE", der)}\n`,
     keyPem: `${pemOf("PRIVATE KEY", key.toBytes().secret)}\n`,

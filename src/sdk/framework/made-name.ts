@@ -2,6 +2,6 @@
 // truncate them differently, so the timestamp and some of the random part may be missing.
 const MADE = /^v[-_].*[-_][a-z0-9]{8,24}(?:[-_]\d{10})?$/i;
 
-export function isMadeName(name: string): boolean {
+export function isGeneratedName(name: string): boolean {
   return MADE.test(name);
 }

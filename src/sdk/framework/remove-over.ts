@@ -11,7 +11,7 @@ interface Step<T> {
 }
 
 /** @returns where the next step continues; `undefined`: done */
-export async function removeOver<T>(
+export async function removeExpired<T>(
   storage: StorageView,
   { folder, record, after }: Step<T>,
   isOver: (stored: T) => boolean,

@@ -27,7 +27,7 @@ export interface LoginDescription {
   /** What follows `vault login -method=TYPE`. */
   readonly example: string;
   /** For human users, not machines: the web UI offers to list new mounts on the login page. */
-  readonly isForPeople?: true;
+  readonly isForUsers?: true;
   /** Users without a JWT log in at the provider, in a browser. */
   readonly isAtProvider?: true;
   /** Authenticates with the TLS client certificate. */
@@ -102,7 +102,7 @@ export interface FormDescription {
 export type FieldGroupDescription = readonly [title: string, fields: string, form?: "folded"];
 
 /** Shared by many forms. */
-export const TOKEN_RIGHTS: FieldGroupDescription = [
+export const TOKEN_ACCESS: FieldGroupDescription = [
   "What they may do",
   "token_policies token_ttl token_max_ttl",
 ];

@@ -222,8 +222,8 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   isRepeatable?: true;
   /** A write may enable the first audit device: that device then records this request too. */
   enablesAudit?: true;
-  /** A write changes permissions. Implied by a field with `givesRights`. The activity search uses it. */
-  changesRights?: true;
+  /** A write changes permissions. Implied by a field with `grantsAccess`. The activity search uses it. */
+  changesAccess?: true;
   /** A write seals the node: audit devices close before the response, so they record only the request. */
   seals?: true;
   /** The body is the client's data: the handler takes every parameter unchanged from `request.parameters`. */
@@ -234,7 +234,7 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   storesBody?: true;
   /**
    * The stored record's policies, if any update (such as a new password) gives access to them. An update that
-   * sends no `givesRights` field is checked against these.
+   * sends no `grantsAccess` field is checked against these.
    */
   storedPolicies?: (engine: E, call: ReadCall<F>) => readonly string[] | undefined;
   /** The same for the path whose data the stored record shares with others. */

@@ -39,7 +39,7 @@ export interface Request {
   /** With a trailing slash; "": the root. Absent until the namespace is resolved. */
   namespacePath?: string;
   /** The namespace that the client named in a header, without outer slashes. Absent: none, or the root. */
-  askedNamespace?: string;
+  givenNamespace?: string;
   parameters: ReadonlyMap<string, Parameter>;
   token: Secret | undefined;
   /**

@@ -42,7 +42,7 @@ export interface EntitlingUpdate {
 export interface SubRequests {
   /** Whose requests these are. */
   readonly caller: Caller;
-  /** Names the caller in a record that delegates access, such as one with a `givesRights: "path"` field. */
+  /** Names the caller in a record that delegates access, such as one with a `grantsAccess: "path"` field. */
   delegator(): Delegator;
   /** Whether such a delegation would keep working after the caller's token has expired or been revoked. */
   outlivesToken(delegation: { readonly gives: Scope; readonly within?: string }): boolean;

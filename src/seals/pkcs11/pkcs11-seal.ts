@@ -1,6 +1,7 @@
 // The PKCS#11 (HSM) seal. The token sees only data keys, never the root key.
 import type { TokenModules } from "#integrations/pkcs11/token-module.ts";
 import {
+  type HsmRequest,
   type KeyAddress,
   type KeyUse,
   type Mechanism,
@@ -9,7 +10,6 @@ import {
   type ResponseOf,
   TokenError,
   type TokenHash,
-  type TokenQuestion,
 } from "#integrations/pkcs11/token-work.ts";
 import { concatBytes } from "#lib/base/bytes.ts";
 import { type Logger, SILENT_LOGGER } from "#lib/base/logger.ts";
@@ -207,7 +207,7 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
 
   async #call<K extends OperationName>(
     operation: K,
-    argument: TokenQuestion<K>["argument"],
+    argument: HsmRequest<K>["argument"],
   ): Promise<ResponseOf<K>> {
     const { library, token, pin: location } = this.#settings;
     const pin = readCredential(location, "PIN");

@@ -27,7 +27,7 @@ export class JoinRequests {
   }
 
   /** Asks the leader to write its whole state. */
-  askForState(id: number): Promise<void> {
+  requestState(id: number): Promise<void> {
     return this.submit({ id, application: EMPTY_BYTES });
   }
 

@@ -7,7 +7,7 @@ import type { StagedState } from "../ordered-log.ts";
 import type { Election } from "./election.ts";
 import type { StoredCluster } from "./lease-record.ts";
 import type { LogAppenderOptions } from "./log-appender.ts";
-import { divergedError, lostText, placeholders } from "./lost-entries.ts";
+import { describeLost, divergedError, placeholders } from "./lost-entries.ts";
 import { groupsAfter } from "./shared-store.ts";
 
 export interface LogRepairOptions extends Omit<LogAppenderOptions, "lost"> {
@@ -17,7 +17,7 @@ export interface LogRepairOptions extends Omit<LogAppenderOptions, "lost"> {
   /** Loads the latest state from the store, if there is one. */
   readonly pull: () => Promise<StagedState | undefined>;
   /** Asks the leader to write its state, since this node cannot read the next entries. */
-  readonly askForState: () => Promise<void>;
+  readonly requestState: () => Promise<void>;
   readonly logger: Logger;
 }
 
@@ -78,7 +78,7 @@ export class LogRepair {
     const { holder, log, entries, election, logger } = this.#options;
     if (holder.term === undefined || !election.isWon(holder.term)) return false;
     const lost = placeholders(entries.committed, through);
-    logger.error(lostText(lost));
+    logger.error(describeLost(lost));
     log.isIncomplete = true;
     entries.add(lost);
     return true;
@@ -86,13 +86,13 @@ export class LogRepair {
 
   /** The leader has entries that this node cannot read. @returns whether there is a leader */
   ask(): boolean {
-    const { access, holder, askForState, logger } = this.#options;
+    const { access, holder, requestState, logger } = this.#options;
     const nowMs = access.nowMs();
     if (holder.lease.leaderAt(nowMs) === 0) return false;
     if (nowMs - this.#askedAtMs < ASK_MS) return true;
     this.#askedAtMs = nowMs;
     logger.warn("the shared store has lost entries: waiting for the leader's state");
-    askForState().catch(() => {});
+    requestState().catch(() => {});
     return true;
   }
 

@@ -22,6 +22,6 @@ export function divergedError(): Error {
 }
 
 /** For logs. */
-export function lostText(lost: readonly Entry[]): string {
+export function describeLost(lost: readonly Entry[]): string {
   return `the shared store has lost the log's entries ${lost[0]?.index} to ${lost.at(-1)?.index}, and no running node has them: what they wrote is gone`;
 }

@@ -78,7 +78,7 @@ class TermStart {
 
 interface SharedLogOptions
   extends StoreAccessOptions,
-    Pick<LogRepairOptions, "saveState" | "askForState" | "pull"> {
+    Pick<LogRepairOptions, "saveState" | "requestState" | "pull"> {
   readonly id: number;
   readonly transport: Transport;
   readonly start: NodeStart;

@@ -4,7 +4,7 @@ import { Authenticators } from "#core/identity/mfa/authenticator.ts";
 import {
   allMethods,
   type Enforcement,
-  type FactorSettings,
+  type MfaSettings,
   readMfaSettings,
   type TotpMethod,
   writeMfaSettings,
@@ -50,12 +50,8 @@ export async function importMfa(part: ImportPart): Promise<void> {
 }
 
 /** As in the API, a method in use cannot be deleted: users could no longer log in. */
-function checkMethodsInUse(
-  { core, report }: ImportPart,
-  present: FactorSettings,
-  merged: FactorSettings,
-): void {
-  const idsOf = (settings: FactorSettings) => new Set(allMethods(settings).map(({ id }) => id));
+function checkMethodsInUse({ core, report }: ImportPart, present: MfaSettings, merged: MfaSettings): void {
+  const idsOf = (settings: MfaSettings) => new Set(allMethods(settings).map(({ id }) => id));
   const deleted = idsOf(present).difference(idsOf(merged));
   for (const { name, methodIds } of merged.enforcements)
     if (methodIds.some((id) => deleted.has(id)))
@@ -88,7 +84,7 @@ function merge<T extends { readonly id: string; readonly name: string }>(
 }
 
 /** @param report gets the enforcements that cannot be imported */
-async function storedSettings(vault: StoredVault, report?: ImportReport): Promise<FactorSettings> {
+async function storedSettings(vault: StoredVault, report?: ImportReport): Promise<MfaSettings> {
   const methods: TotpMethod[] = [];
   const serviceMethods: ServiceMethod[] = [];
   const others = new Map<string, string>();

@@ -3,7 +3,7 @@
 import { get } from "node:http";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
-import type { MadeCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import type { NewCertificate } from "#lib/crypto/self-signed-certificate.ts";
 
 const READY_MS = 5000;
 
@@ -13,7 +13,7 @@ export class LoadBalancer implements AsyncDisposable {
   /** Connections that each port got. */
   readonly served = new Map<number, number>();
 
-  private constructor(ports: readonly number[], certificate: MadeCertificate | undefined) {
+  private constructor(ports: readonly number[], certificate: NewCertificate | undefined) {
     let turn = 0;
     const serve = async (caller: Socket): Promise<void> => {
       caller.on("error", () => {});
@@ -33,7 +33,7 @@ export class LoadBalancer implements AsyncDisposable {
   }
 
   /** @param certificate it ends TLS itself */
-  static async before(ports: readonly number[], certificate?: MadeCertificate): Promise<LoadBalancer> {
+  static async before(ports: readonly number[], certificate?: NewCertificate): Promise<LoadBalancer> {
     const balancer = new LoadBalancer(ports, certificate);
     await new Promise<void>((resolve) => balancer.#server.listen(0, "127.0.0.1", resolve));
     return balancer;

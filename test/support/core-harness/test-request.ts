@@ -50,7 +50,7 @@ export function asRequest(test: TestRequest, rootToken: string): Request {
     ...(test.method === "HEAD" && { isHead: true }),
     path: isList ? `${test.path}/` : test.path,
     namespace: "root",
-    ...(test.namespace && { askedNamespace: test.namespace }),
+    ...(test.namespace && { givenNamespace: test.namespace }),
     parameters: parametersOf(test),
     ...(test.target !== undefined && { target: test.target }),
     token: token === null ? undefined : Secret.ofText(token),

@@ -307,7 +307,7 @@ export class TestThread {
       findNodeRoute: () => undefined,
       isSealed: () => this.barrier.isSealed,
       appliedIndex: () => status.get("appliedIndex"),
-      hasOtherSites: () => false,
+      hasDrSecondary: () => false,
       snapshots: {
         open: async (id) => this.snapshots.get(id) ?? throwInvalid(`there is no loaded snapshot ${id}`),
       },

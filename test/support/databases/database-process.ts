@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
   type CertificateOptions,
-  type MadeCertificate,
   makeSelfSignedCertificate,
+  type NewCertificate,
 } from "#lib/crypto/self-signed-certificate.ts";
 import { PrintingProcess } from "../server/printing-process.ts";
 
@@ -51,7 +51,7 @@ export class DatabaseFolder {
   }
 
   /** Writes another certificate, which the server must read anew. @returns it */
-  async certify(options: CertificateOptions | Omit<MadeCertificate, "der">): Promise<string> {
+  async certify(options: CertificateOptions | Omit<NewCertificate, "der">): Promise<string> {
     const made = "keyPem" in options ? options : await makeSelfSignedCertificate(options);
     const { certificatePem, keyPem } = made;
     writeFileSync(join(this.path, "tls.pem"), certificatePem);

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { createConnection, type RowDataPacket } from "mysql2/promise";
-import type { CertificateOptions, MadeCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import type { CertificateOptions, NewCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { until } from "#test/until.ts";
 import { freePort } from "../server/free-port.ts";
 import type { PrintingProcess } from "../server/printing-process.ts";
@@ -85,7 +85,7 @@ export class Mariadb implements AsyncDisposable {
   }
 
   /** Gives the server another certificate. @returns it */
-  async certify(options: CertificateOptions | Omit<MadeCertificate, "der">): Promise<string> {
+  async certify(options: CertificateOptions | Omit<NewCertificate, "der">): Promise<string> {
     const pem = await this.#folder.certify(options);
     await this.query("FLUSH SSL");
     return pem;

@@ -6,7 +6,7 @@ import { DEFAULT_JSON_LIMITS, type JsonLimits } from "#lib/base/json/json-limits
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
-import { type MadeCertificate, makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import { makeSelfSignedCertificate, type NewCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import type { AppOptions } from "#lib/http/app.ts";
 import { Listener, type ListenerOptions } from "#lib/http/listener.ts";
 import { NO_HEADER_RULES } from "#lib/http/response-headers.ts";
@@ -33,10 +33,10 @@ export interface Front extends AsyncDisposable {
   readonly faults: string[];
 }
 
-let certificate: Promise<MadeCertificate> | undefined;
+let certificate: Promise<NewCertificate> | undefined;
 
 /** One for the whole test run of a file. */
-export function testCertificate(): Promise<MadeCertificate> {
+export function testCertificate(): Promise<NewCertificate> {
   certificate ??= makeSelfSignedCertificate({ names: ["localhost"], addresses: ["127.0.0.1"] });
   return certificate;
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { respondToMessage, tlsOf } from "#apps/server/request/kmip/kmip-listeners.ts";
 import { localMountData } from "#apps/server/request/local-mount-data.ts";
 import type { RequestOfNode } from "#apps/server/request/requests-of-node.ts";
-import { wantedListeners } from "#engines/kmip/listeners/wanted-listeners.ts";
+import { listenerSpecs } from "#engines/kmip/listeners/wanted-listeners.ts";
 import { KmipListener } from "#integrations/kmip/server/kmip-listener.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -28,7 +28,7 @@ export async function aKmipServer(): Promise<KmipServer> {
   const { store, clock } = core;
   const { barrier, cache } = core.thread;
   const thread = { store, barrier, cache, logTimeMs: () => clock.logTimeMs() };
-  const [wanted] = await wantedListeners(localMountData(thread, entry).cachedStorage);
+  const [wanted] = await listenerSpecs(localMountData(thread, entry).cachedStorage);
   const { certificate = "", private_key: key = "" } = await done(core.post(`${ROLE}/credential/generate`));
   const { ca_pem: ca = "" } = await done(core.get("kmip/ca"));
   const options = {

@@ -212,7 +212,7 @@ export class SimulatedNode {
             transport: { send: (to, batch) => this.#send(id, to, batch) },
             pull: async () => cluster.state && { ...cluster.state, discard: () => {} },
             saveState: () => this.#saveState(),
-            askForState: async () => {
+            requestState: async () => {
               const [leader] = cluster.leaders;
               if (leader) void leader.node.log.announceRemoval(cluster.save(leader));
             },

@@ -10,7 +10,7 @@ import { BEGINNING } from "#storage/raft/recovery/plan-recovery.ts";
 import { ConfirmedWrites } from "#storage/shared-log/confirmed-writes.ts";
 import { leaseOverMs } from "#storage/shared-log/lease.ts";
 import { decodeLease } from "#storage/shared-log/lease-record.ts";
-import { lostText, placeholders } from "#storage/shared-log/lost-entries.ts";
+import { describeLost, placeholders } from "#storage/shared-log/lost-entries.ts";
 import { LEASE_KEY, leaseTimesOf, type SharedStore } from "#storage/shared-log/shared-store.ts";
 import { StoreLog } from "#storage/shared-log/store-log.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
@@ -70,7 +70,7 @@ async function copyOfStore(
     const { groups, mayHaveMore } = await log.read(machine.position, true);
     for (const entries of groups) {
       const lost = placeholders(machine.position, (entries[0]?.index ?? 0) - 1);
-      if (lost.length > 0) warn(lostText(lost));
+      if (lost.length > 0) warn(describeLost(lost));
       await applyEntries(machine, [...lost, ...entries]);
     }
     isMore = mayHaveMore;

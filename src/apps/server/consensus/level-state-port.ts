@@ -193,8 +193,8 @@ export class LevelStatePort implements StatePort {
   }
 
   /** Waits for LevelDB's work to end before the store is closed. */
-  #replace(carryOut: () => Promise<StateMachine>, done: (machine: StateMachine) => void): void {
-    this.#then(this.#flushing.then(carryOut), done);
+  #replace(execute: () => Promise<StateMachine>, done: (machine: StateMachine) => void): void {
+    this.#then(this.#flushing.then(execute), done);
   }
 
   #then<T>(promise: Promise<T>, done: (value: T) => void): void {

@@ -96,7 +96,7 @@ export class LineageChanges {
     if (this.#halt.kind === "pledged") this.#options.logger.warn(FAILOVER_PENDING);
     if (this.#halt.kind === "rival") this.#options.logger.error(TWO_PRIMARIES);
     if (this.#halt.kind === "follows") this.#follow(this.#halt.former);
-    if (this.#halt.kind === "leads") this.#carryOut(this.lead(this.#halt.changes));
+    if (this.#halt.kind === "leads") this.#execute(this.lead(this.#halt.changes));
   }
 
   /** Handles the epoch that a current or former member reports. Only an authentic one halts this node. */
@@ -110,10 +110,10 @@ export class LineageChanges {
     // A rival greets repeatedly, and must not undo the pledge of the failover that resolves the conflict.
     const isRival = relation === "rival" && this.#halt?.kind !== "rival" && this.#halt?.kind !== "pledged";
     if (!(isNews || isRival || relation === "replaced") || !this.#isAuthentic(theirs, !isNews)) return;
-    if (isNews) this.#carryOut(threads.recordLineage({ cluster: theirs }));
+    if (isNews) this.#execute(threads.recordLineage({ cluster: theirs }));
     if (isNews || relation === "replaced") cluster.belongTo(theirs);
-    if (isRival) this.#carryOut(this.#stopFor(theirs));
-    if (relation === "replaced") this.#carryOut(this.#replacedBy(theirs, own));
+    if (isRival) this.#execute(this.#stopFor(theirs));
+    if (relation === "replaced") this.#execute(this.#replacedBy(theirs, own));
   }
 
   /** Prepares this site's promotion. Resolves when the log is frozen. */
@@ -178,7 +178,7 @@ export class LineageChanges {
   #follow(former: Lineage): void {
     if (this.#isFollowing) return;
     this.#isFollowing = true;
-    this.#carryOut(
+    this.#execute(
       this.#catchUp(former).finally(() => {
         this.#isFollowing = false;
         this.#isChanging = false;
@@ -291,7 +291,7 @@ export class LineageChanges {
   }
 
   /** A failed step leaves the node halted; the next start resumes it. */
-  #carryOut(step: Promise<unknown>): void {
+  #execute(step: Promise<unknown>): void {
     step.catch(this.#options.fail);
   }
 }

@@ -65,7 +65,7 @@ export class SharedSource implements LogSource {
             start: parts.start,
             pull: () => this.#pulled(),
             saveState: async () => (await this.#states?.renew()) ?? false,
-            askForState: () => this.applicants.askForState(parts.id),
+            requestState: () => this.applicants.requestState(parts.id),
             pause: (ms) => delay(ms),
             onCluster: ({ clusterId, lineageId }) => onCluster({ clusterId, lineageId }),
             // Never 0, which would mean that there is no such store.

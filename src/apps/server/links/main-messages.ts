@@ -12,7 +12,7 @@ import type { QuorumMethods } from "#core/sealing/quorum/quorum-methods.ts";
 import type { KeyUse, UnsealProgress } from "#core/sealing/seal-manager.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
 import type { SiteRootKey } from "#core/sealing/site-root-key.ts";
-import type { OperationName, ResponseOf, TokenQuestion } from "#integrations/pkcs11/token-work.ts";
+import type { HsmRequest, OperationName, ResponseOf } from "#integrations/pkcs11/token-work.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { LogLevel } from "#lib/base/logger.ts";
 import type { Reading } from "#lib/metrics/reading.ts";
@@ -59,7 +59,7 @@ export type MainMethods = QuorumMethods & {
   /** Worker threads cannot read it. */
   commandLine(): string;
   /** Calls an HSM. @param library its name in the configuration */
-  askToken(asked: { library: string; question: TokenQuestion }): Promise<ResponseOf<OperationName>>;
+  callHsm(asked: { library: string; question: HsmRequest }): Promise<ResponseOf<OperationName>>;
   /** Profiles of threads, taken at the same time. */
   collectProfiles(request: ProfileRequest): Promise<NamedProfile[]>;
 };

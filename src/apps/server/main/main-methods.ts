@@ -4,7 +4,7 @@ import type { RejectionLog } from "#cluster/membership/network/rejection-log.ts"
 import { Barrier } from "#core/barrier/barrier.ts";
 import { KeyMemory } from "#core/barrier/key-memory.ts";
 import type { LoginFailures } from "#core/lockout/login-failures.ts";
-import type { AskToken } from "#core/managed-keys/managed-keys.ts";
+import type { CallHsm } from "#core/managed-keys/managed-keys.ts";
 import { quorumMethods } from "#core/sealing/quorum/quorum-methods.ts";
 import { QuorumOperations } from "#core/sealing/quorum/quorum-operations.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
@@ -24,7 +24,7 @@ export interface MainMethodOptions {
   observability: MainObservability;
   /** Rejected connections of all request threads. */
   rejections: RejectionLog;
-  askToken: AskToken;
+  callHsm: CallHsm;
 }
 
 /** The parts of the server that exist once its state is open. */
@@ -34,7 +34,7 @@ type OpenedServer = Pick<
 >;
 
 export function mainMethods(server: OpenedServer, options: MainMethodOptions): MainMethods {
-  const { loginFailures, observability, rejections, askToken } = options;
+  const { loginFailures, observability, rejections, callHsm } = options;
   return {
     ...quorumMethods(() => server.quorum),
     collectReadings: () => observability.collect(),
@@ -42,7 +42,7 @@ export function mainMethods(server: OpenedServer, options: MainMethodOptions): M
     commandLine: () =>
       process.argv.map((word) => word.replace(/^(-+dev-root-token-id=).*/, "$1[redacted]")).join(" "),
     collectProfiles: (request) => observability.collectProfiles(request),
-    askToken: ({ library, question }) => askToken(library, question),
+    callHsm: ({ library, question }) => callHsm(library, question),
     nodeRejected: (rejection) => rejections.rejected(rejection),
     isLoginLocked: (login) => loginFailures.isLocked(login),
     loginFailed: (login) => loginFailures.failed(login),

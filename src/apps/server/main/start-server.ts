@@ -69,7 +69,7 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
         loginFailures,
         observability,
         rejections: rejectionLog(logger),
-        askToken: hsmCaller(() => server),
+        callHsm: hsmCaller(() => server),
       }),
       beforeListening: async () => {
         if (!identity.isRemoved) await seal.begin(sealManager);

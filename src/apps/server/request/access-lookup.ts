@@ -2,7 +2,7 @@
 import { type Entity, shownName } from "#core/identity/entity.ts";
 import type { Identity } from "#core/identity/identity.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
-import type { HolderSource, KnownHolder } from "#core/policies/paths/holder-paths.ts";
+import type { KnownSubject, SubjectSource } from "#core/policies/paths/holder-paths.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { viewsOfMount } from "#core/state/mount-view.ts";
 import type { Transaction } from "#core/state/transaction.ts";
@@ -22,14 +22,14 @@ interface AccessLookupOptions {
   readonly tokens: Tokens;
 }
 
-export class AccessLookup implements HolderSource {
+export class AccessLookup implements SubjectSource {
   readonly #options: AccessLookupOptions;
 
   constructor(options: AccessLookupOptions) {
     this.#options = options;
   }
 
-  async *all(transaction: Transaction, namespace: string): AsyncIterable<KnownHolder> {
+  async *all(transaction: Transaction, namespace: string): AsyncIterable<KnownSubject> {
     const records = this.#options.identity.records(transaction, namespace);
     /** Users whose entity is already listed. */
     const listed = new Set<string>();
@@ -52,13 +52,13 @@ export class AccessLookup implements HolderSource {
         if (!listed.has(`${mount.uuid} ${login.name}`)) yield login;
   }
 
-  entity(transaction: Transaction, namespace: string, id: string): KnownHolder | undefined {
+  entity(transaction: Transaction, namespace: string, id: string): KnownSubject | undefined {
     const entity = this.#options.identity.currentEntity(transaction, namespace, id);
     return entity && this.#holderOf(transaction, namespace, entity);
   }
 
   /** Includes the policies that the entity gets from the user records of its aliases. */
-  #holderOf(transaction: Transaction, namespace: string, entity: Entity): KnownHolder | undefined {
+  #holderOf(transaction: Transaction, namespace: string, entity: Entity): KnownSubject | undefined {
     const { mounts, tokens, identity } = this.#options;
     const { direct, inherited } = identity.records(transaction, namespace).groupsOf(entity);
     const sources = [...direct, ...inherited].map(({ id }) => `identity/group/id/${id}`);
@@ -85,7 +85,7 @@ export class AccessLookup implements HolderSource {
     transaction: Transaction,
     namespace: string,
     mount: MountEntry,
-  ): AsyncIterable<KnownHolder> {
+  ): AsyncIterable<KnownSubject> {
     const views = viewsOfMount(transaction, { namespace, uuid: mount.uuid });
     const granted = this.#grantedAt(mount);
     const ofAll = granted[0]?.policiesOfAll?.(views, false) ?? [];

@@ -8,7 +8,7 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
-import { askMember } from "./forwarding/member-request.ts";
+import { queryMember } from "./forwarding/member-request.ts";
 import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import type { KeyThreads } from "./key-threads.ts";
 
@@ -83,7 +83,7 @@ export class ActivitySearch {
     const untilMs = thread.clock.monotonicMs() + TIMEOUT_MS;
     try {
       const to = { id: incarnation, apiAddress: apiAddr };
-      const response = await askMember(forwarding, thread.clock, { to, question, untilMs });
+      const response = await queryMember(forwarding, thread.clock, { to, question, untilMs });
       return { ...(response as LogFindings), node: nodeId };
     } catch {
       return { node: nodeId, ...nothing("unreachable") };

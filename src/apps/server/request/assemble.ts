@@ -327,7 +327,7 @@ function createPipeline(
     locate: (request) => inItsNamespace(thread.cache, request),
     requireUnlocked: (namespacePath) => requireUnlocked(thread.cache, namespacePath),
     appliedIndex: () => thread.status.get("appliedIndex"),
-    hasOtherSites: () => thread.status.get("otherSites") === 1,
+    hasDrSecondary: () => thread.status.get("otherSites") === 1,
     findNodeRoute: (path) => nodeRoutes.find(path),
     findRoute: (namespace, path) => nodeRoutes.find(path) ?? router.find(namespace, path),
     snapshots: loadedSnapshots,

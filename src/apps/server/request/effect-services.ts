@@ -52,7 +52,7 @@ export function createEffectServices(
   const holdReason = (): string | undefined => effectsOwner.holdReason();
   const findMount: FindMountOf = (transaction, within, accessor) => {
     const path = mounts.pathOfAccessor(transaction, within, accessor);
-    return path === undefined ? undefined : router.findEnding(within, path);
+    return path === undefined ? undefined : router.findClosing(within, path);
   };
   const credentialsOf = (transaction: Transaction, mount: OpenMount): Credentials =>
     effects.credentials(transaction, storedAt(mount.entry).namespace, mount);

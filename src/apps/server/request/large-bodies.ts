@@ -22,7 +22,7 @@ import type { ServerServices } from "./server-services.ts";
 
 export interface LargeBodiesOptions {
   /** Each created by `BodyBudget.memory`. */
-  readonly memory: Readonly<Record<"bodies" | "strangersBodies" | "forwardedBodies", SharedArrayBuffer>>;
+  readonly memory: Readonly<Record<"bodies" | "anonymousBodies" | "forwardedBodies", SharedArrayBuffer>>;
   readonly maxEntryBytes: number;
   /** Also finds node-local paths. */
   readonly findRoute: (request: Request) => Route | undefined;
@@ -59,7 +59,7 @@ export class LargeBodies implements LargeBodyRules {
     const { memory, maxEntryBytes } = options;
     this.#options = options;
     this.budget = new BodyBudget({ memory: memory.bodies });
-    const strangers = new BodyBudget({ memory: memory.strangersBodies, bytes: ANONYMOUS_BYTES });
+    const strangers = new BodyBudget({ memory: memory.anonymousBodies, bytes: ANONYMOUS_BYTES });
     this.#strangers = { limit: { bytes: LARGE_BODY_BYTES }, budget: strangers };
     this.forwarded = new BodyBudget({ memory: memory.forwardedBodies, bytes: FORWARDED_BYTES });
     this.#ofEntry = {

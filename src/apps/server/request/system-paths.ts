@@ -8,7 +8,7 @@ import { sitePaths } from "#cluster/membership/paths/site-paths.ts";
 import { withoutSecrets } from "#core/activity/activity-event.ts";
 import { type ActivityPathOptions, activityPath } from "#core/activity/activity-path.ts";
 import type { ActivityPlace } from "#core/activity/activity-query.ts";
-import { type RightsPaths, rightsPatterns } from "#core/activity/permission-paths.ts";
+import { type AccessPaths, rightsPatterns } from "#core/activity/permission-paths.ts";
 import { auditPaths } from "#core/audit/audit-paths.ts";
 import { configurationPaths } from "#core/configuration/configuration-paths.ts";
 import { credentialPaths } from "#core/effects/credential-paths.ts";
@@ -265,7 +265,7 @@ function activitySources(
 }
 
 /** Loads every auth method, since the log also has entries of mounts that no longer exist. */
-function permissionPaths(mounts: SystemPathServices["mounts"]): RightsPaths {
+function permissionPaths(mounts: SystemPathServices["mounts"]): AccessPaths {
   const of = (kind: "auth" | "secret", type: string) =>
     rightsPatterns(mounts.engineOf(kind, type)?.paths ?? []);
   const methods = ENGINES.filter(({ kind }) => kind === "auth");

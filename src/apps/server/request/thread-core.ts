@@ -9,7 +9,7 @@ import { Failover } from "#cluster/membership/lineage/failover.ts";
 import { snapshotPaths } from "#cluster/membership/paths/snapshot-paths.ts";
 import type { EffectsOwner } from "#core/effects/effects-owner.ts";
 import type { FailureCounters } from "#core/lockout/failure-counters.ts";
-import type { AskToken } from "#core/managed-keys/managed-keys.ts";
+import type { CallHsm } from "#core/managed-keys/managed-keys.ts";
 import {
   type CoreResources,
   createCoreResources,
@@ -52,7 +52,7 @@ interface SharedWorkers {
   passwords: PasswordHasher;
   keyWork: KeyWork;
   loginFailures: FailureCounters;
-  askToken: AskToken;
+  callHsm: CallHsm;
 }
 
 /** Shared by all request threads: slots for password hashes and private keys, and failed login counts. */
@@ -79,7 +79,7 @@ function sharedWorkers(
       isBusy: busyWatch(),
     }),
     loginFailures,
-    askToken: (library, question) => main.call("askToken", { library, question }) as Promise<never>,
+    callHsm: (library, question) => main.call("callHsm", { library, question }) as Promise<never>,
   };
 }
 

@@ -3,7 +3,7 @@
 import { getPriority, setPriority } from "node:os";
 import { parentPort } from "node:worker_threads";
 import { rejectCodeFromStrings } from "#lib/base/reject-code-from-strings.ts";
-import { generateRsaHere } from "#lib/crypto/rsa-generation.ts";
+import { generateRsaSync } from "#lib/crypto/rsa-generation.ts";
 import type { KeyThreadWork } from "../request/key-threads.ts";
 
 /** Under load it still gets a third of a request thread's CPU time, so that clients do not starve. */
@@ -18,7 +18,7 @@ parentPort?.on("message", async (work: KeyThreadWork) => {
 });
 
 async function resultOf(work: KeyThreadWork): Promise<unknown> {
-  if ("bits" in work) return generateRsaHere(work.bits);
+  if ("bits" in work) return generateRsaSync(work.bits);
   if ("password" in work) return isRight(work);
   const { searchLog } = await import("#core/activity/search-log.ts");
   return searchLog(work.log, () => performance.now());

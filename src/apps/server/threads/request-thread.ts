@@ -5,7 +5,7 @@ import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import { openCredentials } from "#cluster/membership/network/node-credentials.ts";
 import { CORS_KEY, corsRecord, corsRulesOf } from "#core/configuration/cors.ts";
 import { CurrentSetting } from "#core/configuration/current-setting.ts";
-import { PAGE_HEADERS_KEY, pageHeadersRecord } from "#core/configuration/ui-headers.ts";
+import { UI_HEADERS_KEY, uiHeadersRecord } from "#core/configuration/ui-headers.ts";
 import { rejectCodeFromStrings } from "#lib/base/reject-code-from-strings.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
@@ -82,7 +82,7 @@ const peers = new ClusterEndpoint({
 const core = createThreadCore({ data, store, consensus, logger, clock: systemClock, main, peers });
 const server = new RequestServer(core, { data, peers });
 const cors = new CurrentSetting(core.thread, corsRecord, CORS_KEY);
-const pageHeaders = new CurrentSetting(core.thread, pageHeadersRecord, PAGE_HEADERS_KEY);
+const pageHeaders = new CurrentSetting(core.thread, uiHeadersRecord, UI_HEADERS_KEY);
 const webPage =
   data.webPage &&
   new WebUi({

@@ -44,7 +44,7 @@ export function createSharedMemory() {
     /** The memory budget of large bodies: a BodyBudget. */
     bodies: BodyBudget.memory(),
     /** The budget for clients without a token. */
-    strangersBodies: BodyBudget.memory(),
+    anonymousBodies: BodyBudget.memory(),
     /** The budget for bodies that other nodes forward. */
     forwardedBodies: BodyBudget.memory(),
     /** Counts requests by client. */

@@ -33,7 +33,7 @@ export function NewMount({ kind, first, onClose }: NewMountProps) {
   const [description, setDescription] = useState("");
   const [isListed, setListed] = useState(true);
   // Listed mounts have a tab on the login screen.
-  const forPeople = kind === "auth" && descriptionOf(type, kind)?.login?.isForPeople === true;
+  const forPeople = kind === "auth" && descriptionOf(type, kind)?.login?.isForUsers === true;
   const known = types.value ?? [first.type];
   useEffect(() => {
     if (types.value && !types.value.includes(type)) setType(types.value[0] ?? type);

@@ -1,6 +1,6 @@
 // Deletes expired instance records and denied role tags after a safety buffer: hourly, or on tidy/….
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { removeOver } from "#sdk/framework/remove-over.ts";
+import { removeExpired } from "#sdk/framework/remove-over.ts";
 import type { EngineJob, PeriodicTask } from "#sdk/logical/engine.ts";
 import { boolean, seconds } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, writes } from "#sdk/logical/path.ts";
@@ -51,7 +51,7 @@ function tidyPage(
   { folder, record }: Tidied,
   { after, beforeMs }: { after: string; beforeMs: number },
 ): Promise<string | undefined> {
-  return removeOver(storage, { folder, record, after }, ({ expiresAtMs }) => expiresAtMs < beforeMs);
+  return removeExpired(storage, { folder, record, after }, ({ expiresAtMs }) => expiresAtMs < beforeMs);
 }
 
 function jobOf(kind: Tidied): EngineJob<AwsLogin> {

@@ -1,5 +1,5 @@
 // The record of a browser login: whether its single-use state is spent, and what the client can fetch.
-import { removeOver } from "#sdk/framework/remove-over.ts";
+import { removeExpired } from "#sdk/framework/remove-over.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { MountViews, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { Identity } from "../identity.ts";
@@ -39,5 +39,5 @@ export function tidyLogins(
   after: string | undefined,
 ): Promise<string | undefined> {
   const step = { folder: LOGINS, record: progressRecord, after };
-  return removeOver(storage, step, ({ untilMs }) => untilMs <= nowMs);
+  return removeExpired(storage, step, ({ untilMs }) => untilMs <= nowMs);
 }

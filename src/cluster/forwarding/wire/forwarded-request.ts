@@ -30,7 +30,7 @@ export function encodeRequest(request: Request): Uint8Array {
     id: request.id,
     operation: request.operation,
     path: request.path,
-    namespace: request.askedNamespace ?? ROOT_NAMESPACE,
+    namespace: request.givenNamespace ?? ROOT_NAMESPACE,
     parameters: [...request.parameters].map(parameterOf),
     ...(token && { token: token.reveal(), hasToken: true }),
     remoteAddress: connection.remoteAddress,
@@ -59,7 +59,7 @@ export function decodeRequest(bytes: Uint8Array): Request | undefined {
     operation: message.operation as Operation,
     path: message.path ?? "",
     namespace: ROOT_NAMESPACE,
-    ...(message.namespace && message.namespace !== ROOT_NAMESPACE && { askedNamespace: message.namespace }),
+    ...(message.namespace && message.namespace !== ROOT_NAMESPACE && { givenNamespace: message.namespace }),
     parameters: new Map((message.parameters ?? []).map((one) => [one.name ?? "", parameterFrom(one)])),
     token: message.hasToken === true ? new Secret(Uint8Array.from(message.token ?? [])) : undefined,
     connection: {

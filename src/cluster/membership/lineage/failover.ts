@@ -91,7 +91,7 @@ export class Failover {
   }
 
   /** @throws VaultError */
-  async carryOut(request: FailoverRequest): Promise<Outcome> {
+  async execute(request: FailoverRequest): Promise<Outcome> {
     const { clock } = this.#options.thread;
     const nodes = await this.look();
     const done = outcomeIn(nodes, clock.wallMs());

@@ -158,7 +158,7 @@ export class PeerNetwork implements Transport {
   }
 
   /** Reports this node's facts to the members again. */
-  emitEvent(): void {
+  announce(): void {
     this.#transport.announce();
   }
 
@@ -306,7 +306,7 @@ export class PeerNetwork implements Transport {
         if (facts.members) this.receiveMembers(facts.members);
         learned(peer, facts);
       },
-      notAdmitted: (peer) => void this.#standing.askMember(peer, () => this.#target(peer)),
+      notAdmitted: (peer) => void this.#standing.queryMember(peer, () => this.#target(peer)),
       duplicate: (peer, reason) => this.#options.duplicate(this.#duplicateOf(peer, reason)),
       impostor: (peer, theirs) => this.#impostors.rejected(this.#impostorOf(peer, theirs)),
       malformed: (peer, reason) => logger.error("a member sent a malformed message", { peer, reason }),

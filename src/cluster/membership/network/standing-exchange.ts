@@ -48,7 +48,7 @@ export class StandingExchange {
   }
 
   /** Asks a member why it rejects this node: it may have removed it, or lag behind and not know it yet. */
-  async askMember(peer: number, target: () => DialTarget): Promise<void> {
+  async queryMember(peer: number, target: () => DialTarget): Promise<void> {
     const { cluster, removed } = this.#options;
     const askedIn = cluster()?.lineageId;
     const response = await this.ask(peer, target);

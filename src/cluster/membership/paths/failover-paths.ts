@@ -12,7 +12,7 @@ import { missingWritesBody } from "../lineage/missing-writes-view.ts";
 import { type NodeState, recentFailoverAtMs, type SiteNode } from "../lineage/plan-failover.ts";
 
 export interface FailoverPathOptions {
-  readonly failover: Pick<Failover, "site" | "look" | "carryOut" | "withdraw" | "missingWrites">;
+  readonly failover: Pick<Failover, "site" | "look" | "execute" | "withdraw" | "missingWrites">;
   /** @throws VaultError unless these are enough unseal or recovery keys */
   readonly requireKeys: (keys: readonly string[]) => Promise<void>;
   /** Masks tokens and cubbyhole names in a path. */
@@ -37,7 +37,7 @@ const KEYS = {
 
 export function failoverPaths(options: FailoverPathOptions): AnyPath<unknown>[] {
   const { failover, requireKeys, wallMs } = options;
-  const update = systemReads(({ fields }: SystemReadCall<typeof TOKEN>) => carryOut(failover, fields));
+  const update = systemReads(({ fields }: SystemReadCall<typeof TOKEN>) => execute(failover, fields));
   const look = async (): Promise<Response> => {
     const { site = "" } = failover;
     return { data: { site, ...viewOf(await failover.look(), wallMs()) } };
@@ -79,7 +79,7 @@ export function failoverPaths(options: FailoverPathOptions): AnyPath<unknown>[] 
         update: systemReads(async ({ fields }) => {
           await requireKeys(fields.keys ?? []);
           if (fields.cancel) return cancel();
-          return fields.look ? look() : carryOut(failover, fields);
+          return fields.look ? look() : execute(failover, fields);
         }),
       },
     }),
@@ -101,11 +101,11 @@ function missingWritesPath({ failover, withoutSecrets }: FailoverPathOptions): A
   });
 }
 
-async function carryOut(
-  failover: Pick<Failover, "carryOut">,
+async function execute(
+  failover: Pick<Failover, "execute">,
   { lost = [], force = false }: SystemReadCall<typeof WISHES>["fields"],
 ): Promise<Response> {
-  const { leader, copies, isRepeated } = await failover.carryOut({ lost, force });
+  const { leader, copies, isRepeated } = await failover.execute({ lost, force });
   const warnings = [
     ...(isRepeated ? ["this site is already the primary: an earlier request completed the failover"] : []),
     ...(copies.length === 0 ? [`only ${leader} has the data so far`] : []),

@@ -3,7 +3,7 @@
 import { encodeHex } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
-import { removeOver } from "#sdk/framework/remove-over.ts";
+import { removeExpired } from "#sdk/framework/remove-over.ts";
 import type { Capability } from "#sdk/logical/operation.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
@@ -160,5 +160,5 @@ export function forgetRequests(storage: StorageView, after: string | undefined):
   const step = { folder: REQUEST_FOLDER, record: requestsRecord, after };
   const isOver = ({ untilMs, askedMs }: AccessRequest) =>
     storage.nowMs >= Math.max(untilMs, askedMs) + KEPT_MS;
-  return removeOver(storage, step, ({ requests }) => requests.every(isOver));
+  return removeExpired(storage, step, ({ requests }) => requests.every(isOver));
 }

@@ -1,6 +1,6 @@
 // identity/access/request: lists, reads and decides the access requests of all users.
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
-import { isMadeBy } from "#sdk/framework/made-by.ts";
+import { isCreatedBy } from "#sdk/framework/made-by.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -57,7 +57,7 @@ export function decisionPaths(identity: Identity): AnyPath<unknown>[] {
     }),
     systemPath(fields, {
       pattern: "access/request/:id",
-      changesRights: true,
+      changesAccess: true,
       summary: "Read or decide another user's access request.",
       description: "A grant works only while its approver has the permission, or may write policies.",
       operations: {
@@ -97,7 +97,7 @@ function decide(identity: Identity, call: WriteDecision): Response | undefined {
   const person = identity.currentEntity(transaction, namespace, entityId);
   const own = call.subRequests();
   const ids = person ? [person.id, ...person.mergedIds] : [entityId];
-  if (isMadeBy(own, (token) => ids.includes(token.entityId)))
+  if (isCreatedBy(own, (token) => ids.includes(token.entityId)))
     throw new VaultError("permission_denied", "users cannot decide their own requests", {
       cause: "the token belongs to the requester, or descends from one of their tokens",
     });

@@ -68,7 +68,7 @@ export function ownRequestPaths(identity: Identity): AnyPath<unknown>[] {
     systemPath(idFields, {
       ...access,
       pattern: "access/own/:id",
-      changesRights: true,
+      changesAccess: true,
       summary: "One of the caller's access requests.",
       operations: {
         read: systemReads((call) => ({

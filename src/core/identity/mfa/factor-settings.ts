@@ -33,27 +33,27 @@ export interface Enforcement {
   readonly entityIds: readonly string[];
 }
 
-export interface FactorSettings {
+export interface MfaSettings {
   readonly methods: readonly TotpMethod[];
   /** Earlier releases lack them, and deny a login whose enforcement names one. */
   readonly serviceMethods: readonly ServiceMethod[];
   readonly enforcements: readonly Enforcement[];
 }
 
-const settingsRecord = jsonRecord<FactorSettings>("login-factors", 1, { defaults: { serviceMethods: [] } });
-const NONE: FactorSettings = { methods: [], serviceMethods: [], enforcements: [] };
+const settingsRecord = jsonRecord<MfaSettings>("login-factors", 1, { defaults: { serviceMethods: [] } });
+const NONE: MfaSettings = { methods: [], serviceMethods: [], enforcements: [] };
 export const MAX_METHODS = 1000;
 
 function keyOf(namespace: string): string {
   return storageKey("factor", namespace, "settings");
 }
 
-export function readMfaSettings(transaction: Transaction, namespace: string): FactorSettings {
+export function readMfaSettings(transaction: Transaction, namespace: string): MfaSettings {
   return transaction.read(settingsRecord, keyOf(namespace)) ?? NONE;
 }
 
 /** The settings that apply to logins in the namespace at `path`: its own and its ancestors'. */
-export function mfaSettingsFor(transaction: Transaction, path: string | undefined): FactorSettings {
+export function mfaSettingsFor(transaction: Transaction, path: string | undefined): MfaSettings {
   const all = namespacesDownTo(transaction, path).map(({ namespace }) =>
     readMfaSettings(transaction, namespace),
   );
@@ -64,11 +64,7 @@ export function mfaSettingsFor(transaction: Transaction, path: string | undefine
   };
 }
 
-export function writeMfaSettings(
-  transaction: Transaction,
-  namespace: string,
-  settings: FactorSettings,
-): void {
+export function writeMfaSettings(transaction: Transaction, namespace: string, settings: MfaSettings): void {
   transaction.write(settingsRecord, keyOf(namespace), settings);
 }
 
@@ -79,11 +75,11 @@ export function isOfService(method: MfaMethodRecord): method is ServiceMethod {
   return "type" in method;
 }
 
-export function allMethods({ methods, serviceMethods }: FactorSettings): readonly MfaMethodRecord[] {
+export function allMethods({ methods, serviceMethods }: MfaSettings): readonly MfaMethodRecord[] {
   return [...methods, ...serviceMethods];
 }
 
-export function findMethod(settings: FactorSettings, nameOrId: string): MfaMethodRecord | undefined {
+export function findMethod(settings: MfaSettings, nameOrId: string): MfaMethodRecord | undefined {
   const all = allMethods(settings);
   return all.find(({ id }) => id === nameOrId) ?? all.find(({ name }) => name !== "" && name === nameOrId);
 }

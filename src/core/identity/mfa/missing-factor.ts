@@ -3,21 +3,16 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import type {
-  FactoredLogin,
-  MissingFactor,
-  TemplateContext,
-  TokenIdentity,
-} from "../../model/caller-identity.ts";
-import type { FactorCodes, LoginOrigin } from "../../model/services.ts";
+import type { MfaLogin, MissingFactor, TemplateContext, TokenIdentity } from "../../model/caller-identity.ts";
+import type { LoginOrigin, MfaCodes } from "../../model/services.ts";
 import { parseTemplateExpression } from "../../model/template-expression.ts";
 import type { Transaction } from "../../state/transaction.ts";
 import { Authenticators } from "./authenticator.ts";
 import {
   type Enforcement,
-  type FactorSettings,
   findMethod,
   isOfService,
+  type MfaSettings,
   mfaSettingsFor,
   type TotpMethod,
 } from "./factor-settings.ts";
@@ -34,9 +29,9 @@ export interface FactorSources {
   templatesOf(entityId: string): TemplateContext | undefined;
 }
 
-export function missingFactor(
+export function missingMfa(
   transaction: Transaction,
-  login: FactoredLogin,
+  login: MfaLogin,
   sources: FactorSources,
 ): MaybePromise<MissingFactor | undefined> {
   const { grant, origin, identity } = login;
@@ -60,7 +55,7 @@ function rejected(message: string): MissingFactor {
   return { rejection: new VaultError("permission_denied", message, { cause: "MFA" }) };
 }
 
-function appliesTo(rule: Enforcement, { origin: { mount }, identity }: FactoredLogin): boolean {
+function appliesTo(rule: Enforcement, { origin: { mount }, identity }: MfaLogin): boolean {
   return (
     rule.mountAccessors.includes(mount.accessor) ||
     rule.mountTypes.includes(mount.type) ||
@@ -70,11 +65,7 @@ function appliesTo(rule: Enforcement, { origin: { mount }, identity }: FactoredL
   );
 }
 
-function requirementOf(
-  id: string,
-  settings: FactorSettings,
-  enforcements: readonly Enforcement[],
-): JsonObject {
+function requirementOf(id: string, settings: MfaSettings, enforcements: readonly Enforcement[]): JsonObject {
   const names = enforcements.map(({ name }) => name);
   const constraints = enforcements.map(({ id: ruleId, name, methodIds }, at) => {
     const methods = methodIds.flatMap((methodId) => findMethod(settings, methodId) ?? []);
@@ -110,8 +101,8 @@ class FactorCheck {
 
   async missingOf(
     enforcements: readonly Enforcement[],
-    settings: FactorSettings,
-    codes: FactorCodes,
+    settings: MfaSettings,
+    codes: MfaCodes,
   ): Promise<MissingFactor | undefined> {
     for (const enforcement of enforcements) {
       const fault = await this.#faultOf(enforcement, settings, codes);
@@ -123,8 +114,8 @@ class FactorCheck {
   /** `undefined`: the user passed one of the enforcement's methods. */
   async #faultOf(
     { methodIds }: Enforcement,
-    settings: FactorSettings,
-    codes: FactorCodes,
+    settings: MfaSettings,
+    codes: MfaCodes,
   ): Promise<string | undefined> {
     let fault = BAD_CODE;
     for (const method of methodIds.flatMap((id) => findMethod(settings, id) ?? [])) {

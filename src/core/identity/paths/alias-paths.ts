@@ -41,7 +41,7 @@ function pathsBelow(stem: string, identity: Identity): AnyPath<unknown>[] {
   return [
     systemPath(FIELDS, {
       pattern: stem,
-      changesRights: true,
+      changesAccess: true,
       summary: "Create an entity alias, or update one by ID or by mount and name.",
       operations: { update },
     }),
@@ -53,7 +53,7 @@ function pathsBelow(stem: string, identity: Identity): AnyPath<unknown>[] {
     }),
     systemPath(FIELDS, {
       pattern: `${stem}/id/:id`,
-      changesRights: true,
+      changesAccess: true,
       summary: "Manage an entity alias by ID.",
       operations: {
         read: systemReads((call) => read(identity, call)),

@@ -73,7 +73,7 @@ function changePaths(identity: Identity): AnyPath<unknown>[] {
     }),
     systemPath(BATCH_FIELDS, {
       pattern: "entity/batch-delete",
-      changesRights: true,
+      changesAccess: true,
       summary: "Delete several entities.",
       operations: {
         update: systemWrites(
@@ -91,7 +91,7 @@ function changePaths(identity: Identity): AnyPath<unknown>[] {
     }),
     systemPath(MERGE_FIELDS, {
       pattern: "entity/merge",
-      changesRights: true,
+      changesAccess: true,
       summary: "Merge entities into one, which takes over their aliases, groups and tokens.",
       operations: {
         update: systemWrites((call) => {

@@ -31,7 +31,7 @@ export function groupAliasPaths(identity: Identity): AnyPath<unknown>[] {
   return [
     systemPath(FIELDS, {
       pattern: "group-alias",
-      changesRights: true,
+      changesAccess: true,
       summary: "Create the alias of an external group, or update one by ID.",
       operations: { update },
     }),
@@ -42,7 +42,7 @@ export function groupAliasPaths(identity: Identity): AnyPath<unknown>[] {
     }),
     systemPath(FIELDS, {
       pattern: "group-alias/id/:id",
-      changesRights: true,
+      changesAccess: true,
       summary: "Manage a group alias by ID.",
       operations: {
         read: systemReads((call) => read(identity, call)),

@@ -13,7 +13,7 @@ import { pathAndAbove } from "../mount-names.ts";
 export type RequestedPlace = Pick<Request, "path"> & {
   readonly namespace?: string;
   readonly namespacePath?: string | undefined;
-  readonly askedNamespace?: string | undefined;
+  readonly givenNamespace?: string | undefined;
 };
 
 export interface Place {
@@ -24,10 +24,10 @@ export interface Place {
 
 /** @returns undefined when there is no such namespace. @throws VaultError sealed */
 export function locate(cache: StateCache, requested: RequestedPlace): Place | undefined {
-  const { path, namespace = ROOT_NAMESPACE, namespacePath, askedNamespace } = requested;
+  const { path, namespace = ROOT_NAMESPACE, namespacePath, givenNamespace } = requested;
   if (namespacePath !== undefined) return { namespace, namespacePath, path };
-  const asked = askedNamespace === undefined ? undefined : namespaceAt(cache, `${askedNamespace}/`, path);
-  if (askedNamespace !== undefined && !asked) return undefined;
+  const asked = givenNamespace === undefined ? undefined : namespaceAt(cache, `${givenNamespace}/`, path);
+  if (givenNamespace !== undefined && !asked) return undefined;
   let found = asked;
   let start = 0;
   for (let end = path.indexOf("/"); end >= 0; end = path.indexOf("/", start)) {
@@ -51,11 +51,11 @@ export function placeBelow(cache: StateCache, { namespacePath = "" }: RequestedP
 
 /** The request relative to its namespace; `undefined`: no such namespace. @throws VaultError sealed */
 export function inItsNamespace(cache: StateCache, request: Request): Request | undefined {
-  const { path, namespacePath, askedNamespace } = request;
+  const { path, namespacePath, givenNamespace } = request;
   if (namespacePath !== undefined) return request;
   // Almost all requests are for the root, and need no copy.
   const first = path.indexOf("/") + 1;
-  if (askedNamespace === undefined && !namespaceAt(cache, path.slice(0, first), path.slice(first)))
+  if (givenNamespace === undefined && !namespaceAt(cache, path.slice(0, first), path.slice(first)))
     return request;
   const place = locate(cache, request);
   if (!place) return undefined;

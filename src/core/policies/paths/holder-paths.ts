@@ -19,7 +19,7 @@ import type { Transaction } from "../../state/transaction.ts";
 import type { Policies } from "../policies.ts";
 import { policySourcesOf } from "./policy-sources.ts";
 
-export interface KnownHolder {
+export interface KnownSubject {
   readonly kind: "entity" | "group" | "login";
   /** Name to display. `*`: every user who logs in there. */
   readonly name: string;
@@ -31,10 +31,10 @@ export interface KnownHolder {
 }
 
 /** Everything that can have policies: entities, groups, and the users and roles of auth methods. */
-export interface HolderSource {
-  all(transaction: Transaction, namespace: string): AsyncIterable<KnownHolder>;
+export interface SubjectSource {
+  all(transaction: Transaction, namespace: string): AsyncIterable<KnownSubject>;
   /** Includes the policies from the entity's logins. `undefined`: the entity was deleted or disabled */
-  entity(transaction: Transaction, namespace: string, id: string): KnownHolder | undefined;
+  entity(transaction: Transaction, namespace: string, id: string): KnownSubject | undefined;
 }
 
 const MAX_HOLDERS = 1000;
@@ -46,7 +46,7 @@ const whoFields = {
 };
 const entityFields = { entity_id: text("Entity ID.") };
 
-export function holderPaths(policies: Policies, source: HolderSource): AnyPath<unknown>[] {
+export function holderPaths(policies: Policies, source: SubjectSource): AnyPath<unknown>[] {
   return [
     systemPath(whoFields, {
       pattern: "internal/ui/holders",
@@ -67,7 +67,7 @@ export function holderPaths(policies: Policies, source: HolderSource): AnyPath<u
 
 function rulesOfEntity(
   policies: Policies,
-  source: HolderSource,
+  source: SubjectSource,
   { fields, transaction, request, requests }: SystemReadCall<typeof entityFields>,
 ): Response {
   const { entity_id: id = "" } = fields;
@@ -86,7 +86,7 @@ function rulesOfEntity(
 }
 
 /** Whether the caller may read every record that a holder's permissions come from. */
-function visibility(requests: Requests, namespace: Required<NamespaceRef>): (known: KnownHolder) => boolean {
+function visibility(requests: Requests, namespace: Required<NamespaceRef>): (known: KnownSubject) => boolean {
   const verdicts = new Map<string, boolean>();
   const check = (path: string): boolean => requests.check({ operation: "read", path, namespace });
   const mayRead = (path: string): boolean => {
@@ -99,7 +99,7 @@ function visibility(requests: Requests, namespace: Required<NamespaceRef>): (kno
 
 async function findHolders(
   policies: Policies,
-  source: HolderSource,
+  source: SubjectSource,
   { fields, transaction, request, requests }: SystemReadCall<typeof whoFields>,
 ): Promise<Response> {
   const { path = "", capability = "read" } = fields;
@@ -136,7 +136,7 @@ async function findHolders(
 
 /** Policies of the path's namespace and its ancestors can allow it. @param path relative to the root */
 async function* holdersOver(
-  source: HolderSource,
+  source: SubjectSource,
   { transaction, requests }: Pick<SystemReadCall, "transaction" | "requests">,
   path: string,
 ) {

@@ -52,7 +52,7 @@ function newPaths(handlers: PolicyHandlers): AnyPath<unknown>[] {
     systemPath({ pattern: "policies/acl", summary, operations: { list } }),
     systemPath(policyFields, {
       pattern: "policies/acl/:name*",
-      changesRights: true,
+      changesAccess: true,
       takesBounds: true,
       recoversAsNewVersion: true,
       summary,
@@ -86,7 +86,7 @@ function oldPaths(handlers: PolicyHandlers): AnyPath<unknown>[] {
     systemPath(OLD_FIELDS, {
       dataAtTop: true,
       pattern: "policy/:name*",
-      changesRights: true,
+      changesAccess: true,
       takesBounds: true,
       recoversAsNewVersion: true,
       summary,

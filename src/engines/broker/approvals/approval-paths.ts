@@ -2,7 +2,7 @@
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
-import { isMadeBy } from "#sdk/framework/made-by.ts";
+import { isCreatedBy } from "#sdk/framework/made-by.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -66,7 +66,7 @@ function decide(_mount: BrokerMount, call: WriteCall<typeof fields>): undefined 
   if (!approval) throw new VaultError("not_found", "approval request not found or expired");
   const own = call.subRequests();
   const { accessor } = approval.program;
-  if (isMadeBy(own, (caller) => caller.accessor === accessor))
+  if (isCreatedBy(own, (caller) => caller.accessor === accessor))
     throw new VaultError("permission_denied", "an application cannot decide its own requests", {
       cause: "the token is the application's, or was created by it",
     });

@@ -1,6 +1,6 @@
 // Certificates that a proxy presents for service hosts, and the CA that applications trust.
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import { type AuthorityFiles, issueCertificate, makeAuthority } from "#lib/crypto/own-authority.ts";
+import { type AuthorityFiles, createCa, issueCertificate } from "#lib/crypto/own-authority.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -18,7 +18,7 @@ const KEY = "authority";
 async function authorityOf(cachedStorage: StorageView): Promise<AuthorityFiles> {
   const known = cachedStorage.read(authorityRecord, KEY);
   if (known) return known;
-  const made = await makeAuthority("Coffer broker");
+  const made = await createCa("Coffer broker");
   cachedStorage.write(authorityRecord, KEY, made);
   return made;
 }

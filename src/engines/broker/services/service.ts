@@ -50,7 +50,7 @@ export const serviceFields = {
   ),
   source: setting("source", {
     ...text("API path of the credential, including its mount: `secret/data/github`, `aws/creds/reader`."),
-    givesRights: "path",
+    grantsAccess: "path",
   }),
   source_field: setting(
     "sourceField",

@@ -7,7 +7,7 @@ import { readConfig } from "./config-path.ts";
 import type { TlsVersion } from "./listener-fields.ts";
 import { readListeners } from "./listener-records.ts";
 
-export interface WantedListener {
+export interface ListenerSpec {
   /** `host:port`. */
   readonly address: string;
   readonly identity: Identity;
@@ -19,7 +19,7 @@ export interface WantedListener {
   readonly ciphers: string | undefined;
 }
 
-export async function wantedListeners(cachedStorage: ReadStorageView): Promise<WantedListener[]> {
+export async function listenerSpecs(cachedStorage: ReadStorageView): Promise<ListenerSpec[]> {
   const config = readConfig(cachedStorage);
   const trusted = (names: readonly string[]) =>
     [...new Set(names)].map((name) => readAuthority(cachedStorage, name)?.certificate ?? "").join("\n");

@@ -3,7 +3,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { DIRECTORY, orRejected } from "#sdk/framework/directory/bind-password.ts";
 import { comparableDn } from "#sdk/framework/directory/names.ts";
-import { isMadeName } from "#sdk/framework/made-name.ts";
+import { isGeneratedName } from "#sdk/framework/made-name.ts";
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { defineExternalSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
@@ -80,7 +80,7 @@ export const account = defineExternalSecret<LdapMount>()({
           const filter = `(|${NAMES.map((name) => `(${name}=v_*)`).join("")})`;
           const found = await directory.search(userdn, { filter, attributes: NAMES, pageSize });
           const names = found.flatMap(({ attributes }) => [...attributes.values()].flat());
-          return names.filter(isMadeName);
+          return names.filter(isGeneratedName);
         },
       ),
   },

@@ -30,7 +30,7 @@ export function splitFlag(word: string): WrittenFlag {
   return { name, value };
 }
 
-export function asksForHelp(word: string): boolean {
+export function isHelpFlag(word: string): boolean {
   const { name, value } = splitFlag(word);
   return (name === "h" || name === "help") && value === undefined;
 }
@@ -71,7 +71,7 @@ export function parseFlags<F extends FlagSet>(
       args.push(word);
       continue;
     }
-    if (asksForHelp(word)) {
+    if (isHelpFlag(word)) {
       wantsHelp = true;
       break;
     }

@@ -35,7 +35,7 @@ const URI = 0x86;
 const SKEW_MS = 300_000;
 
 /** @returns DER */
-export function questionAbout({
+export function ocspRequestFor({
   certificate,
   issuer,
 }: Pick<OcspQuery, "certificate" | "issuer">): Uint8Array {

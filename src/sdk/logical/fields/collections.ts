@@ -78,7 +78,7 @@ export function policyNames(description: string): Field<readonly string[]> {
 
 /** Policies that the record assigns to later logins (core/model/given-policies.ts). */
 export function givenPolicies(description: string): Field<readonly string[]> {
-  return { ...policyNames(description), givesRights: "own" };
+  return { ...policyNames(description), grantsAccess: "own" };
 }
 
 /** The same for records that Vault also has: a writer may assign any policy except `root`. */

@@ -29,7 +29,7 @@ export interface Field<T> {
    *   docs/concepts/policies.md lists these paths.
    * - "path": others get what is read at this path, so the writer must be allowed to read it.
    */
-  givesRights?: "own" | "any" | "path";
+  grantsAccess?: "own" | "any" | "path";
   /** Constrains what others may do, or for how long. test/security/bounds.md names each constraint's test. */
   narrows?: true;
   /** An empty allowlist allows nothing, whereas an empty constraint restricts nothing. */
@@ -51,7 +51,7 @@ export function oldNameOf<T>(currentName: string, field: (description: string) =
 
 /** Marks a field that can grant any permission, as in Vault. Coffer-only paths use `givenPolicies`. */
 export function givesAnyRight<T>(field: Field<T>): Field<T> {
-  return { ...field, givesRights: "any" };
+  return { ...field, grantsAccess: "any" };
 }
 
 /** Marks a constraint (`narrows`). */

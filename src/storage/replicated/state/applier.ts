@@ -181,23 +181,23 @@ export class Applier {
     const entries = works.flatMap((work) =>
       work.entries.filter(({ index }) => index > this.#machine.position),
     );
-    this.#carryOut(
+    this.#execute(
       entries.map((entry) => ({ entry, committed: this.#committed(entry) })),
       () => this.#finish(works),
     );
   }
 
   /** Applies entries in order; a restore is a separate batch. */
-  #carryOut(entries: readonly ReadEntry[], done: () => void): void {
+  #execute(entries: readonly ReadEntry[], done: () => void): void {
     const [first] = entries;
     if (first === undefined) {
       done();
       return;
     }
     const at = entries.findIndex(({ committed }) => this.#isRestore(committed));
-    if (at === 0) this.#restore(first, () => this.#carryOut(entries.slice(1), done));
+    if (at === 0) this.#restore(first, () => this.#execute(entries.slice(1), done));
     else if (at < 0) this.#write(entries, done);
-    else this.#write(entries.slice(0, at), () => this.#carryOut(entries.slice(at), done));
+    else this.#write(entries.slice(0, at), () => this.#execute(entries.slice(at), done));
   }
 
   #write(entries: readonly ReadEntry[], done: () => void): void {

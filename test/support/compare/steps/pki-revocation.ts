@@ -1,13 +1,13 @@
 // pki: revocation, its lists, OCSP, and tidying.
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
-import { questionAbout } from "#lib/crypto/x509/ocsp-proof.ts";
+import { ocspRequestFor } from "#lib/crypto/x509/ocsp-proof.ts";
 import { foreignRoot, plainRequest } from "../signing-requests.ts";
 import { drop, get, list, post, type Step } from "../step.ts";
 
 const question = ({ certificate = "", issuing_ca = "" }: Readonly<Record<string, string>>): string => {
   const [leaf, issuer] = [readCertificate(certificate), readCertificate(issuing_ca)];
   if (!leaf || !issuer) throw new Error("there is no certificate to ask about");
-  return Buffer.from(questionAbout({ certificate: leaf, issuer })).toString("base64");
+  return Buffer.from(ocspRequestFor({ certificate: leaf, issuer })).toString("base64");
 };
 const inPath = (data: Readonly<Record<string, string>>): string => encodeURIComponent(question(data));
 const asked = (bytes: string): Step => ({

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { approleEngine } from "#auth/approle/approle-engine.ts";
 import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
 import type { ActivityEvent } from "#core/activity/activity-event.ts";
-import { changesRights, rightsPatterns } from "#core/activity/permission-paths.ts";
+import { changesAccess, rightsPatterns } from "#core/activity/permission-paths.ts";
 import { shownName } from "#core/identity/entity.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
@@ -21,7 +21,7 @@ test("permission changes are the paths that are declared as such, or that have a
   };
   const isCounted = (path: string): boolean => {
     const mountType = path.split("/")[1];
-    return changesRights({ path, mountType, mountPoint: `auth/${mountType}/` } as ActivityEvent, declared);
+    return changesAccess({ path, mountType, mountPoint: `auth/${mountType}/` } as ActivityEvent, declared);
   };
   const counted = [
     "identity/access/request/1a-1",

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { managedKeySettings } from "#core/managed-keys/managed-key-record.ts";
-import { type AskToken, ManagedKeys } from "#core/managed-keys/managed-keys.ts";
+import { type CallHsm, ManagedKeys } from "#core/managed-keys/managed-keys.ts";
 import type { KeyUse, OperationName } from "#integrations/pkcs11/token-work.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { SILENT_LOGGER } from "#lib/base/logger.ts";
@@ -15,13 +15,13 @@ const { thread } = core;
 
 function keyOf(settings: object, respond: (use: KeyUse, operation: OperationName) => unknown, id = "1") {
   const record = managedKeySettings.after({ ...managedKeySettings.first, id, name: "k" }, settings);
-  const askToken = (async (_library, { argument, operation }) =>
-    respond(argument as KeyUse, operation)) as AskToken;
+  const callHsm = (async (_library, { argument, operation }) =>
+    respond(argument as KeyUse, operation)) as CallHsm;
   return new ManagedKeys({
     cache: thread.cache,
     transactor: thread.transactor,
     logger: SILENT_LOGGER,
-    askToken,
+    callHsm: callHsm,
   }).open(record, { namespace: "root" });
 }
 

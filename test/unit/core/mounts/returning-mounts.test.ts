@@ -50,7 +50,7 @@ test("only one brings a mount back at a time, and its data stay until the mount 
   await core.node.turns.during(core.clock.pause(60_000));
   assert.equal(data(core, entry), 1);
   const { transactor, removal, mounts } = core.thread;
-  await core.node.turns.during(transactor.run((now) => removal.endReturn(now, "root", entry)));
+  await core.node.turns.during(transactor.run((now) => removal.finishRecovery(now, "root", entry)));
   assert.equal(mounts.at("root", "kv/")?.uuid, entry.uuid);
   await core.stopLeaderTasks();
 });
@@ -67,7 +67,7 @@ test("what a killed leader has brought back half is deleted by the next one, and
   await next.until(() => next.store.allKeys("job/").length === 0, "the job is done");
   await beginReturn(next, entry);
   const { transactor, removal, mounts } = next.thread;
-  await next.node.turns.during(transactor.run((now) => removal.endReturn(now, "root", entry)));
+  await next.node.turns.during(transactor.run((now) => removal.finishRecovery(now, "root", entry)));
   assert.equal(mounts.at("root", "kv/")?.uuid, entry.uuid);
   await next.stopLeaderTasks();
 });

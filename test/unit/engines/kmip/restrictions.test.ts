@@ -4,7 +4,7 @@ import { hash, X509Certificate } from "node:crypto";
 import { test } from "node:test";
 import { localMountData } from "#apps/server/request/local-mount-data.ts";
 import { kmipEngine } from "#engines/kmip/kmip-engine.ts";
-import { wantedListeners } from "#engines/kmip/listeners/wanted-listeners.ts";
+import { listenerSpecs } from "#engines/kmip/listeners/wanted-listeners.ts";
 import { readResponse } from "#integrations/kmip/message/messages.ts";
 import { type Content, encodeItem, textIn } from "#integrations/kmip/message/ttlv.ts";
 import { bytesOf, find, findAll, item, OPERATION, textOf } from "#integrations/kmip/message/vocabulary.ts";
@@ -189,7 +189,7 @@ test("a listener with an RSA CA has an RSA certificate, for clients without ECDS
   const { barrier, cache, mounts } = core.thread;
   const thread = { store: core.store, barrier, cache, logTimeMs: () => core.clock.logTimeMs() };
   const { cachedStorage } = localMountData(thread, mounts.at("root", "kmip/") ?? assert.fail("no mount"));
-  const certificates = (await wantedListeners(cachedStorage)).map(
+  const certificates = (await listenerSpecs(cachedStorage)).map(
     ({ identity }) => new X509Certificate(identity.certificate),
   );
   assert.deepEqual(

@@ -10,11 +10,11 @@ import {
 } from "node:crypto";
 import { after, test } from "node:test";
 import type {
+  HsmRequest,
   KeyAddress,
   Mechanism,
   NewKey,
   OperationName,
-  TokenQuestion,
 } from "#integrations/pkcs11/token-work.ts";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
 import { PIN, SoftHsm, withoutSoftHsm } from "#test/pkcs11/soft-hsm.ts";
@@ -31,7 +31,7 @@ test("keys of a token sign, encrypt and decrypt, and stay in it", { skip: withou
     hsm[Symbol.dispose]();
   });
   const access = { token: { label: "one" }, pin: utf8(PIN) };
-  const ask = <K extends OperationName>(operation: K, argument: TokenQuestion<K>["argument"]) =>
+  const ask = <K extends OperationName>(operation: K, argument: HsmRequest<K>["argument"]) =>
     modules.ask(hsm.library, { access, operation, argument });
   const make = async (label: string, key: NewKey) => {
     await ask("make", { label, key });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createSecureContext } from "node:tls";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
-import { issueCertificate, makeAuthority } from "#lib/crypto/own-authority.ts";
+import { createCa, issueCertificate } from "#lib/crypto/own-authority.ts";
 import { encryptOaep } from "#lib/crypto/rsa/oaep.ts";
 import { generateRsaOnPool } from "#lib/crypto/rsa-generation.ts";
 import { readCertificates } from "#lib/crypto/x509/certificate.ts";
@@ -16,7 +16,7 @@ function render(template: string, data: Data = {}, owner = "web"): string {
   return Buffer.from(renderData(template, new Map(bytes), { name: "a", owner })).toString();
 }
 
-const root = await makeAuthority("root");
+const root = await createCa("root");
 const leaf = await issueCertificate(root, { names: ["a.example.com"], addresses: ["10.0.0.1"] });
 const data = { all: `${root.certificatePem}${leaf.keyPem}${leaf.certificatePem}`, key: leaf.keyPem };
 

@@ -8,7 +8,7 @@ import { readSealsOfText } from "#config/seal-text.ts";
 import { type FlagSet, namesFlag, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
-import { type AuthorityFiles, issueCertificate, makeAuthority } from "#lib/crypto/own-authority.ts";
+import { type AuthorityFiles, createCa, issueCertificate } from "#lib/crypto/own-authority.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
@@ -189,7 +189,7 @@ async function planFiles(responses: ClusterResponses, folder: string): Promise<P
 /** The CA of an earlier run, or a new one. @throws CliError if only one of its two files exists */
 async function authorityIn(folder: string): Promise<AuthorityFiles> {
   const [certificate, key] = [join(folder, "ca.crt"), join(folder, "ca.key")];
-  if (!existsSync(certificate) && !existsSync(key)) return await makeAuthority("Coffer CA");
+  if (!existsSync(certificate) && !existsSync(key)) return await createCa("Coffer CA");
   if (!existsSync(certificate) || !existsSync(key))
     throw new CliError(
       `${folder} has only one of ca.crt and ca.key: restore the other one, or use another directory`,

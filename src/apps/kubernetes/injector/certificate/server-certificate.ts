@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { cleanPem } from "#lib/base/pem.ts";
 import { inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
-import { type MadeCertificate, makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
+import { makeSelfSignedCertificate, type NewCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import type { CertificateFiles } from "../settings/injector-settings.ts";
 import type { WebhookTrust } from "./webhook-trust.ts";
 
@@ -33,8 +33,8 @@ export interface OwnCertificateOptions {
  */
 export class OwnCertificate implements CertificateSource {
   readonly #options: OwnCertificateOptions;
-  #served: MadeCertificate | undefined;
-  #next: MadeCertificate | undefined;
+  #served: NewCertificate | undefined;
+  #next: NewCertificate | undefined;
   #madeAtMs = 0;
 
   constructor(options: OwnCertificateOptions) {

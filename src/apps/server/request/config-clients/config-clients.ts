@@ -62,9 +62,9 @@ export class ConfigClients {
   #withNodes(request: Request, outcome: Outcome): Outcome {
     const body = deferredIn(outcome);
     if (!body || readDeferred(body).kind !== "nodes") return outcome;
-    const { path, askedNamespace } = request;
+    const { path, givenNamespace } = request;
     const folder =
-      (askedNamespace === undefined ? "" : `${askedNamespace}/`) + path.slice(0, -SERVICES.length);
+      (givenNamespace === undefined ? "" : `${givenNamespace}/`) + path.slice(0, -SERVICES.length);
     const nodes = this.#addressesFor(request).map((address) => ({
       appName: "APOLLO-CONFIGSERVICE",
       instanceId: address,

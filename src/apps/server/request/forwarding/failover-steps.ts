@@ -9,7 +9,7 @@ import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { MainMethods } from "../../links/main-messages.ts";
 import type { Rpc } from "../../links/rpc.ts";
 import type { ClusterEndpoint } from "../cluster-endpoint.ts";
-import { askMember } from "./member-request.ts";
+import { queryMember } from "./member-request.ts";
 import type { RequestForwarding } from "./request-forwarding.ts";
 
 export interface SiteStepsOptions {
@@ -39,7 +39,7 @@ export class SiteSteps {
     const nowMs = thread.clock.monotonicMs();
     const to = { id: incarnation, apiAddress: apiAddr };
     const send = () =>
-      askMember(forwarding, thread.clock, { to, question: step, untilMs: nowMs + TIMEOUT_MS });
+      queryMember(forwarding, thread.clock, { to, question: step, untilMs: nowMs + TIMEOUT_MS });
     for (;;) {
       try {
         return (await send()) as NodeState;

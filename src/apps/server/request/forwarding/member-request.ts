@@ -16,7 +16,7 @@ interface MemberRequest {
 }
 
 /** @throws VaultError if the node rejects the request; ForwardError */
-export async function askMember(
+export async function queryMember(
   forwarding: Pick<RequestForwarding, "forward">,
   clock: Pick<Clock, "monotonicMs">,
   { to, question, untilMs }: MemberRequest,

@@ -5,7 +5,7 @@ import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { pathFromRoot, storedAt } from "#core/state/mount-entry.ts";
 import { Transaction } from "#core/state/transaction.ts";
-import type { WantedListener } from "#engines/kmip/listeners/wanted-listeners.ts";
+import type { ListenerSpec } from "#engines/kmip/listeners/wanted-listeners.ts";
 import { decimalSerial } from "#engines/kmip/scopes/credentials.ts";
 import { type KmipRequest, readRequest, writeRejection } from "#integrations/kmip/message/messages.ts";
 import { KmipRejection } from "#integrations/kmip/message/rejection.ts";
@@ -201,7 +201,7 @@ export class KmipListeners {
   }
 }
 
-export function tlsOf({ identity, clientAuthorities, minVersion, maxVersion, ciphers }: WantedListener) {
+export function tlsOf({ identity, clientAuthorities, minVersion, maxVersion, ciphers }: ListenerSpec) {
   return {
     cert: identity.certificate,
     key: identity.key,

@@ -4,14 +4,14 @@ import type { Mounts } from "#core/mounts/mounts.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import { sharePort } from "#engines/kmip/listeners/shared-ports.ts";
-import { type WantedListener, wantedListeners } from "#engines/kmip/listeners/wanted-listeners.ts";
+import { type ListenerSpec, listenerSpecs } from "#engines/kmip/listeners/wanted-listeners.ts";
 import { parseHostPort } from "#lib/address/host-port.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type LocalMountDependencies, localMountData } from "../local-mount-data.ts";
 
 export interface MountListener {
   readonly entry: MountEntry;
-  readonly wanted: WantedListener;
+  readonly wanted: ListenerSpec;
 }
 
 export async function listenersOf(
@@ -20,7 +20,7 @@ export async function listenersOf(
 ): Promise<MountListener[]> {
   const all: MountListener[] = [];
   for (const entry of entries)
-    for (const wanted of await wantedListeners(localMountData(thread, entry).cachedStorage))
+    for (const wanted of await listenerSpecs(localMountData(thread, entry).cachedStorage))
       all.push({ entry, wanted });
   return all;
 }

@@ -1,7 +1,7 @@
 // The last work of a plugin for a mount that is being disabled.
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { type MountEntry, pathFromRoot, storedAt } from "#core/state/mount-entry.ts";
-import { PAUSE_ENDED } from "#lib/base/clock.ts";
+import { PAUSE_ABORTED } from "#lib/base/clock.ts";
 import type { PluginPort } from "#plugins/mount/plugin-port.ts";
 import { requireRolledBack, rollbackRequest } from "#plugins/mount/rollback.ts";
 
@@ -29,6 +29,6 @@ export function lastCleanup(
       });
     const done = new AbortController();
     await Promise.race([asked, pause(TIMEOUT_MS, done.signal)]);
-    done.abort(PAUSE_ENDED);
+    done.abort(PAUSE_ABORTED);
   };
 }

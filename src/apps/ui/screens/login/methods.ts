@@ -23,7 +23,7 @@ const TOKEN: Method = {
 /** Interactive methods come first. */
 export const METHODS: readonly Method[] = CATALOG.flatMap(({ type, login }) =>
   login ? [{ type, ...login }] : [],
-).sort((a, b) => Number(b.isForPeople ?? false) - Number(a.isForPeople ?? false));
+).sort((a, b) => Number(b.isForUsers ?? false) - Number(a.isForUsers ?? false));
 
 /** An auth method at a mount. */
 export interface LoginMount {

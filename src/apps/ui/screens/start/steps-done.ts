@@ -46,7 +46,7 @@ async function hasAdministrator(methods: readonly Mount[]): Promise<boolean> {
 /** @throws ApiError if the user lacks the permission to check these steps */
 export async function stepsDone(): Promise<StepsDone> {
   const methods = (await knownMounts()).filter(
-    ({ kind, type }) => kind === "auth" && descriptionOf(type, kind)?.login?.isForPeople === true,
+    ({ kind, type }) => kind === "auth" && descriptionOf(type, kind)?.login?.isForUsers === true,
   );
   const query = { detailed: "true", limit: String(MAX_TOKENS) };
   const [tokens, audit, hasLogin] = await Promise.all([

@@ -15,9 +15,9 @@ import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../
 import { parseTemplateExpression } from "../../../model/template-expression.ts";
 import { shownNamespace } from "../../../state/namespace-record.ts";
 import {
-  type FactorSettings,
   findMethod,
   MAX_METHODS,
+  type MfaSettings,
   readMfaSettings,
   requireUnused,
   writeMfaSettings,
@@ -114,7 +114,7 @@ function pathsOf(type: ServiceType): AnyPath<unknown>[] {
   ];
 }
 
-function settingsOf({ transaction, request }: Pick<WriteMethod, "transaction" | "request">): FactorSettings {
+function settingsOf({ transaction, request }: Pick<WriteMethod, "transaction" | "request">): MfaSettings {
   return readMfaSettings(transaction, request.namespace);
 }
 

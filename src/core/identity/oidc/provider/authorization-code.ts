@@ -2,7 +2,7 @@
 import { utf8 } from "#lib/base/bytes.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
-import { removeOver } from "#sdk/framework/remove-over.ts";
+import { removeExpired } from "#sdk/framework/remove-over.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { StorageView } from "#sdk/logical/storage-view.ts";
 import type { Challenge } from "./code-challenge.ts";
@@ -50,5 +50,5 @@ export function redeemCode(storage: StorageView, code: string): Authorization | 
 /** Removes expired codes. @returns where to continue; `undefined`: done */
 export function removeOldCodes(storage: StorageView, after: string | undefined): Promise<string | undefined> {
   const step = { folder: CODES, record: codeRecord, after };
-  return removeOver(storage, step, ({ endsAtMs }) => endsAtMs <= storage.nowMs);
+  return removeExpired(storage, step, ({ endsAtMs }) => endsAtMs <= storage.nowMs);
 }

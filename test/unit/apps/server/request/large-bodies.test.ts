@@ -31,7 +31,7 @@ function aLeader(options: Partial<LargeBodiesOptions> = {}) {
   const bodies = new LargeBodies({
     memory: {
       bodies: BodyBudget.memory(),
-      strangersBodies: BodyBudget.memory(),
+      anonymousBodies: BodyBudget.memory(),
       forwardedBodies: BodyBudget.memory(),
     },
     maxEntryBytes: 1024 * KIB,

@@ -123,12 +123,12 @@ test("a certificate is exchanged without a restart: announced, then shown, then 
   const next = await nodeCertificate("node2");
   const old = second.credentials;
   second.pins = [old.pin, next.pin];
-  second.network.emitEvent();
+  second.network.announce();
   await until("it is announced", () => first.events.facts.get(2)?.pins.includes(next.pin) || undefined);
   second.credentials = next;
   second.network.setCredentials(next);
   second.pins = [next.pin];
-  second.network.emitEvent();
+  second.network.announce();
   know(2, [first, second]);
   await connected([first, second]);
   await arrives(second, first, 11);
@@ -143,7 +143,7 @@ test("with a new certificate a member connects anew while its connections go on"
   await connected([first, second]);
   const next = await nodeCertificate("node2");
   second.pins = [second.credentials.pin, next.pin];
-  second.network.emitEvent();
+  second.network.announce();
   await until("it is announced", () => first.events.facts.get(2)?.pins.includes(next.pin) || undefined);
   first.events.greetings = 0;
   second.network.setCredentials(next);

@@ -6,11 +6,11 @@ import { writeRequest } from "#integrations/kmip/message/messages.ts";
 import { decodeItem } from "#integrations/kmip/message/ttlv.ts";
 import { find, OPERATION, textOf } from "#integrations/kmip/message/vocabulary.ts";
 import { type KmipLimits, KmipListener } from "#integrations/kmip/server/kmip-listener.ts";
-import { issueCertificate, makeAuthority } from "#lib/crypto/own-authority.ts";
+import { createCa, issueCertificate } from "#lib/crypto/own-authority.ts";
 import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
 import { KmipConnection } from "#test/kmip/kmip-connection.ts";
 
-const authority = await makeAuthority("keys");
+const authority = await createCa("keys");
 const server = await issueCertificate(authority, { names: ["localhost"], addresses: ["127.0.0.1"] });
 const client = await issueCertificate(authority, { names: ["array"], addresses: [] });
 const QUERY = writeRequest(4, OPERATION.query, []);

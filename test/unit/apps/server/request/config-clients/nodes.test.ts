@@ -26,6 +26,6 @@ async function nodeFor(request: Partial<Request>): Promise<string> {
 test("clients go on in the namespace in which they have asked for the nodes", async () => {
   const path = "config/apollo/services/config";
   assert.equal(await nodeFor({ path }), "https://one:8200/v1/config/apollo/");
-  for (const request of [{ path: `shop/${path}` }, { path, askedNamespace: "shop" }])
+  for (const request of [{ path: `shop/${path}` }, { path, givenNamespace: "shop" }])
     assert.equal(await nodeFor(request), "https://one:8200/v1/shop/config/apollo/");
 });
