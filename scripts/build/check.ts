@@ -1,4 +1,4 @@
-// `npm run check`: style, types, layers and drift of generated code. Every step runs; any failure fails the whole.
+// `npm run check`: style, types, layers, unused exports and generated code. Every step runs; any failure fails the whole.
 // `npm run check -- layers`: the steps whose names contain a word.
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -27,6 +27,10 @@ const steps: Step[] = [
       "--output-type",
       "err",
     ],
+  },
+  {
+    name: "unused files and exports (Knip)",
+    args: ["node_modules/knip/bin/knip.js", "--config", "scripts/build/knip.json"],
   },
   { name: "one authorization path", args: ["scripts/build/check-authorization.ts"] },
   { name: "generated code is up to date", args: ["scripts/build/generate-proto.ts", "--check"] },

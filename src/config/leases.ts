@@ -1,8 +1,6 @@
 // Default lifetimes of tokens and leases, and the time limit of requests.
 import { type KeyTable, used } from "#lib/config-reader/key-table.ts";
-import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
-
-export type LeaseOptions = SettingsOf<typeof readLeases>;
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 
 export const LEASE_KEYS = {
   default_lease_ttl: used("Default TTL of tokens and leases.", {

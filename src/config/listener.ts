@@ -59,7 +59,7 @@ export interface ListenerOptions {
 }
 
 /** Fields that are omitted from responses to requests without a token. */
-export interface Redaction {
+interface Redaction {
   readonly addresses: boolean;
   readonly clusterName: boolean;
   readonly version: boolean;

@@ -11,14 +11,6 @@ export interface UserRange {
   readonly last: number;
 }
 
-/** Required owner and permissions of the directory and of each file in it. */
-export interface PluginFileRules {
-  /** `undefined`: the server's own user. */
-  readonly owner: number | undefined;
-  /** `undefined`: any mode that only the owner can write. */
-  readonly permissions: number | undefined;
-}
-
 /** Linux distributions do not assign these user IDs (https://systemd.io/UIDS-GIDS/). */
 const DEFAULT_USERS = "60700-60999";
 

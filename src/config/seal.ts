@@ -2,7 +2,7 @@
 import { emptyBlock, type HclBlock } from "#lib/base/hcl/hcl-block.ts";
 import type { StanzaShape } from "#lib/config-reader/key-table.ts";
 import { Environment, type ReadContext } from "#lib/config-reader/read-context.ts";
-import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { SEAL_KEYS } from "#seals/seal-keys.ts";
 import { type SealSettings as OwnSettings, readSealKeys, SEAL_TYPES } from "#seals/seal-types.ts";
 
@@ -14,8 +14,6 @@ export interface NamedSeal {
   /** The path of its settings: `seal[transit]`. */
   readonly path: string;
 }
-
-export type SealSettings = SettingsOf<typeof readSeals>;
 
 export const SHAMIR_SEAL = {
   title: 'seal "shamir"',

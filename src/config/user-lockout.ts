@@ -3,7 +3,7 @@ import { CATALOG } from "#config/builtins/catalog.ts";
 import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 
-export interface UserLockoutOptions {
+interface UserLockoutOptions {
   readonly threshold: number;
   readonly durationMs: number;
   readonly counterResetMs: number;

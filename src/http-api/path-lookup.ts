@@ -1,6 +1,6 @@
 import type { RawBody } from "#sdk/logical/path.ts";
 
-export interface RequestedPath {
+interface RequestedPath {
   readonly path: string;
   readonly givenNamespace?: string | undefined;
 }

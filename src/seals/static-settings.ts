@@ -14,7 +14,7 @@ export interface StaticSettings {
   readonly previous: StaticKey | undefined;
 }
 
-export interface StaticKey {
+interface StaticKey {
   /** Identifies the key permanently: another key needs another id. */
   readonly id: string;
   /** An inline value has been validated; a file has not. */

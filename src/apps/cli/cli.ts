@@ -22,7 +22,7 @@ import { rootGroup } from "./root-group.ts";
 import type { Terminal } from "./terminal.ts";
 
 /** Loads and runs a program that is not a client command, such as the server. @returns the exit code */
-export type StartProgram = (words: readonly string[]) => Promise<number>;
+type StartProgram = (words: readonly string[]) => Promise<number>;
 
 export interface CliOptions {
   readonly program: string;

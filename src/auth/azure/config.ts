@@ -132,7 +132,7 @@ export const configPath = definePath<AzureLogin>()(fields, {
   },
 });
 
-export function requireConfig(cachedStorage: ReadStorageView): Config {
+function requireConfig(cachedStorage: ReadStorageView): Config {
   return (
     cachedStorage.read(configRecord, KEY) ??
     throwInvalid("config is missing: set tenant_id and resource first")

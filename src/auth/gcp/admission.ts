@@ -8,7 +8,7 @@ import type { GcpLogin } from "./config.ts";
 import type { Role } from "./role.ts";
 import type { Machine } from "./signed-token.ts";
 
-export interface Account {
+interface Account {
   readonly id: string;
   readonly email: string;
   readonly projectId: string;

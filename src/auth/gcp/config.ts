@@ -42,7 +42,7 @@ const OF_MACHINE = [
   ...["role", "service_account_id", "service_account_email", "zone"],
 ];
 /** The facts that a token's metadata may have, by the parameter that chooses from them. */
-export const FACTS = { iam_metadata: OF_ACCOUNT, gce_metadata: OF_MACHINE } as const;
+const FACTS = { iam_metadata: OF_ACCOUNT, gce_metadata: OF_MACHINE } as const;
 
 export interface GcpLogin {
   readonly context: MountContext;
@@ -63,7 +63,7 @@ interface Views {
 }
 
 /** The current key file's JSON: the configured one, or that from rotate-root. "": there is none. */
-export function keyFileOf({ cachedStorage, credentials }: Views): string {
+function keyFileOf({ cachedStorage, credentials }: Views): string {
   return (
     ringOf(credentials.find(ROOT, ROOT)?.current).current?.secret ?? readConfig(cachedStorage).credentials
   );
@@ -147,8 +147,8 @@ export interface Config extends SettingsOf<ConfigFields> {
 
 const configSettings = settingsOf(fields);
 const NEW: Config = { ...configSettings.first, endpoints: {} };
-export const configRecord = jsonRecord<Config>("gcp-login-config", 1, { defaults: NEW });
-export const KEY = "config";
+const configRecord = jsonRecord<Config>("gcp-login-config", 1, { defaults: NEW });
+const KEY = "config";
 
 export function readConfig(cachedStorage: ReadStorageView): Config {
   return cachedStorage.read(configRecord, KEY) ?? NEW;

@@ -22,11 +22,11 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { GcpLogin } from "./config.ts";
 
 /** `iam`: accounts log in. `gce`: machines do. */
-export type RoleType = "iam" | "gce";
+type RoleType = "iam" | "gce";
 
 export const MAX_TOKEN_SECONDS = 3600;
 
-export function requireConsistent(role: Role): void {
+function requireConsistent(role: Role): void {
   const { type, accounts, maxTokenSeconds, zones, regions, instanceGroups } = role;
   if (accounts.length > 1 && accounts.includes("*")) {
     throwInvalid(

@@ -27,7 +27,7 @@ import { scalarsOf } from "./claims.ts";
 import type { Provider } from "./provider.ts";
 
 /** Seconds, of which -1 means none. */
-export function leeway(description: string): Field<number> {
+function leeway(description: string): Field<number> {
   const duration = seconds(description);
   const whole = integer(description);
   return { ...duration, parse: (parameter) => duration.parse(parameter) ?? whole.parse(parameter) };
@@ -88,7 +88,7 @@ const browserFields = {
   ),
   token_policies_template_claims: boolean("Not supported yet: policy names templated from claims."),
 };
-export const browserSettings = settingsOf(browserFields);
+const browserSettings = settingsOf(browserFields);
 
 const ownFields = {
   name: text("Name of the role, case-insensitive."),
@@ -117,7 +117,7 @@ const ownFields = {
   user_claim_json_pointer: setting("userClaimIsPointer", boolean("user_claim is a JSON pointer.")),
   groups_claim: setting("groupsClaim", text("Claim, or JSON pointer to it, that lists the user's groups.")),
 };
-export const roleSettings = settingsOf(ownFields);
+const roleSettings = settingsOf(ownFields);
 export const roleFields = {
   ...ownFields,
   ...leewayFields,
@@ -143,7 +143,7 @@ export const roleRecord = jsonRecord<Role>("jwt-role", 2, {
   // Roles of the first releases had no type.
   defaults: { ...NEW_ROLE, type: "jwt" },
 });
-export const ROLES = "role/";
+const ROLES = "role/";
 
 export function readRole(storage: ReadStorageView, name: string): Role | undefined {
   return storage.read(roleRecord, ROLES + name.toLowerCase());
@@ -159,7 +159,7 @@ function oneOf<const Name extends string>(field: string, names: readonly Name[])
       : (names.find((name) => name === given) ?? throwInvalid(`invalid '${field}': it is ${known}`));
 }
 
-export function requireUsable(role: Role): void {
+function requireUsable(role: Role): void {
   const { boundClaims, boundClaimsType, claimMappings, settings } = role;
   if (role.userClaim === "") throwInvalid("a user claim must be defined on the role");
   for (const wanted of Object.values(boundClaims)) {

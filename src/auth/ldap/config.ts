@@ -59,7 +59,7 @@ export function nameAsWritten({ path }: { path: string }, lower: string): string
   return path.split("/").slice(-lower.split("/").length).join("/").normalize();
 }
 
-export function writeConfig(cachedStorage: StorageView, config: Config): void {
+function writeConfig(cachedStorage: StorageView, config: Config): void {
   cachedStorage.write(configRecord, CONFIG, config);
 }
 

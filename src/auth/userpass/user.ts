@@ -39,18 +39,18 @@ export function writeUser(storage: StorageView, name: string, user: User): void 
   storage.write(userRecord, USERS + name, user);
 }
 
-export function removeUser(storage: StorageView, name: string): void {
+function removeUser(storage: StorageView, name: string): void {
   storage.delete(USERS + name);
 }
 
-export function userNames(storage: ReadStorageView, range: ListOptions): Promise<string[]> {
+function userNames(storage: ReadStorageView, range: ListOptions): Promise<string[]> {
   return storage.list(USERS, range);
 }
 
 /** Fields of a user, by current and older names. */
 export const userNameField = text("Name of the user. Case-insensitive.");
 
-export const passwordFields = {
+const passwordFields = {
   password: secret("The password."),
   password_hash: secret("A precomputed bcrypt hash, instead of the password."),
 };

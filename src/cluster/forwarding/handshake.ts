@@ -20,7 +20,7 @@ interface HandshakeNonces {
   readonly receiver: Uint8Array;
 }
 
-export const NONCE_BYTES = 32;
+const NONCE_BYTES = 32;
 
 function handshakeMessage(
   side: "caller" | "receiver",

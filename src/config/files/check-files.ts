@@ -17,7 +17,7 @@ import { describeReadFault, type FileAccess } from "./file-access.ts";
 const OTHERS = 0o007;
 const OTHERS_WRITE = 0o002;
 
-export interface PrivateFile {
+interface PrivateFile {
   readonly content: Uint8Array;
   /** A problem that does not prevent the use of the file. */
   readonly warning: string | undefined;

@@ -6,7 +6,7 @@ import { toWords } from "#lib/config-reader/convert-value.ts";
 import { type KeyTable, used } from "#lib/config-reader/key-table.ts";
 import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 
-export type CertificateDecoder = "URL" | "PEM" | "RFC9440";
+type CertificateDecoder = "URL" | "PEM" | "RFC9440";
 
 export type ForwardedForOptions = SettingsOf<typeof readForwardedFor>;
 

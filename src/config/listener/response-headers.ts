@@ -11,7 +11,7 @@ export interface ResponseHeaderRule {
   readonly headers: readonly ResponseHeader[];
 }
 
-export interface ResponseHeader {
+interface ResponseHeader {
   readonly name: string;
   readonly value: string;
 }

@@ -69,7 +69,7 @@ export interface RetryJoinOptions {
   readonly clientKey: PemSource | undefined;
 }
 
-export interface AutoJoinTarget {
+interface AutoJoinTarget {
   /** The text for `parseAutoJoin`. */
   readonly search: Secret;
   readonly scheme: "http" | "https";

@@ -12,7 +12,7 @@ export function wasSent(error: unknown): boolean {
 }
 
 /** The reason for clients. Messages of unexpected errors may contain secrets, so they are hidden. */
-export function reasonOf(error: unknown): string {
+function reasonOf(error: unknown): string {
   const isExplained =
     error instanceof RejectedCallError || error instanceof EgressError || error instanceof VaultError;
   return isExplained ? error.message : "internal error";

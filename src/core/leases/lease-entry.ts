@@ -14,7 +14,7 @@ export interface LeasedAccount extends Connection {
   readonly account: string;
 }
 
-export type LeaseState =
+type LeaseState =
   /** The account is being created. */
   | "making"
   | "live"

@@ -34,7 +34,7 @@ export interface LeaseRenewalOptions extends Pick<CoreThread, "cache"> {
 }
 
 /** Accounts are valid a little longer than their leases. */
-export const SPARE_MS = 5000;
+const SPARE_MS = 5000;
 
 interface Renewal {
   lease: StoredLease;

@@ -3,7 +3,7 @@
 import type { Capability } from "#sdk/logical/operation.ts";
 import type { Acl, AclQuestion } from "./acl.ts";
 
-export class AclOfOtherNamespace implements Acl {
+class AclOfOtherNamespace implements Acl {
   readonly #acl: Acl;
   readonly #own: string;
   readonly #requested: string;

@@ -46,7 +46,7 @@ export interface GrantedLease {
 /** Runs in place of the handler after an external call, once the request has been authorized again. */
 export type CommitOutcome = (call: WriteCall, transaction: Transaction) => MaybePromise<EffectOutcome>;
 
-export interface EffectOutcome {
+interface EffectOutcome {
   response: Response | undefined;
   lease?: GrantedLease;
 }

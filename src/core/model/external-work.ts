@@ -11,7 +11,7 @@ import type { OpenMount } from "./route.ts";
 
 const TIME_DIGITS = 14;
 
-export type WorkKind =
+type WorkKind =
   | "lease"
   | "credential"
   /** Retries all work that the external system has rejected. */

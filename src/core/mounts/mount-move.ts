@@ -31,7 +31,7 @@ export const migrationKey = (namespace: string, id: string): string =>
 /** How long a move waits for an external system that does not respond. */
 const SILENCE_MS = 60_000;
 
-export interface MoveState extends JsonObject {
+interface MoveState extends JsonObject {
   namespace: string;
   uuid: string;
   /** Where the mount is during the move. */

@@ -30,7 +30,7 @@ import {
 } from "./write-mount.ts";
 
 /** Records that refer to mounts by their path from the root namespace, and are updated in the same write. */
-export interface PathUsers {
+interface PathUsers {
   moved(transaction: Transaction, from: string, to: string): void;
   removed(transaction: Transaction, path: string): void;
 }

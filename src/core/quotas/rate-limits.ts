@@ -36,7 +36,7 @@ export interface RateLimit {
 
 /** By IP address, all together, or by entity. Requests without an entity fall back to one of the others. */
 export const GROUPINGS = ["ip", "none", "entity_then_ip", "entity_then_none"] as const;
-export type Grouping = (typeof GROUPINGS)[number];
+type Grouping = (typeof GROUPINGS)[number];
 
 export interface QuotaSettings {
   /** Paths, or prefixes followed by "*". */

@@ -23,7 +23,7 @@ export function systemEngine(paths: readonly AnyPath<unknown>[]): Engine {
   return { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined };
 }
 
-export function openSystem(engine: Engine): OpenMount {
+function openSystem(engine: Engine): OpenMount {
   return { entry: ENTRY, stored: undefined, engine, instance: undefined };
 }
 

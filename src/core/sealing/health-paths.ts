@@ -62,7 +62,7 @@ export function healthPaths(node: NodePort): AnyPath<unknown>[] {
 }
 
 /** As Vault names them. */
-export const DR_MODES = { alone: "disabled", main: "primary", following: "secondary" } as const;
+const DR_MODES = { alone: "disabled", main: "primary", following: "secondary" } as const;
 
 interface Known {
   readonly isInitialized: boolean;

@@ -26,7 +26,7 @@ export interface SealedSecret {
 }
 
 /** Decrypts the secret, which the caller must wipe. @throws VaultError: the seal cannot be used now */
-export type OpenSecret = (sealed: SealedSecret) => Promise<Secret>;
+type OpenSecret = (sealed: SealedSecret) => Promise<Secret>;
 
 export interface PendingJoin {
   config: SealConfig;

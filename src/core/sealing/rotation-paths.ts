@@ -79,7 +79,7 @@ function keyStatus({ encryptions }: RotationDependencies, call: SystemReadCall):
   return { data: { encryptions: encryptions(term), install_time: formatRfc3339(installedAtMs), term } };
 }
 
-export function configOf(cache: StateCache): RotationConfig {
+function configOf(cache: StateCache): RotationConfig {
   return cache.read(rotationRecord, ROTATION_KEY).value ?? DEFAULT_ROTATION;
 }
 

@@ -13,7 +13,7 @@ export const MAX_OPERATIONS = 3_865_470_566;
 export const MIN_OPERATIONS = 1_000_000;
 export const MIN_INTERVAL_SECONDS = 24 * 3600;
 /** No node can load more than MAX_TERMS. The last slots are reserved for keys that reach MAX_OPERATIONS. */
-export const MAX_WANTED_TERMS = MAX_TERMS - 1024;
+const MAX_WANTED_TERMS = MAX_TERMS - 1024;
 
 export interface RotationConfig {
   enabled: boolean;

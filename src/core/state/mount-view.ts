@@ -76,7 +76,7 @@ export class TransactionView implements StorageView {
 }
 
 /** A view that serves `read` from this thread's cache. */
-export class CachedView extends TransactionView {
+class CachedView extends TransactionView {
   readonly #cache: StateCache;
 
   constructor(transaction: Transaction, prefix: string, cache: StateCache) {

@@ -17,7 +17,7 @@ export interface ClusterFacts {
   readonly snapshots?: readonly ScheduledSnapshots[];
 }
 
-export interface ScheduledSnapshots {
+interface ScheduledSnapshots {
   readonly name: string;
   readonly intervalMs: number;
   /** Age of the newest snapshot; `undefined`: there is none yet. */

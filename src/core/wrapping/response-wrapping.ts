@@ -15,7 +15,7 @@ import type { WrappingJwt } from "./wrapping-jwt.ts";
 import type { WrappingTokens } from "./wrapping-tokens.ts";
 
 /** A response as it is sent over HTTP. */
-export interface WrittenResponse {
+interface WrittenResponse {
   status: number;
   contentType: string | undefined;
   body: Uint8Array | ReadableStream<Uint8Array> | undefined;

@@ -2,7 +2,7 @@
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 
-export interface NewWrappingToken {
+interface NewWrappingToken {
   namespace: string;
   namespacePath?: string | undefined;
   creationPath: string;

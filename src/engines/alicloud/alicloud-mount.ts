@@ -35,7 +35,7 @@ interface Views {
   readonly signal: AbortSignal;
 }
 
-export interface AliCloudQuery {
+interface AliCloudQuery {
   readonly action: string;
   readonly parameters?: Readonly<Record<string, string>>;
   /** The call is idempotent. */
@@ -136,7 +136,7 @@ export function itemsOf(
 
 /** Egress queue name. */
 export const ALICLOUD = "alicloud";
-export const CONFIG = "config";
+const CONFIG = "config";
 
 const fields = {
   access_key: text("ID of the access key that the engine uses. Its user needs permissions for RAM and STS."),

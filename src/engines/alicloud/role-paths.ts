@@ -11,7 +11,7 @@ import { json, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { AliCloudMount } from "./alicloud-mount.ts";
 
-export interface ManagedPolicy extends JsonObject {
+interface ManagedPolicy extends JsonObject {
   readonly name: string;
   /** `System` or `Custom`. */
   readonly type: string;

@@ -73,10 +73,10 @@ interface ConfigRecord extends SettingsOf<ConfigFields> {
 
 const configSettings = settingsOf(configFields);
 const NEW_CONFIG: ConfigRecord = { ...configSettings.first, rotation: NO_ROTATION };
-export const configRecord = jsonRecord<ConfigRecord>("azure-config", 1, { defaults: configSettings.first });
-export const CONFIG = "config";
+const configRecord = jsonRecord<ConfigRecord>("azure-config", 1, { defaults: configSettings.first });
+const CONFIG = "config";
 
-export function readConfig(cachedStorage: ReadStorageView): ConfigRecord | undefined {
+function readConfig(cachedStorage: ReadStorageView): ConfigRecord | undefined {
   return cachedStorage.read(configRecord, CONFIG);
 }
 

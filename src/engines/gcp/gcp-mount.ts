@@ -67,8 +67,8 @@ export interface ConfigRecord extends SettingsOf<ConfigFields> {
 
 const configSettings = settingsOf(fields);
 const NEW_CONFIG: ConfigRecord = { ...configSettings.first, rotation: NO_ROTATION };
-export const configRecord = jsonRecord<ConfigRecord>("gcp-config", 1);
-export const CONFIG = "config";
+const configRecord = jsonRecord<ConfigRecord>("gcp-config", 1);
+const CONFIG = "config";
 
 export function readConfig(cachedStorage: ReadStorageView): ConfigRecord {
   return cachedStorage.read(configRecord, CONFIG) ?? NEW_CONFIG;

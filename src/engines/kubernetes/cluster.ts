@@ -43,13 +43,13 @@ const fields = {
 const configSettings = settingsOf(fields);
 type ConfigRecord = SettingsOf<typeof fields>;
 
-export const configRecord = jsonRecord<ConfigRecord>("kubernetes-secrets-config", 1, {
+const configRecord = jsonRecord<ConfigRecord>("kubernetes-secrets-config", 1, {
   defaults: configSettings.first,
 });
-export const CONFIG = "config";
+const CONFIG = "config";
 /** The in-cluster API address. */
 const OWN_CLUSTER = "https://kubernetes.default.svc";
-export function readConfig(cachedStorage: ReadStorageView): ConfigRecord {
+function readConfig(cachedStorage: ReadStorageView): ConfigRecord {
   return cachedStorage.read(configRecord, CONFIG) ?? configSettings.first;
 }
 

@@ -18,7 +18,7 @@ export class TemplateError extends Error {
   }
 }
 
-export type TemplateValue = string | readonly NetworkAddress[];
+type TemplateValue = string | readonly NetworkAddress[];
 type Arguments = readonly string[];
 type Source = (all: readonly NetworkAddress[], words: Arguments) => TemplateValue;
 type Filter = (some: readonly NetworkAddress[], words: Arguments) => TemplateValue;

@@ -29,7 +29,7 @@ export interface NodeTransportOptions {
   readonly lookup?: LookupFunction | undefined;
 }
 
-export interface ConnectionLimits {
+interface ConnectionLimits {
   /** Per server. Further requests wait. */
   readonly limit: number;
   /** An unused connection is closed after this time. */

@@ -17,7 +17,7 @@ const KIB = 1024;
  * Parsing and serving a body takes up to five times its size. This budget keeps a 130 MiB node below the
  * usual container limit of 512 MiB.
  */
-export const BUDGET_BYTES = 48 * KIB * KIB;
+const BUDGET_BYTES = 48 * KIB * KIB;
 const WAIT_MS = 30_000;
 /** Each waiting request holds a connection. */
 const MAX_WAITING = 1024;

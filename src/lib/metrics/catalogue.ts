@@ -179,7 +179,7 @@ export const HISTOGRAMS = {
 export type HistogramName = keyof typeof HISTOGRAMS;
 
 /** Every timer by its dotted name, with its description. Milliseconds, unless the name says otherwise. */
-export const TIMERS = {
+const TIMERS = {
   "core.handle_request": "Duration of requests with a token",
   "core.handle_login_request": "Duration of login requests",
   "core.check_token": "Checking a token and its policies",
@@ -247,7 +247,7 @@ export const TIMERS = {
 } as const;
 
 /** `route.<operation>.<mount>`: duration of requests. */
-export type RouteTimerName = `route.${string}.${string}`;
+type RouteTimerName = `route.${string}.${string}`;
 export type TimerName = keyof typeof TIMERS | RouteTimerName;
 
 export interface DescribedMetric {

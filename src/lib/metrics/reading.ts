@@ -15,7 +15,7 @@ export function gauge(name: GaugeName, value: number, labels: Labels = {}): Gaug
   return { name, labels, value };
 }
 
-export interface CounterReading {
+interface CounterReading {
   readonly name: CounterName;
   readonly labels: Labels;
   readonly total: number;

@@ -29,7 +29,7 @@ export function roleOf(column: string): Role | undefined {
   return ROLES.get(normalized(column));
 }
 
-export function isNameColumn(column: string): boolean {
+function isNameColumn(column: string): boolean {
   return NAME_COLUMN.test(normalized(column));
 }
 

@@ -1,10 +1,8 @@
 // storage "etcd": the log is in etcd. Same keys as in Vault.
 import { ignored, overriddenByForeign, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
-import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { isUrl, readTlsFiles, TIMES, TLS_KEYS } from "../server-keys.ts";
 import { COMMON_KEYS, readMaxConnections } from "../store-keys.ts";
-
-export type EtcdStoreOptions = SettingsOf<typeof readEtcd>;
 
 export const ETCD_STORAGE = {
   title: 'storage "etcd"',

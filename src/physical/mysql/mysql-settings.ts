@@ -1,10 +1,8 @@
 // storage "mysql": the log is in MySQL or MariaDB. Same keys as in Vault.
 import { type HostPort, parseHostPort } from "#lib/address/host-port.ts";
 import { ignored, overriddenBy, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
-import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { COMMON_KEYS, readMaxConnections } from "../store-keys.ts";
-
-export type MysqlStoreOptions = SettingsOf<typeof readMysql>;
 
 export const MYSQL_STORAGE = {
   title: 'storage "mysql"',

@@ -1,9 +1,7 @@
 // storage "postgresql": the log is in a database. Same keys as in Vault.
 import { ignored, overriddenBy, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
-import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
+import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { COMMON_KEYS, readMaxConnections } from "../store-keys.ts";
-
-export type PostgresqlStoreOptions = SettingsOf<typeof readPostgresql>;
 
 export const POSTGRESQL_STORAGE = {
   title: 'storage "postgresql"',

@@ -61,7 +61,7 @@ export function mountOf({ namespacePath, path, type, accessor }: TargetMount) {
 }
 
 /** JSON values are passed on as received, so that large numbers keep their digits. */
-export function dataOf(parameters: ReadonlyMap<string, Parameter>): Uint8Array {
+function dataOf(parameters: ReadonlyMap<string, Parameter>): Uint8Array {
   const parts: Uint8Array[] = [];
   for (const [name, value] of parameters) {
     if (CONTROLS.has(name)) continue;

@@ -24,7 +24,7 @@ export interface TransportEvents {
   linkChanged(peer: number, change: LinkChange): void;
 }
 
-export interface LinkChange {
+interface LinkChange {
   readonly lane: string;
   readonly isUp: boolean;
   readonly reason: string;

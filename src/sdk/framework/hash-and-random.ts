@@ -9,7 +9,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import { secretBase64 } from "./json/base64-field.ts";
 import { JsonBytes } from "./json/json-bytes.ts";
 
-export function encodeAs(format: string, bytes: Uint8Array): string | RawJson {
+function encodeAs(format: string, bytes: Uint8Array): string | RawJson {
   if (format === "hex") return bytes.toHex();
   if (format === "base64") return new JsonBytes(bytes.length * 2 + 16).base64(bytes).finish();
   throwInvalid('unsupported encoding format; must be "hex" or "base64"');

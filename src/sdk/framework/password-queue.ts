@@ -21,7 +21,7 @@ export interface PasswordScheme {
 }
 
 /** Verifies imported hashes. */
-export type BcryptCheck = (password: Uint8Array, hash: string) => Promise<boolean>;
+type BcryptCheck = (password: Uint8Array, hash: string) => Promise<boolean>;
 
 /** Blocks the calling thread, so a server runs it on a dedicated one. */
 async function isBcryptPasswordHere(password: Uint8Array, hash: string): Promise<boolean> {

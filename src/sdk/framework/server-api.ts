@@ -102,7 +102,7 @@ function reasonIn(json: unknown): string | undefined {
 }
 
 /** Whether the error says that the object does not exist. */
-export function isAbsent(error: unknown): boolean {
+function isAbsent(error: unknown): boolean {
   return error instanceof ApiRejection && error.status === 404;
 }
 

@@ -38,7 +38,7 @@ export interface Delegator {
 export type DelegatorToken = { readonly name: string; readonly accessor: string } | DelegatorBatchToken;
 
 /** A batch token is not stored, so this is what decides whether it is valid. */
-export interface DelegatorBatchToken {
+interface DelegatorBatchToken {
   readonly path: string;
   readonly createdAtMs: number;
   readonly expiresAtMs: number;

@@ -84,7 +84,7 @@ export interface ListDescription {
   readonly icon?: "user" | "people" | "certificate" | "database";
 }
 
-export interface SetupDescription {
+interface SetupDescription {
   readonly path: string;
   readonly text: string;
   /** For settings that are readable before setup: one of these must be set. */

@@ -76,7 +76,7 @@ export type RenewalCall = ReadCall & MountViews;
 export type AnyEngine = Engine<any>;
 
 /** Converts the stored data of a mount after a change of its options, as a durable job. */
-export interface EngineUpgrade {
+interface EngineUpgrade {
   /** Runs in the transaction that changes the options. The engine then rejects requests until done. */
   begin(views: MountViews): void;
   /** One bounded step and one proposal; retried after a conflict. @returns whether it was the last */

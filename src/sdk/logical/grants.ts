@@ -1,7 +1,7 @@
 // Grants of auth methods and engines, for which the core issues tokens and leases.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 
-export type TokenType = "service" | "batch";
+type TokenType = "service" | "batch";
 
 /** The `token_*` settings of a role or user. Durations in seconds; 0 means the mount's setting. */
 export interface TokenSettings {

@@ -68,7 +68,7 @@ export interface Request {
 }
 
 /** What an engine's `recover` handler restores. */
-export interface RecoverySource {
+interface RecoverySource {
   /** The captured `path` of the source. */
   readonly name: string;
   /** The source mount's storage in the snapshot. */

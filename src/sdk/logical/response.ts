@@ -34,7 +34,7 @@ export function namesWithInfo(
   return { data: { keys: all.map(([name]) => name), key_info: Object.fromEntries(all) } };
 }
 
-export interface WrapRequest {
+interface WrapRequest {
   /** A shorter TTL requested by the client takes precedence. */
   ttlSeconds: number;
   /** Default: the path of the request. */

@@ -59,7 +59,7 @@ export interface ImportedMount {
 }
 
 /** A lease as this engine would have issued it. */
-export interface ImportedLease {
+interface ImportedLease {
   /** Name of the engine's `SecretKind`. */
   readonly secret: string;
   readonly internal: JsonObject;

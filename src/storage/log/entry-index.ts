@@ -1,7 +1,7 @@
 // Positions of the log's entries on disk: sixteen bytes an entry in typed arrays, found without a search.
 import { assert } from "#lib/base/assert.ts";
 
-export interface EntryBlockDump {
+interface EntryBlockDump {
   readonly base: number;
   readonly recordPositions: Float64Array;
   readonly recordBytes: Uint32Array;

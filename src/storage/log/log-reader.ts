@@ -11,7 +11,7 @@ import { visitItems } from "./format/visit-items.ts";
 import { LogDamageError } from "./log-errors.ts";
 import type { LogState } from "./log-state.ts";
 
-export interface CollectOptions {
+interface CollectOptions {
   readonly path: string;
   /** Offset in the file at which `records` begin. */
   readonly offset: number;

@@ -90,7 +90,7 @@ export class SegmentFile {
 }
 
 /** Even turns go to the first slot, odd ones to the second. */
-export function slotOffset(turn: number): number {
+function slotOffset(turn: number): number {
   return ACK_SLOT_OFFSETS[turn % 2 === 0 ? 0 : 1];
 }
 

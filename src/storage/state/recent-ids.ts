@@ -7,7 +7,7 @@ import { UnknownFormatError } from "../entry-payload.ts";
 import type { StateStore, StateWrite } from "./applied-state.ts";
 import { decodeRecord } from "./stored-value.ts";
 
-export const RECENT_IDS = 65_536;
+const RECENT_IDS = 65_536;
 const PREFIX = "!id/";
 const LAYOUT = 1;
 

@@ -4,8 +4,8 @@ import { open } from "#lib/crypto/aes-gcm.ts";
 import { combineShares } from "#lib/crypto/shamir/combine-shares.ts";
 import { Message } from "#sdk/vault-format/message.ts";
 
-export const SEAL_CONFIG = "core/seal-config";
-export const WRAPPED_ROOT_KEY = "core/hsm/barrier-unseal-keys";
+const SEAL_CONFIG = "core/seal-config";
+const WRAPPED_ROOT_KEY = "core/hsm/barrier-unseal-keys";
 
 /** What a seal has encrypted (go-kms-wrapping's BlobInfo). */
 export interface WrappedKey {

@@ -156,7 +156,7 @@ export class StoredVault {
   }
 }
 
-export class DamagedEntryError extends Error {
+class DamagedEntryError extends Error {
   constructor(key: string) {
     super(`the entry ${key} does not open: it is damaged, or was written by a newer version`);
     this.name = "DamagedEntryError";

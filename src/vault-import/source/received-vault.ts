@@ -19,7 +19,7 @@ import type { ImportProgress } from "../import-progress.ts";
 import { type OpenSeal, rootKeyOfSeal } from "./old-seal.ts";
 
 /** The JSON before the data. It cannot be in the query, which writes ignore. */
-export interface ImportKeys extends GivenChoice {
+interface ImportKeys extends GivenChoice {
   /** The import's ID, for progress requests: 16 hex digits. Default: random. */
   readonly id?: string;
   /** Unseal keys in base64 or hexadecimal. */

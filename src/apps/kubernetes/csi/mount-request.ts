@@ -7,14 +7,14 @@ import type { Json, JsonObject } from "#lib/client/json-text.ts";
 import type { SecretQuestion } from "#lib/client/secret-cache.ts";
 import type { TlsSettings } from "#lib/client/tls-settings.ts";
 
-export interface PodFacts {
+interface PodFacts {
   readonly name: string;
   readonly uid: string;
   readonly namespace: string;
   readonly account: string;
 }
 
-export type SecretEncoding = "utf-8" | "base64" | "hex";
+type SecretEncoding = "utf-8" | "base64" | "hex";
 
 export interface WantedFile {
   /** Relative to the volume. */
@@ -26,7 +26,7 @@ export interface WantedFile {
   readonly mode: number;
 }
 
-export interface DriverToken {
+interface DriverToken {
   readonly jwt: string;
   readonly endsAtMs: number;
 }

@@ -111,7 +111,7 @@ export class ClusterRpc {
 }
 
 /** This node's steps toward another cluster epoch. */
-export interface LineageSteps extends Pick<ConsensusMethods, "pledge" | "withdraw"> {
+interface LineageSteps extends Pick<ConsensusMethods, "pledge" | "withdraw"> {
   readonly isHalted: boolean;
   readonly end: LogEnd;
   lead(changes: string): Promise<void>;

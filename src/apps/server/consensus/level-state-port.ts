@@ -45,7 +45,7 @@ export async function retryWhileFull(
   }
 }
 
-export interface SpaceReclaimOptions {
+interface SpaceReclaimOptions {
   /** How many batches the store has written. */
   readonly writes: () => number;
   readonly compact: () => Promise<void>;

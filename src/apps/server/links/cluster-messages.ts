@@ -5,7 +5,7 @@ import type { PulledState, SnapshotRequest } from "#cluster/state-transfer/state
 import type { RestoreEntry } from "#storage/replicated/state/state-port.ts";
 
 /** Handled by every thread that reads the state. */
-export type StateReaderMethods = {
+type StateReaderMethods = {
   /** Another state has replaced the old one. Settles when the thread reads the new one. */
   replaceState(argument: { directory: string }): Promise<void>;
 };

@@ -6,7 +6,7 @@ import type { ListenerOptions } from "#config/listener.ts";
 import { isEveryInterface, isLoopbackHost } from "#lib/address/host-port.ts";
 import { CertificateFile } from "./certificate-file.ts";
 
-export type ServedTls = TlsOptions & { readonly certFile: string; readonly keyFile: string };
+type ServedTls = TlsOptions & { readonly certFile: string; readonly keyFile: string };
 export type ServedListener = Omit<ListenerOptions, "tls"> & { readonly tls: ServedTls | undefined };
 
 /** Renewed certificates are in use on all threads after this time. */

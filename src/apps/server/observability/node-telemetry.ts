@@ -25,7 +25,7 @@ import type { LogLevels } from "../logging/log-levels.ts";
 import { hostInfo } from "./host-info.ts";
 import type { LogMonitors } from "./log-monitors.ts";
 
-export interface MetricsResponseOptions extends ExposureOptions {
+interface MetricsResponseOptions extends ExposureOptions {
   /** `prometheus_retention_time` of 0 turns that format off. */
   readonly isTextEnabled: boolean;
 }

@@ -84,12 +84,12 @@ function controllerOf({ ownerReferences = [] }: PodMetadata): string | undefined
 }
 
 /** The part of the Kubernetes API that FormerLeaders uses. */
-export interface OtherPods {
+interface OtherPods {
   activePods(): Promise<ActivePods>;
   patch(operations: readonly PatchOperation[], podName: string): Promise<void>;
 }
 
-export interface FormerLeadersOptions {
+interface FormerLeadersOptions {
   readonly pods: OtherPods;
   readonly isActive: () => boolean;
   readonly labelPrefixes: readonly LabelPrefix[];
@@ -147,7 +147,7 @@ class FormerLeaders {
 }
 
 /** The part of the Kubernetes API that the registration uses. */
-export interface PodApi extends OtherPods {
+interface PodApi extends OtherPods {
   labels(): Promise<PodLabels | undefined>;
   patch(operations: readonly PatchOperation[], podName?: string): Promise<void>;
 }

@@ -23,7 +23,7 @@ export interface AssemblyLimits {
 }
 
 /** Memory budget for received parts. */
-export interface Room {
+interface Room {
   /** @returns a function that releases the bytes; `undefined`: the budget is exhausted */
   takeNow(bytes: number): (() => void) | undefined;
 }

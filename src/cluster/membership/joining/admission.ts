@@ -21,7 +21,7 @@ import {
   proveAcceptance,
 } from "./join-protocol.ts";
 
-export interface JoinSecret {
+interface JoinSecret {
   readonly secret: Uint8Array;
   /** The secret, wrapped by the cluster's seal. */
   readonly blob: Uint8Array;

@@ -12,7 +12,7 @@ import type { AutoJoin, JoiningPort, JoinTarget } from "./join-target.ts";
 /** Opens what the cluster's seal has wrapped; the caller wipes the secret. @throws VaultError */
 export type OpenSecret = (sealed: SealedSecret) => Promise<Secret>;
 
-export interface JoinSeal {
+interface JoinSeal {
   /** The node waits for unseal keys to join with, or for the state of the cluster that admitted it. */
   readonly isJoining: boolean;
   /** Opens the secret with the configured seal. */

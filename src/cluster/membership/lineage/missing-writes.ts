@@ -20,7 +20,7 @@ export function replacedStateName(lineageId: string): string {
 }
 
 /** The first line of a file. */
-export interface MissingHead {
+interface MissingHead {
   /** Wall time of the failover. */
   readonly atMs: number;
   /** False: older writes were compacted out of the log before it was read. */

@@ -92,7 +92,7 @@ export function participants(nodes: readonly SiteNode[], { lost, force }: Failov
   return responding;
 }
 
-export function hearsLeader({ isLeading, leaderHeardMsAgo = Number.POSITIVE_INFINITY }: NodeState): boolean {
+function hearsLeader({ isLeading, leaderHeardMsAgo = Number.POSITIVE_INFINITY }: NodeState): boolean {
   return isLeading || leaderHeardMsAgo < SILENCE_MS;
 }
 

@@ -6,7 +6,7 @@ type Options = Readonly<Record<string, string>>;
 
 /** Go's names for net.Dial; `unix` is a stream. */
 const NETWORKS = ["tcp", "tcp4", "tcp6", "udp", "udp4", "udp6", "unix"] as const;
-export type SocketNetwork = (typeof NETWORKS)[number];
+type SocketNetwork = (typeof NETWORKS)[number];
 
 export interface SocketTarget {
   readonly kind: "socket";

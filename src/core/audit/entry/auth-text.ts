@@ -16,7 +16,7 @@ const POLICY_END = "\x7f";
 const POLICIES_END = "\x00";
 
 /** The id for counting clients: the entity, or one id for all tokens with the same policies. */
-export function clientId(token: TokenEntry): string {
+function clientId(token: TokenEntry): string {
   if (token.entityId !== "") return token.entityId;
   const policies = token.policies.toSorted().join(POLICY_END);
   return encodeBase64(sha256(`${policies}${POLICIES_END}${token.namespace}`));
@@ -29,7 +29,7 @@ export interface AuthRules {
 }
 
 /** The part that all entries of a token share. */
-export interface TokenText {
+interface TokenText {
   clientToken: string;
   accessor: string;
   clientId: string;

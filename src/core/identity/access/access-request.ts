@@ -25,7 +25,7 @@ export interface RequestedAccess {
   readonly ttlSeconds: number;
 }
 
-export interface Decision {
+interface Decision {
   readonly isGranted: boolean;
   readonly by: string;
   readonly note: string;

@@ -98,7 +98,7 @@ export async function rotateKey(
   });
 }
 
-export interface AdoptedPair {
+interface AdoptedPair {
   readonly id: string;
   readonly secret: AsymmetricKey;
 }

@@ -221,7 +221,7 @@ export interface TokenLookup {
   ): PolicySubject | undefined;
 }
 
-export function inNamespaceOf({
+function inNamespaceOf({
   namespace,
   namespacePath,
 }: Pick<Request, "namespace" | "namespacePath">): Pick<PolicySubject, "namespace" | "namespacePath"> {

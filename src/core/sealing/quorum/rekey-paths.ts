@@ -12,7 +12,7 @@ import type { QuorumPort } from "./quorum-methods.ts";
 import type { RekeyResult, RekeyStatus, RekeyTarget, VerificationStatus } from "./rekey-request.ts";
 
 // The rekey status. The classic form always has all members, the enveloped form only those that apply.
-export function statusBody(status: RekeyStatus, form: QuorumForm): JsonObject {
+function statusBody(status: RekeyStatus, form: QuorumForm): JsonObject {
   const { started, shares: n, threshold: t, required } = status;
   const always = { started, n, t, required };
   const progress = { nonce: status.nonce, progress: status.progress };

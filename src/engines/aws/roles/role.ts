@@ -47,7 +47,7 @@ export const fields = {
   arn: text("Deprecated: use policy_arns or role_arns."),
   policy: text("Deprecated: use policy_document."),
 };
-export const roleSettings = settingsOf(fields);
+const roleSettings = settingsOf(fields);
 
 export interface RoleRecord extends SettingsOf<typeof fields> {
   /** Created with `arn` or `policy`: `creds/` issues only users, `sts/` only sessions. */
@@ -56,12 +56,12 @@ export interface RoleRecord extends SettingsOf<typeof fields> {
 
 export const storedRoles = roleSettings.storedIn<RoleRecord>("role/", "aws-role");
 
-export const NEW_ROLE: RoleRecord = { ...roleSettings.first, isOld: false };
+const NEW_ROLE: RoleRecord = { ...roleSettings.first, isOld: false };
 
 const ARN = /^arn:[^:]+:[^:]+:[^:]*:[^:]*:.+$/;
 const USER_PATH = /^\/([\x21-\x7e]{0,510}\/)?$/;
 
-export function requireConsistent(role: RoleRecord): void {
+function requireConsistent(role: RoleRecord): void {
   const { types } = role;
   const is = (...wanted: readonly CredentialType[]) => types.some((type) => wanted.includes(type));
   const only = (isGiven: unknown, name: string, type: CredentialType) => {
@@ -100,7 +100,7 @@ function typesIn(given: string): readonly CredentialType[] {
 }
 
 /** Whitespace counts toward the policy size limit. */
-export function compact(document: string): string {
+function compact(document: string): string {
   if (document === "") return "";
   let value: unknown;
   try {

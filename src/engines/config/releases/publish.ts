@@ -34,7 +34,7 @@ export type PublishCall = Pick<WriteCall, "cachedStorage" | "storage" | "nowMs" 
 
 const SALT_BYTES = 16;
 
-export function emptyHead({ random }: ConfigMount): Head {
+function emptyHead({ random }: ConfigMount): Head {
   return { last: 0, notification: 0, salt: random.bytes(SALT_BYTES).toHex() };
 }
 
@@ -75,7 +75,7 @@ function withRelease({ canary: _, ...head }: Head, release: Release, items: read
   return kind === "canary" ? { ...head, canary: { ...made, addresses, labels } } : { ...head, active: made };
 }
 
-export function activate(call: PublishCall, place: Place, head: Head): void {
+function activate(call: PublishCall, place: Place, head: Head): void {
   const notification = nextNotification(call.storage);
   writeHead(call.cachedStorage, place, { ...head, notification });
   const { application, cluster, namespace } = place;

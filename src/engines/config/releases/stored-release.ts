@@ -9,7 +9,7 @@ import { contentFolder } from "../namespaces/definition.ts";
 import { type Place, type PlaceNames, pathOf } from "../place.ts";
 
 /** `canary`: for some instances only. */
-export type ReleaseKind = "release" | "rollback" | "canary";
+type ReleaseKind = "release" | "rollback" | "canary";
 
 export interface Release {
   readonly number: number;

@@ -85,7 +85,7 @@ export interface NewAccount {
   readonly untilWallMs: number;
 }
 
-export interface UnnamedAccount extends Omit<NewAccount, "username"> {
+interface UnnamedAccount extends Omit<NewAccount, "username"> {
   readonly displayName: string;
   readonly role: string;
 }

@@ -16,7 +16,7 @@ import {
   describeCredentialConfig,
 } from "./credential-config.ts";
 
-export const fields = {
+const fields = {
   name: text("Name of the role."),
   db_name: setting("connection", text("Name of the connection.")),
   creation_statements: setting(
@@ -37,7 +37,7 @@ export const fields = {
   credential_type: text('"password", "rsa_private_key" or "client_certificate".'),
   credential_config: textMap("Settings for new credentials, such as password_policy=strict."),
 };
-export const roleSettings = settingsOf(fields);
+const roleSettings = settingsOf(fields);
 
 export interface RoleRecord extends SettingsOf<typeof fields> {
   credential: CredentialSettings;

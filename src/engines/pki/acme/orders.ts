@@ -36,7 +36,7 @@ export interface Order {
 }
 
 export type ChallengeType = "http-01" | "dns-01" | "tls-alpn-01";
-export type ChallengeStatus = "pending" | "processing" | "valid" | "invalid";
+type ChallengeStatus = "pending" | "processing" | "valid" | "invalid";
 
 export interface Challenge {
   readonly type: ChallengeType;

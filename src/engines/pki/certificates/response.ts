@@ -1,5 +1,5 @@
 // Encodes certificates and keys in the requested format.
-import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
+import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
@@ -79,9 +79,4 @@ export function issuedResponse(
     ...(ca.length > 0 && { ca_chain: ca }),
     ...(key && { private_key: privateKey, private_key_type: shapeOf(key)?.type }),
   };
-}
-
-/** @param text PEM, or DER in base64. `undefined`: it is neither */
-export function derOf(text: string): Uint8Array | undefined {
-  return pemBlocks(text)[0]?.der ?? decodeBase64(text.trim());
 }

@@ -41,7 +41,7 @@ export function urlsOf(cachedStorage: ReadStorageView): UrlSettings {
   return cachedStorage.read(urlsRecord, "config/urls") ?? NO_URLS;
 }
 
-export function writeUrls(cachedStorage: StorageView, urls: UrlSettings): void {
+function writeUrls(cachedStorage: StorageView, urls: UrlSettings): void {
   cachedStorage.write(urlsRecord, "config/urls", urls);
 }
 
@@ -49,7 +49,7 @@ export function clusterOf(cachedStorage: ReadStorageView): ClusterSettings {
   return cachedStorage.read(clusterRecord, "config/cluster") ?? { path: "", aia_path: "" };
 }
 
-export function writeCluster(cachedStorage: StorageView, cluster: ClusterSettings): void {
+function writeCluster(cachedStorage: StorageView, cluster: ClusterSettings): void {
   cachedStorage.write(clusterRecord, "config/cluster", cluster);
 }
 
@@ -68,7 +68,7 @@ export function changedUrls(
   return { ...NO_URLS, ...Object.fromEntries(values), enable_templating: isTemplate };
 }
 
-export function isAddress(text: string): boolean {
+function isAddress(text: string): boolean {
   return URL.canParse(text) && /^(?:https?|ldaps?):$/.test(new URL(text).protocol);
 }
 
@@ -99,7 +99,7 @@ export function urlsFor(
 }
 
 /** Why the templates cannot be filled in now. */
-export function faultOfTemplates(cachedStorage: ReadStorageView, urls: UrlSettings): string | undefined {
+function faultOfTemplates(cachedStorage: ReadStorageView, urls: UrlSettings): string | undefined {
   try {
     urlsFor(cachedStorage, { id: EXAMPLE_ID, urls });
     return undefined;

@@ -13,7 +13,7 @@ import type { PkiMount } from "../pki-mount.ts";
 import { findRevocation, forgetRevocation, listRevoked } from "../revocation/revoked.ts";
 import { autoTidyOf, DEFAULT_AUTO, optionsIn, removesSomething, type TidyOptions } from "./tidy-config.ts";
 
-export type TidyState = "Running" | "Finished" | "Cancelled";
+type TidyState = "Running" | "Finished" | "Cancelled";
 type Phase = "certificates" | "revocations" | "issuers" | "acme";
 
 export interface TidyStatus {

@@ -14,7 +14,7 @@ import { ecdsaSchemeOf } from "./ecdsa.ts";
 import type { Cipher, KeyType, KeyUse, MaterialRules, SignatureScheme, Signer } from "./key-type.ts";
 import { managedKeyIdIn, managedSecret } from "./managed-secret.ts";
 
-export const MANAGED_KEY_TYPE = "managed_key";
+const MANAGED_KEY_TYPE = "managed_key";
 
 const stays = () => throwInvalid("a managed key cannot leave its HSM");
 

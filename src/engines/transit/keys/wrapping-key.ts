@@ -13,10 +13,10 @@ import type { KeyMaterial } from "./key-settings.ts";
 
 const BITS = 4096;
 /** Its path below the mount's settings. */
-export const wrappingKeyPath = "config/wrapping-key";
+const wrappingKeyPath = "config/wrapping-key";
 const EPHEMERAL_BYTES = 32;
 
-export const wrappingKeyRecord = bytesCodec<KeyMaterial>("transit-wrapping-key", 1, {
+const wrappingKeyRecord = bytesCodec<KeyMaterial>("transit-wrapping-key", 1, {
   encode(out, { secret, publicKey }) {
     out.u16(secret.length).raw(secret).u16(publicKey.length).raw(publicKey);
   },

@@ -93,7 +93,7 @@ function requireExportable(key: TransitKey, kind: ExportKind): void {
 }
 
 /** Parses the version at the end of a path: a number, "latest", or none for all usable versions. */
-export function selectVersions(
+function selectVersions(
   cachedStorage: ReadStorageView,
   key: TransitKey,
   asked: string | undefined,

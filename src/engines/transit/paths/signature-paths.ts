@@ -81,7 +81,7 @@ function signData({ work }: TransitMount, call: SignCall): MaybePromise<Response
 }
 
 /** @throws VaultError invalid_request for a type of key that cannot sign */
-export function requireSigner({ type }: TransitKey, purpose: "signing" | "verification"): Signer {
+function requireSigner({ type }: TransitKey, purpose: "signing" | "verification"): Signer {
   if (type.signer) return type.signer;
   throwInvalid(`key type ${type.name} does not support ${purpose}`);
 }

@@ -20,7 +20,7 @@ export interface Application {
 /** Each needs separate tokens. */
 export type AzurePart = "graph" | "manager";
 
-export interface AzureCall {
+interface AzureCall {
   readonly method: EgressExchangeRequest["method"];
   /** With its leading slash. */
   readonly path: string;

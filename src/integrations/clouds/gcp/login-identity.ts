@@ -10,7 +10,7 @@ import { fetchLocal, jsonObjectOf } from "../metadata-service.ts";
 import { type CloudContext, callService } from "../service-call.ts";
 import { ACCOUNT_SERVICE, exchangeToken, JSON_WEB_TOKEN, TOKEN_SERVICE, textAt } from "./gcp-federation.ts";
 
-export interface GkeAccount {
+interface GkeAccount {
   /** Google's account that the account of Kubernetes can impersonate. */
   readonly email: string;
   /** Requests a token of the Kubernetes service account. */

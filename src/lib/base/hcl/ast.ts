@@ -16,7 +16,7 @@ export interface HclString {
   readonly position: HclPosition;
 }
 
-export interface HclNumber {
+interface HclNumber {
   readonly kind: "number";
   /** Inexact beyond 2^53: use `text` then. */
   readonly value: number;
@@ -24,14 +24,14 @@ export interface HclNumber {
   readonly position: HclPosition;
 }
 
-export interface HclBoolean {
+interface HclBoolean {
   readonly kind: "boolean";
   readonly value: boolean;
   readonly position: HclPosition;
 }
 
 /** Only in JSON; readers treat it as "not given". */
-export interface HclNull {
+interface HclNull {
   readonly kind: "null";
   readonly position: HclPosition;
 }

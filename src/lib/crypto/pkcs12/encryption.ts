@@ -111,10 +111,7 @@ interface Derivation {
 }
 
 /** RFC 7292 appendix B.2 */
-export function deriveKey(
-  password: Uint8Array,
-  { hash, salt, rounds, purpose, length }: Derivation,
-): Uint8Array {
+function deriveKey(password: Uint8Array, { hash, salt, rounds, purpose, length }: Derivation): Uint8Array {
   const block = hash === "sha2-384" || hash === "sha2-512" ? 128 : 64;
   const input = concatBytes(stretched(salt, block), stretched(password, block));
   const made: Uint8Array[] = [];

@@ -119,7 +119,7 @@ export type CertificateStatus =
   | { readonly kind: "revoked"; readonly atMs: number; readonly reason?: number }
   | { readonly kind: "unknown" };
 
-export interface StatusOf {
+interface StatusOf {
   readonly id: CertificateId;
   readonly status: CertificateStatus;
 }

@@ -20,7 +20,7 @@ export interface RevocationList {
   serials(): Iterable<Uint8Array>;
 }
 
-export interface ReadEntry {
+interface ReadEntry {
   /** Hexadecimal, without leading zeros. */
   readonly serialNumber: string;
   readonly revokedAtMs: number;

@@ -26,7 +26,7 @@ export function writeDer(tag: number, ...parts: readonly Uint8Array[]): Uint8Arr
 }
 
 /** The first bytes of a value whose content is `length` bytes long. */
-export function headerOf(tag: number, length: number): Uint8Array {
+function headerOf(tag: number, length: number): Uint8Array {
   if (length < 0x80) return Uint8Array.of(tag, length);
   const bytes: number[] = [];
   for (let rest = length; rest > 0; rest = Math.floor(rest / 256)) bytes.unshift(rest % 256);

@@ -1,7 +1,7 @@
 // The syntax tree of a template, and how its nodes appear in messages.
 import { quote } from "../text/quoted.ts";
 
-export interface TextNode {
+interface TextNode {
   kind: "text";
   position: number;
   text: string;
@@ -18,7 +18,7 @@ export interface BranchNode {
   body: readonly Statement[];
   otherwise: readonly Statement[] | undefined;
 }
-export interface JumpNode {
+interface JumpNode {
   kind: "break" | "continue";
   position: number;
 }
@@ -44,7 +44,7 @@ export interface CommandNode {
   /** The first may be a function or method; the others are then its arguments. */
   operands: readonly [Operand, ...Operand[]];
 }
-export interface LiteralNode {
+interface LiteralNode {
   kind: "string" | "boolean" | "nil" | "dot";
   position: number;
   text: string;
@@ -60,18 +60,18 @@ export interface NumberNode {
   unsigned: bigint | undefined;
   float: number;
 }
-export interface IdentifierNode {
+interface IdentifierNode {
   kind: "identifier";
   position: number;
   name: string;
 }
 /** `.a.b`, or `$x.a.b` with `variable`, or `(…).a.b` with `of`. */
-export interface FieldNode {
+interface FieldNode {
   kind: "field";
   position: number;
   fields: readonly string[];
 }
-export interface VariableNode {
+interface VariableNode {
   kind: "variable";
   position: number;
   name: string;

@@ -15,12 +15,12 @@ export interface ParserOptions {
 }
 
 /** A byte text with the name that messages give it. */
-export interface Source {
+interface Source {
   readonly name: string;
   readonly text: string;
 }
 
-export interface ParsedTemplate {
+interface ParsedTemplate {
   /** The text that defines it. */
   readonly source: Source;
   readonly statements: readonly Statement[];

@@ -21,7 +21,7 @@ export type TokenType =
   | "variable"
   | Keyword;
 
-export type Keyword =
+type Keyword =
   | "."
   | "block"
   | "break"

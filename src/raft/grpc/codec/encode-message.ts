@@ -9,7 +9,7 @@ type ProtoEntry = coffer.raft.v1.Entry.$Properties;
 
 const { ENTRY_KIND_CONF_CHANGE, ENTRY_KIND_DATA } = coffer.raft.v1.EntryKind;
 
-export const writer = new ReusedWriter(coffer.raft.v1.MessageBatch);
+const writer = new ReusedWriter(coffer.raft.v1.MessageBatch);
 
 /** An encoded `MessageBatch`, valid until the next call. */
 export function encodeMessages(messages: readonly Message[]): Uint8Array {

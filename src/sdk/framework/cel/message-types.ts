@@ -13,7 +13,7 @@ import {
 } from "@bufbuild/protobuf/wkt";
 
 /** Field types: a scalar, `timestamp`, `map` (of strings), a message or enum of the table; `[]`: a list. */
-export type MessageFields = Readonly<Record<string, string>>;
+type MessageFields = Readonly<Record<string, string>>;
 
 export interface MessageTypes {
   /** Package of the names below, optional in programs; "": none. `Outer.Inner` is a nested type. */

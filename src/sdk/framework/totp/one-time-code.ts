@@ -3,7 +3,7 @@ import { setUint64At, uint32At } from "#lib/base/bytes.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
 import { type HashName, hmacOf } from "#lib/crypto/hash-function.ts";
 
-export const ALGORITHMS = {
+const ALGORITHMS = {
   SHA1: "sha1",
   SHA256: "sha2-256",
   SHA512: "sha2-512",

@@ -10,14 +10,14 @@ import type { ExternalCall } from "./external-call.ts";
 import type { CredentialChange } from "./intent.ts";
 
 /** The mount's data, for decisions about a credential. */
-export interface CredentialViews {
+interface CredentialViews {
   readonly storage: ReadStorageView;
   readonly cachedStorage: ReadStorageView;
   readonly wallMs: number;
 }
 
 /** Must contain no secrets. */
-export interface CredentialEvent {
+interface CredentialEvent {
   /** Such as `database/rotate`. */
   readonly type: string;
   /** The mount-relative path that requests this rotation. */

@@ -15,7 +15,7 @@ export interface LeaseTerms {
   readonly maxTtlSeconds: number;
 }
 
-export interface RevocationViews extends MountViews {
+interface RevocationViews extends MountViews {
   /** For a checked-out password: `reschedule` rotates it when its `nextChange` is due. */
   readonly credentials: Credentials;
 }
@@ -41,7 +41,7 @@ export interface ExtendedSecret extends LeaseTerms {
 export const KNOWN_AFTER_MS = 90_000;
 
 /** Finds accounts that have lost their leases, for example after a snapshot restore. */
-export interface AccountListing<E> {
+interface AccountListing<E> {
   /** The servers of the mount. */
   connections(cachedStorage: ReadStorageView): MaybePromise<readonly string[]>;
   /**

@@ -6,7 +6,7 @@ import { withoutAcknowledgements } from "./recovery-marks.ts";
 
 const PAGE_BYTES = 1 << 20;
 
-export function placeAt(log: Pick<LogPort, "term">, index: number): LogPlace {
+function placeAt(log: Pick<LogPort, "term">, index: number): LogPlace {
   return { index, term: log.term(index) ?? 0 };
 }
 

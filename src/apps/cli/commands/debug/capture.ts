@@ -42,7 +42,7 @@ export const TARGETS: Readonly<Record<string, Target>> = {
   },
 };
 
-export interface Intervals {
+interface Intervals {
   readonly interval: number;
   readonly "metrics-interval": number;
 }

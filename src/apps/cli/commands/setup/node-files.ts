@@ -13,7 +13,7 @@ export interface ClusterResponses {
   readonly hasMetrics: boolean;
 }
 
-export const SEAL_KEY_FILE = "/etc/coffer/seal.key";
+const SEAL_KEY_FILE = "/etc/coffer/seal.key";
 
 /** Names of the nodes: the first label of the host name if that is unique. */
 export function nodeNames(machines: readonly string[]): string[] {

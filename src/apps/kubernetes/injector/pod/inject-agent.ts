@@ -20,7 +20,7 @@ export interface InjectionDefaults {
 }
 
 /** RFC 6902. */
-export interface AddOperation {
+interface AddOperation {
   readonly op: "add";
   readonly path: string;
   readonly value: unknown;

@@ -20,7 +20,7 @@ export interface Container {
 }
 
 /** Of a container, or the pod's default. */
-export interface SecurityContext {
+interface SecurityContext {
   readonly runAsUser?: number;
   readonly seccompProfile?: object;
 }

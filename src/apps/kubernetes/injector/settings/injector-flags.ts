@@ -11,7 +11,7 @@ interface Setting {
   readonly isSwitch?: true;
 }
 
-export const FLAGS = {
+const FLAGS = {
   listen: { standard: ":8080", help: "Address to listen on." },
   "log-level": { standard: "info", help: "trace, debug, info, warn or error." },
   "log-format": { standard: "standard", help: "standard or json." },

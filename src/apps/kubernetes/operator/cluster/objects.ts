@@ -33,7 +33,7 @@ export interface ObjectMetadata {
 }
 
 /** The fields that one manager has set, prefixed with `f:` (server-side apply, `managedFields`). */
-export interface ManagedFields {
+interface ManagedFields {
   readonly manager?: string;
   // biome-ignore lint/suspicious/noExplicitAny: the shape belongs to the resource's kind
   readonly fieldsV1?: any;

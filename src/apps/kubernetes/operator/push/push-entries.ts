@@ -7,7 +7,7 @@ import { Rejection } from "../rejection.ts";
 import { type RewriteRule, restored, rewritten } from "../sources/rewrite-keys.ts";
 import type { SecretData } from "../target/target.ts";
 
-export interface RemoteRef {
+interface RemoteRef {
   readonly remoteKey: string;
   readonly property?: string;
 }

@@ -3,7 +3,7 @@ import type { ClusterClient, KubernetesObject } from "../cluster/objects.ts";
 import { Rejection } from "../rejection.ts";
 import { nowText } from "./resource-status.ts";
 
-export interface Workload {
+interface Workload {
   readonly kind: string;
   readonly name: string;
 }

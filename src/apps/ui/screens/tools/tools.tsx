@@ -75,7 +75,7 @@ function ShareOnce() {
   );
 }
 
-export function Unwrap() {
+function Unwrap() {
   const [token, setToken] = useState("");
   const [opened, setOpened] = useState<ApiResponse | undefined>(undefined);
   const [known, setKnown] = useState<ApiResponse | undefined>(undefined);
@@ -122,7 +122,7 @@ const FORMATS = [
   { value: "hex", text: "Hex" },
 ] as const;
 
-export function Random() {
+function Random() {
   const [bytes, setBytes] = useState("32");
   const [format, setFormat] = useState<"base64" | "hex">("base64");
   const [made, setMade] = useState<string | undefined>(undefined);
@@ -146,7 +146,7 @@ export function Random() {
 
 const ALGORITHMS = ["sha2-256", "sha2-224", "sha2-384", "sha2-512", "sha3-256", "sha3-512"];
 
-export function Hash() {
+function Hash() {
   const [text, setText] = useState("");
   const [algorithm, setAlgorithm] = useState("sha2-256");
   const [sum, setSum] = useState<string | undefined>(undefined);

@@ -77,7 +77,7 @@ const EXAMPLE = "read secret/data/app/db";
 const PLACEHOLDER = "…";
 
 /** Splits like a shell: at spaces, except within quotes or after a backslash. */
-export function wordsOf(line: string): readonly string[] {
+function wordsOf(line: string): readonly string[] {
   const found = line.matchAll(/(?:[^\s"'\\]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+/g);
   return Array.from(found, ([word]) =>
     word.replace(

@@ -7,7 +7,7 @@ import { type ConnectionDetails, type LoginTemplate, loginOf, textIn } from "../
 import { type LoginRequirements, loginRequirements } from "./login-requirements.ts";
 
 const MODES = ["disable", "allow", "prefer", "require", "verify-ca", "verify-full"] as const;
-export type SslMode = (typeof MODES)[number];
+type SslMode = (typeof MODES)[number];
 
 export type PostgresqlPlace = SocketPlace & {
   /** The name in the server's certificate, if the address is given separately (`hostaddr`). */
