@@ -57,7 +57,6 @@ const PURPOSES: Readonly<Record<AgentKind, string>> = {
   proxy: "Forwards application requests to the server, optionally adding its auto-auth token:",
 };
 
-/** The text that `-help` prints. */
 function agentHelp(program: string, kind: AgentKind): string {
   return `Usage: ${program} ${kind} [options]
 

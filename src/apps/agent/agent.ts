@@ -108,7 +108,7 @@ export class Agent {
     this.#supervisor?.signal(signal);
   }
 
-  /** Stops the `exec` child process first, and returns its exit code. */
+  /** Stops the `exec` child process first. The agent exits with the child's exit code. */
   async stop(signal: NodeJS.Signals): Promise<void> {
     this.#isEnding = true;
     const code = await this.#supervisor?.stop(signal);
@@ -229,7 +229,7 @@ export class Agent {
     if (!exitAfterAuth || !this.#isTokenWritten) return;
     if (!templates.every((template) => this.#finished.has(template))) return;
     this.#logger.info("all files are written; exiting because exit_after_auth is set");
-    // The write that led here has not finished yet.
+    // Deferred, because the file write that triggered this call has not finished yet.
     setImmediate(() => void this.#finish(0));
   }
 }

@@ -113,7 +113,7 @@ function resolve(wanted: Wanted, size: number): Span {
     : { first: wanted.first, last: Math.min(wanted.last, size - 1) };
 }
 
-/** The bytes that a response contains. If the size is unknown, they are the last ones so far. */
+/** The byte range of a response. If the total size is unknown, the range is assumed to reach the end. */
 function partOf({ status, headers }: WireResponse): (Span & { readonly size: number }) | undefined {
   const match = /^bytes[ =](\d{1,15})-(\d{1,15})\/(\d{1,15}|\*)$/i.exec(String(headers["content-range"]));
   if (!match || (status !== 206 && status !== 200)) return undefined;

@@ -250,12 +250,12 @@ export class Forwarder {
   }
 }
 
-/** A static AWS key only signs. */
+/** A static AWS key signs the request but is never sent. */
 function isSent({ credential }: Filling): boolean {
   return typeof credential === "string" || Boolean(credential.sessionToken);
 }
 
-/** A part cannot be widened, but the upload fixed its bounds. */
+/** An S3 part's range cannot be widened, but its bounds were fixed at upload, not by this client. */
 function isS3Part({ target, headers }: RequestHead, fillings: readonly Filling[]): boolean {
   const isAws = fillings.every(({ credential }) => typeof credential !== "string");
   return isAws && /[?&]partNumber=\d/.test(target) && headers.range === undefined;

@@ -70,12 +70,12 @@ export class Call<F extends FlagSet> {
     return this.format === "table" && this.field === undefined;
   }
 
-  /** Prints a line to stdout. */
+  /** To stdout. */
   say(line: string): void {
     this.terminal.out(`${line}\n`);
   }
 
-  /** Prints a line to stderr. */
+  /** To stderr. */
   warn(line: string): void {
     this.terminal.err(`${/^warning!/i.test(line) ? this.terminal.styled(line, "warning", "err") : line}\n`);
   }

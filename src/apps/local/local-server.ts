@@ -44,7 +44,6 @@ export class LocalServer {
     return this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
-  /** Resolves when the process has exited. */
   get ended(): Promise<void> {
     return new Promise((resolve) => {
       if (this.#isRunning) this.#child.once("exit", () => resolve());

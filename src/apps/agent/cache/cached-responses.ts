@@ -64,7 +64,7 @@ export class CachedResponses {
     if (cached.grant.kind === "token") this.forgetToken(cached.grant.id);
   }
 
-  /** The response with the token itself, and all responses to requests with it. */
+  /** Removes the response that contains the token, and all responses to requests that used it. */
   forgetToken(token: string): void {
     const own = this.#tokens.get(token);
     this.#tokens.delete(token);

@@ -110,7 +110,7 @@ export class ResponseCache implements Disposable {
     const client = this.#options.client();
     const token = this.#options.token();
     if (client !== this.#client) this.#cached.forgetWhere(() => true);
-    // There is none before the first login.
+    // The agent has no token before its first login.
     else if (token !== undefined && this.#ownToken !== undefined && token !== this.#ownToken)
       this.#cached.forgetToken(this.#ownToken);
     this.#client = client;

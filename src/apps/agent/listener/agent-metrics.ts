@@ -51,7 +51,6 @@ export class AgentMetrics implements Disposable {
     this.#count(isHit ? "cache.hit" : "cache.miss");
   }
 
-  /** Responds in the requested format. */
   respond({ incoming }: Pick<Exchange, "incoming">): HttpResponse {
     if (incoming.method !== "GET" && incoming.method !== "HEAD")
       return { status: 405, contentType: "application/json", body: utf8('{"errors":[]}\n') };

@@ -165,7 +165,6 @@ export class ApiListener {
     return response;
   }
 
-  /** A request for a WebSocket. */
   async #upgrade(incoming: IncomingMessage): Promise<HttpResponse | TakeChannel> {
     try {
       this.#admit(incoming);

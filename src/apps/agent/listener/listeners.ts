@@ -15,7 +15,7 @@ import type { BrokerListener } from "./broker-listener.ts";
 export interface ListenersOptions {
   readonly client: () => VaultClient;
   readonly token: () => string | undefined;
-  /** The agent's own token. */
+  /** The namespace of the agent's own token. */
   readonly namespace: () => string | undefined;
   readonly logins: Readonly<LoginCount>;
   readonly logger: Logger;
@@ -111,7 +111,7 @@ export class Listeners {
   async #openBroker(settings: BrokerSettings): Promise<BrokerListener> {
     const { BrokerListener } = await import("./broker-listener.ts");
     const { client, token, logger } = this.#options;
-    // Its requests change nothing, and applications wait for the responses during an election.
+    // Broker requests are safe to retry, and applications keep waiting during an election.
     const own = () => client().with({ token: Secret.ofText(token() ?? ""), retries: BROKER_RETRIES });
     return new BrokerListener({ settings, client: own, logger: logger.named("broker") });
   }

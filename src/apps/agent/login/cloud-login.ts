@@ -26,7 +26,6 @@ export async function logInByCloud(
   return { role, ...proof };
 }
 
-/** Runs a task that sends requests to the cloud. */
 export async function withCloud<T>(task: (context: CloudContext) => Promise<T>): Promise<T> {
   const egress = new MountEgress({ proxy: proxyOfEnvironment(process.env) });
   try {

@@ -210,7 +210,7 @@ export class TokenRenewer {
         // Never later than planned: denials may recur constantly.
         renewalMs = Math.min(renewalMs, renewalTime(leftMs));
       } else if (active.ttlMs > 0) {
-        // For a token that does not expire, the timer may fire earlier.
+        // A token without a TTL is skipped: it reaches this point only because timers have a maximum.
         const renewed = await this.#renew(active, signal);
         if (renewed === undefined) return;
         active = renewed;

@@ -67,7 +67,6 @@ export class StateFile {
     this.changed();
   }
 
-  /** Called when the state has changed. */
   changed(): void {
     if (!this.#isWritten || this.#timer !== undefined) return;
     this.#timer = setTimeout(() => {

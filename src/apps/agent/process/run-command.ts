@@ -1,4 +1,3 @@
-// Runs the command of a template after its file has changed.
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import { matchesGlob } from "#lib/base/glob.ts";
 import type { CommandSettings, EnvironmentRules } from "../settings/template-command.ts";

@@ -23,8 +23,8 @@ const SECRETS = { path: "sys/events/subscribe/kv*", filter: "" };
 /** Some load balancers close idle connections after 20 seconds. */
 const WAIT_SECONDS = 15;
 /**
- * Timeout of each poll. It replaces the configured one, which may be shorter than the wait for events. A node
- * that vanished without closing its connections delays changes by so much.
+ * Timeout of each poll, and so the delay when a node vanishes without closing its connections. It replaces
+ * the configured timeout, which may be shorter than the wait for events.
  */
 const RESPONSE_MS = 30_000;
 const GONE = 410;
@@ -45,7 +45,7 @@ export class ChangeWatch implements Disposable {
   #stop = new AbortController();
   #followed = ALL;
   #wasRejected = false;
-  /** Uses the current token. */
+  /** Whether a subscription has succeeded with the current token. */
   #hasFollowed = false;
 
   constructor(options: ChangeWatchOptions) {
@@ -74,7 +74,7 @@ export class ChangeWatch implements Disposable {
       try {
         waitMs = await this.#poll(client, signal);
       } catch {
-        // Templates report this error when they cannot read.
+        // Not logged: templates report the same error when their reads fail.
         waitMs = this.#backoff.next();
       }
       onStarted();

@@ -14,7 +14,7 @@ import type { VaultResponses } from "./vault-responses.ts";
 
 export interface LiveTemplateOptions {
   readonly text: TemplateText;
-  /** Name in messages. */
+  /** Used in messages. */
   readonly name: string;
   readonly wait?: WaitSettings | undefined;
   /** The output file: certificates in it are used until they must be replaced. */

@@ -46,7 +46,6 @@ interface Entry {
   freshAtMs: number;
   dueAtMs: number;
   action: RefreshPlan["action"];
-  /** Whether a request is in progress. */
   isBusy: boolean;
   /** Whether the secret may have changed since the current response, or the request in progress. */
   isChanged: boolean;

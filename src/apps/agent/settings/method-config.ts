@@ -52,7 +52,6 @@ const AWS_SESSION_NAME = used("Session name shown in CloudTrail.", {
 
 export interface AgentMethod {
   readonly shape: StanzaShape;
-  /** Optional keys. */
   readonly optional: ReadonlySet<string>;
   /** Parameters of the login; empty for a token file. */
   readonly fields: readonly LoginField[];
@@ -60,7 +59,6 @@ export interface AgentMethod {
   readonly cloud?: "aws" | "alicloud";
 }
 
-/** By type. */
 export const AGENT_METHODS: ReadonlyMap<string, AgentMethod> = new Map([
   [
     "token_file",

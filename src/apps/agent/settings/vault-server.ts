@@ -127,7 +127,7 @@ function readRetries(vault: Stanza<"retry">): number {
   const block = vault.block("retry") ?? ABSENT;
   return vault.child(VAULT_RETRY, { block, name: "retry", field: "retry" }, (retry) => {
     const given = retry.integer("num_retries", { min: -1, max: 1_000_000 }) ?? 0;
-    // As in Vault, 0 means the default in a file, but none in the variable.
+    // As in Vault, 0 means the default in a file, but no retries in the environment variable.
     const isDefault = given === 0 && !retry.isFromOutside("num_retries");
     return isDefault ? DEFAULT_RETRIES : Math.max(given, 0);
   });

@@ -50,7 +50,7 @@ export interface Use {
   readonly hasOverride?: boolean;
 }
 
-/** Every method throws BrokerRejection with a message for the client. */
+/** Like every BrokerCluster method, it may throw a BrokerRejection with a message for the client. */
 export type OnWait = (reason: BrokerRejection) => void;
 
 export interface BrokerCluster {

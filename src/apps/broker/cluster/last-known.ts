@@ -4,7 +4,7 @@ import { BrokerRejection } from "../broker-rejection.ts";
 const MAX_ENTRIES = 4096;
 /** Bounds how long an outage hides that a token has expired or was revoked. */
 const MAX_AGE_MS = 60 * 60_000;
-/** The client retries for much longer. */
+/** Wait before falling back; the API client itself retries for much longer. */
 const PATIENCE_MS = 2000;
 const UNAVAILABLE = 503;
 

@@ -40,7 +40,7 @@ export interface ProxyPlace {
   readonly ca?: string | undefined;
 }
 
-/** Opens a tunnel through a proxy. @throws BrokerRejection with the proxy's message */
+/** @throws BrokerRejection with the proxy's message */
 export function dialThrough({ url, ca }: ProxyPlace, target: Target): Promise<Duplex> {
   const { protocol, hostname, port, username, password } = new URL(url);
   const place = {

@@ -23,7 +23,7 @@ const CA_VARIABLES = [
   ...["DENO_CERT", "AWS_CA_BUNDLE", "PIP_CERT", "CARGO_HTTP_CAINFO", "npm_config_cafile"],
   "GRPC_DEFAULT_SSL_ROOTS_FILE_PATH",
 ];
-/** Only names work in all programs. */
+/** No CIDR ranges: not all programs support them. */
 const NOT_PROXIED = "localhost,127.0.0.1,::1";
 /** The user's tokens, proxy bypasses, and the variables of bin/coffer. */
 const REMOVED = [
@@ -106,7 +106,7 @@ function isHostOfGit(host: string): boolean {
 
 const SECRET_NAME = /(?:TOKEN|SECRET|PASSWORD|(?:API|ACCESS|PRIVATE)_?KEY)$/i;
 
-/** Variables of that environment that seem to hold real credentials. */
+/** Names of variables that appear to hold real credentials. */
 export function secretsLeftIn(
   environment: Environment,
   services: readonly UsableService[],

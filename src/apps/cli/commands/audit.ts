@@ -1,4 +1,3 @@
-// Audit devices: list, enable and disable them.
 import { switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { isJsonObject, type Json } from "#lib/client/json-text.ts";
 import { type CommandGroup, defineCommand } from "../command.ts";

@@ -1,4 +1,3 @@
-// Auth methods: list, enable, tune, move and disable them, and help on logging in with one.
 import { CATALOG } from "#config/builtins/catalog.ts";
 import { durationFlag, integerFlag, maybeFlag, switchFlag } from "#lib/base/flags/flag.ts";
 import { shellWord } from "#lib/base/shell-word.ts";

@@ -1,4 +1,3 @@
-// Leases: look up, renew, revoke.
 import { parseDurationSeconds } from "#lib/base/duration.ts";
 import { durationFlag, type FlagSet, switchFlag } from "#lib/base/flags/flag.ts";
 import type { Envelope } from "#lib/client/envelope.ts";

@@ -145,7 +145,6 @@ interface NewMount {
   readonly body: JsonObject;
 }
 
-/** The path and the request's body for a new mount. */
 export function newMount(type: string, flags: FlagValues<typeof enableFlags> & ConfigValues): NewMount {
   const plugin = flags["plugin-name"];
   const realType = type === "plugin" && plugin !== undefined ? plugin : type;

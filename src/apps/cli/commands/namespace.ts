@@ -1,4 +1,3 @@
-// Namespaces: create, list, look up, change, delete, lock and unlock them.
 import { pairsFlag, switchFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import type { Json } from "#lib/client/json-text.ts";
 import { CliError } from "../cli-error.ts";

@@ -115,8 +115,8 @@ async function loadedId(call: RecoverCall): Promise<string> {
 }
 
 /**
- * `shop/data/db` is the secret `data/db` to `kv get`, and the secret `db` to the API. The first reading wins
- * if the snapshot has that secret.
+ * `shop/data/db` is the secret `data/db` to `kv get`, and the secret `db` to the API. The first
+ * interpretation applies if the snapshot has that secret.
  */
 async function readingsOf(call: RecoverCall, path: string, from: string | undefined): Promise<Recovery[]> {
   const target = await apiPaths(call, path);

@@ -1,4 +1,3 @@
-// Secrets engines: list, enable, tune, move and disable them.
 import { switchFlag } from "#lib/base/flags/flag.ts";
 import { CliError } from "../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../command.ts";

@@ -1,4 +1,3 @@
-// Tokens: create, look up, renew and revoke them, and show what they may do.
 import { setTimeout as delay } from "node:timers/promises";
 import { MAX_TIMER_MS, parseDurationSeconds } from "#lib/base/duration.ts";
 import {

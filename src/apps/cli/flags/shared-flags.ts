@@ -1,4 +1,3 @@
-// Flags that commands have in common: those for the connection to the server, and those for the output.
 import {
   durationFlag,
   type FlagValues,

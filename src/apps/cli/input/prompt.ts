@@ -1,4 +1,3 @@
-// Prompts on the terminal.
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { pastedKey } from "#lib/base/pasted-key.ts";
 import { decodeText } from "#lib/base/text-file.ts";

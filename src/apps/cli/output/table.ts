@@ -8,9 +8,7 @@ type Rows = readonly (readonly string[])[];
 export interface TableOptions {
   /** Columns of the terminal. Without them, as for a pipe, each row is one line. */
   readonly width?: number | undefined;
-  /** Styles the column names. */
   readonly styleName?: (text: string) => string;
-  /** Styles a whole row. */
   readonly styleRow?: (text: string, row: readonly string[]) => string;
 }
 

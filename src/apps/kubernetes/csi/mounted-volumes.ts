@@ -155,7 +155,7 @@ function isDirectory(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
-/** Kubernetes issues new ones. */
+/** Kubernetes issues new service account tokens. */
 function withoutTokens({ path, attributes, permission }: Mount): Mount {
   const { [TOKENS]: _tokens, ...others } = JSON.parse(attributes) as Record<string, string>;
   return { path, attributes: JSON.stringify(others), permission };

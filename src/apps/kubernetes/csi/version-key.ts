@@ -70,7 +70,7 @@ async function createKey(options: VersionKeyOptions, key: Uint8Array): Promise<U
     });
     return key;
   } catch (error) {
-    // Another node was faster.
+    // Another node has created the Secret first.
     const first =
       error instanceof KubernetesError && error.status === 409 ? await readKey(options) : undefined;
     if (first) return first;

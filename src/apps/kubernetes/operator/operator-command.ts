@@ -89,7 +89,7 @@ async function work(values: Values, environment: Environment): Promise<void> {
 async function lead(operator: Operator, election: LeaderElection, stop: AbortSignal): Promise<void> {
   const finished = new AbortController();
   const finish = () => void operator.finish(FINISH_MS).then(() => finished.abort());
-  // Until then no other operator may take over.
+  // Holds the lease until in-flight work has finished, so that no other operator takes over.
   const lost = election.holdUntilLost(finished.signal);
   if (stop.aborted) finish();
   else {

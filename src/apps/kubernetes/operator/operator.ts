@@ -123,7 +123,7 @@ export class Operator implements Disposable, References {
 
   [Symbol.dispose](): void {
     this.#endWatches();
-    // Before the workers, which would otherwise delete the saved credentials.
+    // Closed before the workers, which would otherwise delete the saved credentials.
     this.#tools.sessions[Symbol.dispose]();
     for (const worker of this.#workers.values()) worker[Symbol.dispose]();
     this.#workers.clear();

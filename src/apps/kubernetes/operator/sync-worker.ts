@@ -40,7 +40,7 @@ const FIRST_WAIT_MS = 1000;
 const MAX_WAIT_MS = 60_000;
 /** Keeps recovery quick after an outage. */
 const MAX_OUTAGE_WAIT_MS = 5000;
-/** Until it is certain again which operator is the leader. */
+/** Retry interval while it is uncertain which operator is the leader. */
 const POSTPONED_MS = 1000;
 /** A longer sync, as with an unresponsive server, frees its slot so that others need not wait. */
 const COUNTED_MS = 1000;
@@ -166,7 +166,7 @@ export class SyncWorker implements Disposable {
     this.#timer = setTimeout(() => this.requestSync(), Math.max(spreadMs, 0));
   }
 
-  /** Resources that could be synced before take precedence. */
+  /** Resources whose last sync succeeded take precedence. */
   async #limited<T>(sync: () => Promise<T>): Promise<T> {
     const syncing = Promise.withResolvers<T>();
     await this.#tools.limiter.run(async () => {
@@ -198,7 +198,7 @@ export class SyncWorker implements Disposable {
       this.#backoff.reset();
       return resyncAfterMs;
     } catch (error) {
-      // Its logins are closed.
+      // A disposed worker's logins are closed, so errors are expected.
       if (this.#hasEnded) return undefined;
       if (error instanceof Rejection && error.reason === OTHER_CONTROLLER) return undefined;
       this.#hasFailed = true;
@@ -301,7 +301,7 @@ export class SyncWorker implements Disposable {
     const labels = { ...target.labels, ...targetOf(owner).ownLabels };
     const written = await writeSecret(cluster, { owner, target: { ...target, labels }, data });
     this.#writtenVersion = written.resourceVersion;
-    // The resource may have had another name for it before.
+    // Removes Secrets that the resource created under an earlier name.
     for (const name of this.#tools.secretsOf(owner))
       if (name !== target.name) await removeSecret(cluster, owner, name);
     const restarts =

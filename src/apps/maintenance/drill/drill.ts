@@ -18,7 +18,6 @@ import { LevelStore } from "#storage/level/level-store.ts";
 import { writeRecords } from "#storage/snapshot/write-records.ts";
 
 export interface DrillOptions {
-  /** Path of the snapshot. */
   readonly file: string;
   /** Parent of the temporary directory. */
   readonly parent: string;

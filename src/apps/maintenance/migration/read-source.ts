@@ -17,7 +17,7 @@ import { StateMachine } from "#storage/state/state-machine.ts";
 import type { WorkDirectory } from "./work-directory.ts";
 
 export interface MigrationSource {
-  /** Changes with its state. */
+  /** Changes whenever the source's state does. */
   readonly mark: string;
   /** @param work caches earlier reads. @throws Error if the source has changed */
   copyTo(target: LevelStore, work: WorkDirectory): Promise<StateMachine>;

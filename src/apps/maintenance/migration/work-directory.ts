@@ -53,7 +53,7 @@ export class WorkDirectory {
     return this.#read("copied");
   }
 
-  /** Another run would save time with it. */
+  /** Whether a rerun could reuse its contents. */
   get isUseful(): boolean {
     return this.copied !== undefined || readdirSync(join(this.#path, "parts")).length > 0;
   }

@@ -201,7 +201,7 @@ async function startOwnProxy(
     port: 0,
     cluster,
     origins,
-    // The application can reach them without the proxy anyway.
+    // The application can reach other hosts without the proxy anyway.
     otherHosts: "all",
     logger,
     token,

@@ -35,7 +35,6 @@ export function secretsOfPods(facts: ClusterFacts): PodSecrets[] {
   ]);
 }
 
-/** The value at a path of member names. */
 function at(value: Json | undefined, ...names: readonly string[]): Json | undefined {
   return names.reduce<Json | undefined>(
     (found, name) => (isJsonObject(found) && Object.hasOwn(found, name) ? found[name] : undefined),
@@ -81,7 +80,7 @@ function agentState(pod: JsonObject, facts: ClusterFacts): Pick<PodSecrets, "sta
     const waiting = text(status, "state", "waiting", "reason");
     const ended = at(status, "state", "terminated", "exitCode");
     const hasFailed = (ended !== undefined && ended !== 0) || waiting === "CrashLoopBackOff";
-    // Its log does not contain this reason.
+    // An OOM kill does not appear in the container's log.
     const last = at(status, "state", "terminated") ?? at(status, "lastState", "terminated");
     if (hasFailed && text(last, "reason") === "OOMKilled")
       return { state: `${container} has failed: it exceeded its memory limit` };

@@ -7,7 +7,6 @@ import { dataRows } from "../../output/envelope-fields.ts";
 import { printEnvelope, printTable, printWarnings } from "../../output/print.ts";
 import { escapeControls } from "../../output/text.ts";
 
-/** Prints the metadata of a newly written version. */
 export async function printWritten(
   call: Call<FlagSet>,
   envelope: Envelope,

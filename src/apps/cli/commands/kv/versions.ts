@@ -1,4 +1,3 @@
-// Commands for the versions of a secret: delete, undelete, destroy, rollback.
 import { integerFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { isJsonObject, numberOf } from "#lib/client/json-text.ts";

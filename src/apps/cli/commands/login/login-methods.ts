@@ -84,7 +84,6 @@ export function secretOf({ fields }: LoginMethod): { name: string; question: str
   return field && { name: field.name, question: `${field.help.replace(/\.$/, "")} (will be hidden): ` };
 }
 
-/** The text of `auth help`. */
 export function loginHelp(program: string, method: LoginMethod): string {
   const { type, summary, example } = method;
   const own = method.fields.map(({ name, help, isSecret }): readonly [string, string] => [

@@ -1,4 +1,3 @@
-// Snapshot files on this machine.
 import type { Stats } from "node:fs";
 import { stat } from "node:fs/promises";
 import { isJsonObject, type JsonObject, parseJson } from "#lib/client/json-text.ts";

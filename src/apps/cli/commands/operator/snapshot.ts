@@ -50,7 +50,7 @@ async function saveToFile(call: Call<FlagSet>, path: string): Promise<{ index: s
   const signal = call.terminal.interrupted;
   const temporary = `${path}.part`;
   try {
-    // Opened before anything can be interrupted: a file that appears later would stay.
+    // Awaited first: a file that is created after an interruption would never be removed.
     const file = (await open(temporary, "w", 0o600)).createWriteStream({ flush: true });
     using _progress = new Progress(
       call.terminal,

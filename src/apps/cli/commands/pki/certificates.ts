@@ -71,7 +71,6 @@ export async function pkiMounts(client: VaultClient): Promise<string[]> {
   return mounts.map(([path]) => path.replace(/\/$/, ""));
 }
 
-/** Paths of all issuers of a mount. */
 export async function issuersOf(client: VaultClient, mount: string): Promise<string[]> {
   const envelope = await client.list(`${mount}/issuers`);
   return textsOf(envelope?.data?.keys).map((id) => `${mount}/issuer/${id}`);

@@ -11,7 +11,6 @@ import { HEALTH_CHECKS, isEnabled, readMount } from "./health-checks.ts";
 import type { Finding, Severity } from "./health-finding.ts";
 import { limitsIn } from "./health-limits.ts";
 
-/** Exit codes by severity. */
 const CODES: Readonly<Record<Severity, number>> = {
   not_applicable: 0,
   ok: 1,

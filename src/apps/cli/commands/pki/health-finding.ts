@@ -1,5 +1,3 @@
-// A finding of the health checks of a CA.
-
 export type Severity =
   | "not_applicable"
   | "ok"

@@ -1,4 +1,3 @@
-// Policies: list, read, write and delete them on a server, and format a policy file.
 import { realpath, rename, rm, stat, writeFile } from "node:fs/promises";
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { decodeText, placeOfFault, withLineFeeds } from "#lib/base/text-file.ts";

@@ -239,7 +239,6 @@ async function runSsh(args: readonly string[], run: SshRun): Promise<number> {
 interface Destination {
   readonly user: string;
   readonly host: string;
-  /** Whether the arguments contain a port. */
   readonly hasPort: boolean;
 }
 

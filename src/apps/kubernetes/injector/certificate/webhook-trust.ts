@@ -3,7 +3,9 @@ import { callKubernetes, type KubernetesEndpoint } from "#integrations/kubernete
 import { type Certificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 
 const API = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations";
-/** Each restart adds one until it expires. Running replicas add theirs again if it is evicted. */
+/**
+ * Each restart adds a certificate, which stays until it expires. A running replica restores its evicted one.
+ */
 const MAX_CERTIFICATES = 16;
 /** Other replicas write at the same time. */
 const TRIES = 5;

@@ -1,4 +1,3 @@
-// The containers of the injected agents.
 import { applyPatch, type Operation } from "rfc6902";
 import { agentConfig, HOME, TOKEN_FILE } from "./agent-config.ts";
 import { type Annotations, nonEmpty, PREFIX } from "./annotations.ts";

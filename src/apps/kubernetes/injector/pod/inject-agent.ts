@@ -62,7 +62,7 @@ export function injectAgent(pod: Pod, namespace: string, defaults: InjectionDefa
   };
 }
 
-/** Other containers do not see the files. */
+/** Warns about misspelled container names: an unlisted container does not get the files. */
 function unknownContainers({ containers }: Pod, own: Annotations): string[] {
   const names = containers.map(({ name }) => name);
   return own

@@ -34,7 +34,7 @@ export async function externalStore(
   return storeAt({ sources, store, namespace }, providerOf(store));
 }
 
-/** Without a resource that reads from it. @throws Rejection */
+/** Resolves a store on its own, without a resource that reads from it. @throws Rejection */
 export async function storeItself(sources: AccessSources, store: KubernetesObject): Promise<Store> {
   requireOwnController(store);
   return storeAt({ sources, store, namespace: store.metadata.namespace ?? "" }, providerOf(store));

@@ -88,7 +88,7 @@ export class SavedSessions implements Disposable {
       this.#encryption ??= this.#open();
       const encryption = await this.#encryption;
       if (encryption) return await task(encryption);
-      // It may be created later.
+      // Not cached: the VaultAuth with `storageEncryption` may be created later.
       this.#encryption = undefined;
       return undefined;
     } catch (error) {

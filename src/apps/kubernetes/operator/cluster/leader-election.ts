@@ -131,7 +131,7 @@ export class LeaderElection {
       const spec = { ...lease.spec, holderIdentity: "" };
       await client.replace(`${this.#path}/${leaseName}`, { ...LEASE, metadata: lease.metadata, spec });
     } catch {
-      // The lease expires.
+      // If the release fails, the lease expires.
     }
   }
 }

@@ -148,7 +148,6 @@ export class ClusterClient {
     return this.get(`/api/v1/namespaces/${place}`);
   }
 
-  /** A token of a service account. */
   async tokenOf(
     namespace: string,
     account: string,

@@ -55,7 +55,7 @@ const { WebAssembly: wasm } = globalThis as unknown as {
   readonly WebAssembly: { readonly Memory: new (pages: typeof MEMORY_PAGES) => object };
 };
 const engine = newQuickJSWASMModuleFromVariant(
-  // The package describes its CommonJS form.
+  // The package's types describe its CommonJS build.
   newVariant(variant as unknown as QuickJSSyncVariant, { wasmMemory: new wasm.Memory(MEMORY_PAGES) }),
 );
 
@@ -86,7 +86,7 @@ export class ScriptEngine implements Disposable {
     return new ScriptEngine((await engine).newRuntime(), data);
   }
 
-  /** @param place the template's location, for messages. @throws Rejection without a value of `data` */
+  /** @param place the template's location, for messages. @throws Rejection that quotes no value of `data` */
   render(text: string, place: string): string {
     const context = this.#context;
     const compiled = context.evalCode(scriptOf(text));

@@ -16,7 +16,7 @@ import { type PushEntry, pushesTo, statusKeyOf } from "./push-entries.ts";
 /** What was sent, by kind and name of the store, then by `statusKeyOf`. */
 type Pushed = Readonly<Record<string, Readonly<Record<string, PushEntry>>>>;
 
-/** @throws Rejection, ApiError, TransportError, TemplateError without a value */
+/** @throws Rejection, ApiError, TransportError, TemplateError that quotes no secret */
 export async function pushSecret(call: ResourceCall, sources: AccessSources): Promise<SourceResponse> {
   const { spec, status } = call.owner;
   const { deletionPolicy, updatePolicy, template, selector } = spec;

@@ -2,7 +2,7 @@
 import { decodeBase64, decodeBase64Url, utf8Text } from "#lib/base/bytes.ts";
 import { Rejection } from "../rejection.ts";
 
-/** @throws Rejection without the value */
+/** @throws Rejection that does not quote the value */
 export function decoded(bytes: Uint8Array, strategy = "None"): Uint8Array {
   if (strategy === "None") return bytes;
   const text = utf8Text(bytes);

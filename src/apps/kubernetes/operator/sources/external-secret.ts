@@ -31,7 +31,7 @@ interface Origins {
   readonly generators: Generators;
 }
 
-/** @throws Rejection, ApiError, TransportError, TemplateError without a value */
+/** @throws Rejection, ApiError, TransportError, TemplateError that quotes no secret */
 export async function readExternalSecret(
   call: ResourceCall,
   sources: AccessSources,

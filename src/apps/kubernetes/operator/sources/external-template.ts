@@ -35,7 +35,7 @@ export interface SecretTemplate {
 
 type Part = "Data" | "Labels" | "Annotations";
 
-/** @throws Rejection, TemplateError without a value */
+/** @throws Rejection, TemplateError that quotes no secret */
 export async function templated(
   call: ResourceCall,
   data: SecretData,

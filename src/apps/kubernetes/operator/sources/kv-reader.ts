@@ -1,4 +1,3 @@
-// Reads secrets of a kv engine for an ExternalSecret.
 import { isJsonObject, type JsonObject, textsOf } from "#lib/client/json-text.ts";
 import type { Store } from "../access/external-access.ts";
 import { Rejection } from "../rejection.ts";

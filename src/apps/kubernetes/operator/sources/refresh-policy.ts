@@ -40,7 +40,7 @@ export async function isKept({ owner, cluster, isSecretChanged }: ResourceCall):
 
 function hasChanged(synced: string, owner: KubernetesObject): boolean {
   const [generation, digest = ""] = synced.split("-");
-  // Another operator has another digest.
+  // Other operators write digests of a different length.
   const isOwn = digest.length === DIGEST_CHARACTERS;
   return isOwn ? synced !== writtenVersionOf(owner) : generation !== String(owner.metadata.generation);
 }

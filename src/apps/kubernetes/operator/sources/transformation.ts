@@ -42,7 +42,7 @@ export interface TransformedSecret {
   readonly whole: JsonObject;
 }
 
-/** @throws Rejection, TemplateError without a value of the secret */
+/** @throws Rejection, TemplateError that quotes no secret */
 export function transformed(call: SourceCall, secret: TransformedSecret): SecretData {
   const transformation: Transformation | undefined = call.owner.spec.destination.transformation;
   return transformation

@@ -8,7 +8,7 @@ import { Rejection } from "../rejection.ts";
 import { revokeCertificate } from "../sources/pki-secret.ts";
 import type { SourceCall } from "../sources/source.ts";
 
-/** Those that replaced operators may have set: otherwise the resource could never be deleted. */
+/** Finalizers that the replaced operators may have set. Unless they are removed, deletion never completes. */
 const FINALIZERS: Readonly<Record<string, string>> = {
   VaultStaticSecret: "vaultstaticsecret.secrets.hashicorp.com/finalizer",
   VaultDynamicSecret: "vaultdynamicsecret.secrets.hashicorp.com/finalizer",

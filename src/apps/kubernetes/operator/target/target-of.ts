@@ -1,4 +1,3 @@
-// The Kubernetes Secret that a resource describes.
 import { workedKindOf } from "../cluster/kinds.ts";
 import type { KubernetesObject } from "../cluster/objects.ts";
 import { Rejection } from "../rejection.ts";

@@ -1,4 +1,3 @@
-// Creates or updates the Kubernetes Secret of a resource.
 import { KubernetesError } from "#integrations/kubernetes/call-kubernetes.ts";
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import {
@@ -13,7 +12,6 @@ import type { SecretData, Target } from "./target.ts";
 
 export interface WrittenSecret {
   readonly hasChanged: boolean;
-  /** It did not exist. */
   readonly isNew: boolean;
   readonly resourceVersion: string;
 }
@@ -171,7 +169,7 @@ function isOwned({ metadata }: SecretObject, uid: string): boolean {
   return (metadata.ownerReferences ?? []).some((reference) => reference.uid === uid);
 }
 
-/** Without labels and annotations that the resource has lost. Others stay: deployment tools may need them. */
+/** Drops labels and annotations that the resource no longer sets. Deployment tools may need the others. */
 function metadataFor({ owner, target, present }: Update): SecretObject["metadata"] {
   const { metadata } = present;
   const owns = target.policy !== "leave" && !isOwned(present, owner.metadata.uid);

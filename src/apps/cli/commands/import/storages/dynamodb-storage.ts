@@ -17,7 +17,7 @@ import { readSettings, type StorageAccess, stillRuns } from "./storage-settings.
 interface Item {
   readonly Path: { readonly S: string };
   readonly Key: { readonly S: string };
-  /** Folders have none. */
+  /** Absent for a folder. */
   readonly Value?: { readonly B?: string };
   /** Lock expiry in Unix nanoseconds. */
   readonly Expires?: { readonly N: string };

@@ -1,4 +1,3 @@
-// The `storage` block of a Vault configuration.
 import { readFile } from "node:fs/promises";
 import type { StanzaShape } from "#lib/config-reader/key-table.ts";
 import { readValues } from "#lib/config-reader/read-values.ts";
