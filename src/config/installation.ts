@@ -40,7 +40,6 @@ function ownShell(): Shell {
   return { workingDirectory: process.cwd(), searchPath: process.env.PATH ?? "" };
 }
 
-/** The directory and its ancestors. */
 function parents(folder: string): string[] {
   const above = dirname(folder);
   return above === folder ? [folder] : [folder, ...parents(above)];

@@ -242,7 +242,7 @@ function sharedStorage(
   return { type, path: undefined, maxEntryBytes, diskReserveBytes: 0, cluster, sharedStore };
 }
 
-/** Configurations of Vault may name a database. The message says what to write instead. */
+/** Vault configurations may name a database. The message says what to configure instead. */
 function rejectionOf(type: string): string {
   const name = JSON.stringify(type.slice(0, 32));
   return (

@@ -1,4 +1,3 @@
-// The keys and blocks of the top level.
 import {
   ignored,
   type KeyTable,

@@ -16,7 +16,7 @@ export interface Session {
   readonly facts: Readonly<Record<string, string>>;
 }
 
-/** STS of all regions. */
+/** Matches the STS host of any region. */
 const STS_HOST = /^sts(-vpc)?(\.[a-z]{2}-[a-z]+(-\d{1,2})?)?\.aliyuncs\.com$/;
 const PARAMETERS = [
   "AccessKeyId",
@@ -56,7 +56,7 @@ export async function fetchSigner(context: MountContext, question: string): Prom
   const call = {
     request: async () => ({ method: "POST" as const, url: question }),
     rejectionOf: (response: Parameters<typeof aliCloudRejection>[1]) => aliCloudRejection(place, response),
-    // The service takes each nonce once.
+    // STS accepts each nonce only once.
     isRepeatable: false,
   };
   const { bytes } = await callService(call, context).catch((error: unknown) => {

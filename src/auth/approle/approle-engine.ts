@@ -80,7 +80,7 @@ function takeSecretId(call: LoginCall, role: Role): SecretId {
 
 const BLANKS = new Set([0x20, 0x09, 0x0a, 0x0d]);
 
-/** Ids that are read from files end in a line feed. */
+/** IDs that are read from files have a trailing newline. */
 function trimmed(id: Uint8Array): Uint8Array {
   const isLetter = (byte: number) => !BLANKS.has(byte);
   return id.subarray(Math.max(0, id.findIndex(isLetter)), id.findLastIndex(isLetter) + 1);
@@ -125,10 +125,10 @@ function renewLogin(_approle: Approle, internal: JsonObject, call: ReadCall): Au
   return grantOf({ name, role, secretId: undefined }, call.request.connection.remoteAddress);
 }
 
-/** Secret ids that one transaction looks at. */
+/** Secret IDs scanned per transaction. */
 const PAGE = 500;
 
-/** @param after the storage key of the last secret id that was looked at */
+/** @param after the storage key of the last secret ID scanned */
 async function tidySome(
   _approle: Approle,
   views: MountViews,

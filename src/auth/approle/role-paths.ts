@@ -24,7 +24,7 @@ export const roleNameField = text("Name of the role, case-insensitive.");
 
 type RoleFieldValues = FieldValues<typeof ROLE_FIELDS>;
 
-/** The values that a new role has, and a setting that is deleted. */
+/** The values of a new role, and of a setting after it is deleted. */
 const DEFAULTS = describeRole({ ...roleSettings.first, ...NEW_ROLE_TOKENS });
 
 const roleFields = { ...ROLE_FIELDS, role_name: roleNameField };
@@ -69,7 +69,7 @@ function saveRole({ maxTtlSeconds }: Approle, call: RoleCall): Response | undefi
   return { warnings: [warning] };
 }
 
-/** `default-service` and `default-batch` are for mounts. Vault takes them here all the same. */
+/** `default-service` and `default-batch` are for mounts, but Vault also accepts them on roles. */
 function withPlainType(given: RoleFieldValues, warn: (warning: string) => void): RoleFieldValues {
   const plain = /^default-(service|batch)$/.exec(given.token_type ?? "")?.[1];
   if (plain === undefined) return given;

@@ -1,4 +1,4 @@
-// Roles as they are stored: by name, and by a keyed hash of their role id.
+// Stored roles, indexed by name and by a keyed hash of the role ID.
 import { encodeBase64Url, encodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { type ErrorCode, throwInvalid, VaultError } from "#lib/base/vault-error.ts";
@@ -55,7 +55,7 @@ export const roleSettings = settingsOf(ROLE_FIELDS);
 export interface Role extends SettingsOf<typeof ROLE_FIELDS>, RoleTokens {
   /** Storage prefix of its secret IDs. A recreated role gets a new one, so old IDs are never valid for it. */
   folder: string;
-  /** Secret ids that came from a Vault are found by their HMAC under this key. */
+  /** Secret IDs imported from Vault are looked up by their HMAC under this key. */
   importedKey?: string;
 }
 
@@ -81,7 +81,7 @@ export function describeRole(role: SettingsOf<typeof ROLE_FIELDS> & RoleTokens):
   return { ...roleSettings.describe(role), ...describeTokens(role) };
 }
 
-/** Surrounding blanks are dropped, as they are at a login. */
+/** Trims whitespace, as a login does. */
 function goodRoleId(given: string): string {
   const roleId = given.trim();
   if (roleId === "") throwInvalid("missing role_id");
@@ -128,7 +128,7 @@ export function writeRole(cachedStorage: StorageView, name: string, role: Role):
   cachedStorage.write(roleRecord, ROLES + name, role);
 }
 
-/** Its secret ids are unusable from now on. The periodic task deletes them. */
+/** Invalidates the role's secret IDs immediately. The periodic task deletes them. */
 export function deleteRole(cachedStorage: StorageView, name: string): undefined {
   const role = readRole(cachedStorage, name);
   const salt = cachedStorage.read(saltRecord, SALT);

@@ -1,4 +1,4 @@
-// auth/<mount>/role/<name>/secret-id, custom-secret-id, secret-id-accessor: creates, reads and destroys them.
+// auth/<mount>/role/<name>/secret-id, custom-secret-id and secret-id-accessor: manage secret IDs.
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
@@ -35,7 +35,7 @@ const metadataField: Field<Readonly<Record<string, string>>> = {
   },
 };
 
-/** Text that is no JSON is none of the forms above either. */
+/** Invalid JSON matches none of the accepted forms. */
 function jsonIn(given: string): RawJson {
   try {
     return new RawJson(utf8(JSON.stringify(JSON.parse(given))));
@@ -197,7 +197,7 @@ function cidrsOf(field: string, given: readonly string[] = [], bounds: readonly 
   return given;
 }
 
-/** Surrounding blanks are dropped, as they are at a login. */
+/** Trims whitespace, as a login does. */
 function givenId({ secret_id: given = "" }: { readonly secret_id?: string }): string {
   const id = given.trim();
   if (id === "") throwInvalid("missing secret_id");

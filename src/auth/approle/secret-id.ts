@@ -1,4 +1,4 @@
-// Secret ids as they are stored. The id itself is in no record, only its keyed hash.
+// Stored secret IDs. Only a keyed hash is stored, never the ID itself.
 import { encodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
@@ -61,7 +61,7 @@ export function findById(
   return index && readSecretId(views.storage, index.key, nowMs);
 }
 
-/** Only in its own role: no other can name its accessor (CVE-2023-24999). */
+/** Searches only this role, so that other roles cannot use the accessor (CVE-2023-24999). */
 export function findByAccessor(
   views: ReadViews,
   { folder }: Role,
@@ -111,7 +111,7 @@ export function addSecretId(
   return added;
 }
 
-/** Adds one under a hash and an accessor that it had before. */
+/** Stores a secret ID under its existing hash and accessor. */
 export function putSecretId(views: Views, { folder }: Role, secretId: SecretId): void {
   const key = secretIdKey(views, folder, secretId.accessor);
   views.storage.write(secretIdRecord, key, secretId);

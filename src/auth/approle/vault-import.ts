@@ -23,7 +23,7 @@ export const vaultImport: VaultImport = {
     const created = new Set<string>();
     for await (const [stored, record] of mount.data.records(ROLES, new Set(before.keys()))) {
       const present = before.get(stored);
-      // A role that the old server has created again has another key, and none of the former secret IDs.
+      // A role that was recreated in Vault has a new key, and none of its former secret IDs.
       const isSame = present?.importedKey === keyOf(record);
       await fillRole(mount, stored, record, isSame ? present?.folder : undefined);
       if (!isSame) created.add(stored);
@@ -40,8 +40,8 @@ const nameOf = (stored: string, record: VaultRecord): string => String(record.na
 const recordOf = ({ value }: VaultChange): VaultRecord => JSON.parse(utf8Text(value));
 
 /**
- * All of them first, because roles may have swapped their role IDs.
- * @returns this cluster's version of each role that is to be written, by the old server's name
+ * Runs before any write, because roles may have swapped their role IDs.
+ * @returns this cluster's version of each role to be written, by its name in Vault
  */
 async function removeChangedRoles(mount: ImportedMount): Promise<Map<string, Role | undefined>> {
   const before = new Map<string, Role | undefined>();

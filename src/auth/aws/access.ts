@@ -14,7 +14,7 @@ import { type ClientConfig, readClientConfig } from "./client-config.ts";
 import type { AwsLogin } from "./role.ts";
 import { readStsRole, type StsRole } from "./sts-config.ts";
 
-/** The name of the queue for changes of the key. */
+/** Egress queue name for key changes. */
 export const AWS = "aws";
 
 export interface Access {

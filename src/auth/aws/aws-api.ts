@@ -76,7 +76,7 @@ export function describeInstance(
   });
 }
 
-/** @returns the ARN of the role that an instance profile gives, with its path. @throws VaultError */
+/** @returns the ARN of the instance profile's role, with its path. @throws VaultError */
 export async function roleOfProfile(aws: AwsLogin, access: Access, profile: string): Promise<string> {
   const [, account = "", name = ""] =
     /^arn:[\w-]+:iam::(\d{12}):instance-profile\/(?:.*\/)?([^/]+)$/.exec(profile) ?? [];

@@ -133,7 +133,7 @@ function isForAny({ arns, instance }: Role): boolean {
   return arns.length === 0 && instance !== undefined;
 }
 
-/** @throws VaultError when the role is for instances, and the caller is none of them */
+/** @throws VaultError if the role is bound to instances and the caller is not one of them */
 async function requireInstanceOf(
   { instance }: Role,
   { principal }: Caller,

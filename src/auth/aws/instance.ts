@@ -85,7 +85,7 @@ function rejectFor(bound: string): never {
   throwInvalid(`Error validating instance: it does not satisfy the role's ${bound}`);
 }
 
-/** Paths of ARNs may hold a "*", so only one at the end has a meaning. */
+/** ARN paths may contain "*", so only a trailing one is a wildcard. */
 function isAmong(bounds: readonly string[], arn: string): boolean {
   return bounds.some((bound) =>
     bound.endsWith("*") ? arn !== "" && arn.startsWith(bound.slice(0, -1)) : arn === bound,

@@ -8,7 +8,7 @@ export interface Principal {
   readonly kind: "user" | "role";
   /** Without path. */
   readonly name: string;
-  /** Of the session of a role. */
+  /** The session name of an assumed role. */
   readonly session: string;
 }
 
@@ -37,7 +37,7 @@ export function principalOf(arn: string): Principal | undefined {
   return { partition, account, kind: type === "user" ? "user" : "role", name, session: "" };
 }
 
-/** Without the path, which a session does not tell. */
+/** Omits the path, which a session's ARN does not include. */
 export function canonicalArn({ partition, account, kind, name }: Principal): string {
   return `arn:${partition}:iam::${account}:${kind}/${name}`;
 }

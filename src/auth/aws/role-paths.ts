@@ -108,7 +108,6 @@ function describeRole(role: Role): JsonObject {
 
 type Bounds = Pick<Role, "arns" | "resolvesIds" | "instance" | "ec2">;
 
-/** What the role is bound to after this write. */
 function boundsAfter({ storage, fields }: ReadCall<RoleFields>): Bounds {
   const before = readRole(storage, fields.role ?? "") ?? NEW_ROLE;
   const isEc2 = isForEc2(before, fields.auth_type);
@@ -162,7 +161,7 @@ function saveRole(_aws: AwsLogin, uniqueIds: readonly string[], call: WriteCall<
   const { role: name = "" } = fields;
   const before = readRole(storage, name) ?? NEW_ROLE;
   const { arns, ...bounds } = boundsAfter(call);
-  // Sessions do not tell the paths of their roles.
+  // Session ARNs do not include the role's path.
   const plain = arns.map((arn) => {
     const principal = arn.endsWith("*") ? undefined : principalOf(arn);
     return principal ? canonicalArn(principal) : arn;

@@ -8,10 +8,10 @@ import type { Accounts } from "./accounts.ts";
 import type { InstanceBounds } from "./instance.ts";
 
 export interface Role extends RoleTokens {
-  /** Names the entity by default, and stays when the role changes. */
+  /** The default entity alias name. Role updates keep it. */
   id: string;
   arns: readonly string[];
-  /** Of the ARNs without `*`, when the role was written. */
+  /** Unique IDs of the ARNs without `*`, resolved when the role was written. */
   uniqueIds: readonly string[];
   resolvesIds: boolean;
   /** Absent: the principal need not be an instance. */
@@ -23,7 +23,7 @@ export interface Role extends RoleTokens {
 /** For instances that log in with their identity documents (`auth_type` ec2). */
 export interface Ec2Rules {
   readonly regions: readonly string[];
-  /** Key of the tag without which an instance does not log in; "": it needs none. */
+  /** Key of the tag that an instance needs to log in; "": none is required. */
   readonly roleTag: string;
   /** Signs the values of such tags. */
   readonly tagSecret: string;

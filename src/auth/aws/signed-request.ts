@@ -19,7 +19,7 @@ export interface SignedRequest {
 }
 
 const SERVER_ID = "x-vault-aws-iam-server-id";
-/** Those that the vendor's clients sign. */
+/** The headers that AWS SDKs sign. */
 const KNOWN_HEADERS = [
   "authorization",
   "content-type",

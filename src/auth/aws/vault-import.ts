@@ -1,4 +1,3 @@
-// Imports the roles of Vault's aws auth method.
 import { decodeBase64, EMPTY_BYTES, utf8Text } from "#lib/base/bytes.ts";
 import { identityOfVault } from "#sdk/framework/identity-token-fields.ts";
 import { tokenParameters } from "#sdk/framework/token-settings.ts";
@@ -64,7 +63,7 @@ function metadataOf(handler: VaultRecord): readonly string[] {
   return handler?.auth_metadata ?? ["default"];
 }
 
-/** Without it, a copy of the instance's document would allow a login. */
+/** Without this record, a copy of the instance's document would allow a login. */
 async function fillInstance(mount: ImportedMount, id: string, instance: VaultRecord): Promise<void> {
   await mount.change(({ storage }) =>
     writeInstance(storage, id, {
@@ -95,11 +94,11 @@ async function fillRole(mount: ImportedMount, name: string, role: VaultRecord): 
     if (!written) return;
     storage.write(roleRecord, ROLES + name.toLowerCase(), {
       ...written,
-      // Aliases of entities have this name.
+      // Entity aliases use this ID as their name.
       id: role.role_id || written.id,
       uniqueIds: listOf(role.bound_iam_principal_id_list),
       resolvesIds: role.resolve_aws_unique_ids === true,
-      // Tags of instances are signed with it.
+      // Existing role tags are signed with this key.
       ...(written.ec2 && { ec2: { ...written.ec2, tagSecret: role.hmac_key || written.ec2.tagSecret } }),
     });
     mount.came("AWS auth roles");

@@ -169,7 +169,7 @@ function changed(before: Config | undefined, sent: FieldValues<ConfigFields>): C
   return config;
 }
 
-/** The name of the queue for changes of the secret. */
+/** Egress queue name for secret changes. */
 export const AZURE = "azure";
 
 interface Views {

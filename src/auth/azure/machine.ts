@@ -13,10 +13,10 @@ import type { Bounds } from "./role.ts";
 export interface NamedMachine {
   readonly subscription: string;
   readonly group: string;
-  /** "": it is none, or the client does not say. */
+  /** "": not a virtual machine, or not specified. */
   readonly machine: string;
   readonly scaleSet: string;
-  /** Id of another resource, with its path; only where it is no machine. */
+  /** Full resource ID; only for resources other than machines. */
   readonly resource: string;
 }
 
@@ -103,13 +103,13 @@ function requireOneOf(what: string, ids: readonly string[], id: string): void {
   if (!isBound || (ids.length > 0 && id === "")) throwInvalid(`${what} not authorized`);
 }
 
-/** Object ids of the machine's own identity and of those that it was given. */
+/** Object IDs of the machine's system-assigned and user-assigned identities. */
 async function principalsOf(ask: Manager, identity: unknown): Promise<string[]> {
   const { principalId, userAssignedIdentities } = (identity ?? {}) as Record<string, unknown>;
   const given = Object.entries((userAssignedIdentities ?? {}) as Record<string, { principalId?: unknown }>);
   const ids = [principalId];
   for (const [path, one] of given) {
-    // Scale sets with flexible orchestration do not tell it.
+    // Scale sets with flexible orchestration omit the principal ID.
     ids.push(one?.principalId ?? (await principalAt(ask, path)));
   }
   return ids.filter((id): id is string => typeof id === "string" && id !== "").map((id) => id.toLowerCase());

@@ -36,7 +36,7 @@ const loginPath = definePath<Cert>()(loginFields, {
   operations: { update: writes(login, { summary: "Log in." }) },
 });
 
-/** Where `snake` would be wrong. */
+/** Names that `snake` would convert incorrectly. */
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   AllowedDNSSANs: "allowed_dns_sans",
   AllowedEmailSANs: "allowed_email_sans",
@@ -145,7 +145,7 @@ function metadataOf(
 ): Record<string, string> {
   const extensions = client.extensions
     .filter(({ oid }) => metadataExtensions.includes(oid))
-    // Templates of policies take no dots in names.
+    // Policy templates do not allow dots in names.
     .map((extension) => [extension.oid.replaceAll(".", "-"), extensionText(extension)]);
   return {
     cert_name: role,
@@ -161,7 +161,9 @@ function withColons(bytes: Uint8Array): string {
   return [...bytes].map((byte) => byte.toString(16).padStart(2, "0")).join(":");
 }
 
-/** A successor of the certificate keeps subject and key; another of the CA does not (CVE-2026-39388). */
+/**
+ * A renewed certificate keeps its subject and key; another one from the same CA does not (CVE-2026-39388).
+ */
 function holderOf({ subject, publicKey }: Certificate): string {
   return [subject, publicKey].map((part) => sha256(part).toHex()).join(" ");
 }

@@ -1,4 +1,3 @@
-// auth/<mount>/config: settings of the whole mount.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, integer } from "#sdk/logical/fields/scalars.ts";

@@ -59,10 +59,10 @@ export const listRecord = bytesCodec<StoredList>(
 export const LISTS = "revoked/";
 const partsOf = (name: string): string => `${LISTS}${name}/`;
 
-/** The longest lists of public CAs have some ten megabytes. */
+/** The largest CRLs of public CAs have tens of megabytes. */
 const LARGE = { maxResponseBytes: 128 * 1024 * 1024, timeoutMs: 50_000 };
 
-/** Lists are fetched again this often, also when their issuer needs to publish the next one much later. */
+/** The refresh interval, even if a CRL's nextUpdate is much later. */
 const REFRESH_MS = 3_600_000;
 
 export async function revocationsIn({
@@ -174,7 +174,7 @@ function isAcceptable({ issuer, signature }: RevocationList, authorities: readon
   );
 }
 
-/** All that the lists revoke. `undefined`: there is no list, or one has a damaged entry. */
+/** All revoked serial numbers. `undefined`: there is no CRL, or one has a corrupt entry. */
 export async function splitLists(lists: readonly RevocationList[]): Promise<SplitSerials | undefined> {
   return lists.length === 0 ? undefined : await splitSerials(lists).catch(() => undefined);
 }

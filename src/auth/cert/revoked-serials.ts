@@ -15,7 +15,7 @@ interface Serials {
 }
 
 const PART_BYTES = 64 * 1024;
-/** Together in one log entry, which has a mebibyte at most unless it is configured otherwise. */
+/** Parts per log entry, which is limited to 1 MiB by default. */
 const PARTS_AT_ONCE = 8;
 /** The thread yields after this many numbers. */
 const NUMBERS_AT_ONCE = 10_000;
@@ -37,7 +37,7 @@ export async function splitSerials(lists: readonly Serials[]): Promise<SplitSeri
     count++;
     width = Math.max(width, serial.length);
   });
-  // A power of two: with each other number all serial numbers would change their parts.
+  // The part count is a power of two: otherwise each change of it would move all serial numbers.
   const most = Math.max(1, (count * width) / PART_BYTES);
   const writers = Array.from({ length: 2 ** Math.ceil(Math.log2(most)) }, () => new ByteWriter());
   await forEach(lists, (serial) => {

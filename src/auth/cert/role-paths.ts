@@ -1,4 +1,3 @@
-// auth/<mount>/certs: manages the roles.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { readCertificates } from "#lib/crypto/x509/certificate.ts";
@@ -25,7 +24,7 @@ import {
   roleRecord,
 } from "./role.ts";
 
-/** Every login without a role's name looks at all of them. */
+/** A login without a role name checks all of them. */
 const MAX_CERTIFICATES = 1000;
 
 export const rolesPath = namesPath<Cert>({

@@ -1,4 +1,4 @@
-// Roles: which certificates are trusted, what they must say, and the settings of the tokens.
+// Roles: trusted certificates, their constraints, and token settings.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { type Certificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 import {
@@ -87,7 +87,7 @@ export interface Role extends RoleTokens {
 export const roleRecord = jsonRecord<Role>("cert-role", 3, {
   oldest: 1,
   defaults: { constraints: { allowed_organizations: [] }, ocsp: OCSP_DEFAULTS, ...NEW_ROLE_TOKENS },
-  // Earlier releases would let every organization in.
+  // Earlier releases would allow every organization.
   versionOf: ({ constraints }) => (constraints.allowed_organizations.length > 0 ? 3 : 2),
 });
 export const ROLES = "role/";

@@ -41,7 +41,7 @@ const OF_MACHINE = [
   ...["instance_creation_timestamp", "instance_id", "instance_name", "project_id", "project_number"],
   ...["role", "service_account_id", "service_account_email", "zone"],
 ];
-/** The facts that a token's metadata may have, by the parameter that chooses from them. */
+/** The allowed token metadata fields, by the parameter that selects them. */
 const FACTS = { iam_metadata: OF_ACCOUNT, gce_metadata: OF_MACHINE } as const;
 
 export interface GcpLogin {
@@ -54,7 +54,7 @@ export interface GcpLogin {
   readonly asked: OncePerRequest;
 }
 
-/** The name of the queue for changes of the key. */
+/** Egress queue name for key changes. */
 export const GCP = "gcp";
 
 interface Views {
@@ -97,7 +97,7 @@ export const rootCredential = rootKeyCredential<GcpLogin>(
   () => undefined,
 );
 
-// auth/<mount>/config: the service account that looks others up, and what tokens tell of them.
+// auth/<mount>/config: the service account for lookups, and the token metadata.
 const LICENSED = "Vault Enterprise only";
 
 const fields = {
@@ -198,7 +198,7 @@ function changed(before: Config, sent: FieldValues<ConfigFields>): Config {
   return { ...configSettings.after(before, sent), credentials, federated, endpoints };
 }
 
-/** @param given "": the usual one */
+/** @param given "": the default */
 function aliasOf(name: string, given: string, known: readonly string[]): string {
   if (given === "" || known.includes(given)) return given;
   throwInvalid(`invalid ${name}: must be one of: ${known.join(", ")}`);

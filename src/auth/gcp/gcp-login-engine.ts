@@ -165,7 +165,7 @@ function grantOf(input: GrantInput, { request }: ReadCall): AuthGrant {
   };
 }
 
-/** Asks the cloud again. */
+/** Repeats the checks against Google Cloud. */
 async function renewLogin(gcp: GcpLogin, internal: JsonObject, call: ReadCall): Promise<AuthGrant> {
   const { role: roleName, candidate } = internal as unknown as { role: string; candidate: Candidate };
   const role =
@@ -180,7 +180,7 @@ async function renewLogin(gcp: GcpLogin, internal: JsonObject, call: ReadCall): 
 function configParameters(config: VaultRecord): JsonObject {
   const { credentials, iam_auth_metadata_handler: ofAccount, gce_auth_metadata_handler: ofMachine } = config;
   return {
-    // The old server keeps the members of the file, without its type.
+    // Vault stores the key file's fields without `type`.
     ...(credentials && { credentials: JSON.stringify({ type: "service_account", ...credentials }) }),
     ...federationOfVault(config),
     custom_endpoint: Object.fromEntries(
@@ -216,7 +216,7 @@ function roleParameters(record: VaultRecord): JsonObject {
   };
 }
 
-/** Aliases of entities may have the role's id as their name. */
+/** Entity aliases may use the role's ID as their name. */
 async function keepId(mount: ImportedMount, name: string, id: string | undefined): Promise<void> {
   await mount.change(({ storage }) => {
     const role = readRole(storage, name);

@@ -97,7 +97,7 @@ const roleFields = {
 type RoleFields = typeof roleFields;
 
 export interface Role extends SettingsOf<RoleFields>, RoleTokens {
-  /** Random, for aliases that all who log in share. */
+  /** Random. Names the alias that all logins with this role share. */
   id: string;
   type: RoleType;
 }

@@ -87,7 +87,7 @@ async function byAccount(
   return await keys.verify(jwt, ALGORITHMS, { url, caPem: "" });
 }
 
-/** Tokens of machines have these facts when they were asked for with `format=full`. */
+/** Machine tokens have these claims only if requested with `format=full`. */
 function machineIn({ google }: JsonObject): Machine | undefined {
   const { compute_engine: facts } = (google ?? {}) as Record<string, unknown>;
   if (typeof facts !== "object" || facts === null) return undefined;

@@ -170,7 +170,7 @@ async function grantFor(
   };
 }
 
-/** @throws VaultError when the token is no longer good, or the policies have changed */
+/** @throws VaultError if the GitHub token is no longer valid, or the policies have changed */
 async function renewLogin(github: Github, internal: JsonObject, call: ReadCall): Promise<AuthGrant> {
   const { token, policies } = internal as unknown as { token: string; policies: readonly string[] };
   const grant = await grantFor(github, call, token);

@@ -35,7 +35,7 @@ export function faultOf(claims: JsonObject, { config, role, nowSeconds }: Expect
   return unmet === undefined ? undefined : `error validating claims: ${unmet}`;
 }
 
-/** Kept of a login for its renewals. */
+/** Stored with the token for renewals. */
 export interface Identity {
   readonly role: string;
   readonly user: string;

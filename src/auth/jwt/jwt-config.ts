@@ -1,4 +1,3 @@
-// The settings of a mount for its provider.
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { type KeySetPlace, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -26,7 +25,7 @@ export interface JwtConfig {
   isNamespaceInState: boolean;
   /** The provider whose additions to OpenID Connect are used. Absent: none. */
   providerName?: "azure";
-  /** Base64url. Encrypts what the state of a login by browser carries. */
+  /** Base64url. Encrypts the state of browser logins. */
   stateKey: string;
 }
 

@@ -149,7 +149,7 @@ export class Provider {
     };
   }
 
-  /** Further claims of the user; `undefined` when the provider has none to give, which its log explains. */
+  /** Additional user claims; `undefined` if the provider returns none, with the reason logged. */
   async userInfo(config: JwtConfig, accessToken: string, subject: string): Promise<JsonObject | undefined> {
     const { fetchUserInfo } = await library();
     const configuration = await this.#configuration(config);
@@ -273,7 +273,7 @@ export class Provider {
     const oidc = await library();
     const address = new URL(discoveryUrl);
     const isPlain = address.protocol === "http:";
-    // Mounts that only check tokens have none, and the library wants one.
+    // Mounts that only verify tokens have no client ID, but the library requires one.
     const id = clientId || "none";
     const fetch = fetchThrough(this.#egress, { url: discoveryUrl, caPem: discoveryCaPem });
     const execute = isPlain ? [oidc.allowInsecureRequests] : [];
@@ -312,7 +312,7 @@ function fetchThrough(egress: Egress, configured: { url: string; caPem: string }
   };
 }
 
-/** Google names the page for another device as drafts of RFC 8628 did. */
+/** Google uses the verification URI's field name from drafts of RFC 8628. */
 function withKnownNames(text: string): string {
   const named = text.replace(/"id_token"(?=\s*:)/, `"${ID_TOKEN}"`);
   return named.includes('"verification_uri"')

@@ -26,7 +26,7 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { scalarsOf } from "./claims.ts";
 import type { Provider } from "./provider.ts";
 
-/** Seconds, of which -1 means none. */
+/** In seconds; -1 means none. */
 function leeway(description: string): Field<number> {
   const duration = seconds(description);
   const whole = integer(description);
@@ -49,7 +49,6 @@ export const leewayFields = {
 };
 export const leewaySettings = settingsOf(leewayFields);
 
-/** Settings of browser logins. */
 const browserFields = {
   allowed_redirect_uris: setting(
     "allowedRedirectUris",
@@ -237,9 +236,9 @@ function browserAfter(before: Role["browser"], fields: Given): Role["browser"] {
 }
 
 export interface Jwt {
-  /** The published keys of the provider, if the mount names where they are. */
+  /** The provider's published keys, if the mount configures their location. */
   readonly keys: KeySet;
-  /** Those of several, if it names them. */
+  /** The keys of several providers, if configured. */
   readonly keysOfSeveral: KeySets;
   readonly provider: Provider;
   /** Caches provider responses across the attempts of a browser login. */

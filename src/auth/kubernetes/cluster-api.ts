@@ -125,7 +125,7 @@ function jsonOf({ text }: EgressResponse): unknown {
   }
 }
 
-/** Of a Kubernetes `Status`. */
+/** The message of a Kubernetes `Status`. */
 function messageIn(json: unknown): string {
   const message = (json as { message?: unknown } | null | undefined)?.message;
   return typeof message === "string" ? message.slice(0, SHOWN_CHARACTERS) : "no reason given";
@@ -200,7 +200,7 @@ const RESERVED = new Set([
   "service_account_secret_name",
 ]);
 
-/** @throws VaultError when the cluster does not show them */
+/** @throws VaultError if the cluster does not return the annotations */
 export async function readAnnotations(
   api: ClusterApi,
   { namespace, name }: ReviewedAccount,

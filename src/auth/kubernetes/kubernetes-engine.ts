@@ -112,7 +112,7 @@ async function login(kubernetes: Kubernetes, call: WriteCall<typeof loginFields>
   return { auth: grantOf({ roleName, role, account, annotations }, request.connection.remoteAddress) };
 }
 
-/** The claims of the token, as far as they can be judged here. */
+/** The token's claims, validated as far as possible without the cluster. */
 async function claimedAccount({ rejections }: Kubernetes, login: Login): Promise<ServiceAccount> {
   const { config, role, roleName, jwt } = login;
   const keys = parsePublicKeys("pem_keys", config.pemKeys);

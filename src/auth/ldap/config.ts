@@ -43,7 +43,7 @@ const configRecord = jsonRecord<Config>("ldap-config", 1, {
 });
 const CONFIG = "config";
 
-/** `undefined`: no directory was named yet. */
+/** `undefined`: not configured. */
 export function readConfig(cachedStorage: ReadStorageView): Config | undefined {
   return cachedStorage.read(configRecord, CONFIG);
 }
@@ -86,7 +86,7 @@ function showConfig(_ldap: Ldap, { cachedStorage }: ReadCall): Response {
     token: DEFAULT_ROLE_TOKEN_SETTINGS,
     rotation: NO_ROTATION,
   };
-  // As in Vault: Terraform compares it with small letters.
+  // Lowercase, as in Vault: Terraform compares it with the lowercase value.
   const userattr = directory.userattr.toLowerCase();
   return {
     data: {

@@ -58,7 +58,7 @@ async function authenticate(
   return { alias, groups: await groupsOf(directory, config, { dn, username: own }) };
 }
 
-/** The only entry that fits. */
+/** Finds the single matching entry. */
 async function searchUser(
   directory: Directory,
   config: SearchedDirectory,
@@ -99,7 +99,7 @@ async function groupsOf(
 const TOKEN_GROUPS = "tokenGroups";
 const ANYTHING = "(objectClass=*)";
 
-/** Active Directory computes this list of all groups of a user, those that hold the user's groups too. */
+/** Active Directory computes this list of a user's groups, including nested ones. */
 async function tokenGroupsOf(directory: Directory, dn: string): Promise<string[]> {
   const entry = { scope: "entry", filter: ANYTHING, pageSize: 0 } as const;
   const search = { ...entry, attributes: [TOKEN_GROUPS], binary: [TOKEN_GROUPS] };

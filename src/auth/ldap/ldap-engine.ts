@@ -37,7 +37,7 @@ const loginPath = definePath<Ldap>()(loginFields, {
   caseless: ["username"],
   printable: ["username"],
   access: "none",
-  // Active Directory takes `zoe` for `zoë`: guesses at one password count together.
+  // Active Directory treats `zoe` and `zoë` as one user, so their failed logins count together.
   lockoutName: ({ username = "" }) => withoutAccents(username),
   summary: "Log in with an LDAP username and password.",
   operations: { update: writes(login, { summary: "Log in." }) },
@@ -87,7 +87,7 @@ async function grantFor(ldap: Ldap, call: ReadCall, credentials: Credentials): P
     groupAliases: groups,
     directoryGroups: user.groups,
     renewable: true,
-    // A renewal asks the directory again, as in Vault: an account that was locked meanwhile is not renewed.
+    // A renewal checks the directory again, as in Vault: tokens of locked accounts are not renewed.
     internal: { username, written, password, policies: all },
   };
 }

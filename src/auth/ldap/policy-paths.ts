@@ -12,7 +12,7 @@ import { type Ldap, nameIn, readConfig } from "./config.ts";
 
 interface Mapping {
   policies: readonly string[];
-  /** In lower case, unless names differ by case. Only users have them. */
+  /** Lowercase, unless names are case-sensitive. Only for users. */
   groups: readonly string[];
 }
 
@@ -92,7 +92,7 @@ function nameOf({ cachedStorage, request, fields }: ReadCall<{ name: typeof grou
   return nameIn(cachedStorage, request, fields.name ?? "");
 }
 
-/** All groups of a user, and the policies of them and of the user. */
+/** A user's groups, and the policies of the user and those groups. */
 export function policiesOf(
   { storage, cachedStorage }: Pick<ReadCall, "storage" | "cachedStorage">,
   username: string,

@@ -37,7 +37,7 @@ function keyOf(nonce: string): string {
   return FOLDER + sha256Text(utf8(nonce));
 }
 
-/** The login that it belongs to has not written anything yet. */
+/** Commits separately, because the pending login has not written anything yet. */
 export function publishNumber({ commitPart }: MountContext, nonce: string, answer: number): Promise<void> {
   return commitPart(({ storage, nowMs }) => {
     storage.write(challengeRecord, keyOf(nonce), { answer, endsAtMs: nowMs + LIFE_MS });

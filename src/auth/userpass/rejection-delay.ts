@@ -10,7 +10,7 @@ import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts"
 const STANDARD_MS_BY_ROUND = 0.1;
 /** The time of a check varies. */
 const MARGIN = 1.5;
-/** Longer than a check of our own hashes takes. */
+/** Longer than verifying a native hash takes. */
 const LEAST_STEP_MS = 250;
 /** If hashes take longer on a busy machine, the rejection waits one more step instead of longer steps. */
 const MAX_STEP_MS = 5000;
@@ -40,7 +40,7 @@ export class RejectionDelay {
     const cost = bcryptCostOf(passwordHash) ?? 0;
     if (cost === 0) return;
     this.#highestMet = Math.max(this.#highestMet, cost);
-    // Cheap hashes are ignored: they end before other work on the thread slows them down.
+    // Cheap hashes are ignored: they finish before other work on the thread slows them down.
     if (cost >= this.#highestMet) this.#msByRound = Math.max(STANDARD_MS_BY_ROUND, elapsedMs / 2 ** cost);
   }
 
@@ -57,7 +57,7 @@ export class RejectionDelay {
     const stepMs = this.stepMs(cachedStorage);
     if (stepMs === 0) return;
     const elapsedMs = performance.now() - startedMs;
-    // A timer drops fractions of its time, and may end a millisecond early.
+    // Timers truncate fractions, and may fire a millisecond early.
     await delay(Math.ceil(stepMs - (elapsedMs % stepMs)) + 1, undefined, { ref: false });
   }
 }

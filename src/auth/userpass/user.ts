@@ -23,7 +23,7 @@ import { noteImported, type RejectionDelay } from "./rejection-delay.ts";
 export interface User extends RoleTokens {
   /** Contains its algorithm and salt. Never returned. */
   passwordHash: string;
-  /** SHA-256 of the imported hash that a login has replaced. A later import brings that one again. */
+  /** SHA-256 of the imported hash that a login replaced. A later import contains that hash again. */
   replacedHash?: string;
 }
 

@@ -1,4 +1,3 @@
-// userpass: users with passwords.
 import { decodeBase64, EMPTY_BYTES, utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Secret } from "#lib/base/secret.ts";
@@ -64,7 +63,7 @@ interface Guess {
   user: User | undefined;
 }
 
-// Hashes take long, so a login that runs again after a conflict uses those of its first run.
+// Hashing is slow, so a login that is retried after a conflict reuses its first result.
 const checked = new OncePerRequest();
 const renewed = new OncePerRequest();
 
@@ -73,8 +72,8 @@ function isPasswordOf(userpass: Userpass, call: WriteCall, guess: Guess): Promis
 }
 
 /**
- * After the wait for a turn the client may have given up, and parallel guesses may have locked the name: both
- * are cheaper to find out than whether the password is right.
+ * While queued, the client may have disconnected, or parallel guesses may have locked the user out. Both are
+ * cheaper to check than the password.
  */
 async function check(
   { passwords, rejections }: Userpass,

@@ -38,7 +38,7 @@ interface Views {
 interface AliCloudQuery {
   readonly action: string;
   readonly parameters?: Readonly<Record<string, string>>;
-  /** The call is idempotent. */
+  /** Whether the call is idempotent. */
   readonly isRepeatable: boolean;
 }
 

@@ -1,4 +1,3 @@
-// A leased RAM user.
 import { asInvalid, explained } from "#integrations/clouds/rejected-call.ts";
 import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";

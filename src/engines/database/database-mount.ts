@@ -23,7 +23,7 @@ interface Views {
 interface OpenServer {
   readonly generation: string;
   readonly pool: SessionPool;
-  /** The latest known. */
+  /** The most recent known passwords. */
   passwords: readonly string[];
 }
 

@@ -33,7 +33,7 @@ export function parseBindings(text: string): Bindings {
   return Object.fromEntries([...bindings].map(([resource, roles]) => [resource, [...roles]]));
 }
 
-/** What the first has and the second lacks. */
+/** The bindings that are not in `others`. */
 export function without(bindings: Bindings, others: Bindings): Bindings {
   const left = Object.entries(bindings).map(
     ([resource, roles]) => [resource, roles.filter((role) => !others[resource]?.includes(role))] as const,

@@ -135,7 +135,7 @@ interface OwnedAccount {
 }
 
 const keyOf = (username: string): string => OWNERS + encodeURIComponent(comparable(username, false));
-/** No username begins like this: a slash is encoded there. */
+/** Cannot collide with a username, whose slashes are encoded. */
 const entryKeyOf = (dn: string): string => `${OWNERS}entry/${encodeURIComponent(comparableDn(dn))}`;
 
 const keysOf = ({ username, dn = "" }: OwnedAccount): string[] => [

@@ -147,7 +147,7 @@ async function fillSettings(mount: ImportedMount): Promise<void> {
   }
   const acme = data.json("config/acme");
   if (acme) {
-    // The names in the storage are not those of the API.
+    // Stored field names differ from the API's.
     const { "allowed_issuers=": issuers, eab_policy_name: policy, ...others } = acme;
     const named = { allowed_issuers: listOf(issuers), eab_policy: policy };
     await mount.write("config/acme", { ...withSeconds(withoutNulls(others)), ...named });
@@ -276,7 +276,7 @@ async function fillCertificates(mount: ImportedMount): Promise<void> {
   await mount.change(({ storage }) => {
     // With `auto_rebuild`, CRLs would omit them until the next rebuild, hours later.
     rotateLists(storage, "complete");
-    // Those of an earlier import had other names.
+    // Entries from an earlier import had different names.
     for (const caId of caIds) noteRemoval(storage, caId, storage.nowMs);
   });
 }

@@ -1,4 +1,4 @@
-// totp: codes that change with time (RFC 6238), generated like an authenticator or validated like a service.
+// totp: time-based one-time passwords (RFC 6238), generated as an authenticator or validated as a service.
 import { decodeBase32 } from "#lib/base/base32.ts";
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import { formatDuration } from "#lib/base/duration.ts";
@@ -198,7 +198,7 @@ function validateCode({ wallMs }: TotpMount, { storage, fields }: WriteCall<type
   const { name = "", code = "" } = fields;
   const key = requireKey(storage, name);
   if (code === "") throwInvalid("the code value is required");
-  // Nothing but digits: with a blank a code would count as another, unused one (CVE-2025-6014).
+  // Digits only: with whitespace, a used code would count as a new one (CVE-2025-6014).
   if (!/^[0-9]+$/.test(code) || code.length !== key.digits)
     throwInvalid("invalid number of digits for the code");
   return { data: { valid: useCode(storage, key, { name, code, timeMs: wallMs() }) } };

@@ -37,7 +37,6 @@ export function encrypt(access: KeyAccess, plaintext: Uint8Array, options: Encry
   return { version: version.number, bytes };
 }
 
-/** The ciphertext in responses. */
 export const ciphertextResponse = {
   show: ({ version, bytes }: VersionedBytes) => ({
     ciphertext: versionPrefix(version) + bytes.toBase64(),

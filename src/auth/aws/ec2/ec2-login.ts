@@ -28,7 +28,7 @@ const MAX_NONCE_LENGTH = 128;
 /** Restrictions on what the role grants. */
 interface Limits {
   readonly policies: readonly string[];
-  /** 0: no more than those of the role. */
+  /** 0: only the role's limit applies. */
   readonly maxTtlSeconds: number;
   readonly isOnce: boolean;
 }
@@ -113,7 +113,7 @@ function limitsOfTag(
   return { ...tag, policies: tag.policies.length > 0 ? tag.policies : policies };
 }
 
-/** After all its tokens expire, so that its document cannot be reused meanwhile. */
+/** The record outlasts the instance's tokens, so that its document cannot be reused meanwhile. */
 function expiryOf({ context }: AwsLogin, { settings }: Role, limits: Limits, nowMs: number): number {
   return nowMs + Math.max(context.limits.maxTtlSeconds, settings.maxTtlSeconds, limits.maxTtlSeconds) * 1000;
 }

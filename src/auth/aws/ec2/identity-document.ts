@@ -26,11 +26,11 @@ export interface DocumentProof {
   /** A message that holds the document and its signature. */
   readonly pkcs7: string;
   readonly identity: string;
-  /** Of `identity`. */
+  /** The signature of `identity`. */
   readonly signature: string;
 }
 
-/** Documents have some hundred bytes, messages less than two thousand. */
+/** Documents have a few hundred bytes, PKCS #7 messages fewer than 2,000. */
 const MAX_PROOF_LENGTH = 32_768;
 
 /** @throws VaultError invalid_request unless AWS has signed it */

@@ -13,11 +13,11 @@ import type { IdentityDocument } from "./identity-document.ts";
 
 export interface KnownInstance {
   role: string;
-  /** "": it may not log in again. */
+  /** "": the instance may not log in again. */
   nonce: string;
-  /** When it was started last, as its document says. */
+  /** The instance's last start time, from its identity document. */
   pendingTime: string;
-  /** It may not log in again. */
+  /** The instance may not log in again. */
   isOnce: boolean;
   createdAtMs: number;
   updatedAtMs: number;
@@ -36,7 +36,7 @@ export function writeInstance(storage: StorageView, id: string, instance: KnownI
   storage.write(instanceRecord, INSTANCES + id, instance);
 }
 
-/** @throws VaultError invalid_request unless it is the client of the first login */
+/** @throws VaultError invalid_request unless the caller is the client that logged in first */
 export function requireSameClient(
   known: KnownInstance,
   { pendingMs }: Pick<IdentityDocument, "pendingMs">,

@@ -9,11 +9,11 @@ export interface RoleTag {
   readonly role: string;
   /** Makes each tag unique, so that it can be denied individually. */
   readonly nonce: string;
-  /** Empty: those of the role. */
+  /** Empty: the role's policies. */
   readonly policies: readonly string[];
   /** "": any instance. */
   readonly instance: string;
-  /** 0: that of the role. */
+  /** 0: the role's maximum TTL. */
   readonly maxTtlSeconds: number;
   readonly isOnce: boolean;
   readonly allowsMigration: boolean;
@@ -23,7 +23,7 @@ const VERSION = "v1";
 /** EC2's limit. */
 const MAX_VALUE_LENGTH = 255;
 
-/** @throws VaultError invalid_request when EC2 would not take it */
+/** @throws VaultError invalid_request if EC2 would reject the tag */
 export function signedTag(tag: RoleTag, secret: string): string {
   const plain = [
     VERSION,

@@ -68,7 +68,7 @@ export const tidyJobs = KINDS.map(jobOf);
 
 const MINUTE_MS = 60_000;
 
-/** It is called each minute, and begins in the first two of an hour. */
+/** Called every minute; starts a run only in the first two minutes of an hour. */
 export const hourlyTidy: PeriodicTask<AwsLogin> = {
   step(_aws, views) {
     const { storage, nowMs } = views;

@@ -114,7 +114,7 @@ async function beginAtDevice({ provider }: Jwt, config: JwtConfig, role: Role) {
   }
 }
 
-/** Clients expect text. */
+/** Clients expect a string. */
 function intervalOf({ browser }: Role, wantedSeconds: number | undefined): string {
   return String(browser.pollIntervalSeconds || wantedSeconds || STANDARD_INTERVAL_SECONDS);
 }

@@ -17,7 +17,7 @@ import { identityBy, type LoginProof } from "./provider-claims.ts";
 
 /** Stands for the code that the provider has posted. */
 const POSTED_CODE = "no_code";
-/** Codes and tokens of providers have some hundred to some thousand letters. */
+/** Provider codes and tokens have hundreds to thousands of characters. */
 const MAX_POSTED_LENGTH = 64 * 1024;
 
 const callbackFields = {
@@ -104,7 +104,7 @@ async function directCallback(jwt: Jwt, call: Call, login: PendingLogin): Promis
     return successPage();
   } catch (error) {
     if (!(error instanceof VaultError) || error.code !== "invalid_request") throw error;
-    // So the client that polls learns it too.
+    // Stored so that the polling client gets the error too.
     saveProgress(storage, state, { isOver: false, failure: error.message });
     return failurePage(error.message);
   }
@@ -115,7 +115,7 @@ const PROVIDER_ERRORS: readonly string[] = [
   ...["invalid_scope", "server_error", "temporarily_unavailable"],
 ];
 
-/** Only errors of RFC 6749 §4.1.2.1 are repeated: the others are any text that a link can hold. */
+/** Echoes only the errors of RFC 6749 §4.1.2.1: a link could inject any other text. */
 function rejectAsProvider(logger: Logger, fields: Call["fields"]): never {
   const error = (fields.error ?? "").trim().toLowerCase();
   const description = JSON.stringify((fields.error_description ?? "").slice(0, 500));
@@ -193,7 +193,7 @@ function page(status: number, title: string, content: string): Response {
   return { status, headers: HEADERS, raw: { contentType: "text/html; charset=utf-8", body: utf8(html) } };
 }
 
-/** Clients wait while an error ends in this (RFC 8628 §3.5). */
+/** Clients keep polling while the error has this suffix (RFC 8628 §3.5). */
 const PENDING = "authorization_pending";
 const UNFINISHED: readonly string[] = [PENDING, "slow_down"];
 

@@ -9,9 +9,9 @@ import type { LoginState } from "./login-state.ts";
 export interface LoginProgress {
   readonly untilMs: number;
   readonly isOver: boolean;
-  /** The provider has posted these. The client comes for the token with the state alone. */
+  /** Posted by the provider. The client then fetches the token with only the state. */
   readonly posted?: { readonly code: string; readonly idToken: string };
-  /** Of a direct callback: the client that polls gets a token for it. */
+  /** Set by a direct callback: the polling client gets a token for this identity. */
   readonly identity?: Identity;
   /** Why a direct callback has failed. */
   readonly failure?: string;
@@ -32,7 +32,7 @@ export function saveProgress(
   storage.write(progressRecord, LOGINS + id, { ...progress, untilMs });
 }
 
-/** Deletes what is older than the states of the logins. */
+/** Deletes the records of expired login states. */
 export function tidyLogins(
   _jwt: Jwt,
   { storage, nowMs }: MountViews,

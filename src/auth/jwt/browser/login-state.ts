@@ -11,7 +11,7 @@ const LIFE_SECONDS = 600;
 /** The provider decides how long a device login lasts: 30 minutes at Google. */
 const MAX_LIFE_SECONDS = 3600;
 const PURPOSE = utf8("state of a login by browser");
-/** A provider's longest states are some hundred letters. */
+/** The longest states have a few hundred characters. */
 const MAX_LENGTH = 8192;
 
 export interface LoginState {
@@ -28,9 +28,9 @@ export interface LoginState {
   /** Digest of the client's nonce; "": it sent none. */
   readonly clientNonce: string;
   readonly address: string;
-  /** Of a login by device. */
+  /** Only for device logins. */
   readonly deviceCode?: string;
-  /** Of a direct callback: the user compares it with what the client shows. */
+  /** Only for direct callbacks: the user compares it with the code that the client shows. */
   readonly userCode?: string;
 }
 

@@ -1,4 +1,3 @@
-// Finds a pending browser login by its state.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type JwtConfig, readConfig } from "../jwt-config.ts";

@@ -87,7 +87,7 @@ function requireRecent({ browser, leeways }: Role, claims: JsonObject, nowSecond
   throwInvalid(`${LOGIN_FAILED} The user has not authenticated at the provider within max_age.`);
 }
 
-/** Names of all claims, and values of those that the role looks at: others may be secret. */
+/** Logs all claim names, but only the values that the role uses: others may be secret. */
 function logClaims({ logger }: Jwt, roleName: string, { role, claims }: { role: Role; claims: JsonObject }) {
   const { userClaim, groupsClaim, boundClaims, claimMappings } = role;
   const looked = [userClaim, groupsClaim, ...Object.keys(boundClaims), ...Object.keys(claimMappings)];

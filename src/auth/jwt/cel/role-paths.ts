@@ -1,4 +1,3 @@
-// auth/<mount>/cel/role: the roles with programs.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { checkedProgram, programField, runProgram } from "#sdk/framework/cel/cel-program.ts";

@@ -1,4 +1,3 @@
-// aws/config/root
 import { ROOT } from "#integrations/clouds/access-keys/credentials.ts";
 import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import { describeRole, withRoleFields } from "#integrations/clouds/aws/role-identity.ts";

@@ -1,4 +1,3 @@
-// A leased IAM user.
 import { listAws, numbered } from "#integrations/clouds/aws/aws-query.ts";
 import { type AwsClient, createKey, isAbsent, keyWorks } from "#integrations/clouds/aws-user-keys.ts";
 import { eventually } from "#integrations/clouds/eventually.ts";
@@ -84,7 +83,7 @@ export const iamUser = defineExternalSecret<AwsMount>()({
   },
 });
 
-/** Excludes a missing policy or group. */
+/** Does not match errors about a missing policy or group. */
 function isUnknownUser(rejection: ServiceRejection): boolean {
   return isAbsent(rejection) && /\buser with name\b/i.test(rejection.message);
 }

@@ -74,7 +74,7 @@ async function fetchCredential(mount: BrokerMount, call: Call): Promise<Response
   return { data: { ...(await issuedCredential(program, service, { mount, call, use })), ttl } };
 }
 
-/** An override can turn a request into any other, so the application's policies must allow them all. */
+/** A method override can turn a request into any other, so the application's policies must allow them all. */
 function requireUnrestricted(program: SubRequests, usePath: string, host: string): void {
   const anyRequest = new Map(Object.entries({ host, method: ANY_VALUE, path: ANY_VALUE }));
   if (!program.may("update", usePath, anyRequest))

@@ -10,7 +10,7 @@ import { type Item, requireItems } from "./item.ts";
 
 export interface Draft {
   readonly items: readonly Item[];
-  /** Number of the changes so far. */
+  /** Incremented by each change. */
   readonly revision: number;
   readonly changedMs: number;
   /** Display name of a token. */

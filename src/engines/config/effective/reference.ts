@@ -94,7 +94,7 @@ async function inToml(value: string, replaced: Replace): Promise<string> {
   try {
     if (JSON.stringify(parse(text)) === expected) return text;
   } catch {
-    // The same reason.
+    // Falls through to the same error.
   }
   return throwInvalid(
     "content: a secret does not fit into single quotes of TOML: write its reference in double quotes",

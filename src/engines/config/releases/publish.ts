@@ -1,4 +1,4 @@
-// Creates a release, which readers get from its commit on.
+// Creates a release, which is visible to readers once it commits.
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";

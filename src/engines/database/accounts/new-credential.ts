@@ -1,4 +1,4 @@
-// Creates the credential of a new account, in the forms for the database and for the client.
+// Creates a new account's credential, in one form for the database and one for the client.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { pemOf } from "#lib/base/pem.ts";
 import { makeKey } from "#lib/crypto/x509/new-key.ts";

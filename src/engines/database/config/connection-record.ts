@@ -69,7 +69,7 @@ export function requireCredentialType({ plugin }: ConnectionRecord, type: Creden
   throwInvalid(`unsupported credential_type: ${JSON.stringify(type)}`);
 }
 
-/** The engine has no root account there, so each static role logs in as itself. */
+/** A self-managed connection has no root account, so each static role logs in as itself. */
 export function isSelfManaged(connection: ConnectionRecord | undefined): boolean {
   return connection?.details.self_managed === true;
 }

@@ -34,7 +34,7 @@ const PLUGINS: readonly DatabasePlugin[] = [
   couchbasePlugin,
 ] as never;
 
-/** Vault has these too. */
+/** Vault plugins that are not built in here. */
 const OTHERS = ["hana", "oracle"].map((name) => `${name}-database-plugin`);
 
 export const PLUGIN_NAMES: readonly string[] = PLUGINS.flatMap(({ names }) => names);

@@ -18,7 +18,7 @@ export interface DatabasePlugin<S = unknown> {
   readonly needsStatements: boolean;
   /** The server itself disables accounts when they expire. */
   readonly supportsExpiration: boolean;
-  /** It chooses the names of new accounts itself: `createNamed` returns them. */
+  /** The plugin chooses the names of new accounts: `createNamed` returns them. */
   readonly namesAccounts?: true;
   /** Coffer logs in with a key in the settings, which can only be changed where it was created. */
   readonly hasOwnKey?: true;
@@ -113,7 +113,7 @@ export class LoginRejected extends RejectedCallError {
   }
 }
 
-/** Runs the role's rollback statements. @returns the rejection, including theirs if they fail too */
+/** Runs the role's rollback statements. @returns the rejection, plus the rollback's if that fails too */
 export async function rolledBack(
   rejection: RejectedCallError,
   rollback: () => Promise<void>,

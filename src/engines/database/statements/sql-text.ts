@@ -11,13 +11,13 @@ export type SqlPiece =
 export interface SqlSyntax {
   /** A backslash in quotes changes the meaning of the next character. */
   readonly hasBackslashes: boolean;
-  /** `$tag$ … $tag$`, comments in comments, and strings `E'…'` with backslashes. */
+  /** `$tag$ … $tag$`, nested comments, and `E'…'` strings with backslashes. */
   readonly isPostgresql: boolean;
-  /** SQL Server: `[names]`, and comments in comments. */
+  /** SQL Server: `[names]` and nested comments. */
   readonly isTransact?: true;
   /** Simple names are not quoted, since quoted names are case-sensitive. */
   readonly hasBareNames?: true;
-  /** A quote between quotes gets a backslash; elsewhere it is doubled. */
+  /** A quote in a literal is escaped with a backslash instead of being doubled. */
   readonly escapesQuotes?: true;
 }
 

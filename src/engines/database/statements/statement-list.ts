@@ -1,5 +1,5 @@
-// Statements as operators send them: SQL, a JSON array of it, or base64 of either. They are stored and shown
-// as they were sent, since Terraform compares.
+// Statements as operators send them: SQL, a JSON array of it, or base64 of either. They are stored and
+// returned verbatim, since Terraform compares them with its configuration.
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 
 export function statementsOf(sent: readonly string[]): string[] {

@@ -42,7 +42,7 @@ export function deleteAuthority(cachedStorage: StorageView, name: string): void 
   cachedStorage.delete(keyOf(name));
 }
 
-/** Without the mount's own one. */
+/** Excludes the mount's own CA. */
 export function listAuthorities(cachedStorage: ReadStorageView, page: ListOptions = {}): Promise<string[]> {
   return cachedStorage.list(FOLDER, page);
 }

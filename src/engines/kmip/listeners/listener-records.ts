@@ -26,7 +26,7 @@ export const listenerSettings = settingsOf(fields);
 export const listenerRecord = jsonRecord<Listener>("kmip-listener", 1);
 export const FOLDER = "listener/";
 
-/** All but the one of the config. */
+/** Excludes the listener in `config`. */
 export async function readListeners(cachedStorage: ReadStorageView): Promise<Listener[]> {
   const names = await cachedStorage.list(FOLDER);
   return names.flatMap((name) => cachedStorage.read(listenerRecord, FOLDER + name) ?? []);

@@ -1,4 +1,4 @@
-// Attributes of managed objects (KMIP 1.4 §3): a name, an index where there are several of a name, a value.
+// Attributes of managed objects (KMIP 1.4 §3): a name, a value, and an index if the name repeats.
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { type Item, numberIn, retagged, sameValue, TYPE, textIn } from "#integrations/kmip/message/ttlv.ts";
 import { find, findAll, item, need, numberOf, TAG } from "#integrations/kmip/message/vocabulary.ts";

@@ -50,7 +50,7 @@ const PARAMETERS: Fields = {
     ...(["counterLength", "initialCounterValue"] as const),
   ],
 };
-/** What GCM does anyway. No other counter is implemented. */
+/** GCM's standard counter. No other is implemented. */
 const GCM_COUNTER = [
   ["counterLength", 32],
   ["initialCounterValue", 1],
@@ -127,7 +127,7 @@ function requireUse(key: ManagedObject, use: keyof typeof USAGE, nowSeconds: num
   const mask = numberValue(attributes, "Cryptographic Usage Mask") || USAGE[use];
   if ((mask & USAGE[use]) === 0)
     rejectKmip("permissionDenied", `the key's usage mask does not allow it to ${use}`);
-  // Uses are not counted, since each would be a write. Better no encryption than a limit that does not hold.
+  // Uses are not counted, since each would be a write. Encryption is rejected rather than ignoring the limit.
   if (use === "encrypt" && firstValue(attributes, "Usage Limits"))
     rejectKmip("permissionDenied", "encryption with keys that have Usage Limits is not supported");
   const isOver = (numberValue(attributes, "Protect Stop Date") ?? Number.POSITIVE_INFINITY) <= nowSeconds;
@@ -136,7 +136,7 @@ function requireUse(key: ManagedObject, use: keyof typeof USAGE, nowSeconds: num
     rejectKmip("illegalOperation", "the key's Process Start Date is in the future");
 }
 
-/** The key's own parameters count where the request has none. */
+/** The key's parameters apply if the request has none. */
 function parametersOf(payload: Item, { attributes }: ManagedObject): Item | undefined {
   return find(payload, "cryptographicParameters") ?? firstValue(attributes, "Cryptographic Parameters");
 }

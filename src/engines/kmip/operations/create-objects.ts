@@ -152,7 +152,7 @@ function withEmbedded(given: Attributes, body: Item): Attributes {
   return [...byName.values()].flat();
 }
 
-/** @throws KmipRejection when there is none, or one of another type than the request says */
+/** @throws KmipRejection if the object is missing or not of the requested type */
 function objectIn(payload: Item): { type: number; body: Item } {
   const [body, second] = payload.items.filter(({ tag }) => TYPES.has(tag));
   if (second) rejectKmip("invalidField", "the request has more than one object");

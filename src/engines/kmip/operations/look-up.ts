@@ -58,7 +58,7 @@ export function discoverVersions(payload: Item): Content {
 const QUERY = { operations: 1, objects: 2, serverInformation: 3 } as const;
 const OBJECTS = Object.values(OBJECT_TYPE);
 
-/** @param operations that the version of the request knows */
+/** @param operations those that exist in the request's protocol version */
 export function query(payload: Item, operations: readonly number[]): Content {
   const functions = findAll(payload, "queryFunction").map((one) => one.value.at(-1));
   const isAsked = (what: number) => functions.includes(what);

@@ -164,7 +164,7 @@ function lookUp(
   return { data: { ...written(credential, formatOf(fields.format)), serial_number: serialNumber } };
 }
 
-/** Fails unless the certificate is rejected afterward. */
+/** Succeeds only if the certificate is rejected from then on. */
 async function revoke(_mount: KmipMount, call: WriteCall<typeof revokeFields>): Promise<undefined> {
   const { cachedStorage, fields, nowMs } = call;
   const { scope = "", role = "", serial_number: given = "", certificate = "" } = fields;

@@ -20,7 +20,7 @@ const credentialRecord = jsonRecord<Credential>("kmip-credential", 1);
 const FOLDER = "credential/";
 const AT_ONCE = 500;
 
-/** As Vault writes it. */
+/** In decimal, as in Vault. */
 export function decimalSerial({ serialNumber }: Pick<Certificate, "serialNumber">): string {
   return BigInt(`0x${serialNumber}`).toString();
 }

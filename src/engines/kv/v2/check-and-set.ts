@@ -24,7 +24,6 @@ export function requireCas(options: JsonObject | undefined, { isRequired, curren
   throwInvalid("check-and-set parameter did not match the current version");
 }
 
-/** The same for a key's metadata. */
 export function requireMetadataCas(given: number | undefined, { isRequired, currentVersion }: CasRule): void {
   if (given === undefined && isRequired)
     throwInvalid("metadata check-and-set parameter required for this call");

@@ -1,4 +1,3 @@
-// Formats a key for a metadata response.
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import type { SecretMetadata } from "#sdk/logical/searched-names.ts";

@@ -94,7 +94,7 @@ function decodeKey(content: Uint8Array): StoredKey {
     updatedMs,
     currentVersion,
     oldestVersion,
-    // Keys of the first releases lack this flag. Their oldest version tells the same once some were dropped.
+    // Keys from early releases lack this flag, but an oldest version above 1 implies it.
     hasBeenFull: (flags & HAS_BEEN_FULL) !== 0 || oldestVersion > 1,
     infos,
     inline: (flags & HAS_INLINE) === 0 ? undefined : inline,

@@ -78,7 +78,6 @@ export function checkedMaxVersions(maxVersions: number): number {
   throwInvalid(`max_versions: expected a number from 0 to ${MAX_VERSIONS}`);
 }
 
-/** Formats a duration for responses. */
 export function showSeconds(seconds: number): string {
   return formatDuration(seconds * 1000);
 }

@@ -1,5 +1,5 @@
-// One small JSON text for each of some successive versions, kept in the key's record: length(4) and text of
-// each, in order. Length 0, which no JSON text has, means that there is none here.
+// Small JSON values of consecutive versions, stored in the key's record as length(4) and bytes, in order.
+// Length 0, which is never valid JSON, means that the value is not stored here.
 import { EMPTY_BYTES, setUint32At, uint32At } from "#lib/base/bytes.ts";
 
 const LENGTH_BYTES = 4;

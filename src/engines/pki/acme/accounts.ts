@@ -1,4 +1,3 @@
-// ACME accounts.
 import { utf8 } from "#lib/base/bytes.ts";
 import { type Jwk, thumbprintOf } from "#lib/crypto/jws.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";

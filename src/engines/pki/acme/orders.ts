@@ -25,7 +25,7 @@ export interface Order {
   readonly id: string;
   readonly identifiers: readonly Identifier[];
   readonly authorizations: readonly string[];
-  /** "": the client did not say. */
+  /** "": not specified. */
   readonly notBefore: string;
   readonly notAfter: string;
   /** The certificate that this one replaces, as renewal information names it (RFC 9773 §5). */
@@ -93,7 +93,7 @@ export function findAuthorization(
   return storage.read(authorizationRecord, `${AUTHORIZATIONS}${accountId}/${id}`);
 }
 
-/** Whether the account has proven all these names, and the proofs still count. */
+/** Whether the account has valid authorizations for all these names. */
 export async function hasProven(
   storage: ReadStorageView,
   accountId: string,

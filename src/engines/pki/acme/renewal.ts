@@ -40,7 +40,7 @@ export interface Replaced {
   readonly serial: string;
 }
 
-/** @throws AcmeProblem when the account may not replace it by one for these names, or has done so */
+/** @throws AcmeProblem if the account may not replace the certificate with these names, or already has */
 export function replacedBy(call: AcmeCall, id: JsonValue, identifiers: readonly Identifier[]): Replaced {
   const { storage, nowMs } = call;
   const serial = typeof id === "string" && id.length <= MAX_ID_LENGTH ? serialIn(id) : undefined;

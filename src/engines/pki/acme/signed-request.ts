@@ -28,14 +28,13 @@ export interface SignedRequest {
 
 interface SignedCall extends Pick<WriteCall, "cachedStorage" | "storage" | "nowMs"> {
   readonly directory: Directory;
-  /** The request URL. */
   readonly url: string;
 }
 
 export async function verifiedRequest(call: SignedCall, values: JwsValues): Promise<SignedRequest> {
   const { cachedStorage, storage, nowMs, url, directory } = call;
   const header = headerOf(values);
-  // First, so that a request which fails further on needs a new nonce as well.
+  // Consumed first, so that a request that fails later also needs a new nonce.
   const nonce = typeof header.nonce === "string" ? header.nonce : "";
   if (!useNonce(cachedStorage, storage, nonce, nowMs))
     throw new AcmeProblem("badNonce", "the nonce is unknown, old or used");

@@ -219,7 +219,7 @@ export function usagesOfMessage({
   };
 }
 
-/** `undefined`: the certificate is no CA. As in Go, that takes `BasicConstraintsValid` too. */
+/** `undefined`: not a CA certificate. As in Go, a CA also requires `BasicConstraintsValid`. */
 export function constraintsOfMessage(template: TemplateMessage): CaConstraints | undefined {
   const { BasicConstraintsValid, IsCA, MaxPathLen = 0, MaxPathLenZero, PermittedDNSDomains = [] } = template;
   if (!BasicConstraintsValid || !IsCA) return undefined;

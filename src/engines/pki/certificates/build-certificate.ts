@@ -41,7 +41,7 @@ export interface CertificatePlan extends Validity {
   readonly extendedUsages: readonly string[];
   readonly policies: readonly Policy[];
   readonly urls: UrlSettings;
-  /** Absent: the certificate is no CA. */
+  /** Absent: not a CA certificate. */
   readonly ca?: CaConstraints | undefined;
   /** Add basic constraints with CA:FALSE. */
   readonly deniesCa?: boolean;
@@ -81,7 +81,7 @@ export function buildCertificate(plan: CertificatePlan, authority: Authority): P
   );
 }
 
-/** The same with a new serial number, which is returned in hexadecimal. */
+/** Like `buildCertificate`, with a new serial number, which is returned in hexadecimal. */
 export async function newCertificate(
   mount: PkiMount,
   plan: Omit<CertificatePlan, "serialNumber">,

@@ -1,4 +1,3 @@
-// Lists of the certificates that the mount has issued.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";

@@ -54,7 +54,7 @@ export function privateKeyText(key: AsymmetricKey, { format, isPkcs8 }: Response
 }
 
 export interface Issued {
-  /** DER, as all others. */
+  /** DER, like the chain. */
   readonly certificate: Uint8Array;
   readonly issuingCa: Uint8Array;
   /** The issuer first. */

@@ -131,7 +131,7 @@ export function serialWithColons(serial: string): string {
   return (wholeBytes(serial).match(/../g) ?? []).join(":");
 }
 
-/** Identifiers of keys are written in the same way. */
+/** Key IDs use the same format as serial numbers. */
 export function keyIdWithColons(keyId: Uint8Array): string {
   return keyId.length === 0 ? "" : serialWithColons(encodeHex(keyId));
 }

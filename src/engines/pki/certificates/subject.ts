@@ -1,4 +1,3 @@
-// The subject's distinguished name.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { ATTRIBUTES, type NameAttribute, writeName } from "#lib/crypto/x509/name.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";

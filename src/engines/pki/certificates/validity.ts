@@ -1,4 +1,3 @@
-// Computes a certificate's validity period.
 import { formatDurationShort } from "#lib/base/duration.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
@@ -101,7 +100,7 @@ export function longestLife({ max_ttl: ofRole }: Pick<Role, "max_ttl">, limits: 
   return ofRole > 0 ? Math.min(ofRole, limits.ownMaxTtlSeconds ?? ofRole) : limits.maxTtlSeconds;
 }
 
-/** A bound may be a time, which no certificate outlives. */
+/** The bound may be a timestamp, which caps the expiration. */
 function withinBound({ not_after_bound: bound }: Role, notAfterMs: number): number {
   const latestMs = parseRfc3339(bound);
   if (latestMs !== undefined && notAfterMs > latestMs)

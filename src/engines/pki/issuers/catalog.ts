@@ -49,7 +49,7 @@ export function writeCatalogue(cachedStorage: StorageView, catalogue: Catalogue)
   cachedStorage.write(catalogueRecord, KEY, { ...catalogue, changedMs: cachedStorage.nowMs });
 }
 
-/** The id that a reference means. @param reference `default`, an id or a name */
+/** Resolves a reference to an ID. @param reference `default`, an ID or a name */
 export function resolve(entries: readonly Named[], defaultId: string, reference: string): string | undefined {
   if (reference === "") return undefined;
   if (reference === DEFAULT_REFERENCE) return defaultId || undefined;

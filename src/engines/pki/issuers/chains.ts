@@ -34,7 +34,9 @@ export async function chainsOf(links: readonly ChainLink[]): Promise<ReadonlyMap
   return new Map(chains);
 }
 
-/** Self-signed parents come first: they end most searches. Those of a root are its CA's certificates. */
+/**
+ * Self-signed parents come first: they complete most searches. A root's parents are its CA's certificates.
+ */
 async function parentsOf(links: readonly ChainLink[]): Promise<Map<ChainLink, readonly ChainLink[]>> {
   const bySubject = casBySubject(links);
   const roots = new Set(await mapInSlices(links, (link) => isSelfIssued(link.certificate) && link));

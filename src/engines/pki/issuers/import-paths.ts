@@ -137,7 +137,7 @@ function keyIdFor(cachedStorage: StorageView, { native }: Certificate): string {
   return entryOfKey(cachedStorage, AsymmetricKey.ofCertificate(native))?.id ?? "";
 }
 
-/** A key may come after its certificate. */
+/** A key may be imported after its certificate. */
 export async function connectKeys(cachedStorage: StorageView): Promise<void> {
   await mapInSlices(allIssuers(cachedStorage), (issuer) => {
     if (issuer.keyId !== "") return;

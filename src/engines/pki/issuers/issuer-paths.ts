@@ -220,7 +220,7 @@ function usageOf(names: readonly string[]): readonly Usage[] {
   return USAGES.filter((usage) => usage === "read-only" || known.includes(usage));
 }
 
-/** @throws VaultError invalid_request for one that the issuer's key is not capable of */
+/** @throws VaultError invalid_request if the issuer's key does not support the algorithm */
 function requireAlgorithm(issuer: Issuer, value: string): string {
   const known = revocationAlgorithms(certificateOf(issuer));
   if (value === "" || known.includes(value)) return value;

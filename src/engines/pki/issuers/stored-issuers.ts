@@ -39,7 +39,7 @@ export interface Issuer {
   readonly leafNotAfterBehavior: LeafNotAfterBehavior;
   /** CRL signature algorithm; "": the key's default. */
   readonly revocationAlgorithm: string;
-  /** Absent: those of the mount. */
+  /** Absent: the mount's URLs. */
   readonly urls: UrlSettings | null;
   /** 0: it is not revoked. */
   readonly revokedAtMs: number;
@@ -90,7 +90,7 @@ export function unknownIssuer(): never {
   );
 }
 
-/** @throws VaultError invalid_request when there is none, or it may not be used so */
+/** @throws VaultError invalid_request if the issuer does not exist or lacks the usage */
 export function requireIssuer(
   cachedStorage: ReadStorageView,
   reference: string,

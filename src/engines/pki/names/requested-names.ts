@@ -151,7 +151,7 @@ function requireCommonName(request: NameRequest, name: string): void {
   if (fault !== undefined) rejectByRule(request, `common name ${printable(name)}`, fault);
 }
 
-/** Names of hosts are no secrets; anything else might be one that was pasted by mistake. */
+/** Host names are not secret; anything else might be a secret that was pasted by mistake. */
 function printable(name: string): string {
   return /^[\w*@.+-]{1,253}$/.test(name)
     ? name

@@ -34,7 +34,7 @@ export function requireUris(request: NameRules, uris: readonly string[]): void {
 
 const RELATIVE_PART = /(?:^|[/\\])(?:\.|%2e){1,2}(?:[/\\?#]|$)/i;
 
-/** A program that resolves `..` would read another URI than the pattern was compared with. */
+/** A client that resolves `..` would see a different URI than the one that matched the pattern. */
 function isPlainUri(uri: string): boolean {
   return /^[!-~]+$/.test(uri) && URL.canParse(uri) && !RELATIVE_PART.test(uri);
 }

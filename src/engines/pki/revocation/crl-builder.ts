@@ -155,7 +155,6 @@ function requireFewer(entries: readonly Entries[], { max_crl_entries: most }: Cr
   );
 }
 
-/** All entries from one time until another. */
 async function entriesBetween(
   storage: ReadStorageView,
   caId: string,

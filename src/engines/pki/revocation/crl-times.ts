@@ -10,7 +10,7 @@ export interface ListTimes {
 }
 
 export interface Moments {
-  /** Log time, as all others. */
+  /** Log time, like all times here. */
   readonly nowMs: number;
   /** Time of the last revocation. */
   readonly latestMs: number;

@@ -143,7 +143,7 @@ export function listEntries(
   return storage.list(`${ENTRIES}${caId}/`, { after, limit });
 }
 
-/** The time with which names of entries begin: it sorts before all entries of this time and later ones. */
+/** The time prefix of entry names. It sorts before all entries of this time or later. */
 export function entryBefore(atMs: number): string {
   return String(Math.max(0, Math.floor(atMs))).padStart(TIME_DIGITS, "0");
 }

@@ -53,7 +53,6 @@ export const signListPaths = [
   }),
 ];
 
-/** A list of JSON objects. */
 function objects(description: string): Field<readonly JsonObject[]> {
   return {
     type: "array",

@@ -1,4 +1,3 @@
-// Options of tidy and auto-tidy.
 import { describeDurationFault, formatDuration, parseDurationMs } from "#lib/base/duration.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
@@ -66,7 +65,6 @@ export const DEFAULT_AUTO: AutoTidy = firstValues(autoFields, {
   max_startup_backoff_duration: 900,
 });
 
-/** Applies a request's changes. */
 export function changedOptions<Options extends TidyOptions>(
   before: Options,
   { tidy_revocation_list: isOldName = false, ...given }: FieldValues<typeof tidyFields>,

@@ -29,7 +29,7 @@ function formatOf({ type }: SshPublicKey): string {
   return `${type.replace(/@openssh\.com$/, "")}-cert-v01@openssh.com`;
 }
 
-/** All that the issuer signs. */
+/** The bytes that the issuer signs. */
 export function unsignedCertificate(content: CertificateContent): Uint8Array {
   const { key } = content;
   return concatBytes(

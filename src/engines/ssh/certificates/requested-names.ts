@@ -16,7 +16,7 @@ export function requireOneLine(field: string, value: string): string {
   return CONTROL_CHARACTER.test(value) ? throwInvalid(`${field} must not contain control characters`) : value;
 }
 
-/** A certificate with more is unreadable for OpenSSH (SSHKEY_CERT_MAX_PRINCIPALS). */
+/** OpenSSH cannot read a certificate with more principals (SSHKEY_CERT_MAX_PRINCIPALS). */
 const MAX_PRINCIPALS = 256;
 
 interface NamesRequest {

@@ -91,7 +91,7 @@ export async function requireFreeName(
   if (other && other.id !== id) throwInvalid("issuer name already in use");
 }
 
-/** An issuer with an id that its key determines, so that importing a key again finds it. */
+/** The issuer's ID is derived from its key, so that importing the key again finds it. */
 export function issuerOf(key: AsymmetricKey, name: string): Issuer {
   const blob = publicBlob(key);
   return { id: idOf(blob), name, publicKey: publicLine(blob), secret: encodeBase64(key.toBytes().secret) };

@@ -134,7 +134,7 @@ interface SignOptions {
   work: KeyWork;
 }
 
-/** Signatures as SSH has them (RFC 4253 §6.6, RFC 8332 §3, RFC 5656 §3.1.2, RFC 8709 §6). */
+/** Signs in the SSH signature format (RFC 4253 §6.6, RFC 8332 §3, RFC 5656 §3.1.2, RFC 8709 §6). */
 export async function sign(
   key: AsymmetricKey,
   message: Uint8Array,

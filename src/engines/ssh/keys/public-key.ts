@@ -22,7 +22,7 @@ export interface SshPublicKey {
   blob: Uint8Array;
 }
 
-/** The least that OpenSSH accepts, whatever it is configured to. */
+/** OpenSSH's minimum, regardless of its configuration. */
 const MIN_RSA_BITS = 1024;
 const MAX_RSA_BITS = 16_384;
 const ECDSA_CURVES: Readonly<Record<string, CurveName>> = {
@@ -115,7 +115,7 @@ function ecdsaBits(type: string, reader: ByteReader): number {
   return CURVES[curve].orderBits;
 }
 
-/** @throws when the bytes are no point of the curve */
+/** @throws if the bytes are not a point on the curve */
 function readPoint(curve: CurveName, bytes: Uint8Array): AsymmetricKey {
   if (bytes[0] !== 4 || bytes.length !== 1 + 2 * CURVES[curve].bytes)
     throw new RangeError("no uncompressed point");

@@ -1,4 +1,3 @@
-// ECDSA keys.
 import type { CurveName } from "#lib/crypto/asymmetric-key.ts";
 import { ecNumbersOf, ecOfNumbers } from "#lib/crypto/ecdsa/ec-numbers.ts";
 import { type EcdsaScheme, signEcdsa, verifyEcdsa } from "#lib/crypto/ecdsa/ecdsa.ts";

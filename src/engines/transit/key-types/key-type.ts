@@ -44,9 +44,8 @@ export interface MaterialSource {
 
 export interface MaterialRules {
   make(source: MaterialSource): MaybePromise<KeyMaterial>;
-  /** Reads imported key material. @throws VaultError invalid_request when it is not a key of this type */
+  /** Reads imported key material. @throws VaultError invalid_request if it is not a key of this type */
   fromSecret(bytes: Uint8Array): KeyMaterial;
-  /** Reads an imported public key. */
   fromPublicPem?(pem: string): KeyMaterial;
   exportSecret(material: KeyMaterial): string;
   exportPublic?(material: KeyMaterial): string;

@@ -6,7 +6,7 @@ import { managedKey } from "./managed-key.ts";
 import { rsa } from "./rsa.ts";
 import { aead, hmac } from "./symmetric-keys.ts";
 
-/** The number that hmac has in Vault, where this type does not exist. */
+/** Vault, which lacks XChaCha20, uses this number for hmac. */
 const OPENBAO_XCHACHA20 = 11;
 
 const KEY_TYPES: readonly KeyType[] = [

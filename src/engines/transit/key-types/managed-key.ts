@@ -47,7 +47,7 @@ const cipher: Cipher = {
   decrypt: (use, sealed) => managedKeyOf(use).decrypt(sealed),
 };
 
-/** The key's mechanism decides about the padding. */
+/** The key's mechanism determines the padding. */
 const signer: Signer = {
   async sign(use, input, scheme) {
     const { hash, isDigest, marshaling } = scheme;

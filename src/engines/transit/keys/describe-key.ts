@@ -1,4 +1,3 @@
-// Formats a key for responses, with Vault's fields.
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";

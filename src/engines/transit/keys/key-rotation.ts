@@ -1,4 +1,3 @@
-// Rotates keys, by request and automatically.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
 import type { StorageView } from "#sdk/logical/storage-view.ts";

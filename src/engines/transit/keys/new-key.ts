@@ -1,4 +1,3 @@
-// Checks the settings of a new key and creates it.
 import { assert } from "#lib/base/assert.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
@@ -21,7 +20,7 @@ export interface NewKeyRequest {
   settings: Partial<KeySettings>;
 }
 
-/** Fills in what the request leaves open. @throws VaultError for settings that contradict each other */
+/** Applies defaults. @throws VaultError for contradictory settings */
 export function checkedNewKey({ name, type, settings }: NewKeyRequest): Omit<TransitKey, "recent"> {
   const whole = { ...NEW_KEY_SETTINGS, ...settings };
   requireDerivable(type, whole);

@@ -1,4 +1,3 @@
-// Reads and writes keys in the mount's storage.
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { bytesCodec, jsonRecord } from "#sdk/logical/record.ts";
 import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";

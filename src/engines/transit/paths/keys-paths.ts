@@ -149,7 +149,7 @@ const configFields = {
   exportable: narrowing(boolean("Allow the key to be exported. Cannot be disabled again.")),
   allow_plaintext_backup: narrowing(boolean("Allow plaintext backups of the key. Cannot be disabled again.")),
   auto_rotate_period: seconds("Rotate the key at this interval; 0 disables it."),
-  // Vault drops it too, and keys that Terraform manages rely on the number that follows from that.
+  // Vault ignores it too, and Terraform-managed keys rely on the resulting version number.
   min_encryption_versoin: ignored("A misspelled name that the Terraform provider sends"),
 };
 type ConfigCall = WriteCall<typeof configFields>;

@@ -1,4 +1,3 @@
-// Reads the signature scheme from a request's parameters.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { HASH_NAMES, type HashName, isHashName } from "#lib/crypto/hash-function.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
@@ -49,7 +48,7 @@ export function schemeOf(values: Values, { type }: Pick<TransitKey, "type">): Si
   return scheme;
 }
 
-/** Clients send it for other keys too, with whatever name they have for it. */
+/** Clients also send a signature algorithm for non-RSA keys, with arbitrary values. */
 function paddingOf({ signature_algorithm: given }: Values, isRsa: boolean): SignatureScheme["padding"] {
   if (!isRsa) return given === "pkcs1v15" ? given : "pss";
   return oneOf(given || undefined, ["pss", "pkcs1v15"], "signature algorithm");

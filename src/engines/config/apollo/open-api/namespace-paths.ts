@@ -1,4 +1,3 @@
-// Clusters and namespaces in Apollo's open API.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";

@@ -31,7 +31,7 @@ interface MongodbSettings extends MongodbAddress {
   readonly writeConcern: WriteConcern | undefined;
 }
 
-/** AuthenticationFailed, and what hosted servers say instead. */
+/** AuthenticationFailed, and the code that hosted servers return instead. */
 const LOGIN_CODES = [18, 8000];
 const ESCAPED = /%[0-9a-f]{2}/i;
 

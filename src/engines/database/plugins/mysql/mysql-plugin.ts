@@ -65,7 +65,7 @@ export const mysqlPlugin = mysql(
   '{{ printf "v-%s-%s-%s-%s" (.DisplayName | truncate 10) (.RoleName | truncate 10) (random 20) (unix_time) | truncate 32 }}',
 );
 
-/** Servers before MySQL 5.7 take names of 16 characters. */
+/** Servers before MySQL 5.7 limit names to 16 characters. */
 export const oldMysqlPlugin = mysql(
   ["mysql-legacy-database-plugin", "mysql-aurora-database-plugin", "mysql-rds-database-plugin"],
   '{{ printf "v-%s-%s-%s" (.RoleName | truncate 4) (random 20) | truncate 16 }}',
@@ -103,7 +103,7 @@ async function logIn(settings: MysqlSettings, given: string, line: Line): Promis
   // The socket detects the loss of an idle session.
   connection.on("error", () => {});
   const wait = Math.max(1, Math.ceil(line.remainingMs() / 1000));
-  // The quoting of values depends on the first one.
+  // Value quoting depends on the first of these settings.
   await connection.query(
     `SET SESSION sql_mode = REPLACE(@@sql_mode, 'NO_BACKSLASH_ESCAPES', ''), lock_wait_timeout = ${wait}`,
   );

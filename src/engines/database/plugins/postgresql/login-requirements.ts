@@ -84,7 +84,7 @@ export class WatchedLogin {
   readonly #requirements: LoginRequirements;
   #method: LoginMethod = "none";
   #isBound = false;
-  /** With SCRAM the server shows that it knows the password too. */
+  /** With SCRAM, the server also proves that it knows the password. */
   #hasServerProved = false;
 
   constructor(requirements: LoginRequirements) {

@@ -155,7 +155,7 @@ async function prepare(client: Client, server: OneServer): Promise<void> {
   for (const parameter of Object.entries(parameters))
     await client.query("SELECT set_config($1, $2, false)", parameter);
   if (server.sessionOf) return;
-  // Last, whatever the parameters say: the quoting of values depends on the first one.
+  // Runs last, to override the URL's parameters: value quoting depends on the first setting.
   await client.query("SET standard_conforming_strings = on; SET timezone = 'UTC'");
   if (!server.needsPrimary) return;
   const { rows } = await client.query<{ transaction_read_only: string }>("SHOW transaction_read_only");

@@ -76,11 +76,11 @@ function transactionOf({ statements, remainingMs }: AccountChange, lockedFrom: n
 
 function isConflict({ code, routine = "" }: DatabaseError): boolean {
   if (code === DEADLOCK || code === SERIALIZATION) return true;
-  // "tuple concurrently updated", in whatever language.
+  // "tuple concurrently updated", regardless of the server's locale.
   return code === INTERNAL && routine.startsWith("simple_heap_");
 }
 
-/** CREATE DATABASE and its like cannot run in a transaction. */
+/** CREATE DATABASE and similar statements cannot run in a transaction. */
 async function changeStepByStep(client: Client, { statements, remainingMs }: AccountChange): Promise<void> {
   await client.query(`SET statement_timeout = ${timeoutOf(remainingMs)}`);
   for (const [at, statement] of statements.entries()) {

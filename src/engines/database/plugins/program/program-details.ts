@@ -13,7 +13,7 @@ export function isSecretDetail(name: string): boolean {
   return SECRET.test(name) && name !== "password_authentication";
 }
 
-/** @param known fields, which are read already */
+/** @param known the fields that the engine has already parsed */
 export function programDetails(
   parameters: ReadonlyMap<string, Parameter>,
   known: Readonly<Record<string, unknown>>,

@@ -124,7 +124,7 @@ class SnowflakeSession extends StatementSession {
     }
   }
 
-  /** Names without quotes are stored in capitals. An underscore is a wildcard: others may be found too. */
+  /** Unquoted names are stored in uppercase. An underscore is a wildcard, so other users may match too. */
   async exists(username: string): Promise<boolean> {
     const pattern = username.replace(/['\\]/g, (sign) => sign + sign);
     const { data = [] } = await this.#execute("username", `SHOW USERS LIKE '${pattern}'`);
@@ -169,7 +169,7 @@ interface User {
 
 async function keyLogin({ host, username, keyPem }: User, nowMs: number): Promise<string> {
   const { importPKCS8, SignJWT } = await import("jose");
-  // An account's region, or its private link, is no part of its name.
+  // The account name excludes the region and private link suffix.
   const [account = ""] = host.split(".");
   const subject = `${account}.${username}`.toUpperCase();
   try {
