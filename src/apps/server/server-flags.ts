@@ -1,4 +1,3 @@
-// The flags of `server`.
 import { flagSection } from "#lib/base/flags/describe-flags.ts";
 import { namesFlag, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { parseOnlyFlags } from "#lib/base/flags/parse-flags.ts";

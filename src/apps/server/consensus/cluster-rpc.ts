@@ -157,7 +157,7 @@ export function clusterMethods(options: ClusterMethodsOptions): ConsensusMethods
     stateMarks: () => node().machine.marks.all,
     snapshotActivity: ({ peer }) => source.snapshotActivity(peer),
     applyToJoin: async (applicant) => source.applicants?.submit(applicant),
-    // There are none while the store does not respond, which has already been logged.
+    // Empty while the store does not respond; that failure is already logged.
     applicants: async () => (await source.applicants?.list().catch(() => [])) ?? [],
     applicantResponded: async ({ id }) => source.applicants?.remove(id).catch(() => {}),
     begin,

@@ -89,7 +89,7 @@ export class ConsensusServer {
   async start(): Promise<void> {
     const { logger, data } = this.#options;
     const opened = await this.#open();
-    // The record names a cluster that this node began, but it may have stopped before the first entry.
+    // The record names a cluster that this node created, but it may have stopped before the first entry.
     const { cluster, introduction, incarnation } = data.record;
     const isVerified = await this.#run(cluster && !introduction ? [incarnation] : undefined);
     this.#showNode(opened);
@@ -349,7 +349,7 @@ export class ConsensusServer {
   #tick(everyMs: number): void {
     const node = this.#node;
     if (node === undefined) return;
-    // Such a leader hands over to a healthier node, if there is one.
+    // A leader with one of these problems transfers leadership to a healthier node, if there is one.
     const handicaps = ["auditBlocked", "diskRoom", "restoreWaits"] as const;
     const isHandicapped = handicaps.some((cell) => this.#status.get(cell) > 0);
     node.log.setRequestsStalled(this.#pulses.tick(everyMs) || isHandicapped);

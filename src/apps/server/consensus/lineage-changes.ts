@@ -133,7 +133,7 @@ export class LineageChanges {
     if (!this.isHalted) await this.#options.run();
   }
 
-  /** Starts the new, already recorded epoch. @param changes base64; written with the membership's */
+  /** Starts the new, already recorded epoch. @param changes base64; committed with the membership change */
   async lead(changes: string): Promise<void> {
     const { source, threads, cluster, run } = this.#options;
     await source.becomeSoleVoter(Uint8Array.fromBase64(changes));
@@ -262,7 +262,7 @@ export class LineageChanges {
     return false;
   }
 
-  /** @param isFailover it would stop this node, so a failure may mean two primaries */
+  /** @param isFailover the epoch would halt this node, so a failed check may mean two primaries */
   #isAuthentic(theirs: Lineage, isFailover: boolean): boolean {
     const { barrier, state, logger } = this.#options;
     const record = state.store.get(FAILOVER_KEYS_KEY)?.value;

@@ -1,4 +1,3 @@
-// Opens the configured shared store.
 import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { utf8Text } from "#lib/base/bytes.ts";

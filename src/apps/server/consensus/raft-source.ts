@@ -152,7 +152,7 @@ export class RaftSource implements LogSource {
     return entriesBehind(this.#log, (place) => includes(end, place));
   }
 
-  /** Entries of another epoch may replace them. */
+  /** Entries of another epoch may replace the uncommitted ones. */
   async dropUncommitted(): Promise<void> {
     await this.#write(withoutUncommitted(this.#log, this.committed));
   }

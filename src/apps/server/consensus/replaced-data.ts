@@ -29,7 +29,7 @@ export interface ReplacedDataOptions {
 export async function keepReplacedData(options: ReplacedDataOptions, end: ReplacedLineage): Promise<void> {
   const { dataDirectory, source, barrier, logger } = options;
   const snapshot = join(dataDirectory, replacedStateName(end.id));
-  // It is written last.
+  // The snapshot is written last, so its presence means that everything was saved.
   if (existsSync(snapshot)) return;
   const isComplete = source.firstIndex <= end.forkIndex + 1;
   const count = await saveMissingWrites(source.entriesBehind(end), {

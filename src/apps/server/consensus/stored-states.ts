@@ -34,7 +34,7 @@ export class StoredStates {
   #writing: Promise<unknown> | undefined;
   /** A node needs the newest state, since it cannot read the log. */
   #isWanted = false;
-  /** Of the newest state that this node knows of. */
+  /** Index of the newest stored state that this node knows about. */
   #index = 0;
   #sizeBytes = 0;
   /** Earlier entries are covered by that state, or were read at the start. */
@@ -93,7 +93,7 @@ export class StoredStates {
     const { store, log } = this.#options;
     const before = await findState(store);
     if (before !== undefined && before.state.index !== this.#index) {
-      // A former leader has written one.
+      // A former leader has stored a state that this node did not know about.
       this.#known(before.state, log.entries.bytes);
       return;
     }

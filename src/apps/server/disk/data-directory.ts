@@ -80,9 +80,9 @@ function makeTemporary(storage: string, prefix: string): DataDirectory {
   );
   return {
     path,
-    // They stay if the parent directory is unreadable.
+    // Abandoned copies remain if the parent directory is unreadable.
     tidy: () => void removeAbandonedCopies(path).catch(() => {}),
-    // Another process may be looking at the same time whether it is in use.
+    // Retries, since another process may be checking whether the directory is in use.
     remove: () => rmSync(path, { recursive: true, force: true, maxRetries: 5 }),
   };
 }
@@ -141,7 +141,7 @@ async function removeAbandonedCopies(own: string): Promise<void> {
       // LevelDB would lock a directory that another process is about to use.
       if (!existsSync(join(directory, "CURRENT"))) continue;
       await (await LevelStore.open({ directory, cacheBytes: CACHE_BYTES, mustExist: true })).close();
-      // A process that has just replaced its state has left the lock of the former one.
+      // A process that has just replaced its state no longer holds the lock of the old one.
       if (stateDirectory(copy) !== directory) continue;
       await rm(copy, { recursive: true, force: true });
     } catch {

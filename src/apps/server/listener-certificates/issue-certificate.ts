@@ -75,7 +75,7 @@ function derOf(pem: unknown): Uint8Array[] {
   return pemBlocks(String(pem)).map(({ der }) => der);
 }
 
-/** Clients have it already. */
+/** Clients already have the root certificate. */
 function isRoot(der: Uint8Array): boolean {
   const certificate = readCertificate(der);
   return certificate !== undefined && Buffer.from(certificate.subject).equals(certificate.issuer);

@@ -17,11 +17,10 @@ import { certificateNames, type ReachedAt, type ServedListener } from "./served-
 
 interface RequiredCertificate {
   readonly names: readonly string[];
-  /** The CA that issues it. */
   readonly authority: Pick<IssuingAuthority, "certificate" | "isRevoked">;
 }
 
-/** Renewal after this part of a certificate's life, as ACME clients do, and earlier by a random part. */
+/** Renews after this fraction of the lifetime, as ACME clients do, minus random jitter. */
 const RENEWED_AT = 2 / 3;
 const SPREAD = 1 / 20;
 /** If less than this part of its life remains, a failed renewal is an error. */

@@ -1,5 +1,5 @@
-// The levels of all loggers in memory that all threads share: one for all, and individual ones. Loggers
-// register when they are created, on any thread. Monitors register the levels that they listen to.
+// Log levels in memory that all threads share: a default, and per-logger overrides. Loggers register when
+// they are created, on any thread. Monitors register the levels that they listen to.
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { LOG_LEVELS, type LogLevel } from "#lib/base/logger.ts";
 

@@ -89,7 +89,7 @@ export class NodeSeal {
     };
   }
 
-  /** Of several seals, each one's by its name. */
+  /** With several seals, one gauge per seal name. */
   get #gauges(): GaugeReading[] {
     const isAlone = this.#members.length === 1;
     const unreachableSeconds = Math.max(0, ...this.#members.map(({ seal }) => seal.unreachableSeconds));
@@ -206,7 +206,7 @@ class NodeSealMember implements SealMember {
       clock: systemClock,
       onHealth: (health) => {
         const seal = this.name;
-        // The watch over all seals reports it then.
+        // The health of a single seal is logged by the watch over all seals.
         if (isAlone()) return;
         if (health.healthy) logger.info("a seal is available again", { seal });
         else logger.warn("a seal is not available", { seal, reason: health.reason });

@@ -86,7 +86,7 @@ function nodeHeaders({ node, storage }: ServerConfig): Record<string, string> {
   };
 }
 
-/** One for each processor but Raft's (docs/decisions/threads.md), and fewer if memory is short. */
+/** One per CPU, except one for Raft (docs/decisions/threads.md), and fewer if memory is short. */
 export function requestThreadsFor({ processors, memoryBytes }: Machine, hasPeers: boolean): number {
   const byMemory = Math.floor((memoryBytes - THREAD_BYTES) / THREAD_BYTES);
   return Math.max(1, Math.min(processors - (hasPeers ? 1 : 0), byMemory, 16));

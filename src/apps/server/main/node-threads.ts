@@ -121,7 +121,6 @@ export class NodeThreads {
     }
   }
 
-  /** Stores the first records of a cluster. */
   async commitInit(made: Initialization): Promise<void> {
     await this.#requestThreads[0]?.rpc.call("commitInit", made);
   }

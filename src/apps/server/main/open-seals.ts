@@ -1,4 +1,3 @@
-// Opens the seals that the configuration names.
 import type { NamedSeal, SealOptions } from "#config/seal.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import type { Logger } from "#lib/base/logger.ts";

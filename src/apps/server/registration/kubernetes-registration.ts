@@ -96,7 +96,7 @@ interface FormerLeadersOptions {
   readonly logger: Logger;
 }
 
-/** Checks of an active node between two corrections. The first correction is immediate. */
+/** Number of checks between two corrections by an active node. The first correction is immediate. */
 const CHECKS_BETWEEN = 100;
 
 /**

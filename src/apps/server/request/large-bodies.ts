@@ -42,7 +42,7 @@ export interface LargeBodiesOptions {
 const ANONYMOUS_BYTES = 16 * 1024 * 1024;
 /** Size of a body in addition to the stored data: names, whitespace and options. */
 const AROUND_BYTES = 64 * 1024;
-/** They are kept as received, which takes a fifth of the memory that they need while they are served. */
+/** Forwarded bodies are kept as received, in a fifth of the memory that they need while being served. */
 const FORWARDED_BYTES = 128 * 1024 * 1024;
 const MAY_BE_OUTDATED: ReadonlySet<ErrorCode> = new Set(["permission_denied", "unsupported_path"]);
 

@@ -113,9 +113,9 @@ export class ListenerSet {
   }
 
   /**
-   * Applies the settings that may change while the server runs, and reads the certificates again. A listener
-   * that is in the configuration no more keeps its settings.
-   * @returns which keep the former certificate, and why
+   * Applies the reloadable settings and reads the certificates again. A listener that was removed from the
+   * configuration keeps its settings.
+   * @returns the listeners that keep their previous certificate, and why
    */
   reload(configs: readonly ListenerConfig[], requestsLevel: LogLevel | undefined): string[] {
     this.#requestLog.level = requestsLevel;
@@ -151,7 +151,7 @@ class RunningListener {
   /** Built again with each reload, since its routes may change. */
   #app: App;
   #headerRules: ResponseHeaderRules;
-  /** The files are those of the last reload, all else is as it was at the start. */
+  /** Certificate files are from the last reload; all other TLS settings are from startup. */
   #tls: TlsConfig | undefined;
   #watch: CertificateWatch | undefined;
   #certificateEndMs: number | undefined;

@@ -115,7 +115,7 @@ export class RequestHandler {
     return this.#isSubscription(request) ? this.#options.events.accept(request, outcome) : outcome;
   }
 
-  /** A read with such a token consumes a use, so it must not be reported as "not executed". */
+  /** A read consumes a use of a limited-use token, so it must not be reported as "not executed". */
   #countsUses({ token }: Request): boolean {
     return this.#options.parts.tokens.countsUses(token);
   }

@@ -122,7 +122,7 @@ export function createThreadCore(options: ThreadCoreOptions) {
   const instruments = new RequestInstruments(options);
   const thread = createCoreResources(instruments.measuring(dependenciesOf(options, keyThreads)));
 
-  // This node and the others.
+  // Cluster membership.
   const { verifier, membership } = createMembership(thread, options);
   const forwarding = new RequestForwarding({ data, thread, peers, verifier, meter: instruments.forwards });
   const siteSteps = new SiteSteps({ thread, main, peers, forwarding });

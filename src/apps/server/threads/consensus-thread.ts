@@ -10,7 +10,7 @@ import { ConsensusTelemetry } from "../observability/threads/consensus-telemetry
 import { systemClock } from "../system-clock.ts";
 import type { ThreadFailure } from "./worker-threads.ts";
 
-/** The main thread requests it last, when no other thread reads the state. */
+/** The main thread closes this thread last, when no other thread reads the state. */
 let isClosing = false;
 
 /**

@@ -19,9 +19,9 @@ export const YOUNG_MEMORY = {
 const V8_SETTINGS = [
   // V8 lets the old generation grow to four times its live objects. 25 % costs no more time than 40.
   "--heap-growing-percent=25",
-  // V8 takes objects of many requests for long-lived and keeps them: a quarter of a read's time.
+  // Otherwise V8 treats request objects as long-lived, which costs a quarter of a read's time.
   "--no-allocation-site-pretenuring",
-  // Full speed after 15,000 requests instead of 50,000, with fewer compiler threads beside requests.
+  // Full speed after 15,000 requests instead of 50,000, and less compilation competing with requests.
   "--invocation-count-for-turbofan=800",
   "--concurrent-turbofan-max-threads=1",
   // When idle, V8 would drop compiled code, and the next 20,000 requests would cost up to a fifth more.

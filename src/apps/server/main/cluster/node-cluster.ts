@@ -18,7 +18,6 @@ const CACHE_BYTES = 1 << 20;
 export interface NodeClusterOptions {
   readonly settings: NodeSettings;
   readonly identity: OwnIdentity;
-  /** The replicated state. */
   readonly store: ReplaceableStore<LevelStore>;
   /** To the consensus thread. */
   readonly port: MessagePort;

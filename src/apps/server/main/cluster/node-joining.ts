@@ -33,7 +33,7 @@ export class NodeJoining {
 
   constructor({ sealType, seal, site, sealManager, cluster, status, logger }: NodeJoiningOptions) {
     this.#sealType = sealType;
-    // An unreadable record counts: the node has a state.
+    // Even an unreadable record shows that the node has state.
     const isInitialized = (): boolean => cluster.store.get(SEAL_CONFIG_KEY) !== undefined;
     const { membership } = cluster;
     const find = (search: AutoJoin) => findMembers(search, process.env);
@@ -68,7 +68,7 @@ export class NodeJoining {
     return this.#joiner.join(target);
   }
 
-  /** An operator enters unseal keys. @throws VaultError when this node looks for a cluster, and finds none */
+  /** Called when an operator enters unseal keys. @throws VaultError if this node finds no cluster to join */
   async joinNow(): Promise<void> {
     if (this.#sealType === SHAMIR.type) await this.#joiner.joinNow();
   }

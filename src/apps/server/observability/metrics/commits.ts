@@ -67,7 +67,7 @@ export class MeteredConsensus implements Consensus {
   }
 }
 
-/** All exist from the start, at 0. Conflicts count apart: a write may meet several before its outcome. */
+/** All start at 0. Conflicts are counted separately: a write may hit several before its outcome. */
 function outcomeCounters(meter: Meter) {
   const counter = (outcome: string) => meter.counter("coffer.commits", { outcome });
   return {

@@ -1,4 +1,3 @@
-// Metrics of a listener.
 import type { Counter } from "#lib/metrics/counter.ts";
 import type { Meter } from "#lib/metrics/meter.ts";
 

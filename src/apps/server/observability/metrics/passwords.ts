@@ -1,4 +1,3 @@
-// Metrics of password hashes.
 import type { Secret } from "#lib/base/secret.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Meter } from "#lib/metrics/meter.ts";

@@ -78,7 +78,7 @@ export class MeteredSeal implements Seal {
 
   async wrap(secret: Secret, purpose: SealPurpose): Promise<WrapOutcome> {
     const outcome = await this.#measured(this.#encrypt, "wrapped", () => this.#seal.wrap(secret, purpose));
-    // From now on it has encrypted its own copy.
+    // The seal has now wrapped a root key that it can unwrap.
     if (outcome.kind === "wrapped" && purpose === "root-key") this.#foreignSinceMs = undefined;
     return outcome;
   }

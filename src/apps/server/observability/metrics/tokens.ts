@@ -18,7 +18,7 @@ export class MeteredTokens implements TokenService {
 
   constructor(tokens: TokenService, meter: ThreadMeter) {
     this.#tokens = tokens;
-    // One step here, to find the token's entry and its policies, which Vault measures in four places.
+    // Finding the token and its policies is one step here; Vault measures it in four places.
     this.#timers = meter.sampled([
       "core.check_token",
       "core.fetch_acl_and_token",

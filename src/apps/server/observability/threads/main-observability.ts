@@ -23,7 +23,7 @@ export interface MainObservabilityOptions {
   clock: Clock;
   logger: Logger;
   dataDirectory: string;
-  /** The name of this node that operators see. */
+  /** The node name that operators see. */
   nodeId: string;
   versions: { coffer: string; commit: string; vault: string };
   maxMounts: number;

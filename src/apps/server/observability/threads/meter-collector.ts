@@ -2,7 +2,6 @@
 // Prometheus would take a missing counter for a restart.
 import type { Reading } from "#lib/metrics/reading.ts";
 
-/** The readings of one scrape. */
 export interface CollectedReadings {
   readonly readings: readonly Reading[];
   /** Threads that timed out. */

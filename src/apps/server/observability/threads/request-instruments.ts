@@ -46,7 +46,6 @@ export class RequestInstruments {
     this.onEnded = meterEnded(meter);
   }
 
-  /** Wraps the dependencies with metrics. */
   measuring<G extends ThreadDependencies>(dependencies: G): G {
     const { meter } = this;
     return {

@@ -99,7 +99,7 @@ export class WaitingClients {
   #asking = 0;
   /** Number of the last change that was seen here. */
   #seen = 0;
-  /** The same number, for the last restore or state transfer. */
+  /** The change number at the last restore or state transfer. */
   #missedAt = 0;
 
   constructor(options: WaitingClientsOptions) {

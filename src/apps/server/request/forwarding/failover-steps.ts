@@ -19,7 +19,7 @@ export interface SiteStepsOptions {
   readonly forwarding: Pick<RequestForwarding, "self" | "forward">;
 }
 
-/** Each step waits for disks and for threads at most. */
+/** A step waits only for disks and threads. */
 const TIMEOUT_MS = 15_000;
 /** A node that is unreachable for this long counts as lost. */
 const LOST_MS = 3000;

@@ -92,7 +92,7 @@ export class RequestForwarding {
     return status.isOpenLeader && !barrier.isSealed;
   }
 
-  /** Another node that leads. */
+  /** The leader, if it is another node. */
   get leader(): Leader | undefined {
     const { thread, peers } = this.#options;
     const id = thread.status.get("leader");

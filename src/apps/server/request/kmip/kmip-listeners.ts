@@ -38,7 +38,7 @@ const PAUSE_MS = 100;
 /** The previous owner may hold an address for a while. */
 const AGAIN_MS = 5000;
 const DRAIN_MS = 5000;
-/** Clients with a wrong certificate try again and again. */
+/** Limits logging, since clients with a wrong certificate retry constantly. */
 const COMPLAINT_MS = 60_000;
 const TLS = { tls12: "TLSv1.2", tls13: "TLSv1.3" } as const;
 
@@ -71,7 +71,7 @@ export class KmipListeners {
     cache.onChange("core", (key) => {
       if (key === undefined || HOLD_KEYS.includes(key)) this.#hasChanged = true;
     });
-    // All engines write settings: those of others must not cost a search for mounts.
+    // All engines write settings. Only changes to KMIP mounts may trigger a mount search.
     cache.onChange("settings", (key) => {
       if (key === undefined || this.#settings.some((ours) => key.startsWith(ours))) this.#hasChanged = true;
     });
@@ -125,7 +125,7 @@ export class KmipListeners {
     const { thread, mounts } = this.#options;
     const transaction = new Transaction({ ...thread, nowMs: thread.logTimeMs() });
     const entries = await mounts.ofType(transaction, "kmip");
-    // Before they are read, so that no later change is missed.
+    // Set before the settings are read, so that no later change is missed.
     this.#settings = entries.map((entry) => {
       const { namespace, uuid } = storedAt(entry);
       return storageKey("settings", namespace, `${uuid}/`);

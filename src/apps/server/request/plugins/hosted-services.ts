@@ -184,7 +184,7 @@ function pluginStorage(
   };
 }
 
-/** As if a client had wrapped them there. */
+/** Responses that a plugin wraps appear as if a client had wrapped them at this path. */
 const CREATION_PATH = "sys/wrapping/wrap";
 
 async function wrapForPlugin(

@@ -29,7 +29,6 @@ type HostMethods = {
 };
 
 export interface PluginLinkOptions {
-  /** This thread's index. */
   readonly index: number;
   /** `undefined`: plugins are disabled. */
   readonly plugins: PluginOptions | undefined;
