@@ -1,4 +1,3 @@
-// The one CIDR parser, and lists of networks such as trusted proxies.
 import { BlockList, isIP, isIPv4, SocketAddress } from "node:net";
 
 export interface Cidr {

@@ -45,7 +45,6 @@ export function isLoopbackHost(host: string): boolean {
   return isIPv6(host) && isLoopback(host, "ipv6");
 }
 
-/** Whether a listener at `host` listens on every interface. */
 export function isEveryInterface(host: string): boolean {
   return host === "" || host === "0.0.0.0" || host === "::";
 }

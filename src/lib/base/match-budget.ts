@@ -31,7 +31,7 @@ export class MatchBudget {
 
   /** @throws VaultError invalid_request */
   matchesAtEnds(pattern: string, text: string): boolean {
-    // Only a search in the middle reads the whole text, and it slows down where that often starts to match.
+    // Only a `*text*` pattern scans the whole string, and frequent partial matches slow it down.
     const isSearch = pattern.startsWith("*") && pattern.endsWith("*");
     this.spend(GLOB_STEPS + (isSearch ? 4 * text.length : pattern.length));
     return matchesAtEnds(pattern, text);

@@ -1,5 +1,3 @@
-// Suggests a correction for a mistyped word.
-
 /** @returns the word that is at most two edits away, the nearest if there are several */
 export function nearestWord(typed: string, words: Iterable<string>): string | undefined {
   const [nearest] = [...words]

@@ -59,7 +59,7 @@ function textOf(source: string | Uint8Array): string {
 
 function plainText(source: string | Uint8Array): string {
   const given = textOf(source);
-  // Other programs send a file in UTF-16 as if it were UTF-8.
+  // Some clients send a UTF-16 file as if it were UTF-8, which leaves NULs in it.
   const text = given.includes("\0") ? given.replaceAll("\0", "") : given;
   if (text.includes("-----BEGIN ")) return text.includes("\\") ? withoutJsonEscapes(text) : text;
   const inner = /^[A-Za-z0-9+/=\s]+$/.test(text) ? decodeBase64(text.replaceAll(/\s/g, "")) : undefined;

@@ -76,7 +76,7 @@ const CHARACTER = String.raw`\\x\{[\da-fA-F]*\}|\\x[\da-fA-F]{2}|\\[0-7]{1,3}|\\
 const NAMED_CLASS = String.raw`\\[pP](?:\{[\w^]*\}|.)|\\[dDsSwW]`;
 const CLASS_ITEM = String.raw`\[:\^?\w+:\]|${NAMED_CLASS}|(${CHARACTER})(?:-(?!\])(${CHARACTER}))?`;
 const CLASS_ITEMS = new RegExp(CLASS_ITEM, "gsu");
-/** The class has no mandatory end, so that this expression never backtracks. */
+/** A character class's closing bracket is optional, so that this expression never backtracks. */
 const TOKENS = new RegExp(
   [
     String.raw`\\Q.*?(?:\\E|$)`,

@@ -106,7 +106,7 @@ export function allowsRequest({ methods, paths }: RequestRules, { method, path }
   if (!isMethod || paths.length === 0) return isMethod;
   const isAllowed = (reading: string, rewrite: Rewrite): boolean => {
     const rewritten = rewrite(reading);
-    // A rule that itself contains a delimiter loses the same part.
+    // Rules get the same rewrite, since they may contain a delimiter too.
     const rules = rewritten === reading ? paths : [...paths, ...paths.map(rewrite)];
     const matchers = rules.map(matcherOf);
     return [...new Set([rewritten, singleSlashes(rewritten)])].every((one) => {

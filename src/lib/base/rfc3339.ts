@@ -8,7 +8,7 @@ let known = { second: Number.NaN, text: "" };
 /** @param timeMs milliseconds since the Unix epoch; may have a fraction */
 export function formatRfc3339(timeMs: number): string {
   const second = Math.floor(timeMs / 1000);
-  // Most printed times lie within the same few seconds.
+  // Cached, since consecutive calls usually format the same second.
   if (second !== known.second) known = { second, text: new Date(second * 1000).toISOString().slice(0, -5) };
   return `${known.text}${fraction(Math.floor(timeMs) - second * 1000)}Z`;
 }
@@ -25,7 +25,7 @@ const FORM = /^(\d{4})-(\d\d)-(\d\d)[Tt ](\d\d):\d\d:\d\d(?:\.\d{1,9})?(?:[Zz]|[
 export function parseRfc3339(text: string): number | undefined {
   const [, year, month, day, hour] = (FORM.exec(text) ?? []).map(Number);
   if (year === undefined || month === undefined || day === undefined || hour === undefined) return undefined;
-  // JavaScript takes 30 February for 1 or 2 March, and 24:00 for the next day.
+  // JavaScript reads February 30 as March 1 or 2, and 24:00 as the next day.
   const daysOfMonth = new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
   const timeMs = day > daysOfMonth || hour > 23 ? Number.NaN : Date.parse(text);
   return Number.isNaN(timeMs) ? undefined : timeMs;

@@ -1,4 +1,3 @@
-// Secret bytes that cannot be printed by accident.
 import { MAX_HEAP_BYTES } from "./bytes.ts";
 
 const REDACTED = "[redacted]";

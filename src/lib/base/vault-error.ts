@@ -66,7 +66,7 @@ export function throwInvalid(message: string): never {
   throw new VaultError("invalid_request", message);
 }
 
-/** The form in which Vault joins several errors. Clients search it for the words. */
+/** Vault's multierror format, which clients match on. */
 export function oneError(reason: string): string {
   return `1 error occurred:\n\t* ${reason}\n\n`;
 }

@@ -18,7 +18,7 @@ export function parseHeaders(text: string): readonly Header[] | undefined {
   return entries?.every(isText) ? entries : undefined;
 }
 
-/** Vault's own headers have flags and settings. */
+/** X-Vault-* headers are set only through their dedicated flags and settings. */
 export function isReservedHeader(name: string): boolean {
   return name.toLowerCase().startsWith("x-vault-");
 }

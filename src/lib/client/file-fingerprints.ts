@@ -25,7 +25,6 @@ export class FileFingerprints {
     this.#fingerprint = fileFingerprint(paths);
   }
 
-  /** Whether any of them has changed since the last call. */
   haveChanged(): boolean {
     if (this.#paths.length === 0) return false;
     const before = this.#fingerprint;

@@ -65,7 +65,7 @@ export class NodeTransport implements Transport {
       let reached = false;
       outgoing.once("socket", (socket) => {
         reached = !socket.connecting;
-        // A reused connection would keep the listener.
+        // A reused connection emits no connect event, so the listener would leak.
         if (reached) return;
         socket.once(request.address.scheme === "https" ? "secureConnect" : "connect", () => {
           reached = true;

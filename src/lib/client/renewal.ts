@@ -1,5 +1,3 @@
-// When tokens and leases are renewed, and when a renewal no longer helps.
-
 /** A token or lease is renewed after this fraction of its lifetime. */
 export const RENEWAL_FRACTION = 2 / 3;
 /** A renewal that grants less than this fraction of the previous TTL has reached the max TTL. */

@@ -53,7 +53,7 @@ export class SecretCache {
     return pending;
   }
 
-  /** When the first of these is renewed or replaced. */
+  /** The earliest time at which one of these secrets is due for renewal or replacement. */
   dueAtMs(questions: readonly SecretQuestion[]): number {
     const due = questions.map((question) => this.#entries.get(JSON.stringify(question))?.dueAtMs);
     return Math.min(...due.map((atMs = Number.POSITIVE_INFINITY) => atMs), Number.POSITIVE_INFINITY);

@@ -96,7 +96,7 @@ export class VaultClient implements Disposable {
     });
   }
 
-  /** A client with other options on the same connections. Only one of the two must be closed. */
+  /** A client with other options that shares these connections. Closing either client is enough. */
   with(changes: Omit<Partial<ClientOptions>, "tls" | "proxy" | "transport">): VaultClient {
     return new VaultClient({ ...this.#options, transport: this.#transport, ...changes });
   }

@@ -1,4 +1,3 @@
-// Problems of a configuration, each reported in one line.
 import type { HclPosition } from "#lib/base/hcl/ast.ts";
 
 export interface ConfigProblem {

@@ -75,7 +75,7 @@ export function filledBy(...names: readonly string[]): { readonly environment: E
   return { environment: { names, wins: "under the file" } };
 }
 
-/** The same keys, whose changes take effect at SIGHUP. */
+/** Marks the keys as reloadable at SIGHUP. */
 export function reloading<Key extends string>(keys: KeyTable<Key>): KeyTable<Key> {
   const rules = Object.entries<KeyRule>(keys).map(([key, rule]) => [key, { ...rule, reloads: true }]);
   return Object.fromEntries(rules) as KeyTable<Key>;

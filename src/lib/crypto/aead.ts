@@ -18,7 +18,7 @@ const KEY_BYTES = {
 } as const;
 export type AeadCipher = keyof typeof KEY_BYTES;
 
-/** Reused for each message: views of each message's own memory cost a fifth of its encryption (measured). */
+/** Reused, since creating a view per message costs a fifth of its encryption time (measured). */
 const nonce = new Uint8Array(new ArrayBuffer(NONCE_BYTES));
 const longNonce = new Uint8Array(new ArrayBuffer(LONG_NONCE_BYTES));
 const nonceOf = ({ cipher }: AeadKey) => (cipher === "xchacha20-poly1305" ? longNonce : nonce);
@@ -87,7 +87,7 @@ function openLong(key: AeadKey, sealed: Uint8Array, associatedData: Uint8Array):
   return openAead({ cipher: "chacha20-poly1305", bytes: short.key }, inner, associatedData);
 }
 
-/** Uses `nonce` or `longNonce`. */
+/** The caller must first fill the shared `nonce` or `longNonce` buffer. */
 function encrypt(key: AeadKey, plaintext: Uint8Array, associatedData: Uint8Array): Uint8Array {
   if (key.cipher === "xchacha20-poly1305") return sealLong(key, plaintext, associatedData);
   const cipher = cipherOf(key);

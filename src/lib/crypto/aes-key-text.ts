@@ -10,7 +10,7 @@ export function decodeAesKeyText(text: string): Uint8Array | undefined {
   return key?.length === KEY_BYTES ? key : undefined;
 }
 
-/** Also takes the 32 bytes themselves. @returns a copy; `undefined` for other content */
+/** Also accepts 32 raw bytes. @returns a copy; `undefined` for other content */
 export function decodeAesKeyFile(content: Uint8Array): Uint8Array | undefined {
   return content.length === KEY_BYTES ? content.slice() : decodeAesKeyText(decodeText(content) ?? "");
 }

@@ -40,7 +40,7 @@ export interface KeyPairBytes {
 export class AsymmetricKey {
   #publicHalf: KeyObject | undefined;
   #privateHalf: KeyObject | undefined;
-  /** Set for a generated key: most are only issued, and never used here. */
+  /** Set for a generated key, since most are returned to a client and never used here. */
   readonly #numbers: EllipticNumbers | undefined;
   /** Identifies the private key in an HSM. */
   readonly managedKeyId: string | undefined;

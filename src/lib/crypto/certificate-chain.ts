@@ -1,4 +1,3 @@
-// A key's own certificate and those of its issuers, as PEM.
 import { X509Certificate } from "node:crypto";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { readPem } from "#lib/base/pem.ts";

@@ -54,7 +54,7 @@ export async function md5OfAll(parts: AsyncIterable<Uint8Array>): Promise<Uint8A
   return sum.digest();
 }
 
-/** For protocols that know nothing better, such as RADIUS. */
+/** For legacy protocols that require MD5, such as RADIUS. */
 export function hmacMd5Of(key: Uint8Array, message: Uint8Array): Uint8Array {
   return createHmac("md5", key).update(message).digest();
 }

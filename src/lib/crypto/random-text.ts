@@ -1,4 +1,3 @@
-// Random names: tokens, accessors, identifiers.
 import { randomInt, randomUUID } from "node:crypto";
 import { fillRandom } from "./secure-random.ts";
 

@@ -14,7 +14,7 @@ const derive = promisify(pbkdf2);
 
 /** @param salt for tests only */
 export async function scramVerifier(password: string, salt = randomBytes(SALT_BYTES)): Promise<string> {
-  // Passwords beyond ASCII have a second spelling, which clients send (RFC 4013).
+  // Clients normalize non-ASCII passwords before hashing (RFC 4013).
   const salted = await derive(password.normalize("NFKC"), salt, ITERATIONS, DIGEST_BYTES, "sha256");
   const storedKey = sha256(hmacOf("sha2-256", salted, utf8("Client Key")));
   const serverKey = hmacOf("sha2-256", salted, utf8("Server Key"));

@@ -1,5 +1,3 @@
-// The headers that a proxy forwards.
-
 /** As Node gives them: names in lower case. */
 export type ReceivedHeaders = Readonly<Record<string, string | readonly string[] | undefined>>;
 

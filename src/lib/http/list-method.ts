@@ -25,7 +25,7 @@ const EXTRA_METHODS: readonly Rescue[] = [
 ];
 const MOST_START_BYTES = "RECOVER ".length;
 
-/** Makes an HTTP/1 server accept them. HTTP/2 accepts any method. */
+/** Makes an HTTP/1 server accept these methods. HTTP/2 accepts any method. */
 export function acceptListMethod(server: Server, maxHeaderBytes: number): void {
   const rescuer = new MethodAdapter(server, maxHeaderBytes);
   server.on("connection", (socket) => rescuer.remember(socket));
@@ -36,9 +36,9 @@ export function acceptListMethod(server: Server, maxHeaderBytes: number): void {
 class MethodAdapter {
   readonly #server: Server;
   readonly #maxHeaderBytes: number;
-  /** The beginning of a word that ends in the next packet. */
+  /** The start of a method name that continues in the next packet. */
   readonly #held = new WeakMap<Socket, Buffer>();
-  /** Sockets that are being fed, with the bytes that follow. Pipelined words are fed in a loop. */
+  /** Sockets being fed to the parser, with their remaining bytes. Pipelined requests are fed in a loop. */
   readonly #feeding = new WeakMap<Socket, Buffer | undefined>();
   #nodesErrorListener: ((error: Error) => void) | undefined;
 
@@ -59,7 +59,7 @@ class MethodAdapter {
     else this.#feed(socket, bytes);
   }
 
-  /** The packet from the word on, if the letters before the stop are those of a word. */
+  /** The packet from the method name on, if the parser stopped inside one of these methods. */
   #fromWord(error: ParserError, socket: HttpSocket): Buffer | undefined {
     const packet = error.rawPacket;
     if (!packet) return undefined;

@@ -207,7 +207,7 @@ function makeServer(options: ListenerOptions): AnyServer {
     requestTimeout: readTimeoutMs,
     keepAliveTimeout: idleTimeoutMs,
     connectionsCheckingInterval: Math.min(MAX_CHECK_INTERVAL_MS, Math.ceil(readHeaderTimeoutMs / 4)),
-    // The app rejects it itself, in JSON.
+    // The app rejects a missing Host itself, with a JSON error.
     requireHostHeader: false,
     // Command-line options cannot weaken this.
     httpValidation: "strict",

@@ -37,7 +37,7 @@ export interface ResponseInternals {
   _writeRaw(data: Uint8Array, encoding: null, callback: Callback, byteLength: number): boolean;
 }
 
-/** What responses do unless they override it. */
+/** Node's default implementation, for subclasses that override it. */
 export const baseResponse = ServerResponse.prototype as unknown as ResponseInternals;
 
 const REQUEST_PARSER = 1;

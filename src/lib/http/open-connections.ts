@@ -41,14 +41,14 @@ function isBusy(socket: HttpSocket): boolean {
   return Boolean(socket._httpMessage) || socket.writableLength > 0;
 }
 
-/** The same for a socket and the TLS socket around it. */
+/** A key that is equal for a TCP socket and the TLS socket that wraps it. */
 function nameOf({ remoteAddress, remotePort }: Socket): string {
   return `${remoteAddress}/${remotePort}`;
 }
 
 const SWEEP_MS = 100;
 
-/** The caller keeps it up to date. */
+/** A listener's open connections, which the caller keeps up to date. */
 interface OpenOnListener {
   readonly connections: OpenConnections;
   /** HTTP/2 sessions. */
@@ -73,7 +73,7 @@ export async function drain(
   const closeSessions = (): void => {
     for (const session of sessions) if (!session.closed) session.close();
   };
-  // Delayed, since another request may be on its way. Its response tells the client that it is the last.
+  // Delayed, since another request may be in transit. Its response tells the client to close.
   const sweep = setInterval(() => {
     server.closeIdleConnections();
     connections.endSilent();

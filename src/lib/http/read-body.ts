@@ -71,13 +71,12 @@ export const SMALL_BODY_BYTES = 65_536;
 
 export interface BodyLimit {
   readonly bytes: number;
-  /** Follows the number in the rejection. */
+  /** Appended to the limit in the error message. */
   readonly reason?: string;
 }
 
 export interface BodyReading<T> {
   readonly limit: BodyLimit;
-  /** Gets the whole body. */
   readonly parse: (body: Uint8Array) => MaybePromise<T>;
   /** Called when a body of unknown length outgrows SMALL_BODY_BYTES. Reading pauses for the new limit. */
   readonly grown?: () => MaybePromise<BodyLimit>;

@@ -25,7 +25,6 @@ export class RequestLog {
     this.level = level;
   }
 
-  /** Notes that `incoming` was read as `request`. */
   read(incoming: IncomingMessage, request: ReadRequest): void {
     if (this.level !== undefined) this.#requests.set(incoming, request);
   }

@@ -38,7 +38,7 @@ export class ResponseHeaders {
     this.#repeated = (options.repeated ?? "").toLowerCase();
   }
 
-  /** The caller must not change them. */
+  /** The result is shared, so the caller must not modify it. */
   of({ status, contentType, headers }: HttpResponse, requested: IncomingHttpHeaders): Headers {
     const shared = this.#shared(status, contentType);
     const repeated = requested[this.#repeated];

@@ -8,7 +8,7 @@ import { TurnQueue } from "./turn-queue.ts";
 /** For longer responses the copy takes more time than it saves. */
 const MAX_JOINED_BYTES = 16_384;
 
-/** Responses of one turn of the event loop are written together (turn-queue.ts). */
+/** Responses of one event loop turn are written together (turn-queue.ts). */
 const leaving = new TurnQueue<() => void>({ schedule: process.nextTick, take: (leave) => leave() });
 
 /**

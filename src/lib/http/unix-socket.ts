@@ -1,4 +1,3 @@
-// The file of a Unix socket that a program listens on.
 import { chmodSync, chownSync, lstatSync, readFileSync, rmSync, statSync } from "node:fs";
 import { connect } from "node:net";
 import { ownerIds } from "#lib/base/id-table.ts";

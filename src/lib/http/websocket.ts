@@ -6,7 +6,7 @@ import { type WebSocket, WebSocketServer } from "ws";
 import type { TakeChannel } from "./upgrade.ts";
 
 export interface SocketListener {
-  /** It can be written to again. */
+  /** The socket is writable again. */
   drained(): void;
   /** A pong arrived. */
   responded(): void;

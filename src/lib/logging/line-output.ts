@@ -19,14 +19,14 @@ export class LineOutput {
   readonly #clock = new Int32Array(new SharedArrayBuffer(4));
   #lost = 0;
 
-  /** @param noteOfLoss the line that says how many are missing before it */
+  /** @param noteOfLoss formats the line that reports how many lines were dropped */
   constructor(noteOfLoss: (lines: number) => string) {
     this.#noteOfLoss = noteOfLoss;
   }
 
   /** Never throws: a closed or full log must not stop the program. */
   write(line: string): void {
-    // Without a reader only the first line waits.
+    // While nothing reads the pipe, only the first dropped line waits.
     const maxWaitMs = this.#lost === 0 ? MAX_WAIT_MS : 0;
     const text = this.#lost === 0 ? line : this.#noteOfLoss(this.#lost) + line;
     if (this.#writeWhole(utf8(text), maxWaitMs)) this.#lost = 0;

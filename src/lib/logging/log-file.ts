@@ -21,11 +21,11 @@ export class LogFile {
     try {
       writeSync(this.#descriptor(), line);
     } catch {
-      // The line is on standard error.
+      // The line still goes to standard error.
     }
   }
 
-  /** The next line opens it again. */
+  /** The next write reopens the file. */
   close(): void {
     if (this.#opened) closeSync(this.#opened.descriptor);
     this.#opened = undefined;

@@ -67,7 +67,6 @@ export class Timer {
     return this.#lastTally;
   }
 
-  /** The current interval. */
   get tally(): IntervalTally {
     const count = this.#count - this.#startCount;
     return {

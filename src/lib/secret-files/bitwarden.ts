@@ -24,7 +24,7 @@ export async function readBitwarden(data: Json, password: string | undefined): P
   if (data.kdfType !== 0) throw new UnreadableFile("encrypted with Argon2");
   if (!password) throw new UnreadableFile("needs a password");
   const keys = await keysOf(password, data);
-  // It only tells whether the password is right.
+  // Decrypted only to verify the password.
   await decrypt(textIn(data, "encKeyValidation_DO_NOT_EDIT"), keys);
   return itemsOf(parseJson(new TextDecoder().decode(await decrypt(textIn(data, "data"), keys))));
 }

@@ -71,7 +71,7 @@ function isBase64(previous: string, line: string): boolean {
   if (/^[\w-]{22,}==$|^[\w-]{43}=$/.test(line) && /[a-z]/.test(line) && /[A-Z]/.test(line)) return true;
   const isPadded = line.length % 4 === 0 && /^[A-Za-z\d+/]+==?$/.test(line) && /[a-z]/.test(line);
   const isToken = line.length >= 24 && (line.endsWith("==") || /\d.*\d/.test(line.slice(0, 100)));
-  // Names in camel case have no digit between letters twice.
+  // A camel-case name rarely has two digits that are each followed by a letter.
   const isRandom = line.length >= 16 && /[A-Z]/.test(line) && (line.match(/\d[A-Za-z]/g)?.length ?? 0) >= 2;
   return isPadded && (isToken || isRandom || /^[A-Za-z\d+/]{40}$/.test(previous.slice(-40)));
 }

@@ -3,7 +3,7 @@ import { UnreadableFile } from "./secret-file.ts";
 
 export type Json = Readonly<Record<string, unknown>>;
 
-/** Numbers that keep their digits are objects as well, of no class. */
+/** Checks the prototype, since raw JSON numbers are objects too, but have none. */
 export function isRecord(value: unknown): value is Json {
   return typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 }

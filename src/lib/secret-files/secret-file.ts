@@ -1,5 +1,3 @@
-// What a file of secrets contains, and why one cannot be read.
-
 export interface SecretFile {
   /** The display name of the source format. */
   readonly format: string;

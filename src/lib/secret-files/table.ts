@@ -77,8 +77,8 @@ function addLogins(found: FoundItems, { header = [], rows }: Table): void {
 }
 
 /**
- * Bitwarden writes them as lines like "name: value", without escaping, so such a line may also continue a
- * value. If anything suggests that, the cell stays whole: names are displayed.
+ * Bitwarden writes custom fields as unescaped "name: value" lines, so such a line may also continue a value.
+ * In doubt the cell stays whole, because names are displayed and must not reveal a secret.
  */
 function customFields(text: string): readonly Pair[] {
   const fields = text.split(/\n(?=[^\n:]+: )/);

@@ -1,4 +1,3 @@
-// Formats flags for help output.
 import { wrapWords } from "../wrap-words.ts";
 import type { FlagSet } from "./flag.ts";
 

@@ -1,4 +1,3 @@
-// A command-line flag: its parser and its help text.
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { describeDurationFault, parseDurationSeconds } from "#lib/base/duration.ts";
 
@@ -43,7 +42,7 @@ export function switchFlag(help: string, options?: FlagOptions): Flag<boolean> {
   return flagOf({ help, absent: false, parse: readBoolean }, undefined, options);
 }
 
-/** A switch that also tells "not given" from "off". */
+/** A boolean flag that distinguishes "not given" from "off". */
 export function maybeFlag(help: string, options?: FlagOptions): Flag<boolean | undefined> {
   return flagOf({ help, absent: undefined, parse: readBoolean }, undefined, options);
 }

@@ -43,7 +43,6 @@ export class Cursor {
     this.moveTo(this.#offset + length);
   }
 
-  /** Skips spaces, tabs and line breaks. */
   skipBlanks(): void {
     let offset = this.#offset;
     let code = this.text.charCodeAt(offset);

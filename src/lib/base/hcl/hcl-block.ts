@@ -17,7 +17,6 @@ export interface HclBlock {
   readonly position: HclPosition;
 }
 
-/** A placeholder for an omitted block. */
 export function emptyBlock(position: HclPosition, labels: readonly string[] = []): HclBlock {
   return { labels, object: { kind: "object", items: [], position }, position };
 }

@@ -52,7 +52,7 @@ export class JsonScanner {
       this.#skipSpace();
       const start = this.#at;
       this.#value();
-      // Go silently uses the last of two; a policy that checks parameters might have looked at the other one.
+      // Go silently uses the last duplicate key, while a policy's parameter check might have used the first.
       if (names.size === names.add(name).size) {
         throw new JsonError("duplicate", "a parameter occurs twice in the request");
       }

@@ -49,7 +49,7 @@ export function verifyRsa(
 
 function opensslScheme({ padding, saltLength }: RsaScheme): { padding: number; saltLength?: number } {
   if (padding === "pkcs1v15") return { padding: constants.RSA_PKCS1_PADDING };
-  // One number means "the largest" when signing and "any" when verifying.
+  // OpenSSL reads this constant as "the largest" when signing and "any" when verifying.
   if (saltLength === "auto")
     return { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_AUTO };
   const length = saltLength === "hash" ? constants.RSA_PSS_SALTLEN_DIGEST : saltLength;

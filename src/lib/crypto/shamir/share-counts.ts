@@ -24,7 +24,6 @@ export class ShamirError extends Error {
 /** Coordinates are the non-zero bytes. */
 const MAX_SHARES = 255;
 
-/** The number of shares, and how many of them restore the secret. */
 export interface ShareCounts {
   readonly shares: number;
   readonly threshold: number;

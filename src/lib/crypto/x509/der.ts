@@ -46,7 +46,7 @@ function byteAt(bytes: Uint8Array, at: number): number {
   return byte;
 }
 
-/** More than `objectId` writes. The time for one number grows with the square of its length. */
+/** Above what `objectId` writes. Decoding an arc takes time quadratic in its length. */
 const MAX_OID_BYTES = 1250;
 
 /** An object identifier with dots (X.690 §8.19). @throws RangeError when it is longer than any in use */

@@ -1,7 +1,7 @@
-// Addresses as the bytes that certificates hold.
+// Converts IP addresses to and from the bytes in certificates.
 import { isIPv4, isIPv6 } from "node:net";
 
-/** `undefined`: `text` is no address. An IPv4 address that is written as IPv6 has four bytes. */
+/** `undefined` for an invalid address. An IPv4-mapped IPv6 address yields four bytes. */
 export function addressBytes(text: string): Uint8Array | undefined {
   if (isIPv4(text)) return Uint8Array.from(text.split("."), Number);
   if (!isIPv6(text) || text.includes("%")) return undefined;
@@ -28,7 +28,7 @@ function groupBytes(text: string): number[] {
   });
 }
 
-/** In canonical form (RFC 5952). `undefined`: the bytes are no address. */
+/** In canonical form (RFC 5952). `undefined` for an invalid address. */
 export function addressText(bytes: Uint8Array): string | undefined {
   if (bytes.length === 4) return bytes.join(".");
   if (bytes.length !== 16) return undefined;

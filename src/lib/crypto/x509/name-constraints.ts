@@ -77,7 +77,7 @@ function describeBase({ tag, content }: DerValue): string {
   return `${addressText(content.subarray(0, half)) ?? "?"}/${bits}`;
 }
 
-/** Programs may read different hosts out of such a name. */
+/** Clients may disagree on the host in a malformed name. */
 function isMalformed({ tag, content }: DerValue): boolean {
   const text = textOf(content);
   if (tag === EMAIL) return text.split("@").length !== 2;

@@ -8,7 +8,7 @@ const CRL_NUMBER = "2.5.29.20";
 const REASON_CODE = "2.5.29.21";
 const DELTA_INDICATOR = "2.5.29.27";
 const VERSION_2 = integer(1);
-/** Removal from a delta list is never written, and 7 is not used (§5.3.1). */
+/** Reason codes never written: unspecified (0), unassigned (7) and removeFromCRL (8) (§5.3.1). */
 const UNUSED_REASONS: readonly number[] = [0, 7, 8];
 
 export interface RevokedEntry {

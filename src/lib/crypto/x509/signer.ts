@@ -52,7 +52,6 @@ export interface SignatureChoice {
   readonly isPss?: boolean | undefined;
 }
 
-/** A key and its signature algorithm. */
 export interface Signer {
   /** DER of the AlgorithmIdentifier. */
   readonly algorithm: Uint8Array;

@@ -59,11 +59,11 @@ function bytesOfNumber(value: number): Uint8Array {
   return Uint8Array.fromHex(text.length % 2 === 0 ? text : `0${text}`);
 }
 
-/** Certificates name the same few dozen over and over. */
+/** Cached, since certificates use the same few dozen OIDs. */
 const knownIds = new Map<string, Uint8Array>();
 const MAX_KNOWN_IDS = 200;
 
-/** An object identifier with dots. @throws RangeError when `text` is none */
+/** Encodes a dotted OID. @throws RangeError if it is invalid */
 export function objectId(text: string): Uint8Array {
   const known = knownIds.get(text);
   if (known) return known;

@@ -23,7 +23,7 @@ export function readYaml(text: string): Value {
 
 class YamlReader {
   readonly #document: Document;
-  /** The length of a string without a line break at its end. */
+  /** The source's length, if it lacks a final line break. */
   readonly #openEnd: number | undefined;
   /** Aliases that are being resolved. */
   readonly #open = new Set<Node>();

@@ -1,4 +1,3 @@
-// All template functions by name.
 import { FunctionError } from "../function-error.ts";
 import type { TemplatePorts } from "../ports.ts";
 import { quote } from "../text/quoted.ts";

@@ -29,7 +29,6 @@ const HTML: Readonly<Record<string, string>> = {
 };
 const SCRIPT_ESCAPES: Readonly<Record<string, string>> = { "\\": "\\\\", "'": "\\'", '"': '\\"' };
 
-/** Concatenates the arguments. */
 function textOfAll(values: readonly Value[]): string {
   return printAll(values.map((value) => (value === undefined || value === null ? "<no value>" : value)));
 }

@@ -139,7 +139,7 @@ export const CERTIFICATE_FUNCTIONS: Functions = {
   pkcs12certPass: define(["string", "string"], certificatesOfStore),
 };
 
-/** Their results have a salt, so that no two are the same. */
+/** Their results are salted, so they differ on every call. */
 export const KEY_STORE_FUNCTIONS: Functions = {
   pemToPkcs12: define(["string", "string"], (pem, key) => storeOf(pem, key, "", 1)),
   pemToPkcs12Pass: define(["string", "string", "string"], (pem, key, password) =>

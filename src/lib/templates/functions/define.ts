@@ -19,12 +19,11 @@ type ValuesOf<P extends readonly ParameterType[]> = { [K in keyof P]: ValueOf[P[
 
 export type Functions = Readonly<Record<string, TemplateFunction>>;
 
-/** The same functions with other names. */
 export function renamed(functions: Functions, rename: (name: string) => string): Functions {
   return Object.fromEntries(Object.entries(functions).map(([name, called]) => [rename(name), called]));
 }
 
-/** `must` and `first` make `mustFirst`. */
+/** Joins `must` and `first` to `mustFirst`. */
 export const camelName = (prefix: string, name: string): string =>
   prefix + name.charAt(0).toUpperCase() + name.slice(1);
 

@@ -5,7 +5,7 @@ import { sortedEntries } from "../values/order.ts";
 import { anyDict, anyList, Dict, List, Struct, type Value } from "../values/value.ts";
 import { define, type Functions } from "./define.ts";
 
-/** Each rendering has its own. */
+/** Each rendering gets a separate scratch store. */
 export function scratchFunction(): Functions {
   const values = new Map<string, Value>();
   const scratch = new Struct("template.Scratch", {}, { isPointer: true, methods: methodsOf(values) });

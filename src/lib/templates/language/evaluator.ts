@@ -81,7 +81,7 @@ export class Evaluator {
     return this.#variables.length;
   }
 
-  /** Removes the variables that were declared since then. */
+  /** Removes the variables declared after the first `count`. */
   forget(count: number): void {
     this.#variables.length = count;
   }

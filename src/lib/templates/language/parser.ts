@@ -29,7 +29,6 @@ interface ParsedTemplate {
 /** The outermost template and those that it defines, by name. */
 export type Templates = ReadonlyMap<string, ParsedTemplate>;
 
-/** Maximum nesting of blocks. */
 const MAX_BLOCK_DEPTH = 500;
 const STRINGS = ["string", "raw string"] as const;
 

@@ -12,7 +12,6 @@ import {
 import type { Token, TokenType } from "./token.ts";
 import type { TokenStream } from "./token-stream.ts";
 
-/** Maximum nesting of parentheses. */
 const MAX_PARENTHESES_DEPTH = 500;
 const OPERANDS: ReadonlySet<TokenType> = new Set([
   "boolean",

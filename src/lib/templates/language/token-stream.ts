@@ -54,7 +54,6 @@ export class TokenStream {
     }
   }
 
-  /** Skips spaces without consuming the next token. */
   peekNonSpace(): Token {
     const token = this.nextNonSpace();
     this.back();

@@ -1,4 +1,3 @@
-// The flags, width and precision of one directive of `printf`.
 import { runeCount } from "../text/byte-text.ts";
 
 export interface Flags {

@@ -92,7 +92,6 @@ export function runeCount(bytes: string): number {
   return count;
 }
 
-/** The first `count` characters. */
 export function firstRunes(bytes: string, count: number): string {
   if (bytes.length <= count) return bytes;
   let at = 0;
@@ -106,7 +105,6 @@ export function isUtf8(bytes: string): boolean {
   return true;
 }
 
-/** Replaces each character by the result of `change`. */
 export function mapRunes(bytes: string, change: (character: string) => string): string {
   let text = "";
   for (const { code } of runesOf(bytes)) text += change(String.fromCodePoint(code));

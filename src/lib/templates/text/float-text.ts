@@ -83,13 +83,11 @@ function decimalOf(digits: string, point: number): Decimal {
   return plain === "" ? { digits: "", point: 0 } : { digits: plain, point };
 }
 
-/** Rounds to a number of decimal places. */
 function rounded(value: number, decimals: number): Decimal {
   const text = String(timesPowerOfTen(value, decimals));
   return decimalOf(text, text.length - decimals);
 }
 
-/** Rounds to a number of significant digits. */
 function significant(value: number, count: number): Decimal {
   if (value === 0) return { digits: "", point: 0 };
   const exponent = Number(value.toExponential().split("e")[1]);

@@ -94,7 +94,6 @@ export class Struct {
   readonly fields: ReadonlyMap<string, Value>;
   readonly methods: ReadonlyMap<string, TemplateFunction>;
   readonly isPointer: boolean;
-  /** A nil pointer. */
   readonly isNil: boolean;
 
   constructor(

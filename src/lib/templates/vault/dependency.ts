@@ -1,4 +1,3 @@
-// A template's requests to Vault, and the responses.
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { digestOf } from "#lib/crypto/hash-function.ts";
 import { FunctionError } from "../function-error.ts";
@@ -52,7 +51,7 @@ export type VaultResponse =
       secret: VaultSecret | undefined;
       isKv2: boolean;
     }
-  /** The folder is the one for reading the entries. */
+  /** `folder` is the path from which the listed entries are read. */
   | { kind: "names"; names: readonly string[]; folder: string }
   | {
       kind: "certificate";

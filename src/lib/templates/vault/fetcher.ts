@@ -39,7 +39,7 @@ interface Mount {
 }
 
 const UNKNOWN: Mount = { path: "", isKv2: false };
-/** More than templates use. */
+/** Far more mounts than templates use in practice. */
 const MAX_MOUNTS = 1000;
 
 export class VaultFetcher {

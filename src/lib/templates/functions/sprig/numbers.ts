@@ -8,7 +8,6 @@ import { define, defineOpen, type Functions } from "../define.ts";
 import { calculateDecimal, type DecimalOperation } from "./decimal.ts";
 import { floatFrom, integerFrom } from "./text-of-value.ts";
 
-/** Maximum length of a list of numbers. */
 const MAX_NUMBERS = 1_000_000;
 
 const pair = (calculate: (a: bigint, b: bigint) => bigint): Functions[string] =>

@@ -1,4 +1,3 @@
-// sprig's functions with a random result.
 import { randomBelow, randomUuid } from "#lib/crypto/random-text.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { FunctionError } from "../../function-error.ts";
