@@ -1,4 +1,3 @@
-// One entry of the log, and its size.
 import { varintLength } from "./varint.ts";
 
 /** `conf-change`: the data is an encoded `ConfChange`. `data`: for the state machine; empty means no-op. */

@@ -7,7 +7,6 @@ export type VoteResult = "pending" | "lost" | "won";
 /** The highest index that a voter has acknowledged; `undefined` while nothing is known of it. */
 export type Acknowledged = (voter: number) => number | undefined;
 
-/** How many of `voters` members make a majority. */
 function majorityOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }

@@ -11,9 +11,9 @@ export interface LogSlice {
   readonly entries: readonly Entry[];
 }
 
-/** Others count on entries that this log does not hold: the node must not take part with it. */
+/** The cluster relies on entries that this log has lost, so the node must not participate. */
 export class LostEntriesError extends InvariantError {
-  /** The last entry that they count on. */
+  /** The last entry that the cluster relies on. */
   readonly promised: number;
   readonly lastIndex: number;
   /** That entry was promised in a later term than the log knows of, and may have a lower index. */
@@ -213,7 +213,7 @@ export class RaftLog {
     return entries;
   }
 
-  /** Entries up to `index`, weighing `bytes`, were handed out to be applied. */
+  /** Entries up to `index`, of size `bytes`, were handed out to be applied. */
   acceptApplying(index: number, bytes: number, allowUnstable: boolean): void {
     assert(index <= this.#committed, "an entry is being applied before it is committed");
     this.#applying = index;
@@ -223,7 +223,7 @@ export class RaftLog {
       this.#applyingBytes >= this.#maxApplyingBytes || index < this.#maxAppliable(allowUnstable);
   }
 
-  /** Entries up to `index`, weighing `bytes`, were applied. */
+  /** Entries up to `index`, of size `bytes`, were applied. */
   appliedTo(index: number, bytes: number): void {
     if (index > this.#committed || index < this.#applied) {
       assert(false, `entry ${index} was applied, outside ${this.#applied} to ${this.#committed}`);
@@ -238,7 +238,7 @@ export class RaftLog {
     return allowUnstable ? this.#committed : Math.min(this.#committed, this.unstable.offset - 1);
   }
 
-  /** Index of the first of `entries` that the log lacks or has otherwise. */
+  /** Index of the first of `entries` that is missing from the log or conflicts with it. */
   #firstNew(entries: readonly Entry[]): number | undefined {
     for (const entry of entries) if (this.term(entry.index) !== entry.term) return entry.index;
     return undefined;

@@ -16,7 +16,7 @@ const MIB = 1024 * 1024;
 const DEFAULTS = {
   /** The last entry the state machine has applied; with 0, all after the snapshot is handed out again. */
   applied: 0,
-  /** A follower campaigns after this many ticks, up to twice as many, without a word from a leader. */
+  /** A follower campaigns after one to two times this many ticks without a message from a leader. */
   electionTicks: 50,
   heartbeatTicks: 5,
   /** `Ready` carries storage work that is acknowledged later, instead of waiting for `advance`. */
@@ -42,7 +42,7 @@ const DEFAULTS = {
   validateConfChanges: true,
   /** `lease`: a leader serves reads alone while a quorum promises not to elect another. Trusts clocks. */
   readMode: "safe" as "safe" | "lease",
-  /** It campaigns only once it has applied this entry: before, it may know none of the present voters. */
+  /** The node campaigns only after applying this entry: until then it may know no current voter. */
   leadsFrom: 0,
   /** Most bytes of entries in one append; a larger single entry still goes, alone. */
   maxMessageBytes: MIB,

@@ -40,7 +40,6 @@ export class RawNode {
     this.#ready = new ReadyBuilder(this.#state);
   }
 
-  /** One tick of time has passed. */
   tick(): void {
     tick(this.#state);
   }

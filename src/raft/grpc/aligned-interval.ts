@@ -3,7 +3,7 @@
 import { performance } from "node:perf_hooks";
 
 const WAKEUP_MS = 250;
-/** Work that starts late after a wakeup and lasts whole intervals still finishes at a wakeup. */
+/** Tolerance, so that a delay of whole intervals set just after a wakeup is not extended by another. */
 const LATE_MS = 20;
 
 interface Interval {

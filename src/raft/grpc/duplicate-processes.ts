@@ -3,17 +3,17 @@
 import type { Clock } from "#lib/base/clock.ts";
 import type { Responding } from "./peer-link.ts";
 
-/** `unclear`: it may call again in a moment. */
+/** `unclear`: the caller should retry shortly. */
 export type CallerVerdict = "welcome" | "unclear" | "impostor";
 
 export interface Caller {
   /** A random number of the process; 0: its version sends none. */
   readonly process: number;
-  /** It names another address than the peer had. */
+  /** The caller reports a different address than the peer had. */
   readonly hasMoved: boolean;
 }
 
-/** Pings that a process with a new address waits, since the one at the old address may start later. */
+/** A process at a new address waits this many pings, since the one at the old address may start later. */
 const PINGS_AFTER_MOVE = 5;
 
 export class DuplicateProcesses {

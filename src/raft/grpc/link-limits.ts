@@ -1,9 +1,6 @@
-// Timeouts and buffer limits of a link.
-
 export interface LinkLimits {
   /** The peer must have agreed to a new stream within this time. */
   readonly helloMs: number;
-  /** Interval between pings. */
   readonly pingMs: number;
   /** A connection silent for this long is closed. Longer than the worst known stall of an event loop. */
   readonly silenceMs: number;

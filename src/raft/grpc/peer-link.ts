@@ -49,7 +49,7 @@ export class BackOff {
 
 /** Sites that share a quorum are closer than this. */
 const FAR_MS = 10;
-/** One per second. Several in a row can be slow on a busy machine. */
+/** Pings (one per second) needed to judge distance: several in a row can be slow on a busy machine. */
 const MIN_PINGS = 10;
 
 /** Uses only the fastest ping: others are slow when a machine is busy, and compression would add load. */
@@ -106,7 +106,7 @@ interface Connection {
   isUp: boolean;
   readonly distance: Distance;
   heardAtMs: number;
-  /** The peer's greeting, once it has accepted the stream. */
+  /** From the peer's greeting, once it has accepted the stream. */
   process: number;
 }
 
@@ -278,7 +278,7 @@ export class PeerLink {
     return successor === undefined;
   }
 
-  /** A stall of this process looks like a silent peer, so pings from before the stall are judged first. */
+  /** A stall of this process looks like a silent peer, so pending responses are read before closing. */
   #watch(connection: Connection): void {
     const { clock, limits, events } = this.#options;
     const silentMs = clock.monotonicMs() - connection.heardAtMs;

@@ -62,7 +62,6 @@ export class RaftTransport implements Transport {
     }).addTo(server);
   }
 
-  /** Sets the other members. */
   setPeers(peers: Iterable<number>): void {
     const wanted = new Set(peers);
     wanted.delete(this.#options.self);
@@ -82,7 +81,7 @@ export class RaftTransport implements Transport {
     return this.#peers.get(peer)?.view;
   }
 
-  /** Dropped if `peer` is no member: Raft may name one that has just left. */
+  /** Dropped if `peer` is not a member: Raft may name one that has just left. */
   send(peer: number, batch: PeerBatch): void {
     this.#peers.get(peer)?.send(batch);
   }

@@ -258,7 +258,7 @@ export class RaftNode {
       this.#outgoing.add(message);
     }
     this.#storage.take(ready, this.#time.nowMs);
-    // Only now: the snapshot that is being installed is already behind the commit index.
+    // Must follow `take`, or the snapshot being installed would be discarded as already committed.
     this.#pulls.discardThrough(this.#committed);
     for (const read of ready.readStates) this.#options.observer.readReady(read);
   }

@@ -1,5 +1,5 @@
-// Configuration changes as entry data: protobuf message `ConfChange` of proto/raft.proto, written by hand
-// because the core imports nothing (a test holds it against the generated code). The empty change is zero
+// Configuration changes as entry data: protobuf message `ConfChange` of proto/raft.proto, encoded manually
+// because the core imports nothing (a test compares it with the generated code). The empty change is zero
 // bytes long, so leaving a joint configuration can never be rejected for its size.
 import { assert } from "#lib/base/assert.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";

@@ -1,5 +1,3 @@
-// A configuration change as stored in the log, and its three kinds of transition.
-
 export interface ConfChangeStep {
   /** `update` changes no quorum: it lets the state machine learn a member's new address. */
   readonly action: "add-voter" | "add-learner" | "remove" | "update";

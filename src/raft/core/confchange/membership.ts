@@ -39,7 +39,6 @@ export function allMembers(membership: Membership): number[] {
   return ascending([...voters, ...votersOutgoing, ...learners, ...learnersNext]);
 }
 
-/** Distinct IDs in ascending order. */
 export function ascending(ids: Iterable<number>): number[] {
   return [...new Set(ids)].sort((a, b) => a - b);
 }

@@ -30,6 +30,6 @@ function appliedTo(state: RaftState, index: number, bytes: number): void {
   const applied = Math.max(index, log.applied);
   log.appliedTo(applied, bytes);
   if (state.role !== "leader" || !tracker.membership.autoLeave || applied < state.pendingConfIndex) return;
-  // Dropped during a leadership transfer; the next leader then leaves, or this one at its next entry.
+  // Dropped during a transfer. The next leader then leaves the joint change, or this one at its next entry.
   propose(state, [{ kind: "conf-change", data: EMPTY_BYTES }]);
 }

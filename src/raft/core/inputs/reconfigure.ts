@@ -33,7 +33,7 @@ function leadNewMembership(state: RaftState): void {
   state.lease.suspend();
   const self = tracker.progressOf(state.id);
   if (self === undefined || self.learner) {
-    // Otherwise it leads, without counting itself, until another node takes over (Raft paper §6).
+    // Without the option it leads, not counting itself, until another node takes over (Raft paper §6).
     if (state.options.stepDownOnRemoval) becomeFollower(state, state.term, 0);
     return;
   }

@@ -58,7 +58,7 @@ function handleAcceptance(
   progress: Progress,
   { from, index }: MessageOf<"append-response">,
 ): void {
-  // Nothing new, except that a probe at the very end of the log was right.
+  // An acknowledgement of `match` itself is not stale if it confirms a probe.
   const probed = progress.state === "probe" && progress.match === index;
   if (!progress.acknowledge(index) && !probed) return;
   resumeFlow(state, progress, index);

@@ -10,7 +10,7 @@ export function appendAsLeader(state: RaftState, proposed: readonly ProposedEntr
   const entries: Entry[] = [];
   for (const { kind, data } of proposed) entries.push({ term: state.term, index: ++index, kind, data });
   state.log.append(entries);
-  // To oneself: delivered after the write, it counts this node's copy as any member's.
+  // Self-addressed and delivered after the write, so this node's copy counts like any member's.
   send(state, {
     kind: "append-response",
     from: state.id,

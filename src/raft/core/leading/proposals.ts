@@ -47,7 +47,7 @@ function proposeAsLeader(state: RaftState, entries: readonly ProposedEntry[]): P
       pendingConfIndex = firstIndex + offset;
       return entry;
     }
-    // An empty entry keeps its place, or the entries proposed with it would move.
+    // An empty entry replaces the change, so that the other entries keep their indexes.
     rejectedChange = rejection;
     return { kind: "data", data: EMPTY_BYTES };
   });

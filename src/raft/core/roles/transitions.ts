@@ -37,7 +37,7 @@ export function becomeLeader(state: RaftState): void {
   assert(self !== undefined, "a leader is a member");
   self.becomeReplicate();
   self.recentlyActive = true;
-  // There may be a change among the entries of earlier terms; waiting is cheaper than looking.
+  // Earlier terms may hold a configuration change; waiting for them is cheaper than scanning.
   state.pendingConfIndex = state.log.lastIndex;
   // Entries of earlier terms can only be committed through one of this term (Raft paper §5.4.2).
   const appended = appendAsLeader(state, [{ kind: "data", data: EMPTY_BYTES }]);

@@ -42,7 +42,7 @@ export class Lease {
     this.#revoked = true;
   }
 
-  /** Another term or role. */
+  /** Call when the term or role changes. */
   clear(): void {
     this.suspend();
     this.#revoked = false;

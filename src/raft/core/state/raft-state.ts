@@ -52,7 +52,7 @@ export class RaftState {
   /** Leader: data appended in this term and not known to be applied. May be too low, never too high. */
   uncommittedBytes = 0;
 
-  /** The membership after the last applied entry. An uninstalled snapshot has put a later one into force. */
+  /** The membership after the last applied entry. A snapshot awaiting installation may supersede it. */
   appliedMembership: Membership;
 
   /** Lead only if no other node will: the node is sealed, or otherwise a poor leader. */

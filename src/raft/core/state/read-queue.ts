@@ -76,7 +76,7 @@ export class ReadQueue {
     return this.#postponed.splice(0);
   }
 
-  /** Another term or role: waiting reads must be asked again. */
+  /** Call when the term or role changes. Waiting reads must be requested again. */
   clear(): void {
     this.#acknowledged = new Map();
     this.#waiting = [];

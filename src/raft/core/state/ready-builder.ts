@@ -149,6 +149,6 @@ function appendWork(
 ): AppendWork | undefined {
   const nothing =
     hardState === undefined && snapshot === undefined && entries.length === 0 && responses.length === 0;
-  // Without work or responses there is nothing to acknowledge either: earlier work will.
+  // Without work or responses, the acknowledgement is left to earlier work.
   return nothing ? undefined : { hardState, snapshot, entries, mustSync, responses, acknowledgement };
 }

@@ -36,7 +36,7 @@ export class Tracker {
     return this.#membership;
   }
 
-  /** Everyone tracked, ascending: the only order in which members are ever visited. */
+  /** All members in ascending order, the only order in which they are visited. */
   get members(): readonly number[] {
     return this.#members;
   }

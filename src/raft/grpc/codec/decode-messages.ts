@@ -1,6 +1,5 @@
-// Decodes protobuf messages of a peer into the core's. Bytes that are no message of this program are rejected
-// here; implausible values, such as numbers that are no safe integers, are rejected by the core
-// (`message-check.ts`).
+// Decodes a peer's protobuf messages into the core's. Malformed bytes are rejected here; implausible values,
+// such as unsafe integers, are rejected by the core (`message-check.ts`).
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { coffer } from "#proto/raft.js";
 import type { Membership } from "#raft/core/confchange/membership.ts";
@@ -20,7 +19,7 @@ export function decodeMessages(batch: Uint8Array): Message[] {
   return parse(batch).messages.map(messageOf);
 }
 
-/** protobufjs throws errors of many types for bytes that are no message. */
+/** protobufjs throws errors of many types for malformed input. */
 function parse(batch: Uint8Array): coffer.raft.v1.MessageBatch {
   try {
     return coffer.raft.v1.MessageBatch.decode(batch);

@@ -112,14 +112,14 @@ export class GrpcSession {
   }
 }
 
-/** Heartbeats and votes are shorter. */
+/** Leaves heartbeats and votes uncompressed. */
 const MIN_COMPRESSED_BYTES = 512;
-/** Records are encrypted: only keys and frames become smaller, which the fastest level does as well. */
+/** Records are encrypted, so only keys and framing compress, and the fastest level is enough for those. */
 const FAST = { level: 1 };
 
 class SessionCall implements GrpcCall {
   readonly #stream: ClientHttp2Stream;
-  /** For a distant member: compressed after nearby members' messages, on which clients wait, are sent. */
+  /** Messages to a distant member. Compressing them must not delay those to nearby members. */
   #waiting: Uint8Array[] = [];
 
   constructor(stream: ClientHttp2Stream) {

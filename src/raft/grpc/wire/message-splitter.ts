@@ -10,7 +10,7 @@ export class FrameError extends Error {
 
 const PREFIX_BYTES = 5;
 
-/** The message with its prefix. */
+/** Prepends gRPC's prefix to the message. */
 export function framed(message: Uint8Array, isCompressed = false): Uint8Array {
   const bytes = new Uint8Array(PREFIX_BYTES + message.length);
   bytes[0] = Number(isCompressed);

@@ -5,7 +5,7 @@ import type { RawNode } from "#raft/core/raw-node.ts";
 import type { Status } from "#raft/core/status.ts";
 
 export interface CommitWatchOptions {
-  /** Whether `peer` reports that it is fit to lead: it lacks only the entries, since its disk works. */
+  /** Whether `peer` reports that it is fit to lead, which rules out its disk as the cause. */
   readonly isEligible: (peer: number) => boolean;
   /** Bytes that must reach a member before it can acknowledge anything. */
   readonly nextBytes: (status: Status) => number;
@@ -51,12 +51,12 @@ export class CommitWatch {
     return stillMs;
   }
 
-  /** Another role or term. */
+  /** Call when the role or term changes. */
   reset(): void {
     this.#progress = -1;
   }
 
-  /** Without this node: the others lack entries that it has, so they give it no vote. */
+  /** Counts without this node, which has entries that the others lack and so would not vote for them. */
   #othersCanLead({ id, membership, members }: Status): boolean {
     const fit = members.filter(
       (member) =>
@@ -131,7 +131,7 @@ export class StallWatch {
     }
   }
 
-  /** It no longer leads. */
+  /** Call when this node stops leading. */
   reset(): void {
     this.#handingOverUntilMs = undefined;
   }

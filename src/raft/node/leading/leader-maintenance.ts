@@ -49,7 +49,7 @@ export interface LeaderMaintenanceOptions {
 
 /** How long a leader that was asked to transfer leadership keeps trying. */
 const LEAVE_MS = 3000;
-/** How often it goes through all members. */
+/** Interval between checks of all members. */
 const ROUND_MS = 250;
 
 export class LeaderMaintenance {
@@ -117,7 +117,6 @@ export class LeaderMaintenance {
     return true;
   }
 
-  /** The part of the log that members still need. */
   logNeeds(): LogNeeds {
     let transfer = Number.MAX_SAFE_INTEGER;
     let slowest = Number.MAX_SAFE_INTEGER;
@@ -137,7 +136,7 @@ export class LeaderMaintenance {
     this.#options.raw.proposeConfChange({ transition: "auto", steps: [], context: EMPTY_BYTES });
   }
 
-  /** Another role or term. */
+  /** Call when the role or term changes. */
   reset(): void {
     this.#stalls.reset();
     this.#far.reset();

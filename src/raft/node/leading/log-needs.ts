@@ -4,7 +4,7 @@ import type { Status } from "#raft/core/status.ts";
 
 /** The part of the log that members still need, as the index after which it begins. */
 export interface LogNeeds {
-  /** A member needs the rest once it has its snapshot: never to be compacted beyond. */
+  /** A member needs the entries after this once it has its snapshot, so compaction must stop here. */
   readonly transfer: number;
   /** The slowest active member has the log up to here. */
   readonly slowest: number;

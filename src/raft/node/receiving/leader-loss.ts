@@ -82,7 +82,7 @@ export class LeaderLoss {
     turns.round++;
   }
 
-  /** Its last messages may still come after the change. */
+  /** The removed leader's last messages may arrive after the change. */
   #forgetRemoved(nowMs: number): void {
     const { role, leader } = this.#options.raw.status();
     if (leader === this.#removed && role === "follower") this.connectionLost(leader, nowMs);

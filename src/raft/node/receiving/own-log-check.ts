@@ -31,7 +31,7 @@ export class OwnLogCheck {
 
   /** @returns whether to handle the messages @throws LostEntriesError if acknowledged entries are lost */
   hear(from: number, { messages, note }: PeerBatch): boolean {
-    // Other batches do not carry what the sender knows. Senders of older versions know nothing.
+    // Pure replication batches omit the acknowledgements. Older versions send none at all.
     if (!messages.every(isReplication)) {
       this.#compare(note.acknowledged ?? []);
       if (!this.isPassed) this.#heard.add(from);

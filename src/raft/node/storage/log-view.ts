@@ -52,7 +52,7 @@ export class LogView implements LogStorage {
     const left = maxBytes - entriesBytes(stored);
     if (left <= 0 || next < cache.first) return stored;
     const rest = cache.slice(next, high, left) ?? [];
-    // The first of the remaining entries is returned whatever its size.
+    // `slice` returns at least one entry, even if it exceeds the limit.
     return entriesBytes(rest) > left ? stored : [...stored, ...rest];
   }
 

@@ -30,7 +30,6 @@ export interface NodeStorageOptions {
 const MESSAGE_BYTES = 1024 * 1024;
 
 export class NodeStorage {
-  /** The core's view of the log. */
   readonly view: LogStorage;
   readonly #options: NodeStorageOptions;
   readonly #cache: EntryCache;

@@ -44,7 +44,7 @@ export class RecentQuantile {
   #age(nowMs: number): void {
     const ageMs = nowMs - this.#windowSinceMs;
     if (ageMs < this.#windowMs) return;
-    // The remainder of the window before, unless nothing was added for a whole one.
+    // The previous window still counts, unless a whole window passed without measurements.
     this.#full = ageMs < 2 * this.#windowMs ? this.#filling : new Uint32Array(BUCKETS);
     this.#filling = new Uint32Array(BUCKETS);
     this.#count = this.#full.reduce((sum, count) => sum + count, 0);

@@ -45,7 +45,7 @@ export class NodeTime {
     return this.#ticks.latenessMs(nowMs);
   }
 
-  /** The core's ticks until now. */
+  /** Delivers the elapsed ticks, or a gap, to the core. */
   count(nowMs: number): void {
     const { raw } = this.#options;
     const elapsed = this.#ticks.advance(nowMs, this.#mostTicks);

@@ -50,8 +50,7 @@ export class Pace {
 
   /**
    * Call every tick.
-   * @param needsLeader then one must have been heard within half the shortest timeout: the rest is counted
-   * tick by tick
+   * @param needsLeader slow down only if a leader was heard within half the shortest election timeout
    * @param isSettled nothing is being written, applied or waited for
    */
   evaluate(nowMs: number, { needsLeader, isSettled }: { needsLeader: boolean; isSettled: boolean }): void {

@@ -14,7 +14,7 @@ export class Readiness {
   readonly #raw: RawNode;
   readonly #tickMs: number;
   readonly #eligible = new Set<number>();
-  /** As of the last round of this node as leader, without itself. */
+  /** The other voters, as of this node's last round as leader. */
   #voters: readonly number[] = [];
   #neededAfter = Number.MAX_SAFE_INTEGER;
   #isReluctant = false;
@@ -66,7 +66,7 @@ export class Readiness {
     });
   }
 
-  /** It leads, and was asked to transfer leadership. */
+  /** This leader was asked to transfer leadership. */
   setLeaving(isLeaving: boolean): void {
     this.#change(() => {
       this.#isLeaving = isLeaving;
@@ -85,7 +85,7 @@ export class Readiness {
     });
   }
 
-  /** It stepped down for lack of acknowledgements. Until it leads again, or any entry is committed. */
+  /** Set after stepping down for lack of acknowledgements, until this node leads or an entry commits. */
   commitsAreStuck(areStuck: boolean): void {
     if (areStuck === this.#commitsStick) return;
     this.#change(() => {

@@ -25,7 +25,7 @@ export class TickCounter {
     this.#dueMs = this.#countedMs + nextTickMs;
   }
 
-  /** Ticks that have passed between two readings for ticks. A possible gap is judged at the next tick. */
+  /** Counts elapsed ticks between calls of `advance`, which alone reports gaps. */
   passed(nowMs: number, mostTicks: number): number {
     const count = Math.max(0, Math.floor((nowMs - this.#countedMs) / this.#tickMs));
     if (this.#isGap(nowMs, mostTicks)) return 0;
