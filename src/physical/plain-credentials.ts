@@ -1,4 +1,3 @@
-// Secrets in the settings of a store, as plain strings.
 import { Secret } from "#lib/base/secret.ts";
 import type { SecretLocation } from "#sdk/framework/secret-location.ts";
 

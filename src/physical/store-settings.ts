@@ -1,4 +1,3 @@
-// The settings of a store in the thread that opens it.
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
 import type { Secret } from "#lib/base/secret.ts";
 

@@ -66,7 +66,6 @@ export const SEAL_TYPES = {
 
 type SealTypes = typeof SEAL_TYPES;
 
-/** The settings of one seal, with its type. */
 export type SealSettings = {
   [Type in keyof SealTypes]: { readonly type: Type } & NonNullable<ReturnType<SealTypes[Type]["read"]>>;
 }[keyof SealTypes];

@@ -1,7 +1,6 @@
 // Layout of a seal set's blob, with one copy of the secret per seal:
-//   format(1) = 2 ‖ count(1) ‖ copies (seal name: length(2), UTF-8; length(4) ‖ blob) ‖ CRC32C(4) of all
-// before
-// A single seal's blob is stored without this wrapper (sealed-blob.ts).
+//   format(1) = 2 ‖ count(1) ‖ copies (seal name: length(2), UTF-8; length(4) ‖ blob) ‖ CRC32C(4)
+// The checksum covers all before it. A single seal's blob is stored without this wrapper (sealed-blob.ts).
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import type { Seal } from "./seal.ts";
@@ -45,8 +44,8 @@ function copyOf(name: string | undefined, blob: Uint8Array): SealedCopy[] {
 }
 
 /**
- * Whether a seal of these types has wrapped `blob`, so that only its key decides. True also for bytes that
- * say nothing of their seal: opening them gives the reason.
+ * Whether a seal of one of these types wrapped `blob`. Also true for unrecognized bytes, so that unwrapping
+ * reports what is wrong with them.
  */
 export function mayOpen({ type, memberTypes = [type] }: Seal, blob: Uint8Array): boolean {
   const copies = copiesIn(blob);

@@ -32,7 +32,7 @@ export function splitKey(key: Uint8Array, counts: ShareCounts, random: Random = 
   return splitSecret(key, counts, random).map((share) => new Secret(share));
 }
 
-/** Shares carry no name, so neither does their key. The seal takes ownership of it. */
+/** Takes ownership of `key`. Its ID is empty, since shares carry none. */
 export function shamirSealUnder(key: Secret): Seal {
   return new LocalSeal(SHAMIR, [{ id: "", key }]);
 }

@@ -39,7 +39,6 @@ export class ShareProgress {
     return shares;
   }
 
-  /** Wipes and forgets the entered shares. */
   reset(): void {
     for (const share of this.#shares) share.wipe();
     this.#shares = [];

@@ -73,7 +73,7 @@ function readScheme(stanza: ConsulStanza): "http" | "https" {
   return stanza.flag("scheme") ? "https" : "http";
 }
 
-/** A token in the configuration overrides both variables, and the token file variable overrides the other. */
+/** Precedence: a token in the configuration, the token file variable, then the token variable. */
 function readToken(stanza: ConsulStanza) {
   // The file takes the place of `token`.
   const [token, tokenFile] = [stanza.secret("token"), stanza.word("token_file")];

@@ -162,7 +162,7 @@ export class MysqlStore implements SharedStore {
     ];
     let rejection: unknown;
     for (const statement of statements) {
-      // An account of one database may create tables but no databases.
+      // An account limited to one database may be allowed to create tables but not databases.
       rejection = await this.#run(statement).then(
         () => undefined,
         (error) => {

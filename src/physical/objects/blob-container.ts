@@ -83,7 +83,7 @@ export class BlobContainer implements ObjectCalls {
     throw rejection;
   }
 
-  /** Azure can only begin with a folder's first name or after a page, so the last list's place is kept. */
+  /** Azure lists only from the start or from a page marker, so the last listing's position is cached. */
   async list({ folder, after }: ObjectFolder, limit: number): Promise<readonly string[]> {
     const place = this.#place?.folder === folder && this.#place.after === after ? this.#place : undefined;
     this.#place = undefined;

@@ -78,7 +78,7 @@ export class GcsBucket implements ObjectCalls {
   async list({ folder, after }: ObjectFolder, limit: number): Promise<readonly string[]> {
     const query = new URLSearchParams({
       prefix: folder,
-      // The object of this name is listed too.
+      // Inclusive, unlike `after`.
       startOffset: folder + after,
       maxResults: String(Math.min(limit + 1, MAX_PAGE)),
       fields: "items/name,nextPageToken",

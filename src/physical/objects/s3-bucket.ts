@@ -85,7 +85,7 @@ export class S3Bucket implements ObjectCalls {
   async #writeParts(name: string, value: LargeBody): Promise<ObjectVersion> {
     const target = targetOf(name);
     const post = async (query: string, body?: Uint8Array) => {
-      // Some minutes may pass until many parts are one object.
+      // Sent as a stream, which has only a stall timeout: S3 may take minutes to join the parts.
       const content = body
         ? { body: { length: body.length, open: () => Readable.from([body]) } }
         : { headers: this.#encryption };
@@ -112,7 +112,7 @@ export class S3Bucket implements ObjectCalls {
       }
       const list = `<CompleteMultipartUpload>${parts.join("")}</CompleteMultipartUpload>`;
       const made = await post(String(upload), utf8(list));
-      // The status was sent before the work was done.
+      // S3 sends status 200 before it finishes, so only the body shows success.
       const version = xmlText(made, "ETag");
       if (version === undefined)
         throw new Error(`S3 did not complete the multipart upload: ${xmlText(made, "Message")}`);

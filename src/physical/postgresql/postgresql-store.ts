@@ -22,7 +22,7 @@ interface ServerLogin {
   readonly database: string | undefined;
   /** `false`: without TLS. In the order of preference. */
   readonly tls: readonly (ConnectionOptions | false)[];
-  /** Those that `tls` is read from. */
+  /** The files that `tls` is read from. */
   readonly tlsFiles: readonly string[];
 }
 

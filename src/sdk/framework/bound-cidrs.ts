@@ -22,7 +22,6 @@ export function parseCidrs(field: string, cidrs: readonly string[]): readonly st
 /** Two lists, since Node finds IPv4 addresses in `::/0`. */
 export type Addresses = Readonly<Record<Cidr["family"], BlockList>>;
 
-/** The addresses of `cidrs` as lists that can be searched. */
 export function addressesIn(cidrs: readonly string[]): Addresses {
   const lists = { ipv4: new BlockList(), ipv6: new BlockList() };
   for (const cidr of cidrs) {

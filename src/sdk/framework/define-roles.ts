@@ -27,9 +27,7 @@ export interface Roles<E, F extends Fields, T>
   readonly stored: StoredFolder<T>;
   /** `storage` if logins write the records or a release stored them there. Default: `cachedStorage`. */
   readonly area?: "cachedStorage" | "storage";
-  /** Additional work on deletion. */
   readonly deleted?: (call: WriteCall, name: string) => void;
-  /** Builds the read response. */
   readonly describe: (role: T, name: string) => JsonObject;
   readonly update: OperationDeclaration<E, F>;
 }

@@ -1,4 +1,3 @@
-// The API address of an Okta organization.
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 
 export interface OktaOrganization {

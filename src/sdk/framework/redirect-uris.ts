@@ -1,4 +1,4 @@
-// Where a provider may send the browser after a login.
+// Checks where a provider may redirect the browser after a login.
 import { LOOPBACK } from "./web-address.ts";
 
 /** The URI to use; `undefined`: not allowed. OpenBao's client doubles the slash after the mount. */

@@ -105,7 +105,6 @@ export function settingsOf<F extends Fields>(fields: F) {
     storedIn<T extends SettingsOf<F> = SettingsOf<F>>(folder: string, kind: string): StoredFolder<T> {
       return new StoredFolder(folder, jsonRecord<T>(kind, 1, { defaults: first as object as Defaults<T> }));
     },
-    /** Builds the read response. */
     describe(record: SettingsOf<F>): JsonObject {
       const values = record as Readonly<Record<string, unknown>>;
       const asItIs = (value: unknown) => value as JsonValue;

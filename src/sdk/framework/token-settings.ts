@@ -64,7 +64,6 @@ function withoutPrefix<F extends Fields>(fields: F): F {
 export const TOKEN_FIELDS = plainFields(ROWS);
 export type TokenFieldValues = FieldValues<typeof TOKEN_FIELDS>;
 
-/** The stored settings of a role or user. */
 export interface RoleTokenSettings extends TokenSettings {
   strictlyBindIp: boolean;
 }
@@ -141,7 +140,6 @@ const todaysName = (old: OldTokenField) => `token_${old}` as const;
 /** A method may take fewer of the old names. */
 type Given = TokenFieldValues & Partial<FieldValues<typeof OLD_TOKEN_FIELDS>>;
 
-/** The token settings of a stored role or user. */
 export interface RoleTokens {
   settings: RoleTokenSettings;
   /** Settings that were set by their legacy names, which reads then also return. */
@@ -164,7 +162,7 @@ export function describeTokens({ settings, oldNames }: RoleTokens): JsonObject {
   return { ...described, ...Object.fromEntries(oldNames.map((old) => [old, described[todaysName(old)]])) };
 }
 
-// Token settings in the records of a Vault's roles and users, by the names that the API gives them.
+// Token types, indexed by the number that Vault's records store.
 const VAULT_TYPES = ["default", "service", "batch", "default-service", "default-batch"];
 
 /** How Vault's records spell the legacy names. */

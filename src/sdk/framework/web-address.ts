@@ -1,5 +1,3 @@
-// Addresses of web servers in settings.
-
 export const LOOPBACK: readonly string[] = ["localhost", "127.0.0.1", "[::1]"];
 
 /** Whether a setting is an absolute http or https URL. */

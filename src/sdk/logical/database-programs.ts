@@ -1,7 +1,6 @@
 // Database plugins from the plugin catalog: external programs, which also choose the names of new accounts.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 
-/** One call of a database plugin. */
 export interface DatabaseCall {
   readonly plugin: string;
   /** "": the pinned version, or the plugin without a version. */

@@ -11,7 +11,7 @@ export interface GivenPaths {
 }
 
 interface GivenPolicies {
-  /** Of the recipient's namespace. */
+  /** Policies in the recipient's namespace. */
   readonly policies: readonly string[];
 }
 
@@ -21,7 +21,7 @@ export interface Delegator {
   readonly entityId: string;
   readonly namespace: string;
   readonly namespacePath: string;
-  /** Of the token. Each counts only while the token or the user still has it. */
+  /** The token's policies. Each counts only while the token or the user still has it. */
   readonly policies: readonly string[];
   /** As in the token. */
   readonly identityLimit?: readonly string[];

@@ -53,7 +53,7 @@ export interface LoginField {
 /** The auto-auth setting that supplies a field, named as in Vault Agent. */
 export interface AgentSetting {
   readonly key: string;
-  /** Default: that of the field. */
+  /** Default: the field's help. */
   readonly help?: string;
   readonly isOptional?: true;
   /** For the manual. */

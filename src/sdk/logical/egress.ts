@@ -26,7 +26,6 @@ export interface EgressRequest {
   readonly isUnverified?: boolean | undefined;
 }
 
-/** A certificate with its private key. */
 export interface ClientIdentity {
   readonly certificatePem: string;
   readonly keyPem: string;
@@ -137,7 +136,6 @@ export interface DirectorySearch {
 /** Bytes, since an Active Directory password is not UTF-8. */
 export type DirectoryValues = readonly Uint8Array[];
 
-/** A change to one attribute. */
 export interface DirectoryStep {
   readonly operation: "add" | "delete" | "replace";
   readonly attribute: string;

@@ -37,7 +37,7 @@ export interface Engine<E = unknown> {
   changeOptions?: (before: MountOptions, after: MountOptions) => OptionsChange;
   /** Performs the upgrade that `changeOptions` requested. */
   upgrade?: EngineUpgrade;
-  /** Absent: its logins get no policies that are set here. */
+  /** Absent: the mount's records assign no policies to logins. */
   grantedLogins?: readonly GrantedLogins[];
   /** Absent: its mounts have nothing to search by name. */
   searchedNames?: SearchedNames;
@@ -114,7 +114,6 @@ export interface EngineJob<E> {
   step(engine: E, views: MountViews, state: JsonObject): MaybePromise<JsonObject | undefined>;
 }
 
-/** The effect of changed options on a mount. */
 export type OptionsChange =
   | { kind: "nothing" }
   | { kind: "refused"; reason: string }

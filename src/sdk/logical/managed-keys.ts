@@ -10,7 +10,7 @@ export interface ManagedKeyReference {
 export interface ManagedKey {
   readonly id: string;
   readonly name: string;
-  /** What its mechanism does. `ecdsa` and the next two are signatures. */
+  /** `oaep` decrypts; the others sign. */
   readonly scheme: "ecdsa" | "pkcs1v15" | "pss" | "oaep";
   /** A JSON Web Key. Generates a missing key pair if the settings allow it. @throws VaultError */
   publicJwk(): Promise<Readonly<Record<string, string>>>;

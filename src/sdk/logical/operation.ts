@@ -11,7 +11,6 @@ export type Operation =
   | "recover"
   | "help";
 
-/** The capabilities that policies grant. */
 export type Capability =
   | "create"
   | "read"

@@ -52,7 +52,6 @@ interface CallBase<F extends Fields> {
   readonly operation: Operation;
   /** Log time, which decides about TTLs, in milliseconds since the epoch. */
   readonly nowMs: number;
-  /** Adds a warning to the response. */
   warn(warning: string): void;
   /** Other paths of the API, with the caller's permissions. @throws VaultError if there is no caller */
   subRequests(): SubRequests;

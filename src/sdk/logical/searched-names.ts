@@ -10,7 +10,7 @@ export interface SearchedNames {
   listedAt(folder: string): string;
   /** The API paths in the mount that concern a secret or folder. Absent: only the one with its name. */
   pathsOf?(name: string): readonly string[];
-  /** Absent: the secrets have none. */
+  /** Absent: the secrets have no custom metadata. */
   readonly metadata?: {
     /** The API path in the mount that reads it. */
     readAt(name: string): string;

@@ -17,7 +17,7 @@ export function concernsSnapshot({
   recovery,
 }: Pick<Request, "operation" | "parameters" | "recovery">): boolean {
   if (operation === "recover") return recovery === undefined;
-  // A secret may have a value of this name.
+  // Only for reads: in a write, the parameter may be a key of the secret.
   const mayRead = operation !== "help" && isReadOperation(operation);
   return mayRead && parameters.size > 0 && parameters.has(SNAPSHOT_PARAMETERS.read);
 }

@@ -31,7 +31,7 @@ export interface StorageView extends ReadStorageView {
   write<T>(kind: RecordKind<T>, key: string, value: T): void;
   delete(key: string): void;
   below(prefix: string): StorageView;
-  /** Names what these writes act on, where the request may not, in case a DR failover loses them. */
+  /** Identifies what these writes affect, if the request does not, in case a DR failover loses them. */
   noteTarget(type: "serial_number" | "secret_id_accessor", id: string): void;
 }
 

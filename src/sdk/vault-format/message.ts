@@ -11,7 +11,7 @@ const LENGTH_DELIMITED = 2;
 export class Message {
   readonly #fields = new Map<number, Value[]>();
 
-  /** @throws Error for bytes that are no message */
+  /** @throws Error for a malformed message */
   constructor(bytes: Uint8Array) {
     const reader = protobuf.Reader.create(bytes);
     while (reader.pos < reader.len) {

@@ -18,7 +18,7 @@ export function vaultTokenId(shown: Uint8Array): Uint8Array | undefined {
     const id = signed.number(1) === 1 ? signed.message(3)?.bytes(1) : undefined;
     return id && startsWith(id, PREFIX) ? id : undefined;
   } catch {
-    // Random letters, as Coffer's own IDs have them.
+    // Not a message: a random ID, such as Coffer's own.
     return undefined;
   }
 }

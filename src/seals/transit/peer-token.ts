@@ -15,7 +15,7 @@ export interface TokenLife {
 
 export interface PeerToken {
   readonly secret: Secret;
-  /** Whether it came from a login: then the next one does too. */
+  /** A token from a login is replaced by another login. */
   readonly isFromLogin: boolean;
   /** The first TTL granted. A renewal for less than half of it is near the max TTL. */
   readonly firstGrantMs: number;

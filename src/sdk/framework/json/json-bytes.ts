@@ -26,7 +26,6 @@ export class JsonBytes {
     return this;
   }
 
-  /** Text as a JSON string. */
   text(text: string): this {
     const quoted = encoder.encode(JSON.stringify(text));
     const at = this.#reserve(quoted.length);

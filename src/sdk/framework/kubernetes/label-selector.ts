@@ -4,7 +4,7 @@ import { parseYamlDocuments } from "../parse-yaml.ts";
 type Labels = Readonly<Record<string, string>>;
 type Condition = (labels: Labels) => boolean;
 
-/** The library resolves them in quadratic time. */
+/** The YAML library resolves aliases in quadratic time. */
 const MAX_ANCHORS_AND_ALIASES = 1000;
 
 const OPERATORS: Readonly<Record<string, (key: string, values: readonly string[]) => Condition>> = {

@@ -20,7 +20,7 @@ interface State {
   readonly needs: readonly number[];
   /** The fewest characters that can meet each need; infinite if a rule has no group left. */
   readonly minLength: number;
-  /** More characters of the next group than this change no need. */
+  /** The most characters of the next group that still reduce `needs`. */
   readonly useful: number;
   /** By the number of characters of the next group. */
   readonly next: State[];
@@ -34,7 +34,7 @@ interface Rest {
   readonly length: number;
 }
 
-/** Only policies whose rules all overlap come close. */
+/** Only policies whose rules all overlap approach this limit. */
 const MAX_RESTS = 5000;
 /** The count recurses once for each group. */
 const MAX_GROUPS = 1000;

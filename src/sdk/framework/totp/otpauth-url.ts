@@ -39,7 +39,7 @@ function escaped(text: string): string {
 /** "&" as escaped in HTML or JSON. */
 const ESCAPED_AND = /&(?:amp|#38|#x26);|\\u0026/gi;
 
-/** @throws VaultError invalid_request when `text` is no URL of a time-based key */
+/** @throws VaultError invalid_request unless `text` is a TOTP URL */
 export function parseOtpauthUrl(text: string): OtpauthUrl {
   const url = URL.parse(text.replaceAll(ESCAPED_AND, "&"));
   if (url?.protocol !== "otpauth:") throwInvalid("url must begin with otpauth://totp/");

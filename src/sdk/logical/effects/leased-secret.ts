@@ -79,7 +79,6 @@ export interface ExternalSecret<E, I extends JsonObject = JsonObject, P = unknow
   extend?(engine: E, internal: I, wanted: Extension, externalCall: ExternalCall): Promise<ExtendedSecret>;
 }
 
-/** A client's renewal request. */
 export interface Extension {
   /** 0: the default TTL. */
   readonly incrementSeconds: number;

@@ -1,4 +1,3 @@
-// Fields for lists, maps and objects.
 import { utf8 } from "#lib/base/bytes.ts";
 import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
@@ -20,7 +19,7 @@ export function itemsIn(text: string): string[] {
 /** A list of strings, or one string split by `itemsIn`. Items are trimmed and empty ones dropped. */
 export const textList = listOf({ ofText: itemsIn, ofItem: (item) => item.split(/[\r\n]/) });
 
-/** Certificate descriptions contain commas too. */
+/** Splits only between blocks, since the text around a certificate may contain commas. */
 const BETWEEN_BLOCKS = /(?<=-----)\s*,\s*(?=-----BEGIN )/;
 
 /** A list of PEM blocks or other multiline keys, or one comma-separated string. */
@@ -144,7 +143,7 @@ function requireFewEntries(count: number): void {
 
 function pairsIn(text: string): readonly string[] {
   const lines = trimmed(text.split(/[\r\n]/));
-  // Otherwise it is one value that has several lines.
+  // Unless every line is a pair, the text is one pair with a multiline value.
   if (!lines.every((line) => /^[^=\s]+\s*=/.test(line))) return [text];
   requireFewEntries(lines.length);
   return lines;

@@ -1,4 +1,3 @@
-// Fields for single values.
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { parseDurationSeconds } from "#lib/base/duration.ts";
 import { type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
