@@ -1,4 +1,3 @@
-// Sends requests to Vault's API.
 import { encodedPath } from "#lib/base/slashes.ts";
 import { namespace } from "../state/namespace.ts";
 import { isObject, type JsonObject, objectOf, parseJson, textOf, textsOf } from "./json.ts";

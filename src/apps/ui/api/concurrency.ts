@@ -1,5 +1,3 @@
-// Runs requests with bounded concurrency.
-
 const CONCURRENT_REQUESTS = 6;
 
 /**

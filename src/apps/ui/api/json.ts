@@ -1,6 +1,6 @@
 // Parses JSON without losing digits of numbers: a secret must not change when it is read and written back.
 
-/** `JSON.rawJSON` and the source text of values, which browsers support since 2023 to 2025. */
+/** `JSON.rawJSON` and the source text of values, which browsers added between 2023 and 2025. */
 interface JsonWithSource {
   rawJSON?(text: string): unknown;
   isRawJSON?(value: unknown): boolean;

@@ -4,7 +4,7 @@
 const OWN_SETTINGS =
   /^sys\/(?:auth|mounts|polic|capabilities|leases|renew|revoke|remount|internal\/(?:ui|specs)|namespaces|wrapping|tools|events|locked-users|mfa|plugins\/(?:catalog$|reload\/))/;
 
-/** Session paths, which its policies allow only in the token's namespace. */
+/** Paths about the session itself, which policies allow only in the token's namespace. */
 const OF_SESSION = /^(?:sys\/(?:wrapping|tools|capabilities-self$)|auth\/token\/[a-z]+-self$)/;
 
 /** Paths of namespaces with trailing slash; "": the root. */

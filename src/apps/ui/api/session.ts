@@ -56,7 +56,7 @@ export async function logIn(token: string, keeps: boolean, at?: string): Promise
     keep(token);
     tabs.postMessage({ token, home: now.home } satisfies TabMessage);
   } else if (isOther) storeForReload(token);
-  // The page still contains everything that the previous user has loaded and typed.
+  // The tab still holds everything that the previous user loaded and typed.
   if (isOther) return window.location.reload();
   session.set(now);
   again?.resolve(before?.identity === now.identity);
@@ -149,7 +149,7 @@ interface TabMessage {
   readonly token?: string;
   /** The namespace of the token. */
   readonly home?: string | undefined;
-  /** That tab is in use. */
+  /** The user is active in the sending tab. */
   readonly isUsed?: true;
   /** The token that was logged out there. */
   readonly left?: string;
@@ -198,7 +198,7 @@ async function follow(token: string): Promise<void> {
     again?.resolve(true);
     again = undefined;
   } catch {
-    // The login form of this tab is still open.
+    // The user can still log in with this tab's login form.
   }
 }
 
@@ -252,7 +252,7 @@ function leaveWithOther(): void {
 /** Called before the browser leaves the page: revokes the token if it would be lost. */
 export async function revokeUnlessKept(): Promise<void> {
   if (isShared || window.sessionStorage.getItem(STORAGE_KEY) !== null) return;
-  // The token then expires.
+  // If revocation fails, the token still expires.
   await send({ method: "POST", path: "auth/token/revoke-self", isQuiet: true }).catch(() => undefined);
 }
 

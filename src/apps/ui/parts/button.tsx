@@ -1,4 +1,3 @@
-// Buttons with a text, an icon, or both.
 import type { ButtonHTMLAttributes } from "preact";
 import { Icon, type IconName } from "./icon.tsx";
 

@@ -1,4 +1,3 @@
-// Form controls with labels.
 import type { ComponentChildren, InputHTMLAttributes, TargetedEvent, TextareaHTMLAttributes } from "preact";
 import { useEffect, useId, useRef } from "preact/hooks";
 import { Button } from "./button.tsx";

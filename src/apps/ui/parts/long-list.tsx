@@ -3,7 +3,7 @@ import type { ComponentChildren, TargetedKeyboardEvent, VNode } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 
 const ROW_PX = 44;
-/** Rows are rendered in such steps, and one beyond each edge: most scroll events render nothing. */
+/** Rows render in batches of this size, plus one beyond each edge: most scroll events render nothing. */
 const STEP = 8;
 
 interface LongListProps<T> {

@@ -33,7 +33,7 @@ export function Masked({ name, value, isShown = false, isResult }: MaskedProps) 
   );
 }
 
-/** Whether it is shown on its own, and not in a list of names and values. */
+/** A standalone secret, outside a list of names and values. */
 export function NamedSecret(props: MaskedProps) {
   return (
     <dl class="values">

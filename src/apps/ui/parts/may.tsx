@@ -34,7 +34,6 @@ interface AddButtonProps {
   onClick(): void;
 }
 
-/** Opens the form for something new. */
 export function AddButton({ at, isMain = false, ...button }: AddButtonProps) {
   return (
     <May to={["write"]} at={at}>

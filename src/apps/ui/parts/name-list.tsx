@@ -12,7 +12,7 @@ export interface NamedItem {
   /** Below /ui/. */
   readonly to: string;
   readonly more?: string | undefined;
-  /** URL of this item, if it differs from that of the list. */
+  /** Overrides the list's icon. */
   readonly icon?: IconName;
   readonly tag?: { readonly text: string; readonly kind: "plain" | "good" | "bad" } | undefined;
 }
@@ -71,7 +71,6 @@ export function NameList({ items, label, icon, empty, most = Number.POSITIVE_INF
   );
 }
 
-/** A list under its name. */
 export function ListGroup({ title, ...list }: Omit<NameListProps, "label"> & { title: string }) {
   return (
     <Group title={title}>

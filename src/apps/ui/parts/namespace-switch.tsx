@@ -1,4 +1,3 @@
-// The namespace switcher in the header.
 import { useState } from "preact/hooks";
 import { objectOf } from "../api/json.ts";
 import { dataAt } from "../api/read.ts";

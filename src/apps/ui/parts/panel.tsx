@@ -1,4 +1,3 @@
-// Titled sections of a screen.
 import type { ComponentChildren } from "preact";
 
 interface PartProps {

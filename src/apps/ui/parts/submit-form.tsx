@@ -1,4 +1,3 @@
-// A form that runs an action on submit and shows its error.
 import type { ComponentChildren } from "preact";
 import { useAction } from "../state/use-loaded.ts";
 import { t } from "../texts/texts.ts";

@@ -105,7 +105,7 @@ function activate(label: string): void {
       const folded = found.closest("details");
       if (folded) folded.open = true;
       if (found.matches("button, a")) {
-        // Tab continues from there.
+        // Keyboard navigation continues from this element.
         found.focus();
         found.click();
       } else {

@@ -24,7 +24,7 @@ export interface NameGroup {
   readonly words?: ReadonlyMap<string, string>;
   /** The URL below /ui/. */
   toOf(name: string): string;
-  /** What differs from other names of this kind. */
+  /** Fields in which this name differs from others of its kind. */
   ownOf?(name: string): Partial<Item>;
 }
 

@@ -110,7 +110,7 @@ function screenOf(path: string): string | undefined {
   const policy = /^sys\/polic(?:y|ies\/acl)\/(.+)/.exec(path)?.[1];
   if (policy !== undefined) return `policies/${policy}`;
   if (path.startsWith("auth/token/")) return "access/tokens";
-  // A login leads to its method.
+  // A login links to its auth method.
   if (/^(auth|identity)\//.test(path)) return `access/${path.replace(/\/(login|callback)\b.*/, "/")}`;
   return /^(sys|cubbyhole)\//.test(path) ? undefined : `secrets/${path}`;
 }

@@ -56,14 +56,14 @@ export function isCurrent(path: string): boolean {
 /** Number of previous screens in the browser's history, stored in the history state. */
 let step = keptStep();
 if (window.history.state === null) window.history.replaceState({ step }, "");
-// The content is loaded after the navigation, too late for the browser.
+// Content loads after navigation, too late for the browser's own scroll restoration.
 window.history.scrollRestoration = "manual";
 
 function keptStep(): number {
   return numberOf(objectOf(window.history.state).step);
 }
 
-/** Opens another screen. Clears the requests of the last one and the server's warnings. */
+/** Clears the previous screen's requests and the server's warnings. */
 export function forgetScreen(): void {
   clearRecentRequests();
   clearWarnings();
@@ -102,8 +102,7 @@ type Asks = () => Promise<boolean>;
 
 /**
  * With the browser's own buttons, the URL changes before the user can be asked about unsaved input. So the
- * page returns to the previous screen, asks there, and repeats the navigation if the user confirms.
- *
+ * web UI returns to the previous screen, asks there, and repeats the navigation if the user confirms.
  * @param mayLeave called if there is unsaved input
  */
 export function guardHistory(mayLeave: Asks): void {

@@ -45,7 +45,7 @@ export function removeShownOnce(secret: string): void {
   change(shownOnce.value.filter(({ value }) => value !== secret));
 }
 
-/** Called at logout. The screen still shows them, and the browser asks before it closes the page. */
+/** Called at logout. The screen still shows the secrets, and the browser asks before closing the tab. */
 export function clearTabStorage(): void {
   storeInTab(STORAGE_KEY, undefined);
 }

@@ -1,4 +1,3 @@
-// Repeats a function while a component is rendered.
 import { useEffect } from "preact/hooks";
 
 /**

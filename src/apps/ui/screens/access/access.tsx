@@ -1,4 +1,3 @@
-// Access: auth methods, tokens, identities and leases.
 import { useState } from "preact/hooks";
 import { Button } from "../../parts/button.tsx";
 import { Cards } from "../../parts/cards.tsx";

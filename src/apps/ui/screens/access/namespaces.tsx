@@ -93,7 +93,7 @@ function NewNamespace({ onClose }: { onClose(): void }) {
   const submit = async (): Promise<void> => {
     const command = `vault namespace create ${shellWord(name)}`;
     await send({ method: "POST", path: `${PATH}/${name}`, body: {}, command, isRepeatable: true });
-    // The next steps are an engine and a login there.
+    // Opens the new namespace, where the user will next enable an engine and an auth method.
     openNamespace(namespacePath(namespace.value + name));
   };
   return (

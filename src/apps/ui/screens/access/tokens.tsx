@@ -1,4 +1,3 @@
-// Tokens: the active ones, creating one, and looking one up.
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";

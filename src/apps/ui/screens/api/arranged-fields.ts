@@ -62,7 +62,7 @@ function choicesOf(fields: readonly ApiField[], typed: Typed): ReadonlyMap<strin
   for (const { name, options } of fields) {
     const value = typed[name] ?? "";
     choices.set(name, value !== "" && value !== "false");
-    // The needs of an unlisted value are unknown.
+    // It is unknown which fields an unlisted value needs.
     if (!options.includes(value)) continue;
     for (const option of options) {
       const kind = databaseKind(option);

@@ -8,7 +8,7 @@ interface DatabaseKind {
   readonly address?: string;
   /** Space-separated names. */
   readonly fields?: string;
-  /** Creates an account. */
+  /** Statements that create an account. */
   readonly statements?: string;
 }
 

@@ -17,7 +17,7 @@ const LENGTH = /(^|_)(ttl|period|lease|duration|timeout)$/;
 const SECONDS = /(^|_)(time|expiration)$/;
 const TIME = /^\d{4}-\d\d-\d\dT\d\d:/;
 
-/** Whether the value, or something in it, may be secret. The data of a secret has any names. */
+/** Whether the value, or part of it, may be secret. A secret's data can have any key names. */
 function isSecret(name: string, value: unknown): boolean {
   if (Array.isArray(value)) return value.some((one) => isObject(one) && isSecret("", one));
   if (isObject(value)) return name === "data" || Object.entries(value).some(([of, one]) => isSecret(of, one));

@@ -1,4 +1,3 @@
-// Audit devices, which record every request.
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { objectOf, textOf } from "../../api/json.ts";

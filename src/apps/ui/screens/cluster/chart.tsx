@@ -81,7 +81,7 @@ function usePlot({ names, times, lines, format }: ChartProps) {
   const [chosen, setChosen] = useState<number | undefined>(undefined);
   const isByKey = useRef(false);
   const isDark = useIsDark();
-  // Without it the values are still there as text.
+  // If the chart library fails to load, the values are still shown as text.
   const Plot = useLoaded(() => import(CHARTS) as Promise<{ default: typeof UPlot }>, []).value?.default;
   useEffect(() => {
     const { current } = place;

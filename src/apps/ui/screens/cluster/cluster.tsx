@@ -1,4 +1,3 @@
-// The current state of the cluster.
 import { shellWord } from "#lib/base/shell-word.ts";
 import { send } from "../../api/client.ts";
 import { currentAddress, shownAddress } from "../../api/nodes.ts";

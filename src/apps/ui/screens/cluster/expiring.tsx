@@ -60,7 +60,7 @@ export function Expiring() {
 
 const ABSENT_MS = 90 * DAY_MS;
 
-/** Their screens can disable or delete them. */
+/** Links to each inactive user's screen, where it can be disabled or deleted. */
 function AbsentUsers() {
   const { value } = useIdentities("entity");
   // The user may lack permission to list them.

@@ -1,4 +1,3 @@
-// Leases: listing and revoking them.
 import { useMemo } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { type ApiResponse, send } from "../../api/client.ts";

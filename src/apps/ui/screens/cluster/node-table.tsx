@@ -127,7 +127,7 @@ function siteText({ site, roundTripMs, isLeader }: ClusterNode): string {
   return isLeader ? site : `${site} · ${numberText(roundTripMs)} ms`;
 }
 
-/** The height of a line. */
+/** A non-breaking space keeps the line's height. */
 const NOTHING = "\u00a0";
 
 interface AmountProps {

@@ -21,7 +21,7 @@ const LOADED = "sys/storage/raft/snapshot-load";
 interface Loaded {
   readonly id: string;
   readonly expires: string;
-  /** "": it can be used. */
+  /** Empty if the snapshot is usable. */
   readonly problem: string;
 }
 
@@ -75,7 +75,7 @@ function Load({ onDone }: { onDone(): void }) {
 interface Difference {
   readonly path: string;
   readonly text: string;
-  /** The snapshot has it. */
+  /** Whether the snapshot contains the item. */
   readonly isThere: boolean;
   /** Recovering it replaces a current value. */
   readonly isChanged?: boolean;

@@ -20,7 +20,7 @@ const DAY_MS = 86_400_000;
 const SOON_MS = 30 * DAY_MS;
 const RECENT_MS = 7 * DAY_MS;
 const FRESH_MS = 300_000;
-/** Each has a few thousand secrets. The "Expiry and rotation" screen covers all of them. */
+/** Each part has a few thousand secrets. The "Expiry and rotation" screen covers all of them. */
 const MAX_PARTS = 10;
 const MAX_SHOWN = 12;
 

@@ -111,7 +111,7 @@ function NewAlias({ kind, id, onDone, onCancel }: NewAliasProps) {
   );
 }
 
-/** Links to the pages of userpass users, which contain their policies. */
+/** Links to the screens of userpass users, which show their policies. */
 function placeOf({ name, mountPath, mountType }: Alias): string {
   return mountType === "userpass" ? `${mountPath}users/${name}` : mountPath;
 }

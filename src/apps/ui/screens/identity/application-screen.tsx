@@ -26,7 +26,7 @@ export function ApplicationScreen({ name }: { name: string }) {
 
 const ADDRESSES = ["authorization_endpoint", "token_endpoint", "userinfo_endpoint", "jwks_uri"];
 
-/** Labeled with the names that applications use, too. */
+/** The labels include the setting names that applications use. */
 async function connectionOf({ client_id, client_secret }: JsonObject): Promise<JsonObject | undefined> {
   const query = { allowed_client_id: textOf(client_id) };
   const providers = await infoOf(`${OIDC}provider`, query);

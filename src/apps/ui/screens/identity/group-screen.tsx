@@ -48,7 +48,7 @@ interface GroupMembersProps {
 function GroupMembers({ id, data, isExternal, onChange }: GroupMembersProps) {
   const at = `identity/group/id/${id}`;
   const [entities, groups] = [useIdentities("entity"), useIdentities("group")];
-  /** The list that another user had changed before the last change. */
+  /** The member list that another user changed concurrently with the last edit. */
   const [overtaken, setOvertaken] = useState<MemberField | undefined>(undefined);
   const membersOf = (field: MemberField) => {
     const ids = textsOf(data[field]);

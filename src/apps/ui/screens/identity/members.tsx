@@ -79,7 +79,6 @@ export function Members({ title, empty, kind, ids, all, at, addLabel, children, 
 
 interface PickProps {
   label: string;
-  /** Label of the button. */
   action: string;
   /** `undefined`: not loaded, so no name can be looked up yet. */
   among: readonly Identity[] | undefined;

@@ -93,7 +93,7 @@ async function requireProvider({ provider }: Application): Promise<true> {
   return true;
 }
 
-/** Thrown if the redirect URL is not registered for the application. */
+/** Errors for an unknown client or redirect URL, after which the user must not be redirected. */
 const STAY = new Set(["invalid_client_id", "invalid_redirect_uri"]);
 
 /**

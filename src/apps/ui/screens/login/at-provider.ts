@@ -99,7 +99,7 @@ const PENDING = /authorization_pending|slow_down/;
 
 const CALLBACK = /^\/ui\/vault\/auth\/.+\/oidc\/callback$/;
 
-/** In the popup: sends the response in the URL to the waiting page. */
+/** In the popup: sends the response in the URL to the waiting tab. */
 export function forwardResponse(): boolean {
   if (!CALLBACK.test(window.location.pathname)) return false;
   const { namespace: _, ...query } = Object.fromEntries(new URLSearchParams(window.location.search));

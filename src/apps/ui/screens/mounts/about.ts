@@ -1,4 +1,3 @@
-// Short descriptions of engines and auth methods.
 import type { Mount } from "../../state/mounts.ts";
 import { descriptionOf } from "../../texts/catalog.ts";
 

@@ -123,7 +123,7 @@ async function isThere(path: string, needs: readonly string[] | undefined): Prom
     const data = await dataAt(path);
     return needs === undefined || needs.some((name) => textOf(data[name]) !== "");
   } catch (error) {
-    // Others may have permission to see it.
+    // After a denial, the configuration may exist and be visible only to other users.
     return !hasStatus(error, 404, 400);
   }
 }

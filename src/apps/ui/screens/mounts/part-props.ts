@@ -1,5 +1,3 @@
-// Properties of the components for specific engines and auth methods.
-
 /** For the screen of a role, key or certificate. */
 export interface PartProps {
   mount: string;

@@ -72,7 +72,7 @@ export function IssueCertificate({ mount, name }: PartProps) {
   );
 }
 
-/** Reads details from the list, just before the serial number: the certificate's own path has fewer. */
+/** The certificate's own path has fewer details, so this lists from just before its serial number. */
 async function knownOf(mount: string, serial: string): Promise<JsonObject> {
   const data = await listAt(`${mount}certs/detailed`, { after: serial.slice(0, -1), limit: "1" });
   return objectOf(objectOf(data.key_info)[serial]);

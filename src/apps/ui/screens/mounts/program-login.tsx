@@ -15,7 +15,7 @@ import { agoText, fill, t } from "../../texts/texts.ts";
 import { ActionForm } from "./action-form.tsx";
 import type { PartProps } from "./part-props.ts";
 
-/** Each one needs a request. */
+/** Each secret ID needs a separate request. */
 const MAX_SHOWN = 20;
 
 interface SecretIds {

@@ -16,7 +16,7 @@ import type { MountPageProps, PartProps } from "./part-props.ts";
 export function SshLogin({ mount, name }: PartProps) {
   const path = `${mount}roles/${name}`;
   const role = useLoaded(() => dataAt(path), [path]);
-  // A role may be usable without being readable: its own page then shows the server's error.
+  // A role may be usable without being readable: its screen then shows the server's error.
   if (!role.value) return role.error ? null : <Waiting />;
   const action =
     role.value.key_type === "otp"

@@ -1,5 +1,3 @@
-// Completion for the text of a policy.
-
 export interface Spot {
   /** `path` and `capability` are within quotes. */
   readonly kind: "path" | "capability" | "setting" | "rule";

@@ -1,4 +1,3 @@
-// Policies: their text, and the resulting permissions.
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { textsOf } from "../../api/json.ts";

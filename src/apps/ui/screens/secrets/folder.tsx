@@ -1,4 +1,3 @@
-// The names in a folder of secrets.
 import { useCallback, useMemo, useState } from "preact/hooks";
 import type { ApiError } from "../../api/client.ts";
 import { hasStatus } from "../../api/read.ts";

@@ -38,7 +38,6 @@ export async function listPage(
   return { items, next: isPaged && items.length >= PAGE ? items.at(-1) : undefined };
 }
 
-/** Folders that are read concurrently. */
 const CONCURRENT_REQUESTS = 6;
 
 /** Names per response: few requests, yet none large enough to block the server. */

@@ -92,7 +92,7 @@ function useFolderRedirect({ mount, path }: SecretProps, isMissing: boolean): vo
       if (items.length > 0 && !ended.signal.aborted)
         go(addressOf(`secrets/${mount.path}${path}/`), "replace");
     };
-    // Without permission to list, there is only the information that no secret has this name.
+    // Without permission to list, the screen reports only that the secret does not exist.
     look().catch(() => {});
     return () => ended.abort();
   }, [isMissing]);
@@ -148,7 +148,7 @@ export function SecretScreen({ mount, path }: SecretProps) {
   const { version, secret, metadata, reload, mayNotRead, isMissing } = found;
   useFolderRedirect({ mount, path }, isMissing);
   useVisit({ mount, path }, secret.value !== undefined, isMissing);
-  // The parts of the screen load one after another, and all need this metadata.
+  // The parts of the screen load one after another, so their capabilities are requested up front.
   useEffect(() => [...aclPaths(mount, path), SUBJECTS, ACTIVITY].forEach(loadCapabilities), []);
   const [open, setOpen] = useState<Part | "editor" | undefined>(undefined);
   // The editor contains the values of the version that was shown.
@@ -315,7 +315,7 @@ function SecretEditor(props: SecretEditorProps) {
       setNewerVersion({ from: newerVersion?.from ?? replaced, to });
       setReplaced(to);
       const theirs = await readSecret(mount, path, to).catch(() => undefined);
-      // It may not be readable, or is deleted: all edited values are used.
+      // The newer version is unreadable or deleted, so nothing can be merged: the edits stay as they are.
       if (!theirs?.data) throw new Error(fill(t.overtaken, { version: to }));
       setBase(theirs.data);
       throw new ConflictError(fill(t.overtakenMerged, { version: to }), mergeEdits(base, data, theirs.data));

@@ -29,7 +29,7 @@ export function versionSettingsBody({ maxVersions, deleteAfter, casRequired }: V
 interface VersionFieldsProps {
   value: VersionSettings;
   onValue(value: VersionSettings): void;
-  /** What 0 versions mean. */
+  /** Explains what a limit of 0 versions means. */
   maxHint: string;
 }
 

@@ -80,7 +80,7 @@ export interface ObservedNode {
   readonly address: string;
   /** `undefined` if it does not respond to this browser. */
   readonly state: NodeState | undefined;
-  /** It responds, but not to the origin of a node that has not joined its cluster yet. */
+  /** The node responds, but denies this origin, whose node has not joined the cluster yet. */
   readonly isClosed?: boolean | undefined;
 }
 

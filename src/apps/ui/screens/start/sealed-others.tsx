@@ -7,7 +7,6 @@ import { fill, t } from "../../texts/texts.ts";
 import { nodeState, type ObservedNode, useAllNodes } from "./node-state.ts";
 import { Unseal } from "./unseal.tsx";
 
-/** Whether the form for unseal keys is open. */
 export const isEnteringKeys = new Store(false);
 
 /** The form polls more frequently itself. */
