@@ -54,7 +54,9 @@ export class ImportReport {
     add(this.#found.removed, kind, count);
   }
 
-  /** It was created or changed in this cluster. @param what its kind and name, or its path */
+  /**
+   * Records an overwritten item that this cluster had created or changed. @param what kind and name, or path
+   */
   overwritten(what: string): void {
     const { overwritten } = this.#found;
     if (overwritten.size < MAX_LEFT) overwritten.add(what + this.#place);
@@ -72,7 +74,7 @@ export class ImportReport {
     if (warnings.length < MAX_LEFT) warnings.push(text);
   }
 
-  /** Without this the new cluster would be less secure than the old server, so nothing is imported. */
+  /** Stops the import, because the new cluster would be less secure than the old server. */
   obstacle(reason: string): void {
     const { obstacles } = this.#found;
     if (obstacles.length < MAX_LEFT) obstacles.push(reason);

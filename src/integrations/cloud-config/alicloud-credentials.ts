@@ -1,4 +1,4 @@
-// Sources of credentials for Alibaba Cloud: keys of a block, or those of its own tools.
+// Alibaba Cloud credential sources: a configuration block, or those that its CLI and SDKs use.
 import type { AliCloudCredentialSettings } from "#integrations/clouds/alicloud/alicloud-settings.ts";
 import { filledByForeign, type KeyTable, overriddenByForeign, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
@@ -41,7 +41,7 @@ export const ALICLOUD_CREDENTIAL_KEYS = {
 
 type Key = keyof typeof ALICLOUD_CREDENTIAL_KEYS;
 
-/** @param sts URL of the STS without sts_endpoint @param sessionName that without role_session_name */
+/** @param sts default for sts_endpoint @param sessionName default for role_session_name */
 export function readAliCloudCredentials(
   stanza: Stanza<Key>,
   sts: string,

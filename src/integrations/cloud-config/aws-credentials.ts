@@ -1,4 +1,4 @@
-// Sources of credentials for AWS: keys of a block, or those of AWS' own tools.
+// AWS credential sources: a configuration block, or those that the AWS CLI and SDKs use.
 import type { AwsCredentialSettings } from "#integrations/clouds/aws/aws-settings.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { filledByForeign, type KeyTable, used } from "#lib/config-reader/key-table.ts";
@@ -64,7 +64,7 @@ export const AWS_CREDENTIAL_KEYS = {
 
 type Key = keyof typeof AWS_CREDENTIAL_KEYS;
 
-/** @param sessionName unless role_session_name gives another one */
+/** @param sessionName default for role_session_name */
 export function readAwsCredentials(stanza: Stanza<Key>, sessionName: string): AwsCredentialSettings {
   const keys = readKeys(stanza);
   const webIdentity = readWebIdentity(stanza, sessionName);
@@ -97,7 +97,9 @@ const OTHER_SOURCES = [
   "container_credentials_url",
 ] as const;
 
-/** Keys of file and environment are not mixed, and other sources of the file come before the latter. */
+/**
+ * Never mixes keys from the configuration and the environment. Other configured sources override the latter.
+ */
 function readKeys(stanza: Stanza<Key>): AwsCredentialSettings["keys"] {
   const id = readSecretSource(stanza, "access_key", undefined);
   const secret = readSecretSource(stanza, "secret_key", undefined);

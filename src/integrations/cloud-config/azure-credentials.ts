@@ -1,4 +1,4 @@
-// Sources of tokens for Azure: keys of a block, or those that Azure's own tools use. For seals and mounts.
+// Azure token sources for seals and mounts: a configuration block, or those that Azure's SDKs use.
 import type { AzureCredentialSettings } from "#integrations/clouds/azure/azure-settings.ts";
 import { filledByForeign, type KeyTable, overriddenByForeign, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
@@ -6,7 +6,7 @@ import { readSecretSource, readServiceUrl } from "./secret-source.ts";
 
 /** Address of the instance metadata service. */
 const INSTANCE = "http://169.254.169.254";
-/** Where Azure Arc keeps what proves that a program may have the machine's identity. */
+/** The directory of Azure Arc's key files, which prove that a process may use the machine's identity. */
 const ARC_KEYS = "/var/opt/azcmagent/tokens";
 
 export const AZURE_CREDENTIAL_KEYS = {

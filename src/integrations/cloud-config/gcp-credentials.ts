@@ -1,4 +1,4 @@
-// Sources of tokens for Google Cloud: keys of a block, or those of Google's own tools.
+// Google Cloud token sources: a configuration block, or those that Google's SDKs use.
 import type { GcpCredentialSettings } from "#integrations/clouds/gcp/gcp-token.ts";
 import { filledByForeign, type KeyTable, overriddenByForeign, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";

@@ -16,7 +16,7 @@ export interface KeyClients {
   readonly stsWith: (key: AccessKey) => AwsClient;
 }
 
-/** What STS says of keys that it does not know, or not yet. */
+/** STS error codes for keys that are unknown or have not propagated yet. */
 const UNKNOWN_KEY = ["InvalidClientTokenId", "SignatureDoesNotMatch", "InvalidAccessKeyId", "AccessDenied"];
 
 export function userKeys({ iam, stsWith }: KeyClients, UserName: string): UserKeys {

@@ -17,7 +17,7 @@ export function givenSecret(secret: string, nowMs: number): AccessKey {
 
 interface OwnSecret {
   readonly application: Application;
-  /** As that application. */
+  /** Authenticated as that application. */
   readonly graph: AzureClient;
   /** How long a new secret is valid at Azure. */
   readonly lifeSeconds: number;
@@ -48,7 +48,7 @@ export async function ownSecrets(
   };
 }
 
-/** @returns `undefined` when several secrets begin so, or none */
+/** @returns `undefined` unless exactly one secret has this prefix */
 async function idOf(graph: AzureClient, application: string, hint: string): Promise<string | undefined> {
   const path = `/applications/${application}`;
   const { passwordCredentials } = await explained("reading the application", graph({ method: "GET", path }));

@@ -1,4 +1,4 @@
-// Services that want a bearer token with each call, as Azure's and Google's do (RFC 6750).
+// Services that require a bearer token with each call, such as Azure's and Google's (RFC 6750).
 import { utf8Text } from "#lib/base/bytes.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
 import type { EgressExchangeRequest, EgressExchangeResponse } from "#sdk/logical/egress.ts";
@@ -7,7 +7,7 @@ import { jsonObjectOf } from "./metadata-service.ts";
 import { type ServiceCall, ServiceRejection } from "./service-call.ts";
 
 export interface BearerRequest extends Omit<EgressExchangeRequest, "body"> {
-  /** Of the service, for messages. */
+  /** The service's name, for messages. */
   readonly service: string;
   /** Builds the JSON of one attempt. */
   readonly body?: () => Uint8Array;

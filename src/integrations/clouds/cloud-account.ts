@@ -65,7 +65,7 @@ export class CloudAccount<C> {
     }
   }
 
-  /** Credentials come from another service than the called one, to which nothing was sent then. */
+  /** Credentials come from a different service, so a failure here means that the call was not sent. */
   async #credentialsForUse(): Promise<C> {
     try {
       return await this.credentials();

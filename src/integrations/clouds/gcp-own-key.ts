@@ -9,13 +9,13 @@ import { createKey, deleteKey } from "./gcp/service-accounts.ts";
 import { explained } from "./rejected-call.ts";
 import { type CloudContext, ServiceRejection } from "./service-call.ts";
 
-/** @param keyFile its JSON. @throws VaultError invalid_request when it is none */
+/** @param keyFile its JSON. @throws VaultError invalid_request if it is not a key file */
 export function givenKey(keyFile: string, nowMs: number, warn?: (warning: string) => void): AccessKey {
   const { private_key_id: id } = accountKeyFacts("credentials", keyFile, warn);
   return { id, secret: keyFile, madeAtMs: nowMs };
 }
 
-/** @param google as that account, by the key file that it has now */
+/** @param google authenticated as that account, with its current key file */
 export function ownKeys(
   google: GoogleApi,
   keyFile: string,

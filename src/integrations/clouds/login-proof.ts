@@ -13,7 +13,7 @@ export type CloudCredentials =
   | ({ readonly cloud: "alicloud" } & AliCloudCredentialSettings);
 
 export interface ProofOptions {
-  /** Of the token service; "": that for all regions. */
+  /** The token service's region; "": the global endpoint. */
   readonly region: string;
   /** The server ID to sign; "": none. AWS only. */
   readonly serverId: string;

@@ -5,7 +5,7 @@ import { EgressError, type EgressExchange, type EgressExchangeRequest } from "#s
 import { ServiceRejection } from "./service-call.ts";
 
 export interface MetadataSession {
-  /** Header of the session; that of its life has `-ttl-seconds` behind it. */
+  /** The session token header. Its TTL header has the suffix `-ttl-seconds`. */
   readonly header: string;
   /** URL with the path that all others begin with. */
   readonly base: string;
@@ -13,7 +13,7 @@ export interface MetadataSession {
 
 export type ReadMetadata = (path: string) => Promise<string | undefined>;
 
-/** @returns reads the text at a path; `undefined` for none. @throws EgressError, ServiceRejection */
+/** @returns a function that reads a path, or returns `undefined`. @throws EgressError, ServiceRejection */
 export async function openMetadata(
   egress: EgressExchange,
   { header, base }: MetadataSession,
@@ -45,7 +45,7 @@ export async function fetchLocal(
   throw new ServiceRejection(`the service at ${new URL(request.url).host}`, { status, code: "", said: "" });
 }
 
-/** An object without members for anything else. */
+/** Returns an empty object for anything but a JSON object. */
 export function jsonObjectOf(text: string | undefined): Record<string, unknown> {
   try {
     const value = parseJson(text ?? "");

@@ -30,7 +30,7 @@ export class ServiceRejection extends Error {
     this.code = code;
   }
 
-  /** The service is overloaded, or had another request of the same thing. It has not executed this one. */
+  /** The service is overloaded or had a conflicting request, and did not execute this one. */
   get isThrottled(): boolean {
     return this.status === 429 || THROTTLED.test(this.code);
   }
@@ -41,12 +41,12 @@ export class ServiceRejection extends Error {
   }
 }
 
-/** Whether the service does not know what the call names. */
+/** Whether the error means that the resource does not exist. */
 export function isAbsent(error: unknown): boolean {
   return error instanceof ServiceRejection && error.status === 404;
 }
 
-/** @returns whether it was there */
+/** @returns whether the resource existed */
 export async function unlessAbsent(work: Promise<unknown>): Promise<boolean> {
   try {
     await work;

@@ -9,7 +9,7 @@ export interface Repetition {
 }
 
 export const PATIENCE_MS = {
-  /** For what the leader waits for: later, its lease would have expired. */
+  /** For calls that the leader waits for: after longer, its lease would have expired. */
   short: 2000,
   /** For work in the background. */
   long: 60_000,

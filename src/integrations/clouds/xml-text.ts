@@ -1,4 +1,4 @@
-/** The text of an element without others: clouds write ids, base64 and dates there, without entities. */
+/** The text of a leaf element. Clouds write IDs, base64 and dates there, without entities. */
 export function xmlText(xml: string, element: string): string | undefined {
   return new RegExp(`<${element}>([^<]*)</${element}>`).exec(xml)?.[1];
 }

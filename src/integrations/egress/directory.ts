@@ -20,7 +20,7 @@ import {
  * noSuchObject, invalidDNSyntax, inappropriateAuthentication (no password), invalidCredentials.
  */
 const WRONG: readonly number[] = [19, 32, 34, 48, 49];
-/** insufficientAccessRights, unwillingToPerform: said of accounts that are disabled or have expired. */
+/** insufficientAccessRights, unwillingToPerform: returned for disabled or expired accounts. */
 const NOT_ADMITTED: readonly number[] = [50, 53];
 /** busy, unavailable: another server may respond. */
 const NOT_NOW: readonly number[] = [51, 52];
@@ -176,7 +176,7 @@ class DirectoryConnection implements Directory {
     await this.#client.modify(name, steps);
   }
 
-  /** The server hashes the password then. Servers without the operation get it as a value (RFC 3062). */
+  /** Password Modify (RFC 3062) lets the server hash the password. Falls back to setting the attribute. */
   async #modifyPassword(name: string, next: string): Promise<void> {
     const writer = new BerWriter();
     writer.startSequence();

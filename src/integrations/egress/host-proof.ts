@@ -63,7 +63,7 @@ function resolverFor({ dnsResolver }: ProofRules): Resolver {
   return resolver;
 }
 
-/** Addresses that may be called. @throws EgressError when one of the host's addresses may not */
+/** The host's addresses. @throws EgressError if any of them is forbidden */
 async function addressesOf(host: string, rules: ProofRules): Promise<readonly string[]> {
   const addresses = isIP(host) === 0 ? await resolve(host, rules) : [host];
   if (addresses.some(isIn(rules.excludedNetworks))) {
@@ -170,7 +170,7 @@ async function readCertificate(
       servername: proof.serverName,
       ALPNProtocols: [proof.protocol],
     };
-    // The certificate proves the name by what it says, not by who has signed it.
+    // The certificate's content proves the name, so its signer is not verified.
     const socket = connect({ ...options, rejectUnauthorized: false });
     const abort = () => socket.destroy(new Error("timed out"));
     signal.addEventListener("abort", abort, { once: true });

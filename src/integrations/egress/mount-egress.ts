@@ -52,7 +52,7 @@ function openDriverSocket(place: SocketPlace): Socket {
     ...(tls.identity && { cert: cleanPem(tls.identity.certificatePem), key: cleanPem(tls.identity.keyPem) }),
     rejectUnauthorized: !tls.isUnverified,
   });
-  // Node reports a lost connection on the inner socket too, where nobody listens.
+  // Node also reports a lost connection on the inner socket, which has no other listener.
   socket.on("error", (error) => secured.destroy(error));
   return secured;
 }

@@ -43,7 +43,7 @@ export class TooLargeResponseError extends Error {
 /** The directory at which Kubernetes mounts a pod's service account. */
 const SERVICE_ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount";
 const TIMEOUT_MS = 5000;
-/** A pod has some kilobytes, so a list of hundreds fits. */
+/** A pod takes a few kilobytes, so a list of hundreds fits. */
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 /** Limit of the API's message that an error shows. */
 const SHOWN_CHARACTERS = 200;

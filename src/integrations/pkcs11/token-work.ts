@@ -12,7 +12,7 @@ export interface TokenAccess {
   readonly pin: Uint8Array;
 }
 
-/** A key or a pair of keys; at least one of both is given. */
+/** A key or key pair. At least one of label and ID is set. */
 export interface KeyAddress {
   readonly label?: string | undefined;
   /** CKA_ID in hexadecimal. */
@@ -82,7 +82,7 @@ export type TokenFailure =
   /** The token, or the whole module, may be back later. */
   | "away"
   | "no such key"
-  /** By the token, for any other reason. */
+  /** Rejected by the token for any other reason. */
   | "refused";
 
 /** From the child process. */

@@ -18,7 +18,7 @@ export class ServiceManager {
     this.#logger = logger;
   }
 
-  /** It has started, or reloaded its configuration. */
+  /** Reports that the server has started or reloaded its configuration. */
   ready(): Promise<void> {
     return this.#send("READY=1");
   }

@@ -2,7 +2,7 @@
 // would not do: the receiver must see this process's ID.
 import type * as Ffi from "node:ffi";
 
-// As Linux has them on all its platforms that Node runs on.
+// The same on all Linux platforms that Node supports.
 const AF_UNIX = 1;
 const SOCK_DGRAM = 2;
 const SOCK_CLOEXEC = 0o2000000;
@@ -46,7 +46,7 @@ function socketAddress(path: string): Buffer {
   return Buffer.concat([family, name]);
 }
 
-/** Without a flag since Node 26.9, and not in every build of it. */
+/** node:ffi needs no flag since Node 26.9, but some builds lack it. */
 async function loadFfi(): Promise<typeof Ffi> {
   try {
     return await import("node:ffi");

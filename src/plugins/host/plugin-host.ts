@@ -42,7 +42,6 @@ export interface PluginHostOptions {
   readonly logger: Logger;
   readonly pause: Pause;
   monotonicMs(): number;
-  /** All mounts that plugins serve. */
   mounts(): Promise<readonly HostedMount[]>;
   find(mount: MountId): HostedMount | undefined;
   /** The program to start for the mount. @throws VaultError if none is registered */

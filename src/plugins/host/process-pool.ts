@@ -1,5 +1,5 @@
-// The processes of plugins. One process serves all mounts of its program if it supports that. Restarts of a
-// failing program are delayed more and more.
+// Plugin processes. One process serves all mounts of its program if it supports that. A failing program is
+// restarted with exponential backoff.
 import type { Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { EgressError } from "#sdk/logical/egress.ts";

@@ -39,7 +39,6 @@ export interface MountServices {
   readonly storage: PluginStorage;
   /** The server's records of the mount's rotation jobs. */
   readonly rotations: PluginStorage;
-  /** Current wall-clock time. */
   wallMs(): number;
   limits(): { readonly defaultTtlSeconds: number; readonly maxTtlSeconds: number };
   /** The mount is being disabled. */
@@ -48,7 +47,6 @@ export interface MountServices {
   makePassword(policy: string): string;
   entityOf(id: string): MessageInitShape<typeof EntitySchema> | undefined;
   groupsOf(entityId: string): readonly MessageInitShape<typeof GroupSchema>[];
-  /** Publishes an event of the plugin. */
   emitEvent(event: PluginEvent): void;
   /** Stores data in the cubbyhole of a new single-use token. */
   wrap(wanted: WrappingRequest): Promise<WrappedData>;

@@ -36,7 +36,7 @@ export interface PluginCall {
 export interface PluginPort {
   /** Sends the request once. @throws EgressError for no response, VaultError if the plugin fails to start */
   handle(asking: PluginCall): Promise<PluginResult>;
-  /** Whether the object exists that a request writes. @throws as `handle` */
+  /** Whether the object that a request writes exists. @throws as `handle` */
   exists(asking: PluginCall): Promise<boolean>;
   /** For the database engine. @throws as `DatabasePrograms.call` */
   callDatabase(asked: DatabaseCall): Promise<JsonObject>;

@@ -1,4 +1,3 @@
-// Converts a client's request to the plugin protocol.
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";

@@ -27,7 +27,6 @@ export interface Received {
   /** Relative to the mount. */
   readonly path: string;
   readonly response: PluginResponse | undefined;
-  /** The response's parsed data. */
   readonly data: unknown;
   /** Wall-clock time. */
   readonly respondedAtMs: number;

@@ -48,7 +48,9 @@ export class WalEntries {
     return this.#held.has(key) || this.#settling.has(key) || this.#settled.has(key);
   }
 
-  /** Whether lists omit the entry, with which rollbacks begin. The request that wrote it still reads it. */
+  /**
+   * Whether to omit the entry from lists, where rollbacks find entries. Its own request can still read it.
+   */
   isUnlisted(key: string): boolean {
     return this.#written.has(key) || this.isDeleted(key);
   }

@@ -47,7 +47,6 @@ export interface BrokerOptions {
   readonly folder: string;
 }
 
-/** A served socket. */
 export interface HostSocket {
   readonly id: number;
   close(): void;

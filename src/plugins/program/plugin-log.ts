@@ -5,7 +5,7 @@ import { LOG_LEVELS } from "#lib/base/logger.ts";
 
 const MAX_LINE = 8192;
 const MAX_FIELDS = 20;
-/** Maximum number of lines per interval. */
+/** Per interval. */
 const MAX_LINES = 200;
 const INTERVAL_MS = 1000;
 

@@ -1,4 +1,4 @@
-// Starts a plugin and represents its process, which may serve several mounts.
+// A plugin's process, which may serve several mounts.
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { chmod, copyFile } from "node:fs/promises";

@@ -167,7 +167,7 @@ async function copyMount(
       `${core.namespacePath}${path} is still being disabled in this cluster: import again when that has finished`,
     );
   else if (problem === undefined) report.came(kind === "auth" ? "auth methods" : "secrets engines");
-  // The next import would take the skipped changes for imported.
+  // Otherwise the next import would treat the skipped changes as imported.
   else if (present && only.length === 0)
     report.obstacle(`${core.namespacePath}${path} cannot be imported again: ${problem}`);
   else if (replace.includes(path)) report.obstacle(`${path} cannot be replaced: ${problem}`);

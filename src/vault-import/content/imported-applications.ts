@@ -73,7 +73,7 @@ export async function importApplications(
   for (const { folder, title, write, remove } of KINDS) {
     const prefix = `${identityPrefix}oidc_provider/${folder}`;
     for await (const { name, value, isGone } of vault.changedEntries(prefix)) {
-      // It is built in here.
+      // This assignment is built in.
       if (name === ALLOW_ALL) continue;
       await core.run((transaction) => {
         const { storage } = viewsOfMount(transaction, { namespace: core.namespace, uuid: mount.uuid });

@@ -15,7 +15,7 @@ export async function importAuditDevices({ core, vault, report }: ImportPart): P
   if (!(await vault.hasChanged(...TABLES))) return;
   for (const table of TABLES) {
     const devices: StoredJson[] = [...(vault.json(table)?.entries ?? [])];
-    // OpenBao has a record for each.
+    // OpenBao stores one record per device.
     for await (const name of vault.names(`${table}/`)) devices.push(vault.json(`${table}/${name}`) ?? {});
     for (const device of devices) if (device.path) await importDevice({ core, vault, report }, device);
   }

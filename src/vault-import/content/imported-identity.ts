@@ -1,4 +1,3 @@
-// Entities and groups of an old server.
 import { type Alias, type Entity, entityKey } from "#core/identity/entity.ts";
 import { type Group, groupKey } from "#core/identity/group.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
@@ -114,7 +113,7 @@ async function ownIdentities(
         await protectOwnIdentities(options, groups, { keyOf: (id) => groupKey(core.namespace, id) }),
         await protectOwnIdentities(options, entities, {
           keyOf: (id) => entityKey(core.namespace, id),
-          // One that gave up its last alias holds only test tokens, whose user may be disabled by now.
+          // An entity that lost its last alias holds only test tokens, whose user may be disabled by now.
           isKept: ({ aliases }) => aliases.length > 0,
         }),
       ]

@@ -155,7 +155,7 @@ function methodOf(method: Message, totp: Message): TotpMethod {
   };
 }
 
-/** `undefined`: it is of another type. */
+/** `undefined`: the method has another type. */
 function serviceMethodOf(method: Message): ServiceMethod | undefined {
   const common = { id: method.text(3), name: method.text(2), usernameFormat: method.text(5) };
   const [okta, duo, pingid] = [method.message(7), method.message(8), method.message(9)];

@@ -58,7 +58,7 @@ function addNames(found: Set<string>, names: readonly string[]): void {
   for (const name of names) found.add(name.trim().toLowerCase());
 }
 
-/** Of the groups with one of the entities or an alias on a chosen method, and of all groups above them. */
+/** Policies of the groups with one of the entities or an alias on a chosen method, and of their ancestors. */
 function groupPolicies(groups: readonly StoredGroup[], entityIds: ReadonlySet<string>): string[] {
   const byId = new Map(groups.map(({ group }) => [group.id, group]));
   const joined = groups.filter(

@@ -107,7 +107,7 @@ export class StoredVault {
       for (const { key, isGone } of page) yield { name: key.slice(prefix.length), isGone };
   }
 
-  /** The same with their content. For a deleted entry, that is its last value. */
+  /** Like `changes`, with the values. A deleted entry has its last value. */
   async *changedEntries(prefix: string): AsyncGenerator<ChangedName & { readonly value: Uint8Array }> {
     for await (const page of this.#changed(prefix)) {
       for (const { key, value, isGone } of page)

@@ -38,7 +38,7 @@ export function earlierImport(cache: StateCache, clusterId: string): EarlierImpo
   return { ...value, versions: new Set([...(value.before ?? []), version]) };
 }
 
-/** Older data would undo revocations and deletions. @throws VaultError if both indexes are known and it is */
+/** Older data would undo revocations and deletions. @throws VaultError if the index is known to be older */
 export function requireNotOlder({ index: last }: ImportedVault, index: number | undefined): void {
   if (last !== undefined && index !== undefined && index < last)
     throwInvalid(

@@ -38,7 +38,7 @@ async function apply(
   );
 }
 
-/** Those of static roles, by the role's name. */
+/** The access keys of static roles, by role name. */
 export function staticUserCredential<M extends KeyedMount>(
   keysOf: (mount: M, username: string, externalCall: ExternalCall) => UserKeys,
 ): CredentialKind<M> {
@@ -71,7 +71,7 @@ export function staticUserCredential<M extends KeyedMount>(
 /** Kind and name of the credential with which an engine works. */
 export const ROOT = "root";
 
-/** What Vault shows of automatic rotation, for mounts that have none. */
+/** Vault's automatic rotation fields, for mounts without a schedule. */
 export const NO_AUTOMATIC_ROTATION = {
   rotation_period: 0,
   rotation_schedule: "",
@@ -90,7 +90,7 @@ export function rootKeyCredential<M extends KeyedMount>(
   return {
     name: ROOT,
     isOwnLogin: true,
-    // Each engine has one of these.
+    // The configuration path differs by engine.
     describedAt: () => ["config", "config/root", "config/client"],
     async apply(mount, _name, credential, externalCall) {
       const change = {
@@ -115,7 +115,7 @@ export function rootKeyCredential<M extends KeyedMount>(
 const NO_KEY = "Cannot call config/rotate-root when either access_key or secret_key is empty";
 
 interface RootRotation<M> {
-  /** The name of the cloud's queue. */
+  /** Egress queue name. */
   readonly connection: string;
   readonly pattern?: string;
   /** The response field for the new key's ID; "": it is not returned. */

@@ -54,7 +54,7 @@ export function overlapOf({ current }: KeyRing, rotation: RotationSchedule): num
   return Math.min(MAX_OVERLAP_MS, ((next ?? Infinity) - changedAtMs) / 4);
 }
 
-/** When something is to be done with these keys: a step of the last replacement, or the next one. */
+/** When the keys next need work: a step of the last rotation, or the next rotation. */
 export function nextChangeMs(
   ring: KeyRing,
   {
@@ -68,7 +68,7 @@ export function nextChangeMs(
   return known.length > 0 ? Math.min(...known) : undefined;
 }
 
-/** Tending also rotates the keys when that is due. */
+/** The `tend` intent also rotates the keys if that is due. */
 export function dueIntent(
   wish: KeyIntent | undefined,
   ring: KeyRing,

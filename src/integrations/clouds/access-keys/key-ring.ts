@@ -49,7 +49,7 @@ export interface KeyStep {
   readonly atMs: number;
 }
 
-/** What to do next with the keys there are. @param overlapMs how long an old key works, and is kept then */
+/** The next step for the existing keys. @param overlapMs how long an old key stays active, then disabled */
 export function nextStep({ candidate, former }: KeyRing, overlapMs: number): KeyStep | undefined {
   if (candidate) return { kind: "confirm", id: candidate.id, atMs: candidate.madeAtMs };
   if (!former) return undefined;

@@ -11,7 +11,7 @@ import {
   nextStep,
 } from "./key-ring.ts";
 
-/** The calls for the keys of one user. A key that is gone already may be disabled and deleted again. */
+/** The API calls for one user's keys. Disabling or deleting a missing key succeeds. */
 export interface UserKeys {
   /** `undefined`: the caller may not list them. */
   list(): Promise<readonly ListedKey[] | undefined>;

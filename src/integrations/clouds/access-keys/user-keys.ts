@@ -1,4 +1,4 @@
-// The keys of one user at a cloud whose calls for them are those of AWS' IAM, as Alibaba Cloud's are too.
+// One user's access keys, in a cloud whose API matches AWS IAM's, such as Alibaba Cloud.
 import { explained } from "../rejected-call.ts";
 import { ServiceRejection } from "../service-call.ts";
 import type { ListedKey } from "./key-ring.ts";

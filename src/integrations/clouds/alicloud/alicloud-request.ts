@@ -1,5 +1,5 @@
-// Requests that Alibaba Cloud accepts: parameters of a form, signed with HMAC-SHA1 as its RPC style demands.
-// They hold data keys, so they are put together as bytes.
+// Alibaba Cloud RPC requests: form parameters signed with HMAC-SHA1. They contain data keys, so they are
+// built as bytes.
 import { concatBytes, encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { hmacOf } from "#lib/crypto/hash-function.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
@@ -16,12 +16,12 @@ export interface AliCloudCredentials {
 export interface AliCloudCall {
   readonly url: string;
   readonly action: string;
-  /** Of the service's API, a date. */
+  /** The service's API version, a date. */
   readonly version: string;
   readonly parameters: Readonly<Record<string, string | Uint8Array>>;
 }
 
-/** @param credentials absent for the calls that exchange a token for some */
+/** @param credentials absent for calls that exchange a token for credentials */
 export function aliCloudRequest(
   { url, action, version, parameters }: AliCloudCall,
   nowMs: number,
@@ -68,7 +68,7 @@ const HEX = utf8("0123456789ABCDEF");
 const PERCENT = 0x25;
 const UNRESERVED = new Set(utf8("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.~"));
 
-/** As RFC 3986 has it. */
+/** As specified in RFC 3986. */
 function percentEncoded(bytes: Uint8Array): Uint8Array {
   const out = new Uint8Array(bytes.length * 3);
   let at = 0;

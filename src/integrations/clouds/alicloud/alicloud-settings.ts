@@ -1,4 +1,3 @@
-// Where credentials for Alibaba Cloud come from.
 import type { SecretLocation } from "#sdk/framework/secret-location.ts";
 
 /** The sources of credentials. The first that is set is used, in the order of these members. */

@@ -20,10 +20,12 @@ export interface AwsScope {
   readonly region: string;
 }
 
-/** The signer derives a key a day, region and service, by calls that wait in Node's thread pool. */
+/**
+ * Cached: the signer derives a key per day, region and service, with calls that queue in Node's thread pool.
+ */
 const derivedKeys = new WeakMap<AwsCredentials, Map<string, ArrayBuffer>>();
 
-/** What is signed of a request. */
+/** The signed parts of a request. */
 interface Signable extends Pick<EgressExchangeRequest, "url" | "headers" | "body"> {
   readonly method: string;
 }

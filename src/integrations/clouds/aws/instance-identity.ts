@@ -1,5 +1,5 @@
-// What an instance of AWS logs in with: its identity document and the document's signature, as its metadata
-// service gives them (https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/retrieve-iid.html).
+// Fetches an EC2 instance's identity document and its signature from the metadata service, for a login
+// (https://docs.aws.amazon.com/AWSEC2/latest/UserGuide/retrieve-iid.html).
 import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";

@@ -12,7 +12,7 @@ import { stsCredentials } from "./sts-credentials.ts";
 
 export type AwsIdentity =
   | { readonly kind: "keys"; readonly keys: StaticKeys }
-  /** Of a service account of Kubernetes, with a token of it. */
+  /** The role of a Kubernetes service account, with that account's token. */
   | { readonly kind: "role"; readonly roleArn: string; readonly token: string }
   | { readonly kind: "own"; readonly settings: AwsCredentialSettings };
 

@@ -1,4 +1,4 @@
-// A role of AWS that trusts identity tokens of this cluster: a mount works as it without an access key.
+// An AWS role that trusts this cluster's identity tokens, so that a mount needs no access key.
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import {

@@ -1,4 +1,4 @@
-// An account of AWS by one access key, which nothing can replace.
+// An AWS account with one fixed access key.
 import { Secret } from "#lib/base/secret.ts";
 import { CloudAccount } from "../cloud-account.ts";
 import type { CloudContext } from "../service-call.ts";
@@ -25,6 +25,6 @@ export function staticAwsAccount(
   const others = { container: undefined, metadataAddress: undefined, stsEndpoint: undefined };
   const settings = { keys, webIdentity: undefined, sharedFile: nowhere, ...others };
   const source = awsCredentialSource(settings, () => "", context);
-  // There are no others to try.
+  // There are no fallback credentials.
   return new CloudAccount({ ...source, isAboutCredentials: () => false }, context);
 }

@@ -3,7 +3,7 @@ import { ServiceRejection } from "../service-call.ts";
 import { type AzureClient, valuesOf } from "./azure-client.ts";
 
 export interface NewPassword {
-  /** By which it is found again. */
+  /** Used to find the password again. */
   readonly displayName: string;
   readonly endsAtMs: number;
 }
@@ -21,7 +21,7 @@ export async function addPassword(
   return { id: keyId, secret: secretText };
 }
 
-/** @returns whether it was there */
+/** @returns whether it existed */
 export async function removePassword(
   graph: AzureClient,
   application: string,

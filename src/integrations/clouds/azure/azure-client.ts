@@ -84,7 +84,7 @@ export function listAzure(client: AzureClient, first: string): Promise<Record<st
   });
 }
 
-/** Without the host, which is the client's own: no other one gets its token. */
+/** Drops the link's host, so that the token is never sent to another one. */
 function nextPath(link: unknown): string | undefined {
   if (typeof link !== "string" || !URL.canParse(link)) return undefined;
   const { pathname, search } = new URL(link);

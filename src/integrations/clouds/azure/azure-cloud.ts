@@ -30,7 +30,7 @@ const CLOUDS: Readonly<Record<string, AzureCloud>> = {
   },
 };
 
-/** @param environment such as `AzurePublicCloud`; "": that one. @throws VaultError invalid_request */
+/** @param environment such as `AzurePublicCloud`, the default. @throws VaultError invalid_request */
 export function azureCloud(environment: string): AzureCloud {
   const name = environment.toLowerCase().replace("azuregovernmentcloud", "azureusgovernmentcloud");
   if (name === "") return PUBLIC;

@@ -1,4 +1,3 @@
-// Where tokens for Azure come from.
 import type { SecretLocation } from "#sdk/framework/secret-location.ts";
 
 export interface AzureCredentialSettings {

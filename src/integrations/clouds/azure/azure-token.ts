@@ -15,7 +15,7 @@ const PASSING: readonly number[] = [404, 410];
 interface Wanted {
   /** The audience of the token. */
   readonly resource: string;
-  /** Of one of several identities. */
+  /** Selects one of several identities. */
   readonly clientId: string | undefined;
 }
 

@@ -22,7 +22,7 @@ interface StorageAccount {
   readonly key: Uint8Array;
 }
 
-/** Headers that are signed by their place. */
+/** Headers that are signed by position, without their names. */
 const PLACES = [
   "content-encoding",
   "content-language",

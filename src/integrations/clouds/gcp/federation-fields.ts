@@ -40,7 +40,7 @@ export function describeFederation(federated: FederatedAccount | undefined) {
   return { service_account_email: federated?.email ?? "", ...describeIdentity(federated) };
 }
 
-/** As the API takes them. The old server writes the name of the account in either way. */
+/** Converts to API fields. Vault stores the account's name under either of two field names. */
 export function federationOfVault(config: VaultRecord) {
   const email = config.ServiceAccountEmail ?? config.service_account_email;
   const identity = identityOfVault(config);

@@ -39,7 +39,7 @@ export interface TrustingAccount {
   readonly audience: string;
   /** A JSON Web Token for that provider. */
   readonly token: string;
-  /** Of the service account. */
+  /** The service account's email. */
   readonly email: string;
 }
 
@@ -51,7 +51,7 @@ export function tokenForAccount(
 ): Promise<Granted<string>> {
   const exchange = {
     tokenUrl: TOKEN_SERVICE,
-    // The token may name the provider with a scheme, this service wants it without one.
+    // The token's audience may have a scheme, which this service does not accept.
     audience: audience.replace(/^https:/, ""),
     tokenType: JSON_WEB_TOKEN,
     accountUrl: `${ACCOUNT_SERVICE}/${encodeURIComponent(email)}:generateAccessToken`,
@@ -82,7 +82,7 @@ async function exchanged(
   return await impersonate(accountUrl, value, { scope, context });
 }
 
-/** @returns the token of Google for one of another provider */
+/** @returns a Google token in exchange for another provider's */
 export async function exchangeToken(
   { tokenUrl, audience, tokenType, foreignToken }: Exchange,
   scope: string,

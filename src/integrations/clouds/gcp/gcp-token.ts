@@ -79,7 +79,7 @@ interface ServiceAccount {
   readonly tokenUrl: string;
 }
 
-/** By a statement signed with the account's key (RFC 7523). */
+/** Gets a token with an assertion signed by the account's key (RFC 7523). */
 function fromKey(account: ServiceAccount, scope: string, context: CloudContext): Promise<Granted<string>> {
   const formAt = async (nowMs: number) => ({
     grant_type: GRANT,

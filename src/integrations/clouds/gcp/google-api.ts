@@ -54,7 +54,9 @@ export class GoogleApi {
     return new GoogleApi(source, context, endpoints);
   }
 
-  /** Without credentials: as the server itself. @throws VaultError invalid_request when that cannot be */
+  /**
+   * Without credentials, uses the server's identity. @throws VaultError invalid_request if it is unavailable
+   */
   static forMount(credentials: GoogleCredentials, context: MountContext): GoogleApi {
     const { keyFile, federated, endpoints = {} } = credentials;
     if (keyFile !== "") return GoogleApi.byKey(keyFile, context, endpoints);

@@ -1,4 +1,4 @@
-// Other addresses for Google's services, as private networks have them.
+// Custom endpoints for Google's services, as used in private networks.
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { addressOf, isWebAddress } from "#sdk/framework/web-address.ts";
@@ -13,7 +13,7 @@ const SERVICES = {
 
 export type GoogleEndpoints = Readonly<Partial<Record<keyof typeof SERVICES, string>>>;
 
-/** An empty endpoint means the usual one again. @throws VaultError invalid_request */
+/** An empty endpoint restores the default. @throws VaultError invalid_request */
 export function withEndpoints(
   before: GoogleEndpoints,
   sent: Readonly<Record<string, string>>,

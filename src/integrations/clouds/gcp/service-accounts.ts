@@ -74,7 +74,7 @@ export async function createKey(
   return { id: name.slice(name.lastIndexOf("/") + 1), data: privateKeyData, algorithm, type };
 }
 
-/** @returns whether it was there */
+/** @returns whether it existed */
 export async function deleteKey(
   google: GoogleApi,
   { account, id }: { account: string; id: string },

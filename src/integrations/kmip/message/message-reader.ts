@@ -13,7 +13,7 @@ export class MessageReader {
     this.#maxBytes = maxBytes;
   }
 
-  /** Whether a part of a message has come. */
+  /** Whether a partial message is buffered. */
   get isWaiting(): boolean {
     return this.#length > 0;
   }

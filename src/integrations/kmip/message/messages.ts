@@ -10,7 +10,7 @@ export const VERSIONS: readonly Version[] = [4, 3, 2, 1, 0];
 export interface Operation {
   readonly number: number;
   readonly payload: Item;
-  /** Returned as it came. */
+  /** Echoed in the response. */
   readonly batchItemId: Item | undefined;
   /** The client forbids running the operation without its Message Extension (KMIP 1.4 §6.16). */
   readonly hasCriticalExtension?: boolean;
@@ -20,7 +20,7 @@ export interface KmipRequest {
   readonly version: Version;
   /** What becomes of a batch when one operation fails. */
   readonly afterFailure: "continue" | "stop" | "undo";
-  /** Of the response, as its sender can take it. */
+  /** The largest response that the client accepts. */
   readonly maxResponseBytes: number;
   readonly operations: readonly Operation[];
 }

@@ -1,4 +1,4 @@
-// Why an operation fails, in the words of the protocol.
+// KMIP errors.
 
 /** Values of Result Reason (KMIP 1.4 §9.1.3.2.29). */
 export const REASON = {
@@ -19,7 +19,7 @@ export const REASON = {
 } as const;
 export type Reason = keyof typeof REASON;
 
-/** The message goes to the client, and so holds no value that another may have sent. */
+/** The message goes to the client, so it never contains a value that another client may have sent. */
 export class KmipRejection extends Error {
   readonly reason: number;
 
@@ -30,7 +30,6 @@ export class KmipRejection extends Error {
   }
 }
 
-/** @throws KmipRejection, always */
 export function rejectKmip(reason: Reason, message: string): never {
   throw new KmipRejection(reason, message);
 }

@@ -16,7 +16,7 @@ export const TYPE = {
   interval: 10,
 } as const;
 
-/** Lengths of the types that have only one. */
+/** Lengths of the fixed-size types. */
 const LENGTHS: Readonly<Record<number, number>> = {
   [TYPE.integer]: 4,
   [TYPE.longInteger]: 8,
@@ -41,7 +41,7 @@ const MAX_DEPTH = 16;
 const MAX_ITEMS = 20_000;
 const NO_ITEMS: readonly Item[] = [];
 
-/** The length of an item with header and padding, once its header is there. */
+/** An item's length with header and padding, read from its header. */
 export function encodedLength(header: Uint8Array): number {
   return HEADER_BYTES + padded(uint32At(header, 4));
 }

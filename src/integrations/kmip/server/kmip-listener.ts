@@ -29,7 +29,7 @@ export interface KmipLimits {
 
 const LIMITS: KmipLimits = {
   connections: 4096,
-  // A log entry holds it, encoded once more.
+  // A message must fit into a log entry after another encoding.
   messageBytes: 512 * 1024,
   handshakeMs: 10_000,
   messageMs: 30_000,
@@ -109,7 +109,7 @@ export class KmipListener {
     }
   }
 
-  /** @returns whether the connection goes on */
+  /** @returns whether the connection stays open */
   async #respond(socket: TLSSocket, message: Uint8Array, client: Connection): Promise<boolean> {
     this.#open.set(socket, true);
     const response = await this.#options.respond(message, client);

@@ -35,7 +35,7 @@ export const CURVES: Readonly<Record<TokenCurve, Uint8Array>> = {
 };
 
 const ENTRY_BYTES = 24;
-/** Longer values are no attribute of a key: CK_UNAVAILABLE_INFORMATION is the largest number. */
+/** No key attribute is longer. This also excludes CK_UNAVAILABLE_INFORMATION, the largest number. */
 const MAX_VALUE_BYTES = 65_536;
 const MAX_FOUND = 16;
 

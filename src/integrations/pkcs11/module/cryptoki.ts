@@ -101,7 +101,7 @@ export interface Cryptoki {
   release(): void;
 }
 
-/** @throws Error when the file is no PKCS#11 library for this system */
+/** @throws Error if the file is not a PKCS#11 library for this system */
 export async function loadCryptoki(path: string): Promise<Cryptoki> {
   const ffi = await import("node:ffi");
   const library = new ffi.DynamicLibrary(path);

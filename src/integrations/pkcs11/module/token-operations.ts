@@ -113,7 +113,7 @@ function findKeys({ cryptoki, session }: OpenToken, key: KeyAddress): FoundKey[]
   return keys.sort((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** The only object that fits. @throws TokenError */
+/** The single matching object. @throws TokenError */
 function objectOf(token: OpenToken, part: KeyPart, key: KeyAddress): number {
   const place = JSON.stringify([part, key]);
   const known = token.handles.get(place);
@@ -130,7 +130,7 @@ function objectOf(token: OpenToken, part: KeyPart, key: KeyAddress): number {
   return object;
 }
 
-/** A key for encryption is a secret one, or the public half of a pair: the first that there is. */
+/** The mechanism selects a secret key or a key pair. With a pair, only encryption uses the public key. */
 function useKey(token: OpenToken, { verb, key, mechanism, data }: KeyUse): Uint8Array {
   const { cryptoki, session } = token;
   const isPair = mechanism.name.startsWith("rsa") || mechanism.name === "ecdsa";
