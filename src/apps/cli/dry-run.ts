@@ -23,7 +23,7 @@ export class DryRunTransport implements Transport {
   }
 
   close(): void {
-    // Nothing was opened.
+    // There is no connection to close.
   }
 }
 

@@ -36,7 +36,7 @@ export function groupHelp({ program, path, group }: GroupSubject): string {
   return `Usage: ${usage}\n\n${exampleHelp(program, group)}${title}:\n${list}`;
 }
 
-/** The message for an unknown command, printed before the help of its group. */
+/** Printed before the help of the command's group. */
 export function unknownCommand({ program, path, group }: GroupSubject, word: string): string {
   const name = [program, ...path].join(" ");
   if (word.startsWith("-")) return `Flags come after the command: ${name} COMMAND ${word}\n\n`;

@@ -23,7 +23,6 @@ export interface ResponseCacheOptions {
   /** The agent's own token. */
   readonly token: () => string | undefined;
   readonly logger: Logger;
-  /** Called after a response was added or renewed. */
   readonly onCached?: () => void;
   readonly limits?: CacheLimits;
 }

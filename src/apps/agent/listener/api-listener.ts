@@ -37,7 +37,6 @@ export interface ApiListenerOptions extends ForwardingAccess {
   readonly client: () => VaultClient;
   readonly metrics: AgentMetrics;
   readonly cache: ResponseCache | undefined;
-  /** Number of retries. */
   readonly retries: number;
   readonly logger: Logger;
   readonly onQuit: () => void;
@@ -255,7 +254,6 @@ function rejection(error: unknown): HttpResponse {
 interface RelayOptions {
   /** A new login may replace it. */
   readonly client: () => VaultClient;
-  /** Number of retries. */
   readonly retries: number;
   /** Whether the client is still waiting for the response. */
   readonly isAwaited: () => boolean;

@@ -75,7 +75,7 @@ export class StateFile {
     }, QUIET_MS);
   }
 
-  /** Writes the last changes. */
+  /** Writes pending changes. */
   async close(): Promise<void> {
     if (this.#timer !== undefined) this.#write();
     clearTimeout(this.#timer);

@@ -12,7 +12,6 @@ export class FileWatcher implements Disposable {
     this.#onChange = onChange;
   }
 
-  /** Replaces the list of watched files. */
   watch(paths: readonly string[]): void {
     const next = new Set(paths);
     for (const path of this.#paths) if (!next.has(path)) unwatchFile(path, this.#onChange);

@@ -29,7 +29,6 @@ export interface VaultResponsesOptions {
   readonly logger: Logger;
   /** Called after a response with a lease, and after a renewal. */
   readonly onLeased: () => void;
-  /** Called when the server denies the token. */
   readonly onDenied: () => void;
   /**
    * Called when all retries have failed, unless the server is only unavailable and there is an earlier value.
@@ -146,7 +145,6 @@ export class VaultResponses implements Disposable {
     return [...own, ...this.#earlier.values()];
   }
 
-  /** Removes all secrets except those with these names. */
   keepOnly(names: ReadonlySet<string>): void {
     for (const name of this.#entries.keys()) if (!names.has(name)) this.#entries.delete(name);
   }

@@ -42,7 +42,7 @@ export interface FileSinkSettings {
   /** Numbers; empty to keep them. */
   readonly user: string;
   readonly group: string;
-  /** Writes a wrapping token with this TTL. */
+  /** If set, the sink gets a wrapping token with this TTL. */
   readonly wrapMs: number | undefined;
   readonly encryption: EncryptionSettings | undefined;
 }

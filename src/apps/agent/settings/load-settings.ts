@@ -27,7 +27,6 @@ export interface LoadedSettings {
   readonly warnings: readonly ConfigProblem[];
   /** Supported keys without effect. */
   readonly notes: readonly ConfigProblem[];
-  /** The files with their content. */
   readonly sources: readonly ConfigSource[];
 }
 

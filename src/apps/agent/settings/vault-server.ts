@@ -12,7 +12,6 @@ export interface VaultServerSettings {
   readonly address: string;
   readonly namespace: string | undefined;
   readonly tls: TlsSettings;
-  /** Number of retries. */
   readonly retries: number;
   /** Timeout of a request; 0 for none. */
   readonly timeoutMs: number;

@@ -58,7 +58,7 @@ export class ResponseCleaner {
     this.#forms = forms;
   }
 
-  /** Whether there is nothing to look for. */
+  /** True if there is no credential to redact. */
   get isIdle(): boolean {
     return this.#forms.length === 0;
   }

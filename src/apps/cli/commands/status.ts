@@ -126,7 +126,7 @@ function leaderMembers(leader: JsonObject): JsonObject {
     "raft_committed_index",
     "raft_applied_index",
   ];
-  // Go cannot leave out a time.
+  // Go cannot omit a time field, so Vault's client prints the zero time.
   const members: JsonObject = { ...leader, active_time: leader.active_time || ZERO_TIME };
   const known = names.filter((name) => name === "active_time" || isKnown(members[name]));
   return {

@@ -14,7 +14,6 @@ export type SharedFlags = Partial<FlagValues<typeof httpFlags>> & {
   readonly field?: string;
 };
 
-/** Flags of every command that sends requests. */
 export const httpFlags = {
   address: textFlag(
     "Address of the server: https://host:port, http://host:port or unix:///path. The default is https://127.0.0.1:8200. Environment: VAULT_ADDR.",

@@ -1,4 +1,4 @@
-// Files that arguments name.
+// Reads the files that arguments name.
 import { readFile } from "node:fs/promises";
 import { decodeText, placeOfFault } from "#lib/base/text-file.ts";
 import { CliError, type FailureCode } from "../cli-error.ts";

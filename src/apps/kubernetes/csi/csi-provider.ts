@@ -25,7 +25,7 @@ const SERVICE = "/v1alpha1.CSIDriverProvider/";
 const PROVIDER_NAME = "coffer-csi-provider";
 
 export interface CsiProviderOptions {
-  /** Path of the socket. */
+  /** A Unix socket path. */
   readonly endpoint: string;
   readonly logins: PodLogins;
   readonly versionKey: HmacSha256Key;

@@ -10,7 +10,7 @@ import { type FileVersion, MountedVolume } from "./mounted-volume.ts";
 import type { PodLogins, SavedPodLogin } from "./pod-logins.ts";
 
 export interface MountedVolumesOptions {
-  /** Path of the socket. */
+  /** A Unix socket path. */
   readonly endpoint: string;
   readonly logins: PodLogins;
   readonly versionKey: HmacSha256Key;

@@ -367,7 +367,7 @@ export class ConsensusServer {
     this.#flush();
   }
 
-  /** Ends a turn: processes its input and sends the responses. */
+  /** Completes a turn: processes its input and sends the responses. */
   #turn(): void {
     this.#isTurnDue = false;
     if (this.#node !== undefined) {

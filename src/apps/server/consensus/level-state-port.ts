@@ -192,7 +192,7 @@ export class LevelStatePort implements StatePort {
     this.#replace(() => this.#options.install(staged), done);
   }
 
-  /** Waits for LevelDB's work to end before the store is closed. */
+  /** Waits for LevelDB's work to finish before the store is closed. */
   #replace(execute: () => Promise<StateMachine>, done: (machine: StateMachine) => void): void {
     this.#then(this.#flushing.then(execute), done);
   }

@@ -38,7 +38,7 @@ const NO_RESPONSE_CODE =
 /** The PostgreSQL driver has no codes for these. */
 const NO_RESPONSE = /timeout|connection terminated|connection (was )?(closed|lost)|socket hang up/i;
 
-/** Makes one attempt, and needs no write access. */
+/** Tries once, and needs no write access. */
 export function inspectStore(settings: SharedStoreSettings): Promise<SharedStore> {
   return open(settings, true);
 }

@@ -18,7 +18,6 @@ export function threadLogOptions({ format, file }: LogOptions) {
   return { format, file: file?.endsWith("/") ? join(file, DEFAULT_NAME) : file };
 }
 
-/** Opens the log on one thread. */
 export function openLog({ format, file }: ThreadLogOptions, memory: SharedMemory): LogSink {
   return new LogSink({
     format,

@@ -80,7 +80,6 @@ export interface NodeTelemetryOptions {
   responses: MetricsResponseOptions;
   levels: LogLevels;
   monitors: LogMonitors;
-  /** The directory of the node's files. */
   dataDirectory: string;
   /** "" while it is not known. */
   clusterName(): string;

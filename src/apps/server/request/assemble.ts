@@ -1,4 +1,4 @@
-// Wires the parts of the core together on one request thread.
+// Assembles the core on one request thread.
 import { LeavingMembers } from "#core/identity/group-members.ts";
 import { Identity } from "#core/identity/identity.ts";
 import { identityEngine } from "#core/identity/identity-engine.ts";

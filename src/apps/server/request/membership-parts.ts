@@ -1,4 +1,3 @@
-// The parts of a request thread that deal with the members of the cluster.
 import type { StoreAdmissionOptions } from "#cluster/membership/joining/store-admission.ts";
 import { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import { MembershipOperations } from "#cluster/membership/membership-operations.ts";

@@ -93,7 +93,7 @@ export class RequestServer {
     this.#endWaits(new VaultError("sealed", "Vault is sealed"));
   }
 
-  /** Called when the node stops, since streams of logs and events would never end. */
+  /** Called when the node stops, since log and event streams never close on their own. */
   endStreams(): void {
     this.#core.telemetry.endStreams();
     this.#endWaits(new VaultError("not_executed", "the node stops"));

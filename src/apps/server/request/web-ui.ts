@@ -184,7 +184,7 @@ const CONTENT_TYPES: Readonly<Record<string, string>> = {
   json: "application/json",
 };
 
-/** As long as those of the request's headers, so that no proxy cuts it. */
+/** The ETag is kept short, so that no proxy truncates it. */
 const TAG_LETTERS = 22;
 
 /** @throws the system's error if the directory is missing */

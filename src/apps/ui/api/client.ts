@@ -49,7 +49,6 @@ export class ApiError extends Error {
   }
 }
 
-/** Whether the error reports a concurrent change. */
 export function isConflict(error: unknown): boolean {
   return error instanceof ApiError && error.message.startsWith("check-and-set parameter did not match");
 }

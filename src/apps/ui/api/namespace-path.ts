@@ -9,7 +9,6 @@ const OF_SESSION = /^(?:sys\/(?:wrapping|tools|capabilities-self$)|auth\/token\/
 
 /** Paths of namespaces with trailing slash; "": the root. */
 interface Whereabouts {
-  /** The current namespace. */
   readonly namespace: string;
   /** The token's namespace. */
   readonly home: string;

@@ -27,7 +27,7 @@ export interface Session {
   readonly isRenewable: boolean;
   /** Whether the token has expired. The screen is kept until the user logs in again. */
   readonly isOver: boolean;
-  /** Whether the idle timeout locked the session. */
+  /** Locked by the idle timeout. */
   readonly isLocked: boolean;
 }
 
@@ -41,7 +41,6 @@ const LOGOUTS = "coffer-logouts";
 /** Set at logout, so that this tab's next page load does not request a session from other tabs. */
 const LEFT = "coffer-left";
 let again: PromiseWithResolvers<boolean> | undefined;
-/** Whether other tabs share this session. */
 let isShared = false;
 
 /** @param at the namespace of the login. @throws ApiError if the token is not valid */

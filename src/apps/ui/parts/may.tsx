@@ -29,7 +29,6 @@ interface AddButtonProps {
   /** The API path that creates the item. The button requires write access to it. */
   at: string;
   text: string;
-  /** Whether it is the main button of the screen. */
   isMain?: boolean;
   onClick(): void;
 }

@@ -1,4 +1,4 @@
-// The frame of the screens before the login.
+// The layout of the screens before login.
 import type { ComponentChildren } from "preact";
 import { Warnings } from "./notice.tsx";
 import { Shell } from "./shell.tsx";

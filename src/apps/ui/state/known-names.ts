@@ -1,4 +1,4 @@
-// Existing names, as suggestions for fields.
+// Suggests existing names in form fields.
 import { namesAt } from "../api/read.ts";
 import { useLoaded } from "./use-loaded.ts";
 

@@ -1,4 +1,4 @@
-// Polls the state of a server and records each response with its time.
+// Polls a server's state and records each response with its time.
 import { setTimeout as delay } from "node:timers/promises";
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";

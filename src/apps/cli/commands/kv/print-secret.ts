@@ -47,7 +47,7 @@ export function isTable(call: Call<FlagSet>, { wrapInfo }: Envelope): boolean {
   return call.isHumanReadable && wrapInfo === undefined;
 }
 
-/** The same width as in Vault's client. */
+/** Matches the width in Vault's client. */
 function heading(title: string, width: number): string {
   const wanted = width - title.length - 2;
   const signs = Math.ceil((wanted <= 0 ? 4 : wanted) / 2);

@@ -16,7 +16,7 @@ export const mountFlag = {
 type Endpoint = "data" | "metadata" | "delete" | "undelete" | "destroy";
 
 export interface SecretPath {
-  /** Whether the engine is of version 2. */
+  /** KV version 2. */
   readonly isVersioned: boolean;
   /** The path within a version 2 engine. */
   readonly name: string;

@@ -14,7 +14,6 @@ export interface AgentConfigOptions {
   readonly files: readonly SecretFile[];
   /** Path of the service account's token. */
   readonly tokenPath: string;
-  /** Whether it is for the init container. */
   readonly isInit: boolean;
 }
 

@@ -79,7 +79,7 @@ function defaultsFor(pod: Pod, own: Annotations, { annotations }: InjectionDefau
   return {
     ...annotations,
     "agent-inject-containers": pod.containers.map(({ name }) => name).join(","),
-    // A user takes effect only as part of a security context.
+    // The run-as user takes effect only as part of a security context.
     ...(namesUser && { "agent-set-security-context": "true" }),
   };
 }

@@ -22,7 +22,7 @@ const BEGINNINGS =
   preserve-secret-case- secret-volume-path-`.split(/\s+/);
 const MAX_WARNINGS = 10;
 
-/** One line for each annotation that has no effect. */
+/** One warning for each annotation that has no effect. */
 export function unknownAnnotations(annotations: Annotations): string[] {
   const unknown = annotations.below("").flatMap(([name]) => {
     if (EXACT.includes(name) || BEGINNINGS.some((beginning) => name.startsWith(beginning))) return [];

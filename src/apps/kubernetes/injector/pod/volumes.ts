@@ -49,7 +49,7 @@ export function injectedVolumes(
   };
 }
 
-/** The agent's home has its token, so the two agents have one each. */
+/** Each of the two agents has a separate home directory, since it contains the agent's token. */
 export function homeMount(isInit: boolean): VolumeMount {
   return { name: isInit ? "home-init" : "home-sidecar", mountPath: HOME };
 }

@@ -63,7 +63,7 @@ export class CertificateFigures {
     );
   }
 
-  /** Called before a reading. */
+  /** Called before each scrape. */
   async refresh(): Promise<void> {
     const { barrier, monotonicMs, logger } = this.#options;
     const nowMs = monotonicMs();

@@ -1,4 +1,3 @@
-// Metrics of requests between nodes.
 import type { Meter } from "#lib/metrics/meter.ts";
 
 /** Forwarded requests and pings to the leader, under Vault's names. */

@@ -119,7 +119,7 @@ export class StorageGauges {
     return this.#gauges;
   }
 
-  /** Called before a reading. */
+  /** Called before each scrape. */
   async refresh(): Promise<void> {
     const nowMs = this.#monotonicMs();
     if (nowMs - this.#checkedAtMs < FRESH_MS) return;

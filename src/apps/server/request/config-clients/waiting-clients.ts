@@ -94,7 +94,7 @@ export class WaitingClients {
   /** In the order of their deadlines. */
   readonly #clients = new Set<Client>();
   readonly #recent = new Map<string, { readonly at: number; readonly change: Change }>();
-  /** Ends the feed of changes, which runs while there are clients. */
+  /** Stops the change feed, which runs while there are clients. */
   #feeding: AbortController | undefined;
   #asking = 0;
   /** Number of the last change that was seen here. */

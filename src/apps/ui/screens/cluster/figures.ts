@@ -67,7 +67,7 @@ export interface History {
   readonly nodes: ReadonlyMap<string, NodeFigures>;
   /** Addresses of sealed nodes, which return no metrics. */
   readonly sealed: readonly string[];
-  /** Whether the session is not allowed to read metrics. */
+  /** Whether the session is denied access to metrics. */
   readonly isRejected: boolean;
 }
 

@@ -1,4 +1,3 @@
-// Custom metadata and settings of a secret.
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { textOf } from "../../api/json.ts";

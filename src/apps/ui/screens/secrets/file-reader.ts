@@ -5,7 +5,6 @@ import { fill, t } from "../../texts/texts.ts";
 /** Built from `lib/secret-files/read-secret-file.ts` (scripts/build/build-ui.ts). */
 const READER = "/ui/read-secret-file.js";
 
-/** Advice for each fault. */
 const FAULTS = {
   "no text": t.notUtf8,
   "not valid": t.fileDamaged,

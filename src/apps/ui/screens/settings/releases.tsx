@@ -149,7 +149,7 @@ export interface SettingsPartProps {
   mount: string;
   /** Application, cluster and namespace, separated by slashes. */
   place: string;
-  /** Number of changes that were made on this screen, to reload the parts. */
+  /** Counts changes on this screen, so that its parts reload. */
   changes: number;
   onChange(): void;
 }
