@@ -69,7 +69,7 @@ export class ArchiveStaging {
     }
   }
 
-  /** Waits until all that was added is committed. @throws VaultError */
+  /** Waits until all added parts are committed. @throws VaultError */
   async flush(): Promise<void> {
     if (this.#held > 0) await this.#send();
     await Promise.all(this.#pending);

@@ -6,7 +6,7 @@ export const MAX_QUERY_PARAMETERS = 1000;
 /** No unauthenticated path needs a larger body. */
 export const LARGE_BODY_BYTES = 1024 * 1024;
 
-/** Per listener (`max_request_size` and friends). */
+/** Per listener (`max_request_size` and related settings). */
 export interface RequestLimits {
   maxBodyBytes: number;
   maxDurationSeconds: number;

@@ -31,7 +31,7 @@ export interface LargeBodyRules {
 }
 
 export interface BodyAdmission {
-  /** The most that the path can use; absent: whatever the listener allows. */
+  /** The path's size limit. Default: the listener's. */
   readonly limit?: BodyLimit;
   /** Shared with other bodies of the node. */
   readonly budget: BodyBudget;

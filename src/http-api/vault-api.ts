@@ -28,7 +28,9 @@ export interface VaultApiOptions extends ConnectionRules {
   largeBodies?: LargeBodyRules;
 }
 
-/** A client that half-closes has left, unless it does so right after its request, like `nc -N` and socat. */
+/**
+ * A half-close counts as a disconnect, unless it comes right after the request, as with `nc -N` and socat.
+ */
 const HALF_CLOSED_MS = 2000;
 
 export class VaultApi {

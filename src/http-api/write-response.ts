@@ -45,7 +45,7 @@ export function statusOf(code: ErrorCode): number {
 
 const JSON_TYPE = "application/json";
 const NO_ERRORS = new TextEncoder().encode('{"errors":[]}\n');
-/** Statuses without a body (RFC 9110 §15). With one, node would break the HTTP/2 stream. */
+/** Statuses without a body (RFC 9110 §15). Sending one makes Node break the HTTP/2 stream. */
 const BODILESS: ReadonlySet<number> = new Set([204, 205, 304]);
 const RETRY_SOON = { "Retry-After": "1" };
 /** Nothing was executed, so a retry may succeed. Clients retry when they see the header. */

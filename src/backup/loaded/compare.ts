@@ -170,7 +170,7 @@ class Comparison {
     return kvMount === undefined ? name : `${kvMount}${endpoint}/${name.slice(kvMount.length)}`;
   }
 
-  /** In the snapshot, then live. */
+  /** The snapshot target, then the live one. */
   #targets(operation: "read" | "list", path: string): Target[] {
     const live = { operation, path, namespace: this.#options.place };
     return [{ ...live, snapshotId: this.#options.snapshot.id }, live];

@@ -1,4 +1,3 @@
-// The record of the loaded snapshot, if any.
 import { join } from "node:path";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
@@ -19,7 +18,7 @@ export const LOADED_KEY = clusterKey("core", "loaded-snapshot");
 
 export const LIFE_MS = 72 * 3_600_000;
 
-/** disk/state-directory.ts knows these names too. */
+/** disk/state-directory.ts depends on these directory names. */
 export function copyDirectory(
   dataDirectory: string,
   { id, expiresMs }: Pick<LoadedSnapshot, "id" | "expiresMs">,

@@ -90,7 +90,7 @@ export class LoadedSnapshots {
     return this.#options.thread.clock.wallMs() - createdMs;
   }
 
-  /** Why it cannot be used; "": it can. */
+  /** Why the snapshot is unusable, or "". */
   problemOf(loaded: LoadedSnapshot): string {
     const { dataDirectory, record } = this.#options;
     if (loaded.node !== record.nodeId)

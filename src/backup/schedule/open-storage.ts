@@ -135,7 +135,7 @@ function own<C>(obtain: () => Promise<Granted<C>> | undefined): CredentialSource
   return {
     obtain: async () => (await obtain()) as Granted<C>,
     files: [],
-    // They are obtained again for each snapshot.
+    // Credentials are fetched again for each snapshot.
     isAboutCredentials: () => false,
   };
 }

@@ -121,7 +121,7 @@ function timeOf(ms: number): string {
   return ms === 0 ? "" : formatRfc3339(ms);
 }
 
-/** Without its secrets. */
+/** Omits the schedule's secrets. */
 function show(schedule: Schedule | undefined): Response | undefined {
   if (!schedule) return undefined;
   const { storage, ...common } = schedule;

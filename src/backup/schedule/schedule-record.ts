@@ -10,7 +10,7 @@ export type StorageType = (typeof STORAGE_TYPES)[number];
 
 export const FILE_PREFIX = "vault-snapshot";
 
-/** The names of Vault's API. */
+/** Field names match Vault's API. */
 export const COMMON_FIELDS = {
   interval: seconds("Time between snapshots."),
   retain: integer("Number of snapshots to keep. Default: 1."),
@@ -93,11 +93,11 @@ export interface ScheduleStatus {
     /** The node that wrote it. Absent in records of 0.1.0. */
     readonly node?: string;
   };
-  /** Of the last attempt; "": it succeeded. */
+  /** The last attempt's error, or "". */
   readonly error: string;
   /** How many attempts have failed since the last success. */
   readonly failures: number;
-  /** Why the newest snapshot could not be loaded. Absent: it was, or need not be. */
+  /** Why the newest snapshot failed to load, if it did. */
   readonly loadingError?: string;
   readonly dueMs: number;
 }

@@ -261,7 +261,7 @@ export class SnapshotSchedules {
     });
     const abort = (): void => {
       storage?.close();
-      // The work gets a moment to remove its partial file.
+      // Allow the work time to remove its partial file.
       this.#timeout(CLEANUP_MS).addEventListener("abort", () => aborted.reject(signal.reason));
     };
     aborted.promise.catch(() => undefined);
@@ -281,7 +281,7 @@ export class SnapshotSchedules {
     return this.#options.timeout?.(ms) ?? AbortSignal.timeout(ms);
   }
 
-  /** @returns why it was not loaded; "": it was, or need not be */
+  /** @returns why loading failed, or "" */
   async #load(
     { name, schedule, status: { url } }: NamedSchedule,
     archive: AsyncIterable<Uint8Array>,

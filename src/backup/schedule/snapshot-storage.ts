@@ -1,4 +1,3 @@
-// Where scheduled snapshots are kept.
 import { createReadStream } from "node:fs";
 import { mkdir, open, readdir, rename, rm, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
@@ -70,7 +69,7 @@ export class SnapshotFolder implements SnapshotStorage {
 
   close(): void {}
 
-  /** Bytes that these files take. */
+  /** Total size in bytes. */
   async sizeOf(names: readonly string[]): Promise<number> {
     const sizes = await Promise.all(
       names.map(async (name) => (await stat(join(this.workFolder, name))).size),
@@ -139,7 +138,7 @@ export class SnapshotBucket implements SnapshotStorage {
     return found.filter((rest) => !rest.includes("/")).map((rest) => this.#filePrefix + rest);
   }
 
-  /** By a listing, because the account may lack permission to read. */
+  /** Uses a listing, because the account may lack read permission. */
   async has(name: string): Promise<boolean> {
     const folder = this.#folder + name.slice(0, -1);
     return (await this.#calls.list({ folder, after: "" }, 1)).includes(name.slice(-1));

@@ -9,12 +9,11 @@ import { requireIntact, SnapshotFolder } from "./snapshot-storage.ts";
 
 export interface TakeOptions extends Run {
   readonly snapshots: Pick<SnapshotPort, "ticket" | "save">;
-  /** Free space on the disk of a directory. */
   readonly freeBytes: (folder: string) => Promise<number>;
 }
 
 const MIB = 1024 * 1024;
-/** The log and the state need the last free space more than a snapshot does. */
+/** Disk space reserved for the log and the state. */
 const RESERVED_BYTES = 128 * MIB;
 /** Bytes written between two checks of the free space. */
 const CHECK_BYTES = 32 * MIB;
@@ -35,7 +34,7 @@ export async function takeSnapshot(options: TakeOptions): Promise<{ bytes: numbe
   }
 }
 
-/** Left by a node that was killed during a run. */
+/** Removes files left by a node that was killed during a run. */
 async function removeUnfinished({ storage, series }: Run): Promise<void> {
   const folder = await SnapshotFolder.open(storage.workFolder);
   for (const name of await folder.names())

@@ -40,7 +40,7 @@ interface Wiring {
   readonly parts: CoreServices;
   readonly store: StagedStore;
   readonly visible: WithoutEarlierImport;
-  /** The same, after a full import of this server. */
+  /** The filtered live data, set after a full import of this server. */
   readonly earlier: WithoutEarlierImport | undefined;
 }
 
@@ -57,7 +57,6 @@ export class StagedCore {
     this.namespacePath = path;
   }
 
-  /** Creates a core for the root namespace. */
   static of({
     thread,
     staged,

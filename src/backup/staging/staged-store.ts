@@ -47,7 +47,7 @@ export interface StagedStoreOptions {
 /** Areas with users' data. Other areas, such as indexes, are derived from it. */
 export const USER_DATA = ["policy/", "token-role/", "identity/", "logical/", "settings/"] as const;
 
-/** Changes in this cluster to these are listed when an import overwrites them. */
+/** Local changes to these records are reported when an import overwrites them. */
 const LISTED = [
   ...USER_DATA,
   CORS_KEY,

@@ -79,7 +79,7 @@ export class ServeOrForward<Served> {
       if (clock.monotonicMs() >= untilMs) {
         const why = this.#options.whyNobodyLeads?.();
         if (why !== undefined) throw new VaultError("not_executed", why);
-        // If the leader changed during the wait, none can be relied on.
+        // Redirect only if the leader did not change during the wait.
         return redirectTo(isSame ? leader() : undefined);
       }
       await pause(RECHECK_MS);
@@ -116,7 +116,7 @@ export class ServeOrForward<Served> {
     return new VaultError("outcome_unknown", `write outcome unknown: ${message}`);
   }
 
-  /** Whether the client gets this node's error, because no other node could or may do better. */
+  /** Whether to return this node's error instead of retrying on another node. */
   #isFinal(request: Request, error: unknown): boolean {
     if (!this.#mayGoAgain(request, error)) return true;
     if (!this.#options.isLeading()) return false;

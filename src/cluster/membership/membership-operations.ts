@@ -66,7 +66,7 @@ export class MembershipOperations {
     return new Map(this.#options.cluster.members.members.map((member) => [member.nodeId, member]));
   }
 
-  /** A member that has not reported yet counts as new. */
+  /** A member that has not reported its level counts as up to date. */
   below(level: number): string[] {
     return this.#options.cluster.members.members
       .filter(({ featureLevel = level }) => featureLevel < level)
@@ -252,7 +252,7 @@ function requireQuorum(
   members: readonly MemberView[],
 ): void {
   const outcome = applyChange(membership, { transition: "auto", steps, context: EMPTY_BYTES });
-  // The consensus thread rejects it with the reason.
+  // The consensus thread rejects an invalid change and gives the reason.
   if (!outcome.ok) return;
   const { voters } = outcome.membership;
   const reached = new Set(progress.filter((peer) => peer.isConnected).map((peer) => peer.incarnation));

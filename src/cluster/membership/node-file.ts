@@ -47,7 +47,10 @@ export interface NodeRecord {
   readonly cluster?: ClusterIds;
   /** The members of the cluster that admitted the node, until it has the state with their records. */
   readonly introduction?: KnownMembers;
-  /** Log and state exist. Without them the node must not start: it could break its promises as a voter. */
+  /**
+   * The log and state exist. If they are lost, the node must not start: it could contradict its earlier
+   * votes.
+   */
   readonly isSettled?: boolean;
   /** The node was removed from its cluster, and must not rejoin with this data. */
   readonly isRemoved?: boolean;

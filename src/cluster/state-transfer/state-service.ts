@@ -7,7 +7,6 @@ import { callerOf } from "#raft/grpc/caller.ts";
 import type { RawRecord } from "#storage/state/applied-state.ts";
 import { decodePull, encodeEnd, encodeHeader, encodeRecords, type StateRequest } from "./state-codec.ts";
 
-/** A state that does not change any more. */
 export interface FrozenState extends AsyncDisposable {
   readonly snapshot: Snapshot;
   pages(): AsyncIterable<readonly RawRecord[]>;
@@ -16,7 +15,7 @@ export interface FrozenState extends AsyncDisposable {
 export interface StateServiceOptions {
   /** The current state; `undefined` when this node cannot provide it. */
   readonly freeze: () => Promise<FrozenState | undefined>;
-  /** Whether the caller means this node's cluster. */
+  /** Whether the request is for this node's cluster. */
   readonly isOurs: (question: StateRequest) => boolean;
   /** Parts are on their way to `member`. */
   readonly active: (member: number) => void;
@@ -92,7 +91,7 @@ class Download {
   readonly #call: Call;
   readonly #timer: NodeJS.Timeout;
   readonly #stalled = Promise.withResolvers<void>();
-  /** While the state is being frozen nothing can leave yet. */
+  /** Nothing can be sent while the state is being frozen. */
   #hasBegun = false;
   #hasMoved = true;
   #stillMs = 0;

@@ -42,7 +42,7 @@ export interface OutgoingCall {
 }
 
 interface Call extends Pick<OutgoingCall, "remainingMs" | "isQuestion"> {
-  /** All of it was handed to the connection, so it may be executed. */
+  /** The whole request was written to the connection, so it may be executed. */
   isSent: boolean;
   resolve(response: RelayedResponse): void;
   reject(error: ForwardError): void;

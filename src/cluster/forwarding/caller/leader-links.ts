@@ -12,7 +12,7 @@ import { LeaderLink, type LeaderLinkOptions } from "./leader-link.ts";
 
 export interface LeaderLinksOptions {
   readonly leader: () => Leader | undefined;
-  /** They may lead next, so links to them are kept open: no request waits for one after an election. */
+  /** Possible next leaders. Their links stay open, so no request waits for a dial after an election. */
   readonly successors: () => readonly Leader[];
   /** How to dial `leader`, and what both ends have to prove. */
   readonly connect: (leader: Leader) => {
@@ -55,12 +55,12 @@ interface Held {
   readonly link: LeaderLink;
   /** When another member was first seen to lead. */
   replacedAtMs: number | undefined;
-  /** It gets no new requests, but still completes those that it has. */
+  /** The link gets no new requests, but completes those in flight. */
   isRetired: boolean;
   isSuspected: boolean;
 }
 
-/** How long a former leader that still runs may take for the requests that it has. */
+/** Time for a former leader to complete its in-flight requests. */
 const GRACE_MS = 1000;
 /** A running process responds to a ping within this time, under any load. */
 const HANG_MS = 400;
@@ -78,7 +78,7 @@ export class LeaderLinks {
   readonly #silence: SilenceLimits;
   #held: Held[] = [];
   readonly #failedAtMs = new Map<number, number>();
-  /** By member: since when no connection to it responds. */
+  /** By member: when its last responsive connection was lost. */
   readonly #withoutMs = new Map<number, number>();
   readonly #stop: () => void;
   /** Runs only while requests are in flight. */

@@ -31,7 +31,7 @@ export class PingMonitor {
     return this.#silentMs;
   }
 
-  /** The earliest time at which it can have been silent for `limitMs`. */
+  /** The earliest time at which the peer's silence can reach `limitMs`. */
   silentAtMs(limitMs: number): number {
     return this.#checkedAtMs + limitMs - this.#silentMs;
   }

@@ -118,7 +118,7 @@ export class CallerStream {
   #serve({ call, expiresAtMs = 0 }: Part, request: Request, release: () => void): void {
     this.#underWay.add(call);
     request.remainingMs = () => this.#remainingMs(call, expiresAtMs);
-    // The message was delayed, and the client already knows the request as lost.
+    // The message was delayed, and the client was already told that the request is lost.
     if (!isAwaited(request)) {
       this.#underWay.delete(call);
       release();

@@ -112,7 +112,7 @@ function parameterFrom({ json, text, texts }: IParameter): Parameter {
   return texts ? (texts.texts ?? []) : (text ?? "");
 }
 
-/** Shorter ones are copied, since they would keep the whole message in memory. */
+/** Shorter values are copied, since a view would keep the whole message in memory. */
 const LONG_BYTES = 64 * 1024;
 
 function ownBytes(json: Uint8Array): Uint8Array {

@@ -5,7 +5,7 @@ const { Answer: Message } = coffer.forwarding.v1;
 
 export interface ForwardedResponse {
   readonly response: RelayedResponse;
-  /** The request surely had no effect. */
+  /** The request is known to have had no effect. */
   readonly isNotExecuted: boolean;
 }
 

@@ -16,7 +16,7 @@ export const PART_BYTES = 64 * 1024;
 export interface AssemblyLimits {
   /** Per request or response. */
   readonly maxBytes: number;
-  /** For all incomplete ones together. */
+  /** Across all incomplete requests or responses. */
   readonly maxTotalBytes: number;
   /** Shared by all connections. Absent: each has only the limits above. */
   readonly room?: Room;

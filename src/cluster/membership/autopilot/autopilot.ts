@@ -109,7 +109,7 @@ export class Autopilot {
     return unlessRestoredOver(() => this.#options.thread.cache.read(mainSiteRecord, MAIN_SITE_KEY).value);
   }
 
-  /** Members of other sites get no vote, whether they want one or not. */
+  /** Members of other sites get no vote, regardless of `wantsVote`. */
   #candidates(members: readonly MemberView[]): readonly MemberView[] {
     const { thread, cluster } = this.#options;
     if (thread.barrier.isSealed) return [];

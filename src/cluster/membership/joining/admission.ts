@@ -109,7 +109,7 @@ export class Admission {
     };
   }
 
-  /** @returns `undefined` when the membership stays. @throws VaultError when the node may not join */
+  /** @returns `undefined` if the membership is unchanged. @throws VaultError if the node may not join */
   async #decide(transaction: Transaction, request: JoinRequest): Promise<MembershipSteps | undefined> {
     const { incarnation, nodeId, site, clusterAddr, forwardingAddr, pins, isNonVoter } = request;
     const stored = this.#options.thread.store.get(memberKey(incarnation));
@@ -141,7 +141,7 @@ export class Admission {
     ];
   }
 
-  /** @throws VaultError when the member whose data the node has is running elsewhere */
+  /** @throws VaultError if the node has a copy of a running member's data */
   async #requireNoCopy(known: Member): Promise<void> {
     if (!(await this.#isReachable(known))) return;
     const { nodeId, clusterAddr } = known;

@@ -1,4 +1,4 @@
-// The joining node's calls to the API of a member.
+// The joining node's client for a member's API.
 import { decodeBase64, encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";

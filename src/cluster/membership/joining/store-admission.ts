@@ -26,7 +26,7 @@ export interface StoreAdmissionOptions
 }
 
 const LOOK_MS = 500;
-/** A leader that was just replaced may have consumed the application. */
+/** Resend interval: a leader that was just replaced may have consumed the application. */
 const REPEAT_MS = 3000;
 const GONE_MS = 3_600_000;
 

@@ -73,7 +73,7 @@ function proofOf(rootKey: Uint8Array, lineage: Lineage): Uint8Array {
   return hmacOfDerivedKey(rootKey, INFO, statementOf(lineage));
 }
 
-/** What proof and signature cover. */
+/** The text that the proof and the signature cover. */
 export function statementOf({ clusterId, lineageId, replaced = [] }: Lineage): string {
   const ends = replaced.map(({ id, forkIndex, terms, atMs, by }) => {
     return [id, forkIndex, terms.map(({ index, term }) => [index, term]), atMs, by];

@@ -69,7 +69,7 @@ export function outcomeIn(nodes: readonly SiteNode[], wallMs: number): Outcome |
   return { leader: leader.nodeId, copies: copies.map(({ nodeId }) => nodeId), isRepeated: true };
 }
 
-/** A leader is heard several times a second. */
+/** Followers normally hear from the leader several times a second. */
 const SILENCE_MS = 3000;
 
 /** The nodes that take part. @throws VaultError when the site must not fail over */
@@ -97,9 +97,9 @@ function hearsLeader({ isLeading, leaderHeardMsAgo = Number.POSITIVE_INFINITY }:
 }
 
 /**
- * The node of lineage `own` with the latest term, then the highest index, has all that any of them knows to
- * be committed. Other lineages are skipped, since the same numbers name other entries there: half of the site
- * may have failed over separately.
+ * Picks the node of lineage `own` with the latest term, then the highest index: it has every entry known to
+ * be committed. Other lineages are skipped, since their terms and indexes refer to different entries: half of
+ * the site may have failed over separately.
  */
 export function latest(own: Lineage, nodes: readonly RespondingNode[]): RespondingNode {
   const ofLineage = nodes.filter(({ state }) => state.lineage.lineageId === own.lineageId);

@@ -55,7 +55,7 @@ export function credentialsIssuedAtMs(directory: string): number {
   return statSync(join(directory, CURRENT)).mtimeMs;
 }
 
-/** Credentials that members are told of before they are used. */
+/** The next credentials, which are announced to members before use. */
 export function nextCredentials(directory: string): NodeCredentials | undefined {
   const path = join(directory, NEXT);
   return existsSync(path) ? read(path) : undefined;

@@ -177,7 +177,7 @@ export class PeerNetwork implements Transport {
     for (const peer of this.#table.peers) this.#transport.restart(peer);
   }
 
-  /** Replaces the credentials, and the connections that use the old ones: each once its successor is open. */
+  /** Replaces the credentials. Each old connection is closed once its replacement is open. */
   setCredentials(credentials: NodeCredentials): void {
     if (credentials.pin === this.#credentials.pin) return;
     this.#credentials = credentials;

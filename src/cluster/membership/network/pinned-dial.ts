@@ -21,7 +21,7 @@ export interface DialOptions {
   readonly wallMs: number;
 }
 
-/** Node accepts no address as a server name. The other side ignores the name. */
+/** Node.js rejects an IP address as the server name. The peer ignores the name. */
 const SERVER_NAME = "node.coffer.internal";
 
 /** Cached, since an absent member is dialed many times a second while the others hold an election. */

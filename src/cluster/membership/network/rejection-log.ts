@@ -21,7 +21,7 @@ export class RejectionLog {
     this.#nowMs = nowMs;
   }
 
-  /** Includes those that were not logged. */
+  /** Includes unlogged rejections. */
   get rejections(): number {
     return this.#rejections;
   }

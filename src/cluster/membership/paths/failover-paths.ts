@@ -113,7 +113,7 @@ async function execute(
   return { data: { leader, copies: [...copies] }, ...(warnings.length > 0 && { warnings }) };
 }
 
-/** What an operator must know before the decision. */
+/** The site status that an operator needs to decide on a failover. */
 function viewOf(nodes: readonly SiteNode[], wallMs: number): JsonObject {
   const heard = nodes.flatMap(({ state }) => state?.othersHeardMsAgo ?? []);
   return {
