@@ -11,7 +11,7 @@ import { endAtTime, type LongLine, linesOf, piecesBack, piecesOfArchive, timeOfF
 interface LogFile {
   readonly path: string;
   readonly size: number;
-  /** No entry is newer, since compression and renaming keep this time. */
+  /** No entry is newer; compression and renaming preserve the modification time. */
   readonly modifiedMs: number;
   readonly format: "plain" | "gzip" | "unknown";
 }

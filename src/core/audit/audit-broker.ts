@@ -111,7 +111,6 @@ export interface AuditBrokerOptions extends Pick<CoreThread, "cache" | "logger" 
   engineVersion: string;
 }
 
-/** Where an audit device writes. */
 export interface WrittenLog {
   /** Undefined: not a file device. */
   readonly file: string | undefined;
@@ -205,7 +204,7 @@ export class AuditBroker implements AuditLog {
     for (const device of this.#set.inUse) device.reopen();
   }
 
-  /** The configuration file was read again (SIGHUP). */
+  /** Called after a configuration reload (SIGHUP). */
   declare(declared: readonly DeviceRequest[]): void {
     this.#set.declare(declared);
   }

@@ -11,7 +11,7 @@ export interface AuditDevice {
    * @throws (or rejects) when it cannot guarantee that all are written
    */
   append(lines: Uint8Array): MaybePromise<void>;
-  /** Closes its destination, which may have been renamed. The next lines go to a new one of the old name. */
+  /** Closes the destination, which may have been renamed. The next append reopens the original path. */
   reopen(): void;
   close(): void;
 }
@@ -24,7 +24,6 @@ export interface AuditMeter {
   device(path: string, count: number, tookMs: number, isKept: boolean): void;
 }
 
-/** Timers, passed as a dependency. */
 export interface Scheduler {
   /** Runs once, at the end of this turn of the event loop (`setImmediate`). */
   atEndOfTurn(run: () => void): void;

@@ -67,7 +67,7 @@ export class AuditPathRules {
     return real === realDirectory || real.startsWith(realDirectory + sep);
   }
 
-  /** Only empty files and audit logs are appended to. */
+  /** Allows appending only to empty files and audit logs. */
   #checkFile(real: string, prefix: string): void {
     const { files } = this.#options;
     const found = files.lstatSync(real, { throwIfNoEntry: false });

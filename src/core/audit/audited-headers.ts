@@ -27,7 +27,7 @@ export function headersIn(stored: StoredHeaders | undefined): Map<string, Header
   return new Map((stored ?? DEFAULTS).headers);
 }
 
-/** The registered headers as this thread knows them. */
+/** This thread's view of the registered headers. */
 export class AuditedHeaders {
   readonly #cache: StateCache;
   #stored: StoredHeaders | undefined;

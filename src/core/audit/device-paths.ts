@@ -148,7 +148,6 @@ function disable(
   transaction.write(deviceListRecord, DEVICE_LIST_KEY, { paths: paths.filter((other) => other !== path) });
 }
 
-/** Dependencies of the audit paths, and the configuration's rules for them. */
 export interface AuditPathDependencies {
   random: Random;
   /** False: only the configuration enables devices (`unsafe_allow_api_audit_creation = false`). */

@@ -97,7 +97,7 @@ export class DeviceSet {
     return this.#options.cache.read(deviceListRecord, DECLARED_LIST_KEY).value?.paths ?? [];
   }
 
-  /** The configuration file was read again. */
+  /** Called after a configuration reload. */
   declare(declared: readonly DeviceRequest[]): void {
     this.#declared = declared;
     this.#isStale = true;

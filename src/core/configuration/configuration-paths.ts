@@ -1,4 +1,3 @@
-// Paths of `sys/config/` that the core serves.
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { systemPath, systemReads } from "../model/system-path.ts";
 import { corsPaths } from "./cors-paths.ts";

@@ -1,4 +1,3 @@
-// The current value of a cluster-wide setting.
 import type { RecordKind } from "#sdk/logical/record.ts";
 import type { StateCache } from "../state/state-cache.ts";
 
@@ -20,7 +19,6 @@ export class CurrentSetting<T> {
     this.#key = key;
   }
 
-  /** `undefined`: it is not set. */
   get value(): T | undefined {
     const { cache, barrier } = this.#options;
     cache.refresh();

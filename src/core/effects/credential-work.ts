@@ -89,7 +89,7 @@ export class CredentialWork implements ExternalWorker {
     });
   }
 
-  /** The value for a change that begins now. */
+  /** The new password for a rotation. */
   async #next(
     credentials: MountCredentials,
     work: ExternalWork,

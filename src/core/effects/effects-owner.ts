@@ -17,7 +17,7 @@ const copyRecord = jsonRecord<{ readonly isReleased: boolean }>("restored-copy",
 const ORIGINAL_KEY = clusterKey("core", "restored-original");
 const originalRecord = jsonRecord<{ readonly clusterId: string }>("restored-original", 1);
 
-/** One of them changes when a hold is released. */
+/** Releasing a hold changes one of these keys. */
 export const HOLD_KEYS: readonly string[] = [OWNER_KEY, COPY_KEY];
 
 const RELEASE = 'if this cluster replaces the original, run "vault write -f sys/leases/release"';

@@ -95,7 +95,7 @@ class ExternalCallLimits {
     void this.#watchNode(isCleanup === true);
     if (!clientWaitsMs) return;
     void this.#watchClient(clientWaitsMs);
-    // The wait for a slot counts towards the limit, since the client is waiting.
+    // The wait for a slot counts toward the limit, since the client is waiting.
     this.#abortAfter(Math.min(EXTERNAL_CALL_MS, clientWaitsMs()));
   }
 

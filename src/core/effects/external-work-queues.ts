@@ -28,7 +28,7 @@ export interface ExternalWorkQueuesOptions
   status: Pick<NodeStatus, "get">;
   workers: readonly ExternalWorker[];
   holdReason(): string | undefined;
-  /** Called each time before due tasks are looked for. */
+  /** Called before each scan for due tasks. */
   prepare(): Promise<void>;
 }
 
@@ -173,7 +173,7 @@ export class ExternalWorkQueues {
     return false;
   }
 
-  /** @returns whether it was done. @throws EgressError, VaultError when the queue has to pause */
+  /** @returns whether the task completed. @throws EgressError, VaultError when the queue must pause */
   async #perform(queue: string, key: string): Promise<boolean> {
     const { monotonicMs, logger } = this.#options;
     if (monotonicMs() < (this.#failedTasks.get(key) ?? 0)) return false;

@@ -90,7 +90,7 @@ export class NewPassword implements StartedEffect {
     return isForgotten;
   }
 
-  /** Leaves the change to the leader or the next request, which need not wait. The client may be gone. */
+  /** Lets the leader or the next request retry the change without waiting. The client may be gone. */
   async #doubt(): Promise<void> {
     const { kind, change, entry } = this.#started;
     try {

@@ -14,7 +14,7 @@ export interface Subscriber {
   readonly subscription: Subscription;
   /** Current permissions, relative to the root namespace. @throws VaultError: invalid token, or sealed */
   rights(): Acl;
-  /** @returns false: it accepts no more until `resume` is called */
+  /** @returns false if the subscriber accepts no more events until `resume` is called */
   take(batch: EventBatch): boolean;
   /** Called after a while without events. */
   idle(cursor: string): void;
@@ -35,21 +35,20 @@ interface Following {
   position: number;
   next: Cursor;
   isBlocked: boolean;
-  /** When something was last sent to it. */
+  /** When the subscriber was last sent anything. */
   sentAtMs: number;
 }
 
-/** The handle of one subscriber. */
 export interface Subscribed {
   readonly cursor: string;
-  /** Accepts events again. */
+  /** Signals that the subscriber accepts events again. */
   resume(): void;
   cancel(): void;
 }
 
 /** Events are batched for this long, which saves much CPU time. */
 const LEAST_COLLECT_MS = 100;
-/** With many subscribers they are collected longer: delivery takes at most about 1% of the thread's time. */
+/** Batching grows with the number of subscribers, to keep delivery at about 1% of the thread's time. */
 const MAX_COLLECT_MS = 1000;
 const COLLECTING_PER_WORK = 100;
 /** Other requests wait at most this long for the thread. */
@@ -261,7 +260,7 @@ export class EventFeed {
     return page;
   }
 
-  /** Advances at the end of the ring, so that an idle subscriber's cursor does not become too old. */
+  /** Advances when the subscriber is caught up, so that an idle subscriber's cursor does not expire. */
   #cursorOf({ position, next }: Following): string {
     const { end } = this.#options.ring;
     const isAtEnd = end.position === position && end.index >= next.index;

@@ -22,7 +22,7 @@ interface Selection {
 
 export class EventPage {
   readonly messages: readonly EventMessage[];
-  /** The position after them. */
+  /** The ring position after these events. */
   readonly next: number;
   readonly #selections = new Map<string, Selection>();
   readonly #chosen = new Map<Acl, Map<string, EventBatch>>();
@@ -73,8 +73,8 @@ function byDataPath(a: EventMessage, b: EventMessage): number {
 }
 
 /**
- * The events whose path begins with one of the prefixes. Policies mostly grant few paths, so most events are
- * skipped. With a hundred callers, to check each event would take longer than the writes.
+ * The events whose path begins with one of the prefixes. Most policies grant few paths, so most events are
+ * skipped. With a hundred callers, checking each event would take longer than the writes.
  */
 function below(byPath: EventBatch, prefixes: readonly string[]): EventMessage[] {
   const found: EventMessage[] = [];
@@ -88,7 +88,7 @@ function below(byPath: EventBatch, prefixes: readonly string[]): EventMessage[] 
   return found;
 }
 
-/** Index of the first whose path is `path` or comes after it. */
+/** Index of the first event whose path is at or after `path`. */
 function firstFrom(byPath: EventBatch, path: string): number {
   let [from, to] = [0, byPath.length];
   while (from < to) {

@@ -30,7 +30,7 @@ export interface Entity {
   readonly isDisabled: boolean;
   /** At most one for each mount. */
   readonly aliases: readonly Alias[];
-  /** Ids of entities that were merged into this one. Their tokens count as its own. */
+  /** IDs of entities that were merged into this one. Their tokens now belong to this entity. */
   readonly mergedIds: readonly string[];
   /** Groups of which it is a direct member. Deleted groups may still be among them. */
   readonly groupIds: readonly string[];
@@ -44,7 +44,7 @@ export interface Entity {
 
 const DAY_MS = 86_400_000;
 
-/** Records a login at an alias. The same object for the rest of the day, unless its groups change. */
+/** Records a login through an alias. Returns the same object within a day, unless the groups change. */
 export function seenAt(
   entity: Entity,
   mountUuid: string,

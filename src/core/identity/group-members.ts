@@ -73,7 +73,7 @@ export function withMemberGroups(records: IdentityRecords, group: Group, wanted:
 export const GROUP_REMOVAL = "identity-group-removal";
 type LeavingState = { namespace: string; groupId: string };
 
-/** Removes a deleted group from its members' records. It has no effect any more, so this is not urgent. */
+/** Removes a deleted group from its members' records. Not urgent: a deleted group grants nothing. */
 export class LeavingMembers implements JobKind<LeavingState> {
   readonly name = GROUP_REMOVAL;
   readonly #identity: Identity;

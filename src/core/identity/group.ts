@@ -14,7 +14,7 @@ export interface Group {
   readonly metadata: Metadata | null;
   /** Normalized; never `root`. */
   readonly policies: readonly string[];
-  /** Groups whose members have the policies of this one too. */
+  /** Groups whose members inherit this group's policies. */
   readonly memberGroupIds: readonly string[];
   readonly parentGroupIds: readonly string[];
   /** The name by which an auth method reports an external group. */

@@ -63,7 +63,7 @@ export class IdentityRecords {
     return this.groups.byIndex(this.#indexKey(`group-alias-id/${id}`));
   }
 
-  /** Direct groups and those above them. */
+  /** Direct and inherited groups. */
   groupsOf(entity: Entity): GroupsOfEntity {
     return groupsAbove(entity, (id) => this.groups.byId(id));
   }

@@ -8,7 +8,7 @@ export class IdentityTemplates implements TemplateContext {
   readonly #entity: Entity;
   readonly #groups: readonly Group[];
 
-  /** @param groups all groups of the entity, inherited ones too */
+  /** @param groups includes inherited groups */
   constructor(entity: Entity, groups: readonly Group[]) {
     this.#entity = entity;
     this.#groups = groups;

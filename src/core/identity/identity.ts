@@ -86,7 +86,7 @@ class KnownIdentities {
     return identity;
   }
 
-  /** A changed group may be above any entity. */
+  /** A changed group may be an ancestor of any entity's groups. */
   #changed(key: string | undefined): void {
     if (key !== undefined && isEntityKey(key)) this.#known.delete(key);
     else this.#known.clear();

@@ -31,7 +31,7 @@ export class IndexedRecords<T extends { readonly id: string }> {
     return index && this.byId(index.id);
   }
 
-  /** @param before as stored; undefined: it is new. @param after undefined: it is removed */
+  /** @param before undefined for a create @param after undefined for a delete */
   save(before: T | undefined, after: T | undefined): void {
     const { record, keyOf, indexesOf } = this.#kind;
     const old = new Set(before && indexesOf(before));

@@ -1,4 +1,4 @@
-// Merges entities into one: it takes over their aliases and groups, and their tokens count as its own.
+// Merges entities into one, which receives their aliases, groups and tokens.
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { Alias, Entity } from "./entity.ts";
 import type { IdentityRecords } from "./identity-records.ts";

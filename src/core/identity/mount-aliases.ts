@@ -32,7 +32,8 @@ export function mountAliases(identity: Identity): MountDependents {
 
 /**
  * Yields steps, one transaction each, that copy a mount's aliases from a snapshot. Without them, users would
- * log in as new entities, free of the restrictions on their own. Entities and groups stay as they are today.
+ * log in as new entities and escape the restrictions on their existing ones. Entities and groups are not
+ * restored.
  */
 export async function* recoverAliases(
   identity: Identity,

@@ -11,7 +11,7 @@ import { viewsOfMount } from "../state/mount-view.ts";
 import type { Transaction } from "../state/transaction.ts";
 
 const EVERY_MS = 60_000;
-/** Some tasks wait for external systems. */
+/** Tasks run concurrently, since some wait for external systems. */
 const AT_ONCE = 8;
 
 interface MountsWithTasks {

@@ -83,7 +83,7 @@ export class ExpirySweeper extends PeriodicLeaderTask {
     }
   }
 
-  /** Without keys that are skipped after a failure. */
+  /** Omits keys that are skipped after a failure. */
   #expected(keys: readonly string[]): Expiring[] {
     const nowMs = this.#options.monotonicMs();
     return keys

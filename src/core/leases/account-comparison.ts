@@ -161,7 +161,7 @@ export class AccountComparison {
     }
   }
 
-  /** Not revoked since it was read, and old enough to be known by all servers that share an address. */
+  /** Whether the lease is unrevoked, and its account old enough to have reached all replicas. */
   #isStillLive({ mount, secret }: Server, { namespace, id }: StoredLease): boolean {
     const transaction = this.#now();
     const entry = findLease(transaction, namespace, id);

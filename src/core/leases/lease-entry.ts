@@ -1,4 +1,4 @@
-// The stored record of a lease, under its id. Index keys are derived from it, so that they always match.
+// The stored record of a lease, under its ID. Index keys are derived from it, so that they always match.
 import { utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";

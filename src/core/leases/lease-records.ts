@@ -1,4 +1,3 @@
-// Writes leases with their indexes.
 import { markRecord } from "../model/external-work.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { indexKeys, type LeaseEntry, leaseKey, leaseRecord, tokenGenerationKey } from "./lease-entry.ts";

@@ -49,7 +49,7 @@ export class LeaseRevoker {
       ...entry,
       state: "ending",
       expiresAtMs: Math.min(entry.expiresAtMs, transaction.nowMs),
-      // Forced ones come first in the queue.
+      // Forced revocations come first in the queue.
       dueAtMs: isForced ? 0 : transaction.nowMs,
       ...(entry.state === "making" && { mayComeLate: true }),
       ...(isForced && { isForced }),

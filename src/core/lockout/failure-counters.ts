@@ -16,14 +16,14 @@ export interface LockedNames {
   names: string[];
 }
 
-/** `locks`: this failure has locked the name. `locked`: an earlier one had. */
+/** `locks`: this failure locked the name. `locked`: the name was already locked. */
 export type FailureVerdict = "counted" | "locks" | "locked";
 
 /** The node's failure counters: `LoginFailures` on the main thread, calls to it on others. */
 export interface FailureCounters {
   isLocked(login: LoginName): MaybePromise<boolean>;
   failed(login: LoginName & { rule: LockoutRule }): MaybePromise<FailureVerdict>;
-  /** @returns false when failures in the meantime have locked the name: the lock holds */
+  /** @returns false if concurrent failures have locked the name; it stays locked */
   succeeded(login: LoginName): MaybePromise<boolean>;
   /** Forgets the failures of a name, locked or not. */
   unlock(login: LoginName): MaybePromise<void>;

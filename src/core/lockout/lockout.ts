@@ -16,7 +16,7 @@ export interface LockoutOptions extends Pick<CoreThread, "logger" | "monotonicMs
 
 const LOG_EVERY_MS = 1000;
 
-/** Locks are counted until they are stored. If that fails, they last only while this node leads. */
+/** A lock is held in memory until it is stored. If storing fails, it lasts only while this node leads. */
 export class Lockout implements LockoutService {
   readonly #options: LockoutOptions;
   /** Locks since the last log line. At most one line is logged per second. */

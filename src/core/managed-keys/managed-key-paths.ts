@@ -32,7 +32,7 @@ import {
 } from "./managed-key-record.ts";
 import type { ManagedKeys } from "./managed-keys.ts";
 
-/** Of one namespace. */
+/** The mounts of one namespace. */
 interface Mounts {
   all(transaction: Transaction, namespace: string): Promise<readonly MountEntry[]>;
 }

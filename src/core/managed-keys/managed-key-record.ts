@@ -90,7 +90,7 @@ export function requireWhole(record: ManagedKeyRecord): void {
 /** The parameters that select a key and its use. */
 const TARGET = ["library", "slot", "token_label", "key_label", "key_id", "mechanism"] as const;
 
-/** The stored PIN opens every key of the token, so it serves only the key that it was given for. */
+/** The stored PIN unlocks every key on the HSM token, so it may only be used for its original key. */
 export function changedTarget(before: ManagedKeyRecord, after: ManagedKeyRecord): string | undefined {
   const [old, now] = [managedKeySettings.describe(before), managedKeySettings.describe(after)];
   return TARGET.find((name) => old[name] !== now[name]);
@@ -103,7 +103,7 @@ export function deletedKeyKey(namespace: string, name: string): string {
   return storageKey("managed-key", namespace, `deleted/${name}`);
 }
 
-/** The labels under which the HSM has had this managed key. It outlives the key's record, as the ID does. */
+/** All HSM labels that this managed key has used. Like the ID, they outlive the key's record. */
 export const usedLabelsRecord = jsonRecord<{ readonly labels: readonly string[] }>("managed-key-labels", 1);
 
 export function usedLabelsKey(namespace: string, id: string): string {

@@ -37,8 +37,8 @@ export interface Acl {
   /** Whether there is any capability at or below `prefix`. If so, the mount may be shown to the caller. */
   mayReachBelow(prefix: string): boolean;
   /**
-   * Whether a rule explicitly denies the path. Absent: none does.
-   * @param allowed a rule that also matches this path does not count: a more specific one has overridden it
+   * Whether a rule explicitly denies the path. If the method is absent, no rule does.
+   * @param allowed a rule that also matches this path is ignored: a more specific one has overridden it
    */
   denies?(path: string, allowed?: string): boolean;
   /**

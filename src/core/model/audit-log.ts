@@ -17,7 +17,7 @@ export interface AuditSubject {
   /** The policies that granted access; absent: there is no token. */
   grantedBy?: readonly string[] | undefined;
   remainingUses: number | undefined;
-  /** It contains unseal keys or a root token, which no device may record in plain text. */
+  /** The request or response has unseal keys or a root token, which are never logged in plain text. */
   carriesKeys: boolean;
 }
 

@@ -13,7 +13,7 @@ import type { Principal } from "./principal.ts";
 import type { Route } from "./route.ts";
 import { accessOf, findDeclared } from "./tokenless-access.ts";
 
-/** In the secret names of these engines `a/` is a folder, and never the secret `a`. */
+/** In these engines `a/` is a folder, never the secret `a`. */
 function keepsSlashes(type: string): boolean {
   return isKvType(type) || type === "cubbyhole";
 }

@@ -11,8 +11,8 @@ export interface Delegation {
   /** Log time. Absent: it does not expire. */
   readonly untilMs?: number;
   /**
-   * The namespace in which it was granted, relative to the recipient's: "", or with a trailing slash. A
-   * delegator who may write policies there may delegate any permission. Absent: only those that they hold.
+   * The namespace of the grant, relative to the recipient's: "", or with a trailing slash. A delegator who
+   * may write policies there may delegate any permission. Absent: only permissions that they hold.
    */
   readonly within?: string;
   /** The ID of that namespace, unless it is the recipient's. A new one at the same path does not count. */
@@ -37,7 +37,7 @@ export interface EffectiveAccess {
 
 interface DelegatedAclParts {
   readonly scope: Acl;
-  /** Both without delegations, and relative to the recipient's namespace. */
+  /** Both ACLs exclude delegations, and are relative to the recipient's namespace. */
   readonly delegator: Acl;
   readonly recipient: Acl;
   readonly within: string | undefined;

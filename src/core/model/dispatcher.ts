@@ -27,7 +27,7 @@ export interface Requests {
   dispatch(target: Target): Promise<CoreResponse>;
   /** Whether `dispatch` would be authorized. Summaries use it to filter their rows. */
   check(target: Target): boolean;
-  /** Whether the caller has any capability at or below the path. Only then may it learn of a mount there. */
+  /** Whether the caller has any capability at or below the path. If not, mounts there are hidden. */
   reaches(prefix: string): boolean;
 }
 

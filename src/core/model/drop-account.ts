@@ -12,7 +12,7 @@ export interface DroppedAccount {
   readonly mayBeAbsent: boolean;
   /** The time since its creation, if that succeeded. A new account may not have replicated yet. */
   readonly ageMs?: number | undefined;
-  /** Checked just before the drop: the account may turn out to belong to something else. */
+  /** Checked just before the drop, since Coffer may turn out not to own the account. */
   isOurs?(): Promise<boolean>;
 }
 

@@ -108,7 +108,7 @@ export const LATE_MS = 60_000;
 export interface ExternalCallConditions {
   /** For metrics: what is done to an account. Absent: not counted. */
   readonly purpose?: "create" | "renew" | "change" | "revoke";
-  /** Milliseconds that the client still waits. Absent: no client does. */
+  /** Milliseconds that the client still waits. Absent: no client is waiting. */
   readonly clientWaitsMs?: (() => number) | undefined;
   /** Continues after this node stops leading, to drop an account that it has just created. */
   readonly isCleanup?: boolean;
@@ -143,7 +143,7 @@ export interface ExternalCallRunner {
     work: (externalCall: ExternalCall) => Promise<T>,
     conditions?: ExternalCallConditions,
   ): Promise<T>;
-  /** Why changes in external systems are on hold. `undefined`: they are not. */
+  /** Why changes in external systems are on hold, or `undefined`. */
   holdReason(): string | undefined;
 }
 

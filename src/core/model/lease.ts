@@ -96,9 +96,9 @@ export interface LeftLease {
   rejection?: string;
 }
 
-/** Something that belongs to a mount, such as tokens of logins or leases. */
+/** Records that depend on a mount, such as login tokens or leases. */
 export interface MountDependents {
-  /** Removes some of it, within bounds. @returns whether nothing is left */
+  /** Removes a bounded batch. @returns whether none are left */
   removeSome(transaction: Transaction, namespace: string, mountUuid: string): MaybePromise<boolean>;
 }
 

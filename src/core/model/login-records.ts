@@ -37,7 +37,7 @@ const CONFIRMED_FOR_MS = 30 * 86_400_000;
 /** The folder whose records each belong to one user: `users`, or `map/users` for GitHub. */
 const USERS = /(^|\/)users$/;
 
-/** Records the deletion of a user or role, so that a later one of the same name is not taken for it. */
+/** Records the deletion of a user or role, to distinguish it from a later one of the same name. */
 export function noteDeletion(transaction: Transaction, { mount, match, relative }: Route): void {
   const { kind, type, path } = mount.entry;
   if (kind !== "auth") return;

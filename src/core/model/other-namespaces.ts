@@ -32,7 +32,7 @@ export async function requireInNoNamespace(
   requireNotElsewhere(call, kind, found);
 }
 
-/** Success would suggest that it is revoked. Only a caller who may revoke it learns where it is. */
+/** Success would wrongly imply revocation. Only a caller who may revoke the item learns its namespace. */
 export function requireNotElsewhere(
   { request, requests, caller }: Call,
   kind: "token" | "lease",

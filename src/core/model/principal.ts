@@ -111,7 +111,7 @@ export class Principal implements PrincipalParts {
     return new Principal({
       ...this,
       kind: "delegated",
-      // The delegator could not make an engine fill in the recipient's identity.
+      // The delegator's permissions do not include the recipient's cubbyhole or identity templates.
       caller: { ...this.caller, cubbyholeId: undefined, identityValue: () => undefined },
       acl,
       ownAcl,

@@ -19,7 +19,7 @@ import type { Delegate, Delegation, Reach } from "./delegation.ts";
 import type { Principal } from "./principal.ts";
 import type { OpenMount, Route } from "./route.ts";
 
-/** What decides whether a token is accepted, and what it may do. */
+/** The request fields that determine a token's validity and permissions. */
 export type Presented = Pick<Request, "token" | "connection" | "namespacePath">;
 
 export type NamespaceRef = Pick<Request, "namespace" | "namespacePath">;

@@ -47,7 +47,7 @@ type Move = MoveState & {
   id?: string;
   /** The old path of a secrets engine that an earlier release has moved already. */
   from?: string;
-  /** The lease for which it waits, and since when. */
+  /** The lease that the move is waiting for, and since when. */
   waitsFor?: string;
   waitsSinceMs?: number;
 };

@@ -215,7 +215,7 @@ const NOT_YET: Readonly<Record<Kind, string>> = {
   auth: "saml",
   secret: "keymgmt spiffe transform",
 };
-/** Those that HashiCorp also publishes as plugin binaries. */
+/** The subset that HashiCorp also publishes as plugin binaries. */
 const AS_PLUGINS: Readonly<Record<Kind, string>> = {
   auth: "cf kerberos oci",
   secret: "ad gcpkms mongodbatlas terraform",

@@ -172,7 +172,7 @@ export class MountRemoval implements JobKind<Removal> {
     return rest;
   }
 
-  /** Removes some of what belongs to the mount. @returns whether nothing was left */
+  /** Removes a batch of the mount's dependent records. @returns whether none were left */
   async endDependents(
     transaction: Transaction,
     { namespace, uuid }: Pick<RemovalState, "namespace" | "uuid">,

@@ -172,7 +172,7 @@ export class Mounts {
     };
   }
 
-  /** The TTLs as they were set, which tuning shows even where a lower limit applies. */
+  /** The configured TTLs, which the tune path shows even if a lower limit applies. */
   setTtlsOf(entry: MountEntry): MountLimits {
     const { defaultTtlSeconds } = this.#options.systemLimits;
     const { maxTtlSeconds } = this.limitsOf(entry);
@@ -201,7 +201,7 @@ export class Mounts {
     return this.#options.catalog.get(`${kind}/${type}`);
   }
 
-  /** Why these options are invalid for an engine of this type; undefined: they are valid. */
+  /** Why these options are invalid for this engine type, or undefined. */
   optionsProblem(
     kind: MountEntry["kind"],
     type: string,
@@ -210,7 +210,7 @@ export class Mounts {
     return this.engineOf(kind, type)?.checkOptions?.(options);
   }
 
-  /** Why the TTLs of a new mount are invalid; undefined: they are valid. */
+  /** Why the TTLs of a new mount are invalid, or undefined. */
   ttlsProblem({ defaultTtlSeconds, maxTtlSeconds }: MountEntry["config"]): string | undefined {
     const systemMaxSeconds = this.#options.systemLimits.maxTtlSeconds;
     if (defaultTtlSeconds <= (maxTtlSeconds || systemMaxSeconds)) return undefined;

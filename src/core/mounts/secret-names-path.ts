@@ -83,7 +83,7 @@ function periodOf({ changed_since: since, changed_before: before }: Call["fields
   return { fromMs: Number(fromMs ?? 0), toMs: Number(toMs ?? Number.POSITIVE_INFINITY) };
 }
 
-/** `undefined`: its names are not searched. */
+/** `undefined`: the mount is not searchable. */
 export function searchedNamesOf(
   mounts: Mounts,
   { kind, type, options }: MountEntry,

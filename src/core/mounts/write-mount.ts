@@ -62,7 +62,7 @@ export function generationKeyBelow(namespace: string, path: string): string {
 /** Two paths conflict only if one is a prefix of the other, so most mounts can be created concurrently. */
 export function bumpGenerationsAbove(transaction: Transaction, namespace: string, path: string): void {
   for (const above of pathAndAbove(path).slice(0, -1)) {
-    // Nothing can be mounted there.
+    // Nothing can be mounted at `auth/` itself.
     if (above === "auth/") continue;
     transaction.write(generationRecord, generationKeyBelow(namespace, above), {
       changedAtMs: transaction.nowMs,

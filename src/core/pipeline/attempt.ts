@@ -161,7 +161,7 @@ export class Attempt {
     return !declaration.writes || (declaration.writesOnlyNew === true && operation !== "create");
   }
 
-  /** Whether it is also served while disks are nearly full: it frees space, or returns a token. */
+  /** Whether the request is served on nearly full disks: it frees space, or returns a token. */
   get isServedWhenFull(): boolean {
     const freesSpace = this.#authorized?.declaration.freesSpace === true;
     return this.operation === "delete" || freesSpace || this.#givesToken;

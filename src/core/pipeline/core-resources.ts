@@ -43,7 +43,7 @@ export interface ThreadDependencies {
   callHsm: CallHsm;
   lockouts: DefaultLockouts;
   systemLimits: MountLimits;
-  /** Tells this thread's proposals from those of others. */
+  /** Distinguishes this thread's proposals from those of other threads. */
   origin: number;
   /** Called when the keyring is encrypted with a root key that this node cannot find. */
   rootKeyLost(): void;
@@ -68,7 +68,7 @@ export function createCoreResources(dependencies: ThreadDependencies) {
     try {
       barrier.reloadKeyring();
     } catch (error) {
-      // Another thread has sealed it a moment ago.
+      // Another thread has just sealed the barrier.
       if (error instanceof VaultError && error.code === "sealed") return;
       if (!(error instanceof DamagedRecordError)) throw error;
       dependencies.rootKeyLost();

@@ -72,7 +72,7 @@ export function requireAuthority(
   for (const { key, version } of authPreconditions) transaction.require(key, version);
 }
 
-/** Such writes are removed with their token, so they must not be committed after it is gone. */
+/** These writes are revoked with their token, so they must not commit after its revocation. */
 function belongsToToken(route: Route | undefined, { newLease, begun, auth }: CoreResponse): boolean {
   return Boolean(newLease || begun || auth) || route?.mount.entry.type === "cubbyhole";
 }

@@ -9,7 +9,7 @@ export interface SpaceForWrites {
   readonly fullDisk: string;
 }
 
-/** @param isServedWhenFull it deletes, or is a login. @throws VaultError disk_full */
+/** @param isServedWhenFull true for deletes and logins @throws VaultError disk_full */
 export function requireSpace({ level, fullDisk }: SpaceForWrites, isServedWhenFull: boolean): void {
   if (level === "ample" || (isServedWhenFull && level === "short")) return;
   const advice =

@@ -199,7 +199,7 @@ function placed(principal: Principal, { namespace }: Target): Principal {
   return namespace ? principal.in(namespace.namespacePath) : principal;
 }
 
-/** It carries no token and no headers: the dispatcher gets the principal. @throws VaultError */
+/** Carries no token or headers: the dispatcher gets the principal. @throws VaultError */
 export function subRequest(parent: Request, target: Target): Request {
   const { connection, remainingMs, depth = 0 } = parent;
   const { operation, path, parameters = NO_PARAMETERS, snapshotId } = target;

@@ -15,7 +15,7 @@ interface Node<T> {
 }
 
 const MAX_SETS = 4096;
-/** Rules and names of all entries together. */
+/** Limit on the total number of rules and names in the cache. */
 const MAX_WEIGHT = 1_000_000;
 
 export class AclCache<T extends CachedAcl> {

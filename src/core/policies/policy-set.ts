@@ -12,7 +12,7 @@ import { policyKey } from "./policy-record.ts";
 const { maxRulesOfSet, maxBytesOfSet } = POLICY_LIMITS;
 
 export class PolicySet {
-  /** Also for names without a policy, which may get one. */
+  /** Also covers names without a policy, since one may be created. */
   readonly authPreconditions: Check[] = [];
   expiresAtMs = Number.POSITIVE_INFINITY;
   isTemplated = false;
@@ -50,7 +50,7 @@ export class PolicySet {
     return this.#policies.at(-1)?.name ?? "";
   }
 
-  /** None if the set has a problem. */
+  /** Empty if the set has a problem. */
   get rules(): Rule[] {
     if (this.problem) return [];
     return ([] as Rule[]).concat(...this.#policies.map(({ rules }) => rules));

@@ -1,4 +1,3 @@
-// Changes stored policies.
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { KeyArea } from "#storage/key-areas.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -86,7 +85,7 @@ function isExpired(record: PolicyRecord, nowMs: number): boolean {
   return record.expiresAtMs !== undefined && nowMs >= record.expiresAtMs;
 }
 
-/** Nodes of earlier releases, when they lead, accept a write only while this is unchanged. */
+/** A leader of an earlier release accepts a write only while this key is unchanged. */
 function bumpGeneration(transaction: Transaction): void {
   transaction.write(policiesGenerationRecord, POLICIES_GENERATION_KEY, {});
 }

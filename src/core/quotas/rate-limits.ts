@@ -127,12 +127,12 @@ export class RateLimits {
     return mostSpecific(rules, { route, role, namespacePath: request.namespacePath ?? "" });
   }
 
-  /** The role with which the request would log in; "" for a login that leaves it to the method. */
+  /** The login's role; "" if the auth method chooses it. */
   #roleOf({ parameters }: Request, { mount, match }: Route): string | undefined {
     const declared = match?.path.loginRole;
     if (!declared) return undefined;
     const parameter = parameters.get(declared.parameter);
-    // As the login itself reads it, which also accepts a number.
+    // Parsed as the login parses it, which also accepts a number.
     const value: unknown = parameter && match.path.fields[declared.parameter].parse(parameter);
     const given = typeof value === "string" ? value.trim() : "";
     if (!declared.nameOf) return given.toLowerCase();

@@ -8,7 +8,7 @@ import { sha256Prefix } from "#lib/crypto/sha256.ts";
 const CELLS = 65_536;
 /** Each client uses one of this many adjacent cells. */
 const NEIGHBOURS = 8;
-/** A secret at the start, so that an attacker cannot choose an address that shares another's cell. */
+/** The memory starts with a secret, so that an attacker cannot choose a colliding address. */
 const SECRET_BYTES = 16;
 const TICK_MS = 125;
 const COUNT_BITS = 20;

@@ -18,7 +18,7 @@ import {
 export const CHECK_INTERVAL_MS = 1000;
 export const COUNT_BLOCK = 100_000;
 
-/** While nothing is encrypted. A changed setting is itself an encryption. */
+/** Check interval while nothing is encrypted. Changing a setting is itself an encryption. */
 const MAX_QUIET_MS = 60_000;
 /** How often the log says that the keyring is full. */
 const REMINDER_MS = 24 * 3_600_000;

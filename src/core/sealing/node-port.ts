@@ -66,7 +66,7 @@ export interface NodePort {
 /** The condition of the configured seals, as of their last use and the last health check. */
 export interface SealCondition {
   readonly backends: readonly SealBackend[];
-  /** The root key is wrapped by each of them, under its newest key. */
+  /** Every seal has wrapped the root key with its newest key. */
   readonly hasWrappedAll: boolean;
 }
 

@@ -1,5 +1,5 @@
-// Rotation of the barrier's key: new records use the new key, older keys still decrypt. Keys rotate on
-// request, by age, and before so many records that random nonces might repeat (NIST SP 800-38D §8.3: 2^32).
+// Rotation of the barrier's key: new records use the new key, and older keys still decrypt. Keys rotate on
+// request, by age, and before random nonces risk repeating (NIST SP 800-38D §8.3: 2^32 encryptions).
 import { MAX_TERMS } from "#core/barrier/key-memory.ts";
 import { KEYRING_KEY, Keyring } from "#core/barrier/keyring.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
@@ -8,7 +8,7 @@ import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { Transaction } from "../state/transaction.ts";
 
-/** 90 % of 2^32, like Vault. */
+/** 90% of 2^32, as in Vault. */
 export const MAX_OPERATIONS = 3_865_470_566;
 export const MIN_OPERATIONS = 1_000_000;
 export const MIN_INTERVAL_SECONDS = 24 * 3600;

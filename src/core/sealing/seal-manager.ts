@@ -114,7 +114,7 @@ export class SealManager {
     this.#pendingJoin = join;
   }
 
-  /** Decrypts it with the configured seal. The caller must wipe the secret. @throws VaultError */
+  /** Decrypts with the configured seal. The caller must wipe the secret. @throws VaultError */
   openJoinSecret(sealed: SealedSecret): Promise<Secret> {
     return openBySeal(this.#options.seal, sealed);
   }
@@ -158,7 +158,7 @@ export class SealManager {
     const { migration } = this.#options;
     const isDue = migration.isDue(config);
     if (isDue === isForMigration) return;
-    // Others may have completed the migration: the last node's keys are still entered with `migrate`.
+    // Other nodes may have completed the migration; the last node's keys are still entered with `migrate`.
     if (isForMigration && migration.hasPreviousSeal) return;
     if (migration.isUnknown(config))
       throwInvalid(

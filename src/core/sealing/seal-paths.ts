@@ -30,7 +30,7 @@ const UNSEAL = {
   recovery: boolean("Enter a recovery key to unseal, because the seal is lost."),
 };
 
-/** State of the node itself: the pipeline proposes no write for these paths, so all count as reads. */
+/** These paths act on the node itself. The pipeline proposes no write for them, so all count as reads. */
 const NODE = { access: "none", runsOn: "asked", whenSealed: "serve", anyCase: true } as const;
 
 export function sealPaths(node: NodePort): AnyPath<unknown>[] {

@@ -41,7 +41,7 @@ export class SealWatch {
   #wake: () => void = () => {};
   #isRequested = false;
   #isHealthy = true;
-  /** Versions of the wrapped root key: that these seals could decrypt, and that they reportedly could not. */
+  /** Versions of the wrapped root key: the last one decrypted, and the last one logged as undecryptable. */
   #openedVersion = 0;
   #foreignVersion = 0;
 
@@ -150,7 +150,7 @@ export class SealWatch {
     return false;
   }
 
-  /** Only on the leader, which can write it. */
+  /** Runs only on the leader, since it writes. */
   async #wrapAgain(stored: StoredValue): Promise<void> {
     const { seal, store, status, keys, logger, commit } = this.#options;
     if (!seal.needsRewrap(stored.value)) return;

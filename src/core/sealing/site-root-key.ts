@@ -83,7 +83,7 @@ export interface SiteRootKey {
 }
 
 export interface SiteRootKeyTaskOptions {
-  /** `undefined`: the node has none, and there is nothing to do. */
+  /** `undefined`: the node has no site, and the task does nothing. */
   readonly site: string | undefined;
   readonly seal: SealSet;
   readonly store: KvReader;
@@ -142,7 +142,7 @@ export class SiteRootKeyTask {
     if (isCurrent && mayOpen(seal, before.value) && !seal.needsRewrap(before.value)) return undefined;
     const rootKey = new Secret(keys.rootKey.slice());
     try {
-      // After a change of the root key, the record may be here before the key.
+      // After a root key change, the record may arrive before this node has the new key.
       if (!opensStoredKeyring(store, rootKey)) return undefined;
       const made = await seal.wrap(rootKey, "root-key", before?.value);
       if (made.kind !== "wrapped") return made.reason;

@@ -127,7 +127,7 @@ export function mountKey(namespace: string, path: string): string {
   return storageKey("mount", namespace, path);
 }
 
-/** A limit against runaway scripts. */
+/** Protects against runaway scripts. */
 export const MAX_MOUNTS = 50_000;
 
 /** The mounts of all namespaces in this node's applied state. */

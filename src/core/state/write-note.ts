@@ -71,7 +71,7 @@ export class WriteNote {
     this.attribute(origin);
   }
 
-  /** Pass it to each further transaction that the request causes. */
+  /** Pass the result to each further transaction of the request. */
   get origin(): WriteOrigin {
     return this.#origin;
   }

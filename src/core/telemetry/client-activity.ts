@@ -46,7 +46,7 @@ export class ClientActivity {
   #monthEndsAtMs = 0;
   /** Clients that this thread has already seen this month. */
   readonly #seen = new Set<string>();
-  /** Keys, which name the month in which the client was seen: it may end before they are written. */
+  /** Keys include the month in which the client was seen, since they may be written in the next month. */
   #unwritten: string[] = [];
   #isWriting = false;
 
@@ -62,7 +62,7 @@ export class ClientActivity {
       this.#month = monthOf(nowMs);
       this.#monthEndsAtMs = Date.parse(`${monthBefore(nowMs, -1)}-01T00:00:00Z`);
       this.#seen.clear();
-      // A standby writes none, so its list would grow without bound.
+      // A standby never writes its list, which would otherwise grow without bound.
       const oldest = activityKey(monthBefore(nowMs, 1));
       this.#unwritten = this.#unwritten.filter((key) => key >= oldest);
     }

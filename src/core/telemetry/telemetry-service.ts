@@ -1,11 +1,9 @@
-// Services that the telemetry paths need from their node.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { LogFormat } from "#lib/base/log-line.ts";
 import type { LogLevel } from "#lib/base/logger.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { Response } from "#sdk/logical/response.ts";
 
-/** The format in which a client wants metrics. */
 export interface MetricsRequest {
   readonly format: string | undefined;
   readonly accept: string | undefined;
@@ -28,7 +26,7 @@ export interface TelemetryService {
   /** Requests that any thread is serving, by id. */
   inFlight(): Promise<JsonObject>;
   hostInfo(): Promise<JsonObject>;
-  /** Without secrets. */
+  /** The configuration, without secrets. */
   configuration(): JsonObject;
   readonly loggers: LoggerService;
   /** A profile as a file for pprof. @throws VaultError too_many_requests while another one is running */

@@ -43,7 +43,7 @@ export class UsageCount {
     return this.#latest;
   }
 
-  /** Counts until the signal. Never rejects. */
+  /** Counts until the signal aborts. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     const { periodMs, monotonicMs, pause, logger, onCounted } = this.#options;
     while (!signal.aborted) {
@@ -54,7 +54,7 @@ export class UsageCount {
         this.#latest = counted;
         onCounted(counted.endedAtMs - counted.startedAtMs, counted);
       } catch (error) {
-        // If the node was sealed, the caller ends the loop.
+        // If the node was sealed, the caller stops the loop.
         if (!(error instanceof VaultError))
           logger.warn("cannot count tokens and secrets for metrics", { error: String(error) });
       }
@@ -203,7 +203,7 @@ export interface UsageFigures {
   readonly endingByTime: Counts;
   /** By mount path, relative to the root namespace. */
   readonly secretsByMount: Counts;
-  /** All under "". */
+  /** Counted under the single key "". */
   readonly entities: Counts;
   readonly irrevocableLeases: number;
 }

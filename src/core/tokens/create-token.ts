@@ -37,7 +37,6 @@ export interface TokenCreationOptions {
   outdatedMembers(): readonly string[];
 }
 
-/** All inputs that determine the new token. */
 interface Creation {
   call: CreateCall;
   parent: TokenEntry;

@@ -169,7 +169,7 @@ export class Delegations {
     return reached.length > 0 ? "part" : "none";
   }
 
-  /** Whether the delegator could still delegate all of it without their token. */
+  /** Whether the delegator could still delegate the whole scope without their token. */
   outlivesToken({ by, gives, within }: Delegation, namespacePath: string): boolean {
     const held = this.#heldBy({ ...by, token: { name: "", accessor: "" } }, this.#options.read());
     if (!held) return false;

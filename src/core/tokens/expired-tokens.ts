@@ -58,7 +58,7 @@ export class ExpiredTokens implements ExpiryHandler {
 
   /**
    * As with leases, the client may have renewed the token between a snapshot and its restore, so it is
-   * renewed once. @returns whether it was
+   * renewed once. @returns whether it was renewed
    */
   #renewRestored(transaction: Transaction, entry: TokenEntry): boolean {
     const { nowMs } = transaction;

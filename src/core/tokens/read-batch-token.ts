@@ -30,7 +30,7 @@ export function readBatchToken(context: BatchTokenContext, id: string): TokenEnt
   return namespacePath === undefined ? undefined : { ...entry, namespacePath };
 }
 
-/** Ids of batch tokens have only the id of the namespace. Its mounts know the path. */
+/** A batch token holds only its namespace's ID. The path comes from the namespace's mounts. */
 function pathOfNamespace({ read }: Pick<BatchTokenContext, "read">, id: string): string | undefined {
   const path = read(mountRecord, mountKey(id, SYSTEM_MOUNT))?.namespacePath;
   const namespace = path === undefined ? undefined : read(namespaceRecord, namespaceKey(path));

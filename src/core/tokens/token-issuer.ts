@@ -26,7 +26,7 @@ export type RootPolicies = readonly ["root"];
 /** For tokens of wrapped responses. No other token can have this policy. */
 export type WrappingPolicies = readonly ["response-wrapping"];
 
-/** A new token, after everything about it is decided. */
+/** The final settings of a new token. */
 export interface TokenSpec {
   namespace: string;
   /** Absent or "": the root. */

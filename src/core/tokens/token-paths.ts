@@ -1,4 +1,3 @@
-// All paths below auth/token/.
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { IdentityService } from "../model/caller-identity.ts";
 import type { JobService } from "../model/services.ts";

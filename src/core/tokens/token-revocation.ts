@@ -118,7 +118,7 @@ export class TokenRevocation implements JobKind<RevocationState> {
     return rest && { ...rest, mode };
   }
 
-  /** Not for a token that may be creating children or writing just now: those writes would always win. */
+  /** False for a token that may be creating children or writing: its removal would lose every conflict. */
   async #isRemovedAtOnce(
     transaction: Transaction,
     entry: TokenEntry,

@@ -66,17 +66,13 @@ export interface TokensOptions
 }
 
 export class Tokens implements TokenService {
-  /** For the job runner. */
   readonly jobKinds: readonly JobKind[];
-  /** For the expiry sweeper. */
   readonly expiry: ExpiryHandler;
-  /** For the removal of auth mounts. */
   readonly mountLogins: MountDependents;
   /** Paths below `auth/token/`. */
   readonly paths: readonly AnyPath<unknown>[];
   /** Tokens as `sys/leases` shows them. */
   readonly leases: LeaseSource;
-  /** For wrapped responses. */
   readonly forWrapping: TokensForWrapping;
   readonly delegations: TokenDelegation;
   readonly #delegations: Delegations;
@@ -179,7 +175,7 @@ export class Tokens implements TokenService {
     return revokeTokensOf(namespace, { records: this.#records, revocation: this.#revocation }, transaction);
   }
 
-  /** @param name under which the token is stored @returns whether there was one */
+  /** @param name the token's stored name @returns whether the token existed */
   async revokeByName(transaction: Transaction, name: string): Promise<boolean> {
     const entry = this.#records.byName(transaction, name);
     if (entry) await this.#revocation.begin(transaction, entry, { mode: "tree" });

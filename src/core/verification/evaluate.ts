@@ -94,7 +94,7 @@ function ofAudit(reports: Reports): readonly Check[] {
   return [found("warn", where, "no audit device is enabled", advice)];
 }
 
-/** A node whose state differs from the majority is wrong. Of only two that differ, either may be. */
+/** A node whose state differs from the majority is wrong. With only two nodes, either may be wrong. */
 function ofStates(reports: Reports): readonly Check[] {
   return reports.flatMap(([node, { stateHashes }]) => {
     const others = reports.filter(([other]) => other !== node);

@@ -12,8 +12,8 @@ import type { NodeReport } from "./verification-record.ts";
 const MAX_NAMED = 10;
 
 /**
- * Nodes check those of current members continuously. Those of removed members stay encrypted with a key that
- * a restore may have replaced.
+ * Skipped: nodes check the hashes of current members continuously, and those of removed members may be
+ * encrypted with a key that a restore has replaced.
  */
 const MEMBER_SEALS = "member-seal/" satisfies `${KeyArea}/`;
 
@@ -41,7 +41,7 @@ export class StateCheck {
     }
   }
 
-  /** @param setHash the hash that the log's entries led to; absent: it is not known */
+  /** @param setHash the hash expected from the log's entries, if known */
   conclude(setHash?: Uint8Array): Pick<NodeReport, "records" | "bytes" | "damaged" | "isWhole"> {
     const isWhole = setHash === undefined || this.#hash.equals(SetHash.decode(setHash));
     return { records: this.#records, bytes: this.#bytes, damaged: this.#damaged, isWhole };

@@ -13,7 +13,7 @@ export interface NodeReport {
   readonly isWhole: boolean;
   /** Hex of the state's hash after some entries, by their indexes. */
   readonly stateHashes: Readonly<Record<string, string>>;
-  /** Wall clock minus log time: the nodes' wall clocks differ by as much as these do. */
+  /** Wall clock minus log time. Differences between nodes show their clock skew. */
   readonly clockMs: number;
   readonly freeBytes: number;
   readonly version: string;

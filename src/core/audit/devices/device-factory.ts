@@ -1,4 +1,3 @@
-// Creates a device on this thread from its settings.
 import type { CoreThread } from "../../state/core-thread.ts";
 import { type AuditDevice, DISCARD_DEVICE, type Scheduler } from "../audit-device.ts";
 import { type AuditPathRules, resolveAuditPath } from "../audit-path-policy.ts";

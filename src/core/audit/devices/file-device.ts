@@ -41,7 +41,7 @@ const FLAGS =
   constants.O_NOCTTY;
 /** A file that was renamed without a signal is noticed within this time. */
 const RENAMED_WITHIN_MS = 1000;
-/** To notice a deleted file: entries in between are lost, but a check before each write would be slow. */
+/** Interval of the deletion check. Entries in between are lost, but checking each write would be slow. */
 const DELETED_WITHIN_MS = 50;
 /** After a full disk, the device is ready again only with at least this much free space. */
 const MIN_ROOM_BYTES = 1024 * 1024;

@@ -54,7 +54,7 @@ function find({ files, torn, prefix }: TornLine, descriptor: number): number | u
   return undefined;
 }
 
-/** Others may begin with these bytes. The torn one starts a line, and ends at a new entry or the end. */
+/** Intact lines may share these bytes. The torn one is followed by a new entry or the end of the file. */
 function isCutAt(tail: Buffer, at: number, length: number, prefix: string): boolean {
   if (at > 0 && tail[at - 1] !== NEWLINE) return false;
   const next = Buffer.from(prefix + ENTRY_START);
@@ -62,7 +62,7 @@ function isCutAt(tail: Buffer, at: number, length: number, prefix: string): bool
   return behind.length === 0 || behind.equals(next);
 }
 
-/** Of the same length: a JSON entry with the original time if there is space, otherwise spaces. */
+/** A same-length replacement: a JSON entry with the original time if it fits, otherwise spaces. */
 function markOf(torn: Uint8Array, prefix: string): Uint8Array {
   const text = Buffer.from(torn).toString("latin1");
   const time = text.startsWith(prefix) ? TIME_MEMBER.exec(text.slice(prefix.length))?.[0] : undefined;

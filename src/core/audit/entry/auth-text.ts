@@ -46,7 +46,7 @@ interface KnownToken extends TokenText {
 export class AuthText {
   readonly #rules: AuthRules;
   readonly #known = new WeakMap<TokenEntry, KnownToken>();
-  /** Keyed by the policy lists, which ACLs cache. All namespaces share that of the root policy. */
+  /** Keyed by the policy lists, which ACLs cache. All namespaces share the root policy's list. */
   readonly #granting = new WeakMap<
     readonly string[],
     { readonly namespace: string; readonly text: string }

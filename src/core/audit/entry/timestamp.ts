@@ -1,4 +1,4 @@
-// Recognizes times, which stay readable in the audit log: exactly those of Go's RFC 3339 layouts.
+// Recognizes timestamps in Go's RFC 3339 layouts, which the audit log does not hash.
 
 const TIMESTAMP =
   /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|[12]\d|3[01])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,9})?(?:Z|[+-](?:[01]\d|2[0-3]):[0-5]\d)$/;

@@ -9,7 +9,7 @@ export type EventFilter = (fields: EventFields) => boolean;
 
 export interface CompiledFilter {
   readonly selects: EventFilter;
-  /** Such a filter can be slow, and throws a VaultError for an event that exceeds its limit. */
+  /** A filter with regular expressions can be slow, and throws a VaultError if an event exceeds its limit. */
   readonly hasPatterns: boolean;
 }
 

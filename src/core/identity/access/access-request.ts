@@ -56,12 +56,11 @@ const OPEN_MS = 7 * DAY_MS;
 /** How long a finished request stays visible. */
 const KEPT_MS = 7 * DAY_MS;
 const MAX_OPEN = 10;
-/** Open requests and grants in force. They are never dropped. */
+/** Limit of open requests and active grants, which are never dropped. */
 const MAX_LIVE = 100;
 const MAX_FINISHED = 30;
 const MAX_USERS = 1000;
 
-/** A request with its requester. */
 export interface FoundRequest {
   readonly person: Requester;
   readonly request: AccessRequest;

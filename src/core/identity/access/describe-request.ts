@@ -1,4 +1,3 @@
-// Access requests as the API shows them to requesters and approvers.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { namesWithInfo, type Response } from "#sdk/logical/response.ts";

@@ -11,7 +11,7 @@ export interface LoginBasis {
   readonly revocationStamp: number;
 }
 
-/** Call it after the auth method has run in `transaction`. */
+/** Call after the auth method has run in `transaction`. */
 export function loginBasis(transaction: Transaction, mount: MountEntry, path: string): LoginBasis {
   const { namespace, uuid } = storedAt(mount);
   const digests: Record<string, string> = {};

@@ -9,7 +9,7 @@ import type { Metadata } from "../metadata.ts";
 
 export interface ClaimsSubject {
   readonly entity: Entity;
-  /** Inherited ones too. */
+  /** Includes inherited groups. */
   readonly groups: readonly Group[];
   readonly nowMs: number;
 }
@@ -66,7 +66,7 @@ function fromBase64(sent: string): string {
   }
 }
 
-/** @throws VaultError invalid_request for an unknown expression, or when no JSON object comes out */
+/** @throws VaultError invalid_request for an unknown expression, or if the result is not a JSON object */
 export function renderClaims(template: string, subject: ClaimsSubject, budget = claimsBudget()): Claims {
   if (template === "") return {};
   spend(budget, template.length);

@@ -1,6 +1,6 @@
-// What issuers of identity tokens share: the form of their address, and how long clients may cache.
+// Address validation and cache headers for issuers of identity tokens.
 
-/** A scheme and a host, with a port or without. */
+/** Scheme, host and optional port. */
 const ISSUER = /^https?:\/\/[^/?#@\s]+$/;
 const LONGEST_SECONDS = 3600;
 

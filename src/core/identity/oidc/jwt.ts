@@ -48,7 +48,7 @@ export function halfHash(algorithm: AlgorithmName, text: string): string {
 export interface ReadJwt {
   readonly keyId: string;
   readonly claims: Readonly<Record<string, unknown>>;
-  /** Whether the key, with its own algorithm, has signed it. */
+  /** Verifies the signature with the key's own algorithm. */
   isSignedBy(key: JwtKey): Promise<boolean>;
 }
 

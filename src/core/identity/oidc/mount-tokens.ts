@@ -14,7 +14,7 @@ const USUAL_SECONDS = 3600;
 
 export interface TokenOfMount extends IdentityTokenRequest {
   readonly mount: MountEntry;
-  /** Of the mount's engine. */
+  /** Version of the mount's engine. */
   readonly version: string;
   /** Wall-clock time. */
   readonly nowMs: number;

@@ -1,5 +1,5 @@
 // A named key that signs identity tokens and rotates automatically. The next key is published before it
-// signs, for those who cache public keys; former keys stay published until their tokens have expired.
+// signs, since verifiers cache public keys; former keys stay published until their tokens expire.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
@@ -45,7 +45,7 @@ export async function allKeys(storage: ReadStorageView): Promise<SigningKey[]> {
 
 export type KeySettings = Omit<SigningKey, "current" | "next" | "former" | "rotatesAtMs">;
 
-/** Exists without being created: its key pairs are generated for the first role that uses it. */
+/** Exists implicitly. Its key pairs are generated when a role first uses it. */
 export const DEFAULT_KEY: KeySettings = {
   name: "default",
   algorithm: "RS256",
@@ -158,7 +158,6 @@ async function newPair({ storage, keyWork }: KeyMaker, algorithm: AlgorithmName)
   return { id, algorithm, jwk: AsymmetricKey.ofSecret(secret).publicJwk() };
 }
 
-/** The key that signs now. */
 export function signerOf(storage: ReadStorageView, { current }: SigningKey): JwtKey {
   const secret = storage.read(secretRecord, SECRETS + current.id);
   if (!secret) throw new TypeError("the private key of a signing key is missing");

@@ -167,7 +167,7 @@ async function issue(options: OidcOptions, call: SystemReadCall<typeof TOKEN_FIE
   return { data: { token, client_id: role.clientId, ttl } };
 }
 
-/** Why the token is not valid; undefined: it is. */
+/** Why the token is invalid, or undefined. */
 async function problemOf(
   options: OidcOptions,
   { storage, nowMs, fields, request }: SystemReadCall<typeof INTROSPECT_FIELDS>,

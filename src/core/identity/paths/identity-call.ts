@@ -69,7 +69,7 @@ export function pathsByIdAndName(kind: "entity" | "group", listed: "id" | "name"
   };
 }
 
-/** `undefined` (404) when there is nothing to list. */
+/** `undefined` (404) for an empty list. */
 export async function listing<T>(
   all: AsyncIterable<T>,
   describe: (value: T) => { key: string; id: string; info: JsonObject },

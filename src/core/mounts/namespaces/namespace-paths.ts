@@ -135,7 +135,7 @@ function describe(namespace: NamespaceRecord): JsonObject {
   };
 }
 
-/** `undefined` (404): there are none. */
+/** `undefined` (404) for an empty list. */
 async function list(
   { transaction, request }: SystemReadCall,
   isDeep: boolean,

@@ -68,11 +68,11 @@ export class NamespaceRemoval implements JobKind<NamespaceRemovalState> {
     return undefined;
   }
 
-  /** @returns whether it had something to do @throws JobPostponed while leases are being revoked */
+  /** @returns whether any mounts were left @throws JobPostponed while leases are being revoked */
   async #disableMounts(transaction: Transaction, id: string): Promise<boolean> {
     const { mounts, removal } = this.#options;
     const all = await mounts.all(transaction, id);
-    // The mounts that every namespace has go last: sys/ serves requests about the leases of the others.
+    // Built-in mounts are disabled last, since sys/ serves lease requests for the others.
     const own = all.filter(({ path }) => !FIRST_PATHS.has(path));
     const open = (own.length > 0 ? own : all).filter(({ isClosing }) => !isClosing).slice(0, MOUNTS_AT_ONCE);
     for (const mount of open) removal.begin(transaction, id, mount);

@@ -12,7 +12,7 @@ export interface NewNamespaceOptions {
   seedPolicies(transaction: Transaction, namespace: string): void;
 }
 
-/** Without `id` and `uuid`, it gets new ones. */
+/** `id` and `uuid` are generated if absent. */
 type Wanted = Omit<NamespaceRecord, "id" | "uuid"> & Partial<Pick<NamespaceRecord, "id" | "uuid">>;
 
 const ID_LENGTH = 6;
@@ -61,7 +61,7 @@ function requireName(path: string): void {
   if (names.length > MAX_DEPTH) throwInvalid(`path: namespaces can be at most ${MAX_DEPTH} deep`);
 }
 
-/** @returns the id of the namespace above */
+/** @returns the parent namespace's ID */
 function requireParent(transaction: Transaction, path: string): string {
   if (path === "") return ROOT_NAMESPACE;
   const found = transaction.read(namespaceRecord, namespaceKey(path));

@@ -1,4 +1,4 @@
-// All versions of the registered plugins, and the versions to which some are pinned.
+// The registered plugin versions and version pins.
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { MountedPlugin } from "../../state/mounted-plugin.ts";
 import {

@@ -5,7 +5,7 @@ export const POLICY_LIMITS = {
   maxRules: 10_000,
   /** Nesting of objects and lists. */
   maxDepth: 16,
-  /** Of a rule's path: the longest path of a request. */
+  /** Length of a rule's path; equal to the limit for request paths. */
   maxPathLength: 32_768,
   /** Rules of all policies of one caller. */
   maxRulesOfSet: 50_000,

@@ -1,4 +1,3 @@
-// A parsed rule of a policy.
 import type { CapabilitySet } from "../capability-set.ts";
 import type { PathPattern } from "./path-pattern.ts";
 
@@ -29,7 +28,7 @@ export interface Rule {
   readonly line: number;
   readonly pattern: PathPattern;
   readonly capabilities: CapabilitySet;
-  /** `undefined`: none. A deny has none. */
+  /** `undefined` without constraints, and always for a deny rule. */
   readonly constraints: Constraints | undefined;
   /** Event types that `subscribe` grants; `*` matches any string. Absent: none. */
   readonly eventTypes?: readonly string[];

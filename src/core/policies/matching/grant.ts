@@ -8,7 +8,7 @@ export interface Grant {
   readonly eventTypes?: readonly string[];
 }
 
-/** A deny in any leaves only the deny. Merges all at once, since pairwise copying takes quadratic time. */
+/** Any deny wins. Merges all grants in one pass, since pairwise copying takes quadratic time. */
 export function mergeGrants(grants: readonly Grant[]): Grant {
   const capabilities = grants.map((grant) => grant.capabilities).reduce(unite);
   if (capabilities === DENY) return { capabilities, constraints: undefined };

@@ -1,5 +1,5 @@
-// Which of a caller's other policies restrict what a subset of its policies may read. Assigned without them,
-// the subset would allow more than it allows the caller.
+// Finds the policies of a caller that restrict what a subset of its policies may read. Without them, a token
+// with that subset could read more than the caller.
 import { bitOfOperation, DENY, NOTHING } from "../capability-set.ts";
 import type { Grant } from "./grant.ts";
 import { byPriority, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";

@@ -39,7 +39,7 @@ export class WildcardIndex {
       .map((stem) => stem.text);
   }
 
-  /** The grant of the rule that decides. */
+  /** The grant of the highest-priority matching rule. */
   find(path: string): Grant | undefined {
     for (let stem = this.#longestStemOf(path); stem; stem = stem.parent) {
       for (const rule of stem.rules) if (matchesAfterStem(rule, path)) return rule.grant;
@@ -47,14 +47,14 @@ export class WildcardIndex {
     return undefined;
   }
 
-  /** Whether some path that begins with `prefix` may be decided by a rule that grants something. */
+  /** Whether a granting rule may apply to some path that begins with `prefix`. */
   reachesBelow(prefix: string): boolean {
     const next = this.#openStems[countUpTo(this.#openStems, prefix)];
     if (next?.startsWith(prefix)) return true;
     for (let stem = this.#longestStemOf(prefix); stem; stem = stem.parent) {
       for (const rule of stem.rules) {
         const isOpen = grantsSomething(rule.grant.capabilities);
-        // This rule matches everything below, so no rule after it decides about anything there.
+        // This rule matches everything below the prefix, so later rules cannot apply there.
         if (rule.pieces.length === 0) return isOpen;
         if (isOpen && reachesBelow(rule, prefix)) return true;
       }

@@ -71,7 +71,7 @@ export function capabilityPaths(policies: Policies, tokens: TokenLookup): AnyPat
           const { fields, transaction, request } = call;
           requirePaths(fields);
           const given = normalizePolicyNames(fields.policies ?? []);
-          // Without the other token, the response reveals what only these records show.
+          // A caller without the other token must be able to read the policies that the response reveals.
           requireReadable(call, given.map(policyPath));
           if (fields.entity_id) {
             requireReadable(call, [`identity/entity/id/${fields.entity_id}`]);

@@ -72,7 +72,7 @@ function rulesOfEntity(
 ): Response {
   const { entity_id: id = "" } = fields;
   const { namespace, namespacePath = "" } = request;
-  // First, so that the error does not reveal whether the entity exists.
+  // Checked first, so that the error does not reveal whether the entity exists.
   if (!requests.check({ operation: "read", path: `identity/entity/id/${id}` }))
     throw permissionDenied("no read on the entity");
   const known = source.entity(transaction, namespace, id) ?? throwInvalid("invalid entity_id");
@@ -108,7 +108,7 @@ async function findHolders(
   let checked = 0;
   const pause = timeSlices(() => requireAwaited(request));
   const fromRoot = (request.namespacePath ?? "") + path;
-  // It does not depend on the path, so it reveals nothing about the permissions of hidden holders.
+  // This flag does not depend on the path, so it reveals nothing about hidden holders' permissions.
   let isComplete = true;
   for await (const { isVisible, place, ...known } of holdersOver(
     source,

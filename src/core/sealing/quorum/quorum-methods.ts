@@ -1,5 +1,5 @@
-// The methods of operations that need keys of several holders. They run on the thread that stores the entered
-// keys, and request threads call them by name. Arguments and results are plain data, errors are VaultErrors.
+// The methods of operations that need a quorum of key holders. They run on the thread that stores the entered
+// keys, and request threads call them by name. Arguments and results are plain data; errors are VaultErrors.
 import type { QuorumOperations } from "./quorum-operations.ts";
 import type { RekeyRequest, RekeyTarget } from "./rekey-request.ts";
 import type { RootTokenRequest } from "./root-attempts.ts";

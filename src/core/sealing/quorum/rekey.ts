@@ -55,7 +55,7 @@ export class Rekey {
   readonly #target: RekeyTarget;
   readonly #dependencies: RekeyDependencies;
   #operation: Operation | undefined;
-  /** Of two quorums at the same time, only the first gets new keys. Otherwise the second would void them. */
+  /** If two quorums complete concurrently, only the first gets new keys; the second would invalidate them. */
   #isMaking = false;
 
   constructor(target: RekeyTarget, dependencies: RekeyDependencies) {

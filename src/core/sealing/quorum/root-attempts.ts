@@ -9,7 +9,7 @@ import { type GivenKey, QuorumProgress, readGivenKey, type ShareAuthority } from
 /** `hvs.` and 24 characters. The token is combined with a one-time password of the same length. */
 export const ROOT_TOKEN_BYTES = 28;
 
-/** Without either, the node creates a one-time password. Both are "" when absent. */
+/** Without either field, the node generates a one-time password. Absent fields are "". */
 export interface RootTokenRequest {
   otp: string;
   pgpKey: string;

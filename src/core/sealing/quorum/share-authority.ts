@@ -44,7 +44,7 @@ export class ShareAuthority {
     return this.config.type === SHAMIR.type;
   }
 
-  /** Takes ownership of the shares. @returns why they are not valid; `undefined`: they are */
+  /** Takes ownership of the shares. @returns why they are invalid, or `undefined` */
   async rejection(shares: readonly Secret[]): Promise<string | undefined> {
     const key = joinShares(shares);
     if (!(key instanceof Secret)) return key.reason;
@@ -74,13 +74,15 @@ export class ShareAuthority {
   }
 }
 
-// Collects keys one by one for an operation that needs a quorum of their holders. Each entry must contain the
-// nonce of the operation, so that a key cannot authorize another operation than its holder expects.
 export interface GivenKey {
   key: string;
   nonce: string;
 }
 
+/**
+ * Collects the keys of a quorum one by one. Each must come with the operation's nonce, so that a key cannot
+ * authorize an operation that its holder did not intend.
+ */
 export class QuorumProgress {
   /** Identifies the operation; changes when `renew` begins another. */
   nonce = randomUuid();
@@ -113,7 +115,7 @@ export class QuorumProgress {
     this.#shares.reset();
   }
 
-  /** Starts again under another nonce. */
+  /** Restarts with a new nonce. */
   renew(): void {
     this.reset();
     this.nonce = randomUuid();

@@ -83,7 +83,7 @@ async function call(
   throw new EgressError("unusable answer", plainReason(`Duo returned ${result.status}: ${reason}`));
 }
 
-/** `api_hostname` is a host name; a loopback address may specify http. */
+/** `api_hostname` is a hostname; a loopback address may specify http. */
 export function duoAddress(hostname: string): string {
   const address = /^https?:\/\//.test(hostname) ? hostname : `https://${hostname}`;
   return withoutLastSlashes(address).toLowerCase();

@@ -53,7 +53,7 @@ function signed(method: PingidMethod, content: JsonObject): string {
   return `${input}.${encodeBase64Url(hmacSha256(keyOf(method), input))}`;
 }
 
-/** @throws EgressError when PingID has not signed it for this customer */
+/** @throws EgressError unless the JWT is signed with the customer's key */
 async function contentOf(method: PingidMethod, jwt: string): Promise<JsonObject> {
   const [header = "", payload = "", signature = ""] = jwt.split(".");
   const head = partOf(header);

@@ -230,7 +230,7 @@ function readPingid(sent: Sent, common: Common, known?: ServiceMethod): PingidMe
   return method;
 }
 
-/** Without secrets. */
+/** Omits secrets. */
 export function describeService(method: ServiceMethod, request: Request): JsonObject {
   const common = {
     type: method.type,

@@ -1,4 +1,3 @@
-// The lists of the OIDC provider's records.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { systemPath, systemReads } from "../../../model/system-path.ts";

@@ -43,7 +43,7 @@ export interface Provider {
 export class NamedRecords<T> {
   readonly folder: string;
   readonly #record: RecordKind<T>;
-  /** Exist without being stored. */
+  /** Built-in records, which are not stored. */
   readonly #defaults: Readonly<Record<string, T>>;
 
   constructor(folder: string, record: RecordKind<T>, defaults: Readonly<Record<string, T>> = {}) {
@@ -130,7 +130,7 @@ export function allowsClient({ allowedClientIds }: Pick<Provider, "allowedClient
   return allowedClientIds.includes("*") || allowedClientIds.includes(id);
 }
 
-/** As Vault keeps lists of names: each once, sorted. */
+/** Deduplicates and sorts names, as Vault does. */
 export function distinct(names: readonly string[] | undefined): string[] | undefined {
   return names && [...new Set(names)].sort();
 }

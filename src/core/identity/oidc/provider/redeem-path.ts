@@ -74,7 +74,7 @@ function authenticate({ storage, fields, request }: RedeemCall): Sender | Reject
     : new Rejection("invalid_client", "client is not authorized to use the key");
 }
 
-/** `client_secret_basic`: both should be encoded as in a form (RFC 6749 §2.3.1), but often are not. */
+/** `client_secret_basic`: ID and secret should be form-encoded (RFC 6749 §2.3.1), but often are not. */
 function basicCredentials(header: string | undefined): { id: string; secret: string } | undefined {
   const sent = /^basic +(\S+)$/i.exec(header ?? "")?.[1];
   const bytes = sent === undefined ? undefined : decodeBase64(sent);
