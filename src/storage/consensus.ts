@@ -16,7 +16,7 @@ export interface Proposal {
   writes: readonly Write[];
   /** Events for subscribers, sent once it is applied. */
   events?: Uint8Array | undefined;
-  /** As in the entry (entry-payload.ts). */
+  /** The encrypted request note (entry-payload.ts). */
   request?: Uint8Array | undefined;
   /** The same for all attempts of a request: after a conflict, or at a new leader. */
   id: ProposalId;
@@ -46,7 +46,9 @@ export interface Consensus {
    */
   readGate(): MaybePromise<boolean>;
 
-  /** The same on a follower: it asks its leader, and waits until its state is as new. `false`: forward it. */
+  /**
+   * The same on a follower, which waits until it has caught up with the leader. `false`: forward the read.
+   */
   followerGate(): MaybePromise<boolean>;
 }
 
@@ -56,7 +58,7 @@ export interface ProposalId {
   origin: number;
   /** Counter of that thread's requests. */
   sequence: number;
-  /** Log time of its first sending. When that is before the table of recent ids, the outcome is unknown. */
+  /** Log time of the first attempt. If that predates the table of recent IDs, the outcome is unknown. */
   sentAtMs: number;
 }
 

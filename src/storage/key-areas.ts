@@ -76,7 +76,7 @@ export function keysOfNamespace(namespace: string): string[] {
   return Object.keys(AREAS).map((area) => storageKey(area as KeyArea, namespace, ""));
 }
 
-/** Its keys are in the order of time, whatever the namespace. */
+/** Expiry keys are sorted by time across all namespaces. */
 export const EXPIRY_PREFIX = "expiry/" satisfies `${KeyArea}/`;
 
 /** `<area>/<namespace>/<rest>` */

@@ -54,7 +54,9 @@ export interface OrderedLog {
   /** The result arrives through `LogUser.readReady`, or never if the role changes first. */
   readIndex(): ReadRequest;
 
-  /** On a leader: lets `to` lead, or the most suitable node. @returns whether one was asked to */
+  /**
+   * On a leader: transfers leadership to `to`, or to the best candidate. @returns whether a transfer began
+   */
   transferLeadership(to?: number): boolean;
 
   /** This node should lead only if no other one will, for example while it is sealed or unverified. */

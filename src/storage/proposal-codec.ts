@@ -6,7 +6,7 @@ import type { Check, Proposal } from "./consensus.ts";
 import { writePayload } from "./entry-payload.ts";
 
 export interface ReceivedProposal {
-  /** Identifies the call on the thread that asked. */
+  /** Identifies the call on the requesting thread. */
   call: number;
   epoch: number;
   checks: Check[];
@@ -41,7 +41,7 @@ export class ProposalBatch {
   take(): Uint8Array {
     this.#out.cutTo(this.#end);
     this.#end = 0;
-    // No larger than its content: entries that are kept in memory keep the whole buffer.
+    // Trimmed to its content, since cached entries keep the whole buffer alive.
     return this.#out.take();
   }
 }

@@ -1,4 +1,4 @@
-// A store that can be replaced under its readers: a snapshot of another node brings a new one.
+// A store that can be replaced while it is being read, when another node's snapshot is installed.
 import type { ChildRange, KeyRange, KvSnapshot, KvStore, StoredValue } from "./kv-store.ts";
 
 export class ReplaceableStore<S extends KvStore> implements KvStore {

@@ -9,7 +9,7 @@ export class OutdatedDataError extends Error {
   }
 }
 
-// A node does not know here whether others hold its data: the advice must suit a cluster's only voter too.
+// The node cannot tell whether others hold its data, so the advice must also suit a sole voter.
 const ADVICE =
   "first copy this node's data directory. If other voters of the cluster are running, remove the directory and let this node " +
   "join again. If this was the only voter, restore a snapshot into a new node";

@@ -14,7 +14,7 @@ export interface DiskFigures {
 }
 
 export interface DiskSpaceLimits {
-  /** This much stays free, and the file is as large. 0 disables the check. */
+  /** Free space to keep, and the size of the reserve file. 0 disables the check. */
   readonly reserveBytes: number;
   /** False on an in-memory file system. */
   readonly holdsFile: boolean;
@@ -34,7 +34,7 @@ const MAX_RESERVE_BYTES = 64 * MIB;
  * part of the file.
  */
 export const START_BYTES = 12 * MIB;
-/** After such a start the rest is kept for the next one, except for this much. */
+/** After such a start, this much is left free; the rest refills the file for the next start. */
 const RUNNING_BYTES = 4 * MIB;
 /** Below this share of the reserve LevelDB might fail, and could not continue until it is reopened. */
 const NEEDED_SHARE = 0.5;
@@ -65,7 +65,7 @@ export function evaluateDiskSpace(
   return { level: isNone ? "none" : "short", holdBytes: Math.floor(holdBytes) };
 }
 
-/** Releases as much as keeps the reserve free; the last part only for a start, which needs it. */
+/** Releases enough of the file to keep the reserve free. The last part is released only at startup. */
 function heldWhenShort({ freeBytes, heldBytes, isShrinking }: DiskFigures, reserveBytes: number): number {
   if (isShrinking) return heldBytes;
   const aboveReserve = freeBytes + heldBytes - reserveBytes;

@@ -14,7 +14,7 @@ export interface Disk {
   /** Creates `path`, whose parent must exist, for the owner alone. Durable once its parent is synced. */
   makeDirectory(path: string): void;
 
-  /** Names in a directory, without `.` and `..`, in no order. */
+  /** Unordered names in a directory, without `.` and `..`. */
   list(directory: string): string[];
 
   /** Replaces `to` if it exists. Durable, like `open(…, "create")` and `unlink`, after `syncDirectory`. */
@@ -38,10 +38,10 @@ export interface DiskFile {
   /** Fills `target` from `offset`; returns the number of bytes read, fewer only at the file's end. */
   read(target: Uint8Array, offset: number): number;
 
-  /** Writes `parts` one after the other from `offset`: all, or it throws and any part may be written. */
+  /** Writes all `parts` consecutively from `offset`. If it throws, any of them may have been written. */
   write(parts: readonly Uint8Array[], offset: number): void;
 
-  /** Cuts the file, or extends it with zeros. */
+  /** Shortens the file, or extends it with zeros. */
   truncate(size: number): void;
 
   /** fdatasync: content and size are durable afterwards; the name is not (see `Disk.syncDirectory`). */

@@ -29,7 +29,7 @@ export function upTo(prefix: string): Bounds {
   return lt === undefined ? {} : { lt };
 }
 
-/** A page is complete once it holds this much; a larger record is a page alone. */
+/** A page is complete at either limit; a larger record gets its own page. */
 export interface PageSize {
   readonly bytes: number;
   readonly records: number;

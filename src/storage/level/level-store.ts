@@ -55,7 +55,7 @@ export interface LevelStoreOptions {
   leavesBytes?: number;
 }
 
-/** About a millisecond of hashing: other work of the thread runs after each. */
+/** About a millisecond of hashing. The thread yields after each page. */
 const SCAN_PAGE: PageSize = { bytes: 256 * 1024, records: 1000 };
 // Ciphertext does not compress; a larger write buffer makes fewer, larger tables, and two are in memory.
 const WRITE_BUFFER_BYTES = 8 * 1024 * 1024;
@@ -138,7 +138,7 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
     await this.#database.compactRange("\u0001", "\u{10ffff}");
   }
 
-  /** As the store was when the first page was requested. */
+  /** Reads a snapshot taken when the first page is requested. */
   rawPages(prefix: string, after = prefix): AsyncIterable<readonly RawRecord[]> {
     return pagesOf(this.#database, { gt: after, ...upTo(prefix) }, SCAN_PAGE);
   }

@@ -73,7 +73,7 @@ function applyEdit(live: Set<number>, edit: VarintReader): void {
 
 type FileReader = (file: DiskFile) => Uint8Array;
 
-/** Reads whole files, each into the memory of the one before. */
+/** Reads whole files, reusing one buffer. */
 export function fileReader(): FileReader {
   let memory = new Uint8Array(0);
   return (file) => {

@@ -1,4 +1,4 @@
-// The whole store as it was at one moment, in pages of bounded size: sent to members that lag behind.
+// A point-in-time copy of the store, in pages of bounded size, for members that lag behind.
 import type { RawRecord } from "../state/applied-state.ts";
 import { type LevelDatabase, type PageSize, pagesOf, upTo } from "./level-ranges.ts";
 

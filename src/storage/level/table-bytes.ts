@@ -25,7 +25,7 @@ export class VarintReader {
     return this.#at >= this.#bytes.length;
   }
 
-  /** @throws RangeError when the bytes end in it */
+  /** @throws RangeError if the varint is truncated */
   integer(): number {
     let value = 0;
     for (let factor = 1; ; factor *= 128) {

@@ -58,7 +58,7 @@ function blockAt(place: VarintReader): Block {
   return { offset, end: offset + place.integer() };
 }
 
-/** @returns where damage begins. Blocks its thread: a second a gigabyte, plus the disk's time. */
+/** @returns where damage begins. Blocks the thread for a second per gigabyte, plus disk time. */
 export function findTableDamage(disk: Disk, directory: string): string | undefined {
   const read = fileReader();
   for (const path of tablesOf(disk, directory).paths) {
@@ -112,7 +112,7 @@ export class TableCheck {
     }
   }
 
-  /** Compares one table. @returns `undefined` while there are more, else whether all had their checksums */
+  /** Checks one table. @returns `undefined` while tables remain, then whether all checksums matched */
   step(): boolean | undefined {
     const file = this.#files.pop();
     if (file === undefined) return !this.#isClosed;

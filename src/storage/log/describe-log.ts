@@ -1,5 +1,5 @@
-// The output of `coffer operator raft log`: the content of a log's directory except the data of its entries.
-// Reads only, and continues after damage, which it names.
+// The output of `coffer operator raft log`: a log directory's content, without entry data. Read-only; reports
+// damage and continues past it.
 import { encodeHex } from "#lib/base/bytes.ts";
 import type { HardState } from "#raft/core/log-storage.ts";
 import type { Disk } from "../disk/disk.ts";

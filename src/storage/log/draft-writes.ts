@@ -1,5 +1,5 @@
-// Turns writes into records that lack only their place in the chain. Runs on the thread that requests the
-// write, so that the log thread hashes and writes the very buffers that it receives.
+// Turns writes into records that are not yet linked into the hash chain. Runs on the requesting thread, so
+// that the log thread hashes and writes the buffers that it receives without copying them.
 import { assert } from "#lib/base/assert.ts";
 import { ENTRY_OVERHEAD_BYTES, ITEM_HEADER_BYTES } from "./format/items.ts";
 import { RECORD_ALIGNMENT, roundUp } from "./format/layout.ts";
@@ -104,7 +104,7 @@ function mostBytes(write: LogWrite): number {
 
 const MAX_BUFFERS = 32;
 
-/** Buffers of records that went to the log thread and came back: reusing them costs no allocation. */
+/** Reuses record buffers that the log thread has returned, to avoid allocations. */
 export class BufferPool {
   readonly #bufferBytes: number;
   readonly #free: ArrayBuffer[] = [];

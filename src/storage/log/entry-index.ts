@@ -139,7 +139,7 @@ export interface EntryLocation {
   readonly dataBytes: number;
 }
 
-// Terms of the log's entries. They change only with leaders, so runs take next to no memory.
+// Terms of the log's entries. They change only with the leader, so run-length encoding keeps them small.
 export interface TermRunsDump {
   readonly starts: readonly number[];
   readonly terms: readonly number[];
@@ -166,14 +166,14 @@ export class TermRuns {
     return { starts: this.#starts, terms: this.#terms };
   }
 
-  /** `index` follows the last one noted. */
+  /** `index` must follow the last appended one. */
   append(index: number, term: number): void {
     if (this.#terms.at(-1) === term) return;
     this.#starts.push(index);
     this.#terms.push(term);
   }
 
-  /** The caller knows that `index` is covered. */
+  /** `index` must be within the recorded range. */
   termAt(index: number): number {
     let low = 0;
     let high = this.#starts.length - 1;

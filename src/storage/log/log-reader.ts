@@ -17,7 +17,7 @@ interface CollectOptions {
   readonly offset: number;
   /** The bytes read: whole records, perhaps with the rest of a page between two of them. */
   readonly records: Uint8Array;
-  /** They hold the entries from `low` to `high` (exclusive). */
+  /** The records hold the entries from `low` to `high` (exclusive). */
   readonly low: number;
   readonly high: number;
   readonly state: LogState;

@@ -94,8 +94,6 @@ function slotOffset(turn: number): number {
   return ACK_SLOT_OFFSETS[turn % 2 === 0 ? 0 : 1];
 }
 
-// Creates the next segment: complete and durable under the spare's name, then renamed. So a segment with its
-// final name is never incomplete.
 export interface BeginSegmentOptions {
   disk: Disk;
   directory: string;
@@ -115,6 +113,7 @@ export interface StartedSegment {
   readonly link: ChainLink;
 }
 
+/** Writes and syncs the next segment under the spare's name, then renames it, so it is never incomplete. */
 export function beginSegment(options: BeginSegmentOptions): StartedSegment {
   const { disk, directory, spare, segment, segmentBytes, state } = options;
   const record = startRecord(state);

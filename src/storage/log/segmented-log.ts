@@ -41,7 +41,7 @@ export class SegmentedLog {
   /** The link that the next record continues. */
   #link: ChainLink;
   #durable: DurablePoint;
-  /** Whether a durable slot records it. */
+  /** Whether a durable acknowledgement slot records the log's end. */
   #isNoted = true;
   #group: Uint8Array[] = [];
   #groupBytes = 0;
@@ -162,7 +162,7 @@ export class SegmentedLog {
     try {
       return change();
     } catch (error) {
-      // After a broken rule too, memory and disk may disagree: only reopening the log resolves it.
+      // After an invariant violation, too, memory and disk may disagree until the log is reopened.
       const reason = error instanceof Error ? error.message : String(error);
       this.#failure = new LogFailure(reason, { cause: error });
       throw error instanceof DiskError ? this.#failure : error;
@@ -206,7 +206,7 @@ export class SegmentedLog {
     this.#isNoted = false;
   }
 
-  /** Continues in a new segment. The old one's last acknowledgement says so: a lost newest one is noticed. */
+  /** Starts a new segment. The old one's last acknowledgement records this, so a lost segment is detected. */
   #roll(): void {
     const old = this.#current;
     const started = beginSegment({

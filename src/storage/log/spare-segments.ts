@@ -1,6 +1,6 @@
-// Files that become the next segments. Their blocks are allocated and written before they are needed: a sync
-// of an append then carries data alone, no change of the file system's own records. For 128 entries of 600
-// bytes that is 0.16 ms on ext4; in a growing file, or in blocks without content, it is 0.31 to 0.34.
+// Files that become the next segments. Their blocks are allocated and written in advance, so syncing an
+// append writes no file system metadata. For 128 entries of 600 bytes that takes 0.16 ms on ext4, compared
+// with 0.31 to 0.34 ms in a growing file or in unwritten blocks.
 import type { Disk, DiskFile } from "../disk/disk.ts";
 import { PAGE_BYTES, roundUp, SPARE_NAMES } from "./format/layout.ts";
 

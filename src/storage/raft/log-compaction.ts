@@ -45,7 +45,7 @@ export class LogCompaction implements LogCheckpoints {
     return this.#options.isShort();
   }
 
-  /** `undefined` also when a snapshot replaced the state and not yet the log: a start finishes that. */
+  /** Also `undefined` if a snapshot has replaced the state but not yet the log; startup completes that. */
   position(): LogPosition | undefined {
     const { log, applied } = this.#options;
     const { index, membership } = applied();

@@ -79,7 +79,7 @@ export class RaftLog extends RaftNode implements OrderedLog {
     super.receive(from, this.#diskSpace.receive(from, batch));
   }
 
-  /** After an applied entry, a stop without `close` is not clean: the log knows before the state changes. */
+  /** Records in the log, before the state changes, that a stop without `close` is no longer clean. */
   #noteUnclean(): void {
     const { log, start } = this.#options;
     if (!start.isVerified || log.mark === undefined) return;
@@ -131,7 +131,7 @@ function machineOf(user: LogUser): StateMachinePort {
   };
 }
 
-/** The same transport; `meter` is told of its batches. */
+/** Wraps the transport to report its batches to `meter`. */
 function meteredTransport(transport: Transport, meter: RaftMeter | undefined): Transport {
   if (meter === undefined) return transport;
   return {

@@ -1,4 +1,4 @@
-// A node whose log Raft orders: as the server runs it, and the simulator.
+// A Raft-backed replicated node, used by the server and the simulator.
 import { ReplicatedNode } from "../replicated/replicated-node.ts";
 import {
   DEFAULT_NODE_LIMITS,

@@ -20,7 +20,7 @@ export interface MembershipRequest {
 
 export interface MembershipServiceOptions {
   readonly propose: (change: ConfChange) => AppendOutcome;
-  /** The present state machine: a snapshot replaces it. */
+  /** The current state machine, which a snapshot replaces. */
   readonly machine: () => StateMachine;
   /** The node leads, and has applied everything before its term. */
   readonly isOpen: () => boolean;

@@ -1,6 +1,5 @@
-// Reads that wait until it is certain that nothing newer exists (ReadIndex, thesis §6.4): on a leader, and on
-// a node that follows and asks its leader. All reads of a turn share one round of heartbeats, and while some
-// rounds are under way further reads wait for the next.
+// Linearizable reads (ReadIndex, thesis §6.4), on the leader or on a follower that queries it. All reads of a
+// turn share one round of heartbeats; while `MAX_ROUNDS` are in flight, further reads wait for the next.
 import type { ReadRequest } from "../ordered-log.ts";
 import type { OutcomeListener } from "./pending-proposals.ts";
 
@@ -45,7 +44,7 @@ export class PendingReads {
     return size;
   }
 
-  /** Reads wait for nothing but the state. */
+  /** Whether confirmed reads are waiting for the state to catch up. */
   get awaitsState(): boolean {
     return this.#confirmed.length > 0;
   }

@@ -58,7 +58,7 @@ export class ProposalService {
     return this.#isOpen && !this.#isReplacing;
   }
 
-  /** For how long it has been open; 0 when it is not. */
+  /** How long the service has been open; 0 while closed. */
   get openForMs(): number {
     return this.#isOpen ? this.#options.nowMs() - this.#openedAtMs : 0;
   }

@@ -21,7 +21,7 @@ export interface ReplicatedNodeOptions<L extends OrderedLog> {
   readonly meter?: NodeMeter;
   readonly start: NodeStart;
   readonly onRole: (role: LogRole) => void;
-  /** After an unclean stop: the state has its checksums, so that this node may lead. */
+  /** Called after an unclean stop once the state's checksums match, so that this node may lead. */
   readonly onSound?: () => void;
   readonly onVerified: (records: number) => void;
   /** The membership or a member's record changed with entry `index`. */

@@ -28,7 +28,7 @@ class StatusPublisher {
     this.#status = status;
   }
 
-  /** A new role, or the same one in another term: not open either way. */
+  /** A new role or term. Either closes the node to proposals. */
   role({ role, term, leader }: LogRole): void {
     const status = this.#status;
     status.set("openTerm", 0);
@@ -82,7 +82,7 @@ export class ReplicatedNode<L extends OrderedLog> {
   readonly #applier: Applier;
   readonly #publisher: StatusPublisher;
   #isClosing = false;
-  /** A batch's last entry that changed the members or their records, until the log calls it applied. */
+  /** A batch's last entry that changed the members or their records, until the log reports it as applied. */
   #membersChangedAt: number | undefined;
 
   constructor(options: ReplicatedNodeOptions<L>) {
@@ -109,7 +109,7 @@ export class ReplicatedNode<L extends OrderedLog> {
     return this.#applier.machine;
   }
 
-  /** Requests may be served: the state has its checksums or its hash, and no replay is under way. */
+  /** Whether requests may be served: the state's checksums or hash are verified, and no replay is running. */
   get isWhole(): boolean {
     return this.#applier.isWhole;
   }

@@ -21,7 +21,7 @@ export interface ElectionOptions {
 }
 
 const RESPONSE_MS = 300;
-/** A member that is ahead but fails to lead after this many chances cannot reach the store. */
+/** A member that is ahead but fails to lead this many times is assumed unable to reach the store. */
 const MAX_REJECTIONS = 20;
 
 export class Election {

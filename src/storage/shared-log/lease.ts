@@ -16,7 +16,7 @@ function durationOf({ durationMs }: Pick<LeaseRecord, "durationMs">, times: Leas
   return durationMs ?? times.durationMs;
 }
 
-/** A lease lasts for as many renewals as can follow one another, so that one may be late. */
+/** A lease lasts this many renewal intervals, so that one renewal may be late. */
 const RENEWALS = 4;
 const LONGEST_MS = 15_000;
 
@@ -28,7 +28,7 @@ export class Lease {
   readonly #times: LeaseTimes;
   #bytes: Uint8Array | undefined;
   #record: LeaseRecord | undefined;
-  /** Durations of the last two renewals: one alone may have been an exception. */
+  /** Durations of the last two renewals, since one alone may be an outlier. */
   #tookMs: readonly [number, number] = [0, 0];
   #isBehind = false;
   #seenAtMs = 0;

@@ -47,7 +47,7 @@ export class LogRepair {
     if (entries.isHoleBefore(group)) {
       if (holder.term === undefined) return false;
       if (holder.lease.record?.clusterId === begun?.clusterId) {
-        // These entries belong to a cluster whose store was emptied while it wrote.
+        // These entries belong to a cluster whose store was emptied during a write.
         void access.store.remove(groupsAfter((group[0]?.index ?? 0) - 1)).catch(() => {});
         return false;
       }
@@ -98,7 +98,7 @@ export class LogRepair {
 
   /**
    * Writes the state as soon as all entries are applied, in this `term`. The state ends with an entry that
-   * the log never had, so that all other nodes need it: one may have what is lost here.
+   * the log never had, which forces all other nodes to load it: one may still have the lost entries.
    */
   begin(term: number): void {
     const { access, log, entries, saveState, logger } = this.#options;

@@ -21,7 +21,7 @@ export function divergedError(): Error {
   return new Error("the shared store has lost entries that only this node has: restart this node");
 }
 
-/** For logs. */
+/** For log messages. */
 export function describeLost(lost: readonly Entry[]): string {
   return `the shared store has lost the log's entries ${lost[0]?.index} to ${lost.at(-1)?.index}, and no running node has them: what they wrote is gone`;
 }

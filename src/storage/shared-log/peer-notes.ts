@@ -119,7 +119,7 @@ export class PeerNotes {
     };
   }
 
-  /** Whether this node would have heard of the member if that were alive. */
+  /** Whether the member has been silent for long enough to count as down. */
   isSilent(member: number, nowMs: number): boolean {
     const heard = this.#heard.get(member);
     return heard?.hasLeft || nowMs - Math.max(heard?.atMs ?? 0, this.#awakeSinceMs) >= ALIVE_MS;

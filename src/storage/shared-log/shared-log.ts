@@ -47,7 +47,7 @@ class TermStart {
     this.repair = new LogRepair({ ...options, election: this.election });
   }
 
-  /** To be called again after the log was read again. @param isWhole entries or a state were missing there */
+  /** Call again after each read of the log. @param isWhole false if entries or a state were missing */
   next(term: number, isWhole: boolean): void {
     const { election, repair } = this;
     if (!election.isWon(term)) this.#elect(term, isWhole);

@@ -81,7 +81,7 @@ export class StoreAccess {
     step.then(this.#options.work).catch(this.#options.fail);
   }
 
-  /** After the duration of a lease, a retry has no use: the lease has expired. */
+  /** Retrying is pointless once the lease has expired. */
   async #mayRepeat(error: unknown, sinceMs: number): Promise<boolean> {
     this.health.failed(error);
     await this.#options.pause(REPEAT_MS);

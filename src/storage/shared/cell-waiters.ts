@@ -32,7 +32,7 @@ export class CellWaiters {
     });
   }
 
-  /** One wait of the engine serves all callers: it cannot be canceled. */
+  /** All callers share one `Atomics.waitAsync`, since it cannot be canceled. */
   async #listen(seen: bigint): Promise<void> {
     if (this.#isListening) return;
     this.#isListening = true;

@@ -38,14 +38,14 @@ export class ChangeRingWriter {
   }
 
   publish(): void {
-    // Most writes change nothing that threads cache. Waking those that wait would cost more than the write.
+    // Most writes change nothing that threads cache. Waking waiters would cost more than the write.
     if (this.#published === this.#position) return;
     Atomics.store(this.#head, 0, BigInt(this.#position));
     Atomics.notify(this.#head, 0);
     this.#published = this.#position;
   }
 
-  /** Wakes all that wait, since any key may have changed. They learn of it from the node's status. */
+  /** Wakes all waiters, since any key may have changed. They detect that from the node's status. */
   replaced(): void {
     this.append("");
     this.publish();

@@ -212,7 +212,7 @@ export class EventRingReader {
     if (memory.get("tail") > position) return undefined;
     if (available === 0) return { entries: [], next: position };
     const first = uint32At(memory.copy(position, 4), 0);
-    // Both are checked again below: the writer may be at work here.
+    // Both are checked again below, since the writer may be overwriting this range.
     const length = Math.min(available, Math.max(most, first));
     const bytes = memory.copy(position, length);
     if (memory.get("tail") > position) return undefined;

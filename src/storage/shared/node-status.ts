@@ -35,7 +35,7 @@ const CELLS = [
   "versionOffset",
   /** Index of the entry by which a snapshot was restored last, or an import was committed; 0: none. */
   "restoredAt",
-  /** Number of voters other than this node: with none, its own applied state is the latest there is. */
+  /** Number of other voters. With none, this node's applied state is always current. */
   "votersBeside",
   /**
    * With a shared store: until then, in monotonic time, no other node can lead, so that this one's applied

@@ -39,7 +39,7 @@ function parsed(text: string): Record<string, unknown> {
     if (typeof meta === "object" && meta !== null && !Array.isArray(meta))
       return meta as Record<string, unknown>;
   } catch {
-    // A fixed message, since a JSON parser's own quotes the text.
+    // Uses a fixed message, since the JSON parser's would quote the input.
   }
   throw new ArchiveError("meta.json is not a JSON object");
 }

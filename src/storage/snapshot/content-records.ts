@@ -28,7 +28,7 @@ export function formatOf(bytes: Uint8Array): ReadPiece {
   return sameBytes(bytes.subarray(0, MAGIC.length), MAGIC) ? startOfFirstFormat : readFrame;
 }
 
-/** Bytes that tell the format. */
+/** Bytes needed to detect the format. */
 export const FORMAT_BYTES = MAGIC.length;
 
 function startOfFirstFormat(bytes: Uint8Array, at: number): Piece {

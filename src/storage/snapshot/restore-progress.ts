@@ -30,7 +30,7 @@ export function pieceKey(claim: string, number: number): string {
 /** Whether existing data that the archive does not contain is deleted (restore) or kept (import). */
 export type OtherData = "replaced" | "kept";
 
-/** Claims are hexadecimal, so none begins like this. */
+/** Cannot collide with a claim, which is hexadecimal. */
 const KEEPING = "keep ";
 
 export function switchWrite(claim: string, others: OtherData = "replaced"): Write {

@@ -90,13 +90,15 @@ function base256(header: Uint8Array): number {
   throw new ArchiveError("the archive contains an invalid header");
 }
 
-// Reads a tar stream entry by entry, holding no more than one chunk.
 export interface TarEntry extends TarFile {
   /** Must be read to its end before the next entry is requested. */
   readonly content: AsyncIterable<Uint8Array>;
 }
 
-/** @throws ArchiveError for damage: a wrong checksum, an odd size, an end in the middle */
+/**
+ * Reads a tar stream entry by entry, holding no more than one chunk.
+ * @throws ArchiveError for a wrong checksum, an invalid size or truncation
+ */
 export async function* tarEntries(stream: AsyncIterable<Uint8Array>): AsyncGenerator<TarEntry> {
   const source = new BlockSource(stream);
   for (;;) {

@@ -112,7 +112,7 @@ export class HotKeys<C extends Queued> {
     // While woken writers find nothing left to write, as with many first logins of one user, more are woken
     // each time.
     if (keys.includes(key)) line.batch = 1;
-    // A writer spoils the retries of those that were woken with it.
+    // A write invalidates the retries of the writers that were woken with it.
     if (line.wokenWriters.delete(name)) for (const retry of line.wokenWriters.values()) retry.untilMs = 0;
     else if (!line.wokenReaders.delete(name)) return;
     this.#freed.add(key);
@@ -137,7 +137,7 @@ export class HotKeys<C extends Queued> {
     if (line?.wokenWriters.delete(name) || line?.wokenReaders.delete(name)) this.#freed.add(key);
   }
 
-  /** Frees keys whose reservation has expired. @returns those that have waited too long */
+  /** Frees keys whose reservation has expired. @returns the proposals that have waited too long */
   expire(nowMs: number): WokenFor<C>[] {
     const overdue: WokenFor<C>[] = [];
     const isWaiting = (key: string) => (waiter: Waiter<C>) => {

@@ -39,7 +39,7 @@ export class LeaderChecks<C extends Candidate = Candidate> {
 
   /** Checks one proposal. After "accept" its writes are pending until `settle`. */
   offer(candidate: C, nowMs: number): Verdict {
-    // First the queue: applied state may be ahead of what readers see, so an old read is no reason to fail.
+    // Check the queue first: applied state may be ahead of what readers see, so a stale read need not fail.
     const busyKey = this.#firstBusy(candidate, nowMs);
     if (busyKey !== undefined) return this.#park(candidate, busyKey, nowMs);
     const stale = candidate.checks.find((check) => this.#versionOf(check.key) !== check.version);
@@ -79,7 +79,9 @@ export class LeaderChecks<C extends Candidate = Candidate> {
     for (const check of candidate.checks) this.#hot.release(check.key, candidate);
   }
 
-  /** The writes to `keys` of one accepted proposal were applied (or dropped). @returns who must retry now */
+  /**
+   * Call when an accepted proposal's writes were applied or dropped. @returns the candidates that must retry
+   */
   settle(keys: readonly string[], nowMs: number): Woken<C>[] {
     const woken: Woken<C>[] = [];
     for (const key of keys) {
@@ -96,7 +98,7 @@ export class LeaderChecks<C extends Candidate = Candidate> {
     return woken;
   }
 
-  /** A turn's proposals were judged. @returns those that waited behind them and must be offered again */
+  /** Call after a turn's proposals are checked. @returns the waiting candidates to offer again */
   takeReady(nowMs: number): C[] {
     return this.#hot.takeReady(nowMs, (key) => this.#pending.has(key));
   }

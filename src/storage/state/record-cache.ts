@@ -1,6 +1,6 @@
-// Versions and hash shares of recently used records, so that judging and applying a write of such a key reads
-// nothing. Equal to the store's content, plus writes under way; bounded, oldest dropped first. A record is
-// changed in place: new objects with each write would be most of the garbage in the old generation.
+// Versions and hash shares of recently used records, so that checking and applying a write of such a key
+// reads nothing. Equals the store's content plus writes in flight; bounded, oldest evicted first. Records
+// change in place: a new object for each write would be most of the garbage in the old generation.
 import type { StateStore } from "./applied-state.ts";
 import { ELEMENT_BYTES, storedElement, storedVersion } from "./stored-value.ts";
 
@@ -44,7 +44,7 @@ export class RecordCache {
     known.version = 0;
   }
 
-  /** The store holds all puts and deletes: only now may they be forgotten. */
+  /** Call once the store holds all puts and deletes. Only then may they be evicted. */
   written(): void {
     for (const oldest of this.#known.keys()) {
       if (this.#known.size <= MAX_KNOWN) break;
@@ -54,7 +54,7 @@ export class RecordCache {
 
   #read(key: string): Known {
     const bytes = this.#store.getRaw(key);
-    // Judging alone, without a write that evicts entries, must not fill the memory.
+    // Only writes evict entries, so checks alone must not grow the cache without bound.
     const known = this.#known.size < 2 * MAX_KNOWN ? this.#add(key) : new Known();
     if (bytes) {
       known.version = storedVersion(bytes);

@@ -11,8 +11,8 @@ export interface StateMark {
 const STEP = 16;
 
 /**
- * Of each power of two from `STEP` on, the last two multiples are kept. Nodes that are less than such a power
- * apart have passed one of them both.
+ * Keeps the last two multiples of each power of two from `STEP` on. Two nodes that are less than such a power
+ * apart therefore share a mark.
  */
 export class StateMarks {
   readonly #byPower: (readonly StateMark[])[] = [];

@@ -29,7 +29,7 @@ export interface ChainLink {
 
 export type RecordCheck =
   | { kind: "record"; length: number; hash: Uint8Array }
-  /** Zeros: nothing was written here since the group before. */
+  /** All zeros: nothing was written here after the previous group. */
   | { kind: "blank" }
   | { kind: "invalid"; reason: string };
 
@@ -97,7 +97,6 @@ function invalid(reason: string): RecordCheck {
   return { kind: "invalid", reason };
 }
 
-// Reads a segment record by record for as long as the chain holds.
 export interface WalkedRecord {
   readonly offset: number;
   /** Shares memory with the segment. */
@@ -115,7 +114,10 @@ export interface WalkEnd {
   readonly stop: { readonly offset: number; readonly reason: string };
 }
 
-/** @param segment the whole file @param link the link that the segment's first record continues */
+/**
+ * Reads a segment record by record for as long as the chain holds.
+ * @param segment the whole file @param link the link that the segment's first record continues
+ */
 export function* walkRecords(segment: Uint8Array, link: ChainLink): Generator<WalkedRecord, WalkEnd> {
   let next = link;
   let end = RECORDS_OFFSET;

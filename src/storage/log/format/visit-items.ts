@@ -9,7 +9,7 @@ export interface RecordLocation {
   readonly offset: number;
 }
 
-/** @throws LogFormatError for a kind of item from a newer version, LogDamageError when they do not add up */
+/** @throws LogFormatError for an item kind from a newer version, LogDamageError for inconsistent items */
 export function visitItems(record: Uint8Array, place: RecordLocation, visitor: ItemVisitor): void {
   const view = new DataView(record.buffer, record.byteOffset, record.byteLength);
   let at = RECORD_HEADER_BYTES;

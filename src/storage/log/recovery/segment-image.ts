@@ -14,7 +14,7 @@ export interface SegmentImage {
 
 /**
  * @param scratch memory of an image that is no longer needed, reused if it is large enough
- * @throws LogDamageError, LogFormatError when it is not segment number `segment`
+ * @throws LogDamageError, LogFormatError if the file is not segment number `segment`
  */
 export function readSegment(
   disk: Disk,

@@ -1,7 +1,7 @@
 import type { LogStateDump } from "../log-state.ts";
 
 export type LogThreadRequest =
-  /** Unsealed records (`draftWrites`), their buffers handed over. */
+  /** Unsealed records (`draftWrites`). Their buffers are transferred. */
   { readonly kind: "write"; readonly records: readonly Uint8Array[] } | { readonly kind: "close" };
 
 /** Duration and size of one group, for metrics and for election timeouts that adapt to the disk. */
@@ -17,12 +17,12 @@ export interface GroupTiming {
 /** One request's share of a durable group. */
 export interface DurableWrite {
   readonly positions: Float64Array;
-  /** The records, sealed, their buffers handed back. */
+  /** The sealed records. Their buffers are transferred back. */
   readonly records: readonly Uint8Array[];
 }
 
 export type LogThreadResponse =
-  /** First, once: the log is open in this state. */
+  /** Sent once, first: the log is open in this state. */
   | { readonly kind: "opened"; readonly state: LogStateDump }
   /** The oldest pending write requests are durable, one element each. */
   | { readonly kind: "durable"; readonly writes: readonly DurableWrite[]; readonly timing: GroupTiming }

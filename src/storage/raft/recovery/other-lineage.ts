@@ -42,7 +42,7 @@ export function committedPlace(log: Pick<LogPort, "hardState" | "term">, applied
   return placeAt(log, Math.max(log.hardState.commit, applied));
 }
 
-/** Other entries may take the place of those that are not committed. */
+/** Drops uncommitted entries, which others may replace. */
 export function withoutUncommitted(
   log: Pick<LogPort, "lastIndex" | "mark">,
   committed: LogPlace,

@@ -1,4 +1,4 @@
-// Decides from log and state store after a start how the node continues. Pure.
+// Decides how a node recovers at startup, given its log and state store. Pure.
 import { EMPTY_MEMBERSHIP, type Membership } from "#raft/core/confchange/membership.ts";
 import type { HardState } from "#raft/core/log-storage.ts";
 import type { LogMark, LogPort, LogWork } from "#raft/node/ports.ts";

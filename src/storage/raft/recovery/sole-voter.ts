@@ -1,5 +1,5 @@
-// Makes one node the only voter of a log whose voters are lost: it commits all that it has. No other node
-// will ever confirm that, so the caller begins a new lineage first. Pure.
+// Makes one node the only voter after the other voters are lost, and commits its whole log. No other node
+// will ever confirm those entries, so the caller starts a new lineage first. Pure.
 import { assert } from "#lib/base/assert.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { applyChange } from "#raft/core/confchange/changer.ts";

@@ -62,12 +62,9 @@ class StateVerification {
 export interface ApplierOptions {
   readonly port: StatePort;
   readonly machine: StateMachine;
-  /**
-   * Whether the state stopped cleanly; otherwise it is compared with its checksums, and with its hash once a
-   * replay is through.
-   */
+  /** Whether the state stopped cleanly. If not, its checksums are verified, and its hash after the replay. */
   readonly isVerified: boolean;
-  /** Callers wait for applied entries. */
+  /** Whether callers are waiting for entries to be applied. */
   readonly isAwaited: () => boolean;
   /** The decoded data of an entry, where it was decoded already. */
   readonly payloadOf: (index: number, term: number) => EntryPayload | undefined;
@@ -81,7 +78,7 @@ export interface ApplierOptions {
   readonly onReplacing: () => void;
   /** The replacement is complete. */
   readonly onReplaced: (machine: StateMachine) => void;
-  /** The checksums are right. */
+  /** Called when the checksums match. */
   readonly onSound: () => void;
   readonly onVerified: (records: number) => void;
 }
@@ -108,7 +105,7 @@ export class Applier {
   #isBusy = false;
   #isVerified: boolean;
   #isVerifying = false;
-  /** Whether the state on the disk has its checksums; `undefined` until they were compared. */
+  /** Whether the checksums on disk match; `undefined` until they are checked. */
   #isChecked: boolean | undefined;
 
   constructor(options: ApplierOptions) {
@@ -121,7 +118,7 @@ export class Applier {
     return this.#machine;
   }
 
-  /** The state has its hash, or had it at a clean stop. */
+  /** Whether the state matches its hash, or did at a clean stop. */
   get isVerified(): boolean {
     return this.#isVerified;
   }
@@ -149,7 +146,7 @@ export class Applier {
 
   apply(entries: readonly Entry[], done: () => void): void {
     this.#queue.push({ kind: "apply", entries, done });
-    // Each batch costs a follower as much as the entry itself, and takes time from a leader on its machine.
+    // A batch costs a follower as much as the entry itself, and slows a leader on the same machine.
     if (this.#options.isAwaited() || this.#queue.length >= MAX_DEFERRED) this.#pump();
   }
 
@@ -274,7 +271,9 @@ export class Applier {
     });
   }
 
-  /** Between two batches: the scan sees just the state that the hash describes. Comparisons go first. */
+  /**
+   * Runs after the checksum check and between batches, so the scan sees the state that the hash describes.
+   */
   #verifyIfDue(): void {
     if (this.#isVerified || this.#isVerifying || this.#isChecked === undefined) return;
     if (this.#machine.isReplaying) return;

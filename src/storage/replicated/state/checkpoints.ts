@@ -1,4 +1,5 @@
-// Periodically makes the state store durable and has the log record how far. A restart replays from there.
+// Periodically makes the state store durable and records the position in the log. A restart replays from
+// there.
 import type { LogCheckpoints, LogPosition } from "../../ordered-log.ts";
 import type { StatePort } from "./state-port.ts";
 
