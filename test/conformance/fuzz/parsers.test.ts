@@ -33,12 +33,12 @@ import { fuzz, fuzzAgainst } from "./mutations.ts";
 const testFile = (path: string): string => readFileSync(join(import.meta.dirname, "../..", path), "utf8");
 
 /** A certificate, a CSR and a CRL. They are fixed, so that a seed always yields the same inputs. */
-const DER = pemBlocks(testFile("fuzz/testdata/x509.pem")).map(({ der }) => der);
+const DER = pemBlocks(testFile("conformance/fuzz/testdata/x509.pem")).map(({ der }) => der);
 
 fuzz("HCL", {
   samples: [
-    testFile("config/testdata/cluster-node.hcl"),
-    testFile("config/testdata/cluster-node.json"),
+    testFile("unit/config/testdata/cluster-node.hcl"),
+    testFile("unit/config/testdata/cluster-node.json"),
     'a "b" { c = [1, 0x2, -3.5e1, "\\u00e9\\n", { d = true }] /* e */ }\nf = <<-E\n  g\n  E\n',
   ],
   parse: (input) => parseHcl(input.toString()),
@@ -46,8 +46,8 @@ fuzz("HCL", {
 });
 
 fuzz("KMIP TTLV", {
-  samples: [...testFile("kmip/testdata/pykmip-1.2.txt").matchAll(/^> (\w+)/gm)].map(([, hex = ""]) =>
-    Buffer.from(hex, "hex"),
+  samples: [...testFile("unit/integrations/kmip/testdata/pykmip-1.2.txt").matchAll(/^> (\w+)/gm)].map(
+    ([, hex = ""]) => Buffer.from(hex, "hex"),
   ),
   parse: readRequest,
   rejectsWith: KmipRejection,
