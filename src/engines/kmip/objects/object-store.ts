@@ -186,6 +186,7 @@ export class ObjectStore {
     for (const name of attributes.filter((one) => one.name === "Name" && !isDefaultName(one))) {
       // A list is not checked at commit. Reading the claim makes concurrent claims of one name conflict.
       this.#storage.get(claimKey(name));
+      this.#storage.get(CLAIM_OF_ALL_NAMES);
       const found = await this.locate({ criteria: [name], offset: 0, limit: 2 });
       if (found.some((id) => id !== owner)) rejectKmip("invalidField", "another object has this Name");
     }
@@ -207,6 +208,7 @@ export class ObjectStore {
 
   /** Writes what has changed. @param storage the same, open for writes */
   async save(storage: StorageView): Promise<void> {
+    const claims: string[] = [];
     for (const [id, object] of this.#changed) {
       await this.yieldIfBusy();
       const before = storage.read(objectRecord, objectKey(id));
@@ -215,9 +217,11 @@ export class ObjectStore {
       for (const key of now) storage.write(indexRecord, key, NOTHING);
       for (const name of object.attributes)
         if (name.name === "Name" && !isDefaultName(name) && now.has(indexKey(name, id)))
-          storage.write(indexRecord, claimKey(name), utf8(id));
+          claims.push(claimKey(name));
       storage.write(objectRecord, objectKey(id), object);
     }
+    for (const key of claims.length > MAX_CLAIMS ? [CLAIM_OF_ALL_NAMES] : claims)
+      storage.write(indexRecord, key, NOTHING);
   }
 }
 
@@ -259,6 +263,10 @@ function indexKey(attribute: Attribute, id: string): string {
 function claimKey(name: Attribute): string {
   return `claim/${indexFolder(name)}last`;
 }
+
+/** Replaces more than `MAX_CLAIMS` claims, which could make a full batch too large for one log entry. */
+const CLAIM_OF_ALL_NAMES = "claim/all";
+const MAX_CLAIMS = 100;
 
 function indexKeys({ id, attributes }: ManagedObject): string[] {
   const keys = attributes.filter(isIndexed).map((one) => indexKey(one, id));

@@ -8,8 +8,10 @@ import { listenerSpecs } from "#engines/kmip/listeners/wanted-listeners.ts";
 import { readResponse } from "#integrations/kmip/message/messages.ts";
 import { type Content, encodeItem, textIn } from "#integrations/kmip/message/ttlv.ts";
 import { bytesOf, find, findAll, item, OPERATION, textOf } from "#integrations/kmip/message/vocabulary.ts";
+import { ProposalBatch } from "#storage/proposal-codec.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import {
+  AES,
   aClient,
   aKey,
   aKmipCore,
@@ -38,11 +40,21 @@ function sendBatch(client: Client, count: number, operation: number, content: Co
   ]);
 }
 
-async function sendItems(client: Client, count: number, fields: Content) {
+function sendItems(client: Client, count: number, fields: Content) {
+  return sendAll(
+    client,
+    Array.from({ length: count }, () => fields),
+  );
+}
+
+async function sendAll(client: Client, batchItems: readonly Content[]) {
   const version = [item.integer("protocolVersionMajor", 1), item.integer("protocolVersionMinor", 4)];
   const header = item.structure("requestHeader", item.structure("protocolVersion", ...version));
-  const one = item.structure("batchItem", ...fields);
-  const message = item.structure("requestMessage", header, ...Array.from({ length: count }, () => one));
+  const message = item.structure(
+    "requestMessage",
+    header,
+    ...batchItems.map((fields) => item.structure("batchItem", ...fields)),
+  );
   return readResponse(await send(client, encodeItem(message)));
 }
 
@@ -91,6 +103,49 @@ test("of concurrent requests for one name, one succeeds, also after the name was
     await ask(client, "destroy", created.map(id));
   }
 });
+
+/** Creates keys named `key-0`, `key-1` and so on in one message. */
+function createNamedKeys(client: Client, count: number) {
+  const create = (at: number): Content => [
+    item.enumeration("operation", OPERATION.create),
+    item.structure(
+      "requestPayload",
+      item.enumeration("objectType", 2),
+      item.structure("templateAttribute", ...AES, named(`key-${at}`)),
+    ),
+  ];
+  return sendAll(
+    client,
+    Array.from({ length: count }, (_, at) => create(at)),
+  );
+}
+
+test("1,000 named keys fit in one log entry of the default size", async () => {
+  const client = await aClient();
+  let largest = 0;
+  client.core.consensus.intercept((proposal) => {
+    largest = Math.max(largest, new ProposalBatch().add(1, proposal, 2 ** 23));
+    return undefined;
+  });
+  await createNamedKeys(client, 1000);
+  assert.equal((await located(client)).length, 1000);
+  assert.ok(largest <= 2 ** 20, `${largest} bytes`);
+});
+
+for (const count of [1, 150])
+  test(`a batch of ${count} cannot take a name that an uncommitted large batch has taken`, async () => {
+    const client = await aClient();
+    const { consensus } = client.core;
+    let proposals = 0;
+    consensus.intercept(() => void proposals++);
+    consensus.hold();
+    const first = createNamedKeys(client, 150);
+    await client.core.until(() => proposals === 1, "the first proposal");
+    const second = assert.rejects(createNamedKeys(client, count), /another object has this Name/);
+    await client.core.until(() => proposals === 2, "the second proposal");
+    consensus.release();
+    await Promise.all([first, second]);
+  });
 
 test("Locate applies every filter or rejects it", async () => {
   const client = await aClient();
