@@ -2,7 +2,7 @@
 import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/base/request-pattern.ts";
 import { BrokerRejection } from "../broker-rejection.ts";
 import type { Service } from "../cluster/broker-cluster.ts";
-import { headerWithOtherCredential, holdsPlaceholder, type RequestHead } from "./place-credential.ts";
+import { holdsPlaceholder, placeOfOtherCredential, type RequestHead } from "./place-credential.ts";
 
 interface Place {
   readonly host: string;
@@ -34,12 +34,9 @@ export function overrideIn({ target, headers }: RequestHead): string | undefined
 export function chooseServices(services: readonly Service[], head: RequestHead): readonly Service[] {
   const chosen = services.filter((service) => holdsPlaceholder(head, service));
   if (chosen.length === 0) throw missingPlaceholder(services, head);
-  const other = headerWithOtherCredential(head, chosen);
+  const other = placeOfOtherCredential(head, chosen);
   if (other !== undefined)
-    throw new BrokerRejection(
-      403,
-      `other credentials are not allowed for this host: the header ${other} has one`,
-    );
+    throw new BrokerRejection(403, `other credentials are not allowed for this host: ${other} has one`);
   const { method } = head;
   const override = overrideIn(head);
   const [path = ""] = head.target.split("?");

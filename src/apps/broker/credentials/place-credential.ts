@@ -23,7 +23,7 @@ export function holdsPlaceholder(head: RequestHead, service: Service): boolean {
 /** @returns the request with `credential` instead of the placeholder; the same parts where there is none */
 export function withCredential(head: RequestHead, service: Service, credential: string): Filled {
   const { target, headers } = head;
-  const { place, placeholder, placeName } = service;
+  const { place, placeName } = service;
   const [path = "", query] = splitOnce(target, "?");
   const inUrl = inUrlOf(credential);
   if (place === "path") {
@@ -31,11 +31,9 @@ export function withCredential(head: RequestHead, service: Service, credential: 
     return { target: query === undefined ? filled : `${filled}?${query}`, headers };
   }
   if (place === "query") {
-    const named = (query ?? "").split("&").map((part) => {
-      const [name = "", value] = splitOnce(part, "=");
-      const isHeld = value === placeholder || value === encodeURIComponent(placeholder);
-      return name === placeName && isHeld ? `${name}=${inUrl}` : part;
-    });
+    const named = (query ?? "")
+      .split("&")
+      .map((part) => (isParameterOf(service, part) ? `${placeName}=${inUrl}` : part));
     return { target: query === undefined ? target : `${path}?${named.join("&")}`, headers };
   }
   const changed = headersOf(service).flatMap((name) => {
@@ -71,19 +69,51 @@ const MAX_FILLER_LENGTH = 16;
 
 /**
  * An API that gets two credentials may use the other one, and act for another account.
- * @param services whose placeholders the request holds @returns their header with another credential
+ * @param services whose placeholders the request holds
+ * @returns a description of their header or query parameter that has another credential
  */
-export function headerWithOtherCredential(
-  { headers }: RequestHead,
-  services: readonly Service[],
-): string | undefined {
-  return services.flatMap(headersOf).find((name) => {
-    const sent = headers[name] ?? "";
-    const owners = services.filter((service) => headersOf(service).includes(name));
-    const [, password = ""] = splitOnce(basicOf(sent)?.pair ?? "", ":");
-    if (password.length > MAX_FILLER_LENGTH) return !owners.some((one) => one.placeholder === password);
-    return sent !== "" && owners.every((one) => inHeader(sent, one, `${one.placeholder}.`) === sent);
+export function placeOfOtherCredential(head: RequestHead, services: readonly Service[]): string | undefined {
+  const header = Object.entries(head.headers).find(([name, sent]) => {
+    // CGI treats underscores and dashes in header names alike.
+    const isSame = (other: string) => other.replaceAll("_", "-") === name.replaceAll("_", "-");
+    const owners = services.filter((service) => headersOf(service).some(isSame));
+    return owners.length > 0 && sent !== "" && hasOtherCredential(sent, owners);
   });
+  if (header) return `the header ${header[0]}`;
+  const parameter = parameterWithOtherValue(head, services);
+  return parameter && `the query parameter ${parameter}`;
+}
+
+function hasOtherCredential(sent: string, owners: readonly Service[]): boolean {
+  const [, password = ""] = splitOnce(basicOf(sent)?.pair ?? "", ":");
+  if (password.length > MAX_FILLER_LENGTH) return !owners.some((one) => one.placeholder === password);
+  if (owners.every((one) => inHeader(sent, one, `${one.placeholder}.`) === sent)) return true;
+  if (basicOf(sent)) return false;
+  // Repeated headers arrive joined by commas. The scheme and `name=value` parameters are no credentials.
+  const marked = owners.reduce((text, one) => text.replaceAll(one.placeholder, CREDENTIAL), sent);
+  const words = marked.replace(/^[A-Za-z][\w-]* +(?![ ,])/, "").split(/[\s,]+/);
+  return words.some(
+    (word) =>
+      word.length > MAX_FILLER_LENGTH &&
+      !/=[^=]/.test(word) &&
+      !word.includes(CREDENTIAL) &&
+      !owners.some((one) => one.placeFormat.includes(word)),
+  );
+}
+
+function parameterWithOtherValue({ target }: RequestHead, services: readonly Service[]): string | undefined {
+  const owners = services.filter(({ place }) => place === "query");
+  if (owners.length === 0) return undefined;
+  const [, query = ""] = splitOnce(target, "?");
+  const others = query.split("&").filter((part) => !owners.some((one) => isParameterOf(one, part)));
+  // Some servers also split at semicolons, or ignore the case of names.
+  const parsed = new URLSearchParams(others.join("&").replaceAll(";", "&"));
+  const names = new Set([...parsed].flatMap(([name, value]) => (value ? [name.toLowerCase()] : [])));
+  return owners.find(({ placeName }) => names.has(placeName.toLowerCase()))?.placeName;
+}
+
+function isParameterOf({ placeName, placeholder }: Service, part: string): boolean {
+  return [placeholder, encodeURIComponent(placeholder)].some((held) => part === `${placeName}=${held}`);
 }
 
 function basicOf(header: string): { readonly scheme: string; readonly pair: string } | undefined {

@@ -2,7 +2,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Service } from "#apps/broker/cluster/broker-cluster.ts";
 import { readService } from "#apps/broker/cluster/vault-cluster.ts";
-import { holdsPlaceholder, withCredential } from "#apps/broker/credentials/place-credential.ts";
+import {
+  holdsPlaceholder,
+  placeOfOtherCredential,
+  withCredential,
+} from "#apps/broker/credentials/place-credential.ts";
 import { aService, PLACEHOLDER as HELD, SECRET } from "#test/broker/fake-broker-cluster.ts";
 
 const basic = (pair: string) => `Basic ${btoa(pair)}`;
@@ -80,6 +84,7 @@ for (const { what, service, sent, becomes } of cases) {
     const head = { method: "GET", target, headers: headers as Record<string, string> };
     const described = aService(service);
     assert.ok(holdsPlaceholder(head, described));
+    assert.equal(placeOfOtherCredential(head, [described]), undefined);
     const { target: expected = "/", ...others } = becomes;
     assert.deepEqual(withCredential(head, described, SECRET), { target: expected, headers: others });
   });
@@ -94,3 +99,29 @@ test("a request without the placeholder in its place does not hold it", () => {
   for (const place of ["header", "basic", "path", "aws"] as const)
     assert.ok(!holdsPlaceholder(head, aService({ place })), place);
 });
+
+const OTHER = "key-of-another-account";
+const OWN_HEADER: Partial<Service> = { placeName: "x-api-key", placeFormat: "{credential}" };
+const IN_QUERY: Partial<Service> = { place: "query", placeName: "key" };
+
+const besidePlaceholder: readonly (readonly [Case["sent"], Partial<Service>, string | undefined])[] = [
+  [{ "x-api-key": `${OTHER}, ${HELD}` }, OWN_HEADER, "the header x-api-key"],
+  [{ "x-api-key": `${OTHER}  , ${HELD}` }, OWN_HEADER, "the header x-api-key"],
+  [{ "x-api-key": HELD, x_api_key: OTHER }, OWN_HEADER, "the header x_api_key"],
+  [{ authorization: `Bearer ${OTHER} ${HELD}` }, {}, "the header authorization"],
+  [{ authorization: `Bearer ${HELD}, Bearer ${OTHER}==` }, {}, "the header authorization"],
+  [{ target: `/?key=${OTHER}&key=${HELD}` }, IN_QUERY, "the query parameter key"],
+  [{ target: `/?key=${HELD}&a=1;K%65y=${OTHER}` }, IN_QUERY, "the query parameter key"],
+  [{ target: `/?key=${HELD}&key=${HELD}&monkey=${OTHER}` }, IN_QUERY, undefined],
+  [{ authorization: `SharedAccessSignature ${HELD}` }, {}, undefined],
+  [{ authorization: `OAuth oauth_nonce="0123456789abcdef", oauth_token="${HELD}"` }, {}, undefined],
+  [{ authorization: `Key ${OTHER} ${HELD}` }, { placeFormat: `Key ${OTHER} {credential}` }, undefined],
+];
+
+for (const [sent, service, expected] of besidePlaceholder) {
+  test(`${expected ?? "no place"} has another credential in ${JSON.stringify(sent)}`, () => {
+    const { target = "/", ...headers } = sent;
+    const head = { method: "GET", target, headers: headers as Record<string, string> };
+    assert.equal(placeOfOtherCredential(head, [aService(service)]), expected);
+  });
+}
