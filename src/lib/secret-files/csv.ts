@@ -6,7 +6,7 @@ export interface Row {
   readonly cells: readonly string[];
   /** Whether an unquoted cell starts with a space after a delimiter. */
   readonly isPadded: boolean;
-  /** Whether a cell starts with a quote that does not enclose it. Such a cell is read as unquoted. */
+  /** Whether a cell has an opening or closing quote that does not enclose it. It is read as unquoted. */
   readonly isMisquoted: boolean;
 }
 
@@ -24,6 +24,8 @@ interface Cell {
 /** Yields the rows that are not empty. */
 export function* csvRows(text: string, dialect: Dialect): Generator<Row> {
   let count = 0;
+  // If `\"` was an escape and not the end of a cell, the real closing quote follows in an unquoted one.
+  let mayBeOpen = false;
   for (let at = 0, line = 1; at < text.length; ) {
     const start = at;
     const cells: string[] = [];
@@ -34,7 +36,8 @@ export function* csvRows(text: string, dialect: Dialect): Generator<Row> {
       const quoted = quotedAt(text, at, dialect);
       const { value, end } = quoted ?? plainAt(text, at, dialect);
       isPadded ||= !quoted && cells.length > 0 && value.startsWith(" ");
-      isMisquoted ||= !quoted && /^ *"/.test(value);
+      isMisquoted ||= !quoted && (/^ *"/.test(value) || (mayBeOpen && value.endsWith('"')));
+      if (quoted) mayBeOpen = value.endsWith("\\");
       cells.push(value);
       at = end;
       if (!text.startsWith(dialect.delimiter, at)) break;

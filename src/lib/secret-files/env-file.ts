@@ -19,6 +19,9 @@ interface Value {
 
 export const ASSIGNMENT = /^\s*(?:export\s+)?([\w.-]+)\s*=/;
 export const COMMENT_OR_EMPTY = /^\s*(?:[#;]|$)/;
+const EXPORT = /^\s*export\s+[\w.-]/;
+/** In an unquoted value, a shell removes these or ends the value there. Dotenv libraries keep them. */
+const SHELL_SYNTAX = /[\s;\\'"]/;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
 
 export function scanEnv(source: string): EnvFile {
@@ -30,9 +33,9 @@ export function scanEnv(source: string): EnvFile {
     const content = text.slice(at, endOfLine(text, at));
     const [head = "", name] = ASSIGNMENT.exec(content) ?? [];
     let end = at + content.length;
-    if (isBase64(previous, content)) unclear.push(line);
+    if (isBase64(previous.trimEnd(), content.trim())) unclear.push(line);
     else if (name !== undefined) {
-      const value = valueAt(text, at + head.length);
+      const value = valueAt(text, at + head.length, EXPORT.test(head));
       const earlier = found.get(name);
       if (earlier && earlier.value !== value.text) replaced.push(earlier.line);
       if (value.text === undefined) unclear.push(line);
@@ -76,7 +79,7 @@ function isBase64(previous: string, line: string): boolean {
   return isPadded && (isToken || isRandom || /^[A-Za-z\d+/]{40}$/.test(previous.slice(-40)));
 }
 
-function valueAt(text: string, from: number): Value {
+function valueAt(text: string, from: number, isExported: boolean): Value {
   const end = endOfLine(text, from);
   const rest = text.slice(from, end);
   const start = end - rest.trimStart().length;
@@ -84,12 +87,16 @@ function valueAt(text: string, from: number): Value {
   const comment = rest.search(/\s#/);
   const value = (comment < 0 ? rest : rest.slice(0, comment)).trim();
   const next = text.slice(end + 1, endOfLine(text, end + 1));
-  return pemAt(text, start) ?? { text: isUnclear(value, next) ? undefined : value, end };
+  const isShellCode = isExported ? SHELL_SYNTAX.test(value) : /; ?export /.test(value);
+  return pemAt(text, start) ?? { text: isShellCode || isUnclear(value, next) ? undefined : value, end };
 }
 
 /** Whether an unquoted value has quotes that only some readers know, or continues on the next line. */
 function isUnclear(value: string, nextLine: string): boolean {
   if (/^(?:`|\$'|<<-?["']?[A-Z]+["']?$)/.test(value)) return true;
+  // An uppercase word may be a variable that Docker takes from the environment.
+  const isWrapped = /^[A-Za-z\d+/]{40}$/.test(value.slice(-40)) && /[a-z+/]/.test(nextLine);
+  if (isWrapped && /^[A-Za-z\d+/]+$/.test(nextLine.trim())) return true;
   const isOpen = /[\\{[(,]$/.test(value);
   return isOpen && !ASSIGNMENT.test(nextLine) && !COMMENT_OR_EMPTY.test(nextLine);
 }

@@ -149,6 +149,14 @@ const READ: readonly (readonly [string, string, string, object, ReadOptions?])[]
   ["a carriage return in a Windows file", "a.csv", 'A,1\r\nB,"x\ry"', { a: { A: "1", B: "x\ry" } }],
   ["pipes as the delimiter", "a.csv", "key|value\nA|b,c", { a: { A: "b,c" } }],
   ["a directory with a final backslash", "a.env", "A=C:\\a\\\nB=1", { a: { A: "C:\\a\\", B: "1" } }],
+  [
+    "values that are no shell code",
+    "a.env",
+    "export A=x?a=1&b=2 # note\nexport B='c; d'\nC=-Xmx1g -Da=b;\nexport =a b",
+    { a: { A: "x?a=1&b=2", B: "c; d", C: "-Xmx1g -Da=b;", export: "a b" } },
+  ],
+  ["a bare variable after a key", "a.env", `A=${"Ab".repeat(32)}\nHOME`, { a: { A: "Ab".repeat(32) } }],
+  ["a quoted cell with a final backslash", "a.csv", 'key,value\nA,"C:\\"\nB,x', { a: { A: "C:\\", B: "x" } }],
   ["an escaped quote after a drive letter", "a.env", 'A="c:\\"\\n"', { a: { A: 'c:"\n' } }],
   ["plain Java properties", "a.properties", "db.url = jdbc:x", { a: { "db.url": "jdbc:x" } }],
   ["a title row", "a.csv", "Ours,,\npath,host,token\nx/y,h,t", { "x/y": { host: "h", token: "t" } }],
@@ -278,6 +286,17 @@ const REJECTED: readonly (readonly [string, string, string, string])[] = [
     (value) =>
       [`the .env value ${JSON.stringify(value)}`, "a.env", `A=${value}`, "needs quotes: line 1"] as const,
   ),
+  ...["export A=1 B=2", "export A=1;", "export A=a\\&b", 'export A=a"b"', "A=1; export A"].map(
+    (line) => [`the shell code ${line}`, "a.env", line, "needs quotes: line 1"] as const,
+  ),
+  ["indented base64", "a.env", "A=x\n  bWFkZS11cC1wYXNzd29yZA== ", "needs quotes: line 2"],
+  ["wrapped base64 without padding", "a.env", `A=${"Ab".repeat(32)}\nMade4upX`, "needs quotes: line 1"],
+  [
+    "an escaped quote at the end of a line",
+    "a.csv",
+    'key,value\nP,"ab\\"\nsecret,c"',
+    "needs quotes: line 3",
+  ],
   ["a file with only a token", "token.txt", "bWFkZS11cC1wYXNzd29yZA==", "needs quotes: line 1"],
   ["a password after a colon", ".pgpass", "db:5432:shop:app:made;up", "ambiguous: header"],
   ["Java escapes", "a.properties", "p=a\\:b", "ambiguous: format"],
