@@ -9,7 +9,7 @@ import type { AnyPath, Effect } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { requireStoredPath } from "../model/acl.ts";
 import { type Lease, type LeaseSource, secondsLeft, waitForAll } from "../model/lease.ts";
-import { requireInNoNamespace } from "../model/other-namespaces.ts";
+import { findNamespace, mayRevokeIn, nameOf, requireInNoNamespace } from "../model/other-namespaces.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -18,9 +18,11 @@ import {
   systemReads,
   systemWrites,
 } from "../model/system-path.ts";
+import { mountKey } from "../state/mount-entry.ts";
 import { namespaceKey } from "../state/namespace-record.ts";
 import { foldLoginName } from "../state/revoked-paths.ts";
 import { tokenKey, tokenRecord } from "../state/token-entry.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 const SCAN_FIELDS = {
   after: text("Scan: return leases after this one."),
@@ -179,12 +181,16 @@ class LeaseHandlers {
     };
   }
 
-  async #list({ transaction, request }: SystemReadCall, prefix: string): Promise<Response> {
+  async #list(call: SystemReadCall, prefix: string): Promise<Response> {
+    return { data: { keys: [...(await this.#names(call, prefix))].sort() } };
+  }
+
+  async #names({ transaction, request }: Located, prefix: string): Promise<Set<string>> {
     const names = new Set<string>();
     for (const source of this.#sources) {
       for (const name of await source.list(transaction, request.namespace, prefix)) names.add(name);
     }
-    return { data: { keys: [...names].sort() } };
+    return names;
   }
 
   async #renew(call: IdCall): Promise<Effect | Response | undefined> {
@@ -198,10 +204,7 @@ class LeaseHandlers {
     const { transaction, request, fields } = call;
     const id = idOf(call);
     const found = this.#find(call, id);
-    if (!found)
-      await requireInNoNamespace(call, "lease", (namespace) =>
-        this.#sources.some((source) => source.find(transaction, namespace, id)),
-      );
+    if (!found) await this.#requireNoSuchLease(call, id);
     const wait = await found?.source.revoke(transaction, request.namespace, found.lease.id);
     if (found) call.emitEvent("lease/revoke", { metadata: { lease_id: found.lease.id } });
     if (fields.sync === false) return ACCEPTED;
@@ -217,6 +220,10 @@ class LeaseHandlers {
     rejectBelow(call, prefix);
     // The prefix may also be a complete lease ID, to force the revocation of a single lease.
     const one = this.#find(call, prefix.slice(0, -1));
+    if (!one) {
+      await this.#requireNoSuchLease(call, prefix.slice(0, -1));
+      await this.#requireOwnPrefix(call, prefix);
+    }
     const waits = one
       ? [await one.source.revoke(transaction, namespace, one.lease.id, { isForced })]
       : (await this.#spellingsOf(call, prefix)).flatMap((spelling) =>
@@ -228,6 +235,40 @@ class LeaseHandlers {
     if (!isForced && fields.sync === false) return ACCEPTED;
     call.afterCommit(() => waitForAll(waits.filter((wait) => wait !== undefined)));
     return undefined;
+  }
+
+  #requireNoSuchLease(call: IdCall | PrefixCall, id: string): Promise<void> {
+    return requireInNoNamespace(call, "lease", (namespace) =>
+      this.#sources.some((source) => source.find(call.transaction, namespace, id)),
+    );
+  }
+
+  /**
+   * Rejects a prefix that matches nothing here but something in another namespace. Mount names can be
+   * guessed, so only namespaces in which the caller may revoke the prefix count.
+   */
+  async #requireOwnPrefix(call: PrefixCall, prefix: string): Promise<void> {
+    const { transaction, request } = call;
+    if (call.findRoute(prefix)) return;
+    if ((await transaction.keys(mountKey(request.namespace, prefix), 1)).length > 0) return;
+    const other = await findNamespace(transaction, call.token ?? request, async (namespace, place) => {
+      const kind = call.findRoute(prefix, place)?.mount.entry.kind;
+      if (!kind || !mayRevokeIn(call, place)) return false;
+      // Batch tokens are not stored, so an auth method always counts.
+      return kind === "auth" || (await this.#hasSecretLeases(transaction, namespace, prefix));
+    });
+    if (!other) return;
+    // Leases outlive a disabled mount until they are revoked.
+    if ((await this.#names(call, prefix)).size > 0) return;
+    throwInvalid(`${prefix} is mounted in ${nameOf(other)}, not in this one: revoke it there`);
+  }
+
+  async #hasSecretLeases(transaction: Transaction, namespace: string, prefix: string): Promise<boolean> {
+    for (const source of this.#sources) {
+      const found = await source.scan?.(transaction, namespace, { prefix, after: "", limit: 1 });
+      if (found && found.length > 0) return true;
+    }
+    return false;
   }
 
   /**

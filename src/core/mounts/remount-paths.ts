@@ -7,8 +7,7 @@ import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
-import { requireNoneDenied } from "../model/acl.ts";
-import { findNamespace } from "../model/other-namespaces.ts";
+import { findNamespace, requireNotDeniedIn, requireReachable } from "../model/other-namespaces.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -17,7 +16,6 @@ import {
   systemWrites,
 } from "../model/system-path.ts";
 import { eventOfRequest } from "../state/event-record.ts";
-import { requireNamespaceUnlocked } from "../state/namespace-record.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { eventOfMount } from "./mount-info.ts";
 import { type MountMove, migrationKey, migrationRecord } from "./mount-move.ts";
@@ -69,9 +67,7 @@ async function remount(
   const target = placeOf(request, `${call.fields.to ?? ""}/`);
   const { namespace } = source;
   if (namespace !== target.namespace) throwInvalid("mounts cannot be moved to another namespace");
-  const below = source.namespacePath.slice(request.namespacePath?.length ?? 0);
-  requireNoneDenied(call, [below + request.path]);
-  requireNamespaceUnlocked(transaction, source.namespacePath);
+  requireReachable(call, source);
   const from = movable(source.path);
   const to = movable(target.path);
   const entry = mounts.at(namespace, from);
@@ -122,7 +118,7 @@ async function statusOf(move: MountMove, call: SystemReadCall<typeof STATUS>): P
   const migration = place && transaction.read(migrationRecord, migrationKey(place.namespace, id));
   if (!migration) return undefined;
   const below = place.namespacePath.slice(request.namespacePath?.length ?? 0);
-  requireNoneDenied(call, [below + request.path]);
+  requireNotDeniedIn(call, place);
   const { source, target, failure } = migration;
   const isOver = !move.isInProgress(transaction, id);
   const status = isOver ? (failure === undefined ? "success" : "failure") : "in-progress";

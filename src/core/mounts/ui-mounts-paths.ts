@@ -10,6 +10,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import { aclIn } from "../model/acl-of-other-namespace.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { type MountEntry, pathFromRoot } from "../state/mount-entry.ts";
+import { requireNamespaceUnlocked } from "../state/namespace-record.ts";
 import { mountInfo, publicInfo, shownPath } from "./mount-info.ts";
 import type { Mounts } from "./mounts.ts";
 import type { Place } from "./namespaces/locate.ts";
@@ -94,6 +95,7 @@ function preflight(
   }
   const info = mountInfo(entry, mounts.isMountable(entry.kind, entry.type), mounts.setTtlsOf(entry));
   const below = place.namespacePath.slice(namespacePath.length);
+  if (below !== "") requireNamespaceUnlocked(call.transaction, place.namespacePath);
   const data = { ...info, path: pathFromRoot(entry).slice(namespacePath.length) };
   return { data: below === "" ? data : { ...data, namespace_prefix: below } };
 }

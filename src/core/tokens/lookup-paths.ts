@@ -8,6 +8,7 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { IdentityService } from "../model/caller-identity.ts";
 import { secondsLeft } from "../model/lease.ts";
+import { requireReachable } from "../model/other-namespaces.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 import { badAccessor } from "./bad-accessor.ts";
@@ -96,6 +97,7 @@ function lookUp(finder: TokenFinder, call: SystemReadCall<typeof TOKEN_FIELDS>, 
   if (!id) return lookUpSelf(call, show);
   const entry = finder.byId(call.transaction, id, call.request);
   if (!entry) throw new VaultError("permission_denied", "bad token");
+  requireReachable(call, entry);
   return show(entry, id, call.nowMs);
 }
 

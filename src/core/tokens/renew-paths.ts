@@ -3,6 +3,7 @@ import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
+import { requireReachable } from "../model/other-namespaces.ts";
 import { type SystemWriteCall, systemPath, systemWrites } from "../model/system-path.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import { badAccessor } from "./bad-accessor.ts";
@@ -43,7 +44,9 @@ export function renewPaths(options: RenewPathOptions): AnyPath<unknown>[] {
 function renewById(options: RenewPathOptions, call: RenewById): Promise<undefined> {
   const id = call.fields.token;
   if (!id) throwInvalid("missing token ID");
-  return renew(options, call, id, options.finder.byId(call.transaction, id, call.request));
+  const entry = options.finder.byId(call.transaction, id, call.request);
+  if (entry) requireReachable(call, entry);
+  return renew(options, call, id, entry);
 }
 
 /** A token whose last use is this request is not found, and cannot be renewed. */

@@ -7,7 +7,7 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { revocationWait } from "../model/lease.ts";
-import { requireInNoNamespace, requireNotElsewhere } from "../model/other-namespaces.ts";
+import { requireInNoNamespace, requireNotDeniedIn, requireNotElsewhere } from "../model/other-namespaces.ts";
 import type { JobService } from "../model/services.ts";
 import { type SystemAccess, type SystemWriteCall, systemPath, systemWrites } from "../model/system-path.ts";
 import type { RevocationMode, TokenEntry } from "../state/token-entry.ts";
@@ -109,7 +109,10 @@ class RevokeHandlers {
   #find(call: SystemAccess & { request: Request }, id: string | undefined): TokenEntry | undefined {
     if (!id) throwInvalid("missing token ID");
     if (isBatchId(id)) throwInvalid("batch tokens cannot be revoked");
-    return this.#options.finder.storedById(call.transaction, id, call.request);
+    const entry = this.#options.finder.storedById(call.transaction, id, call.request);
+    // The lock does not apply, so that a leaked token can be revoked without unlocking its namespace.
+    if (entry) requireNotDeniedIn(call, entry);
+    return entry;
   }
 
   async #revoke(call: SystemAccess, entry: TokenEntry, mode: RevocationMode): Promise<void> {

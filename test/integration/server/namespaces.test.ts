@@ -232,7 +232,72 @@ describe("namespaces", () => {
     const policy = 'path "sys/leases/revoke" { capabilities = ["update"] }';
     (await root.put("/v1/sys/policies/acl/revoker", { policy })).expect(204);
     const { auth } = (await root.put("/v1/auth/token/create", { policies: ["revoker"] })).expect(200).json;
-    (await revoke(server.as(auth.client_token), "")).expect(204);
+    const denied = (await revoke(server.as(auth.client_token), "")).expect(403);
+    assert.doesNotMatch(denied.text, /mint/);
+  });
+
+  /** A token of the root namespace. */
+  async function anOperator(name: string, policy: string): Promise<HttpClient> {
+    (await root.put(`/v1/sys/policies/acl/${name}`, { policy })).expect(204);
+    const { auth } = (await root.put("/v1/auth/token/create", { policies: [name] })).expect(200).json;
+    return server.as(auth.client_token);
+  }
+
+  test("revoking an accessor of a namespace in which the caller may not revoke is denied", async () => {
+    const { ann } = await aTeam("moss");
+    const { accessor } = (await ann.get("/v1/moss/auth/token/lookup-self")).expect(200).data;
+    const operator = await anOperator("tokens", 'path "auth/token/*" { capabilities = ["update"] }');
+    (await operator.put("/v1/auth/token/revoke-accessor", { accessor })).expect(403);
+    (await operator.put("/v1/auth/token/revoke-accessor", { accessor: "unknown" })).expect(200);
+  });
+
+  test("revoking a prefix is rejected if it matches only in another namespace", async () => {
+    await aTeam("fern");
+    (await root.put("/v1/fern/sys/mounts/otp", { type: "ssh" })).expect(204);
+    (await root.put("/v1/fern/sys/auth/robots", { type: "approle" })).expect(204);
+    const role = { key_type: "otp", default_user: "u", cidr_list: "127.0.0.0/8" };
+    (await root.put("/v1/fern/otp/roles/box", role)).expect(204);
+    (await root.put("/v1/sys/leases/revoke-prefix/otp/creds")).expect(204);
+    const { lease_id } = (await root.put("/v1/fern/otp/creds/box", { ip: "127.0.0.1" })).expect(200).json;
+    for (const path of ["revoke-prefix/otp/creds", "revoke-prefix/auth/robots", `revoke-force/${lease_id}`])
+      assert.match((await root.put(`/v1/sys/leases/${path}`)).expect(400).text, /the namespace fern\//);
+    const operator = await anOperator("leases", 'path "sys/leases/*" { capabilities = ["update", "sudo"] }');
+    (await operator.put("/v1/sys/leases/revoke-prefix/otp/creds")).expect(204);
+    (await root.put("/v1/sys/auth/robots/ci", { type: "approle" })).expect(204);
+    (await root.put("/v1/sys/leases/revoke-prefix/auth/robots")).expect(204);
+    (await root.put("/v1/sys/mounts/otp", { type: "ssh" })).expect(204);
+    (await root.put("/v1/sys/leases/revoke-prefix/otp/creds")).expect(204);
+    (await root.put(`/v1/sys/leases/revoke-force/${lease_id}`)).expect(400);
+  });
+
+  test("the deny rules of an intermediate namespace apply to a descendant's mounts and tokens", async () => {
+    await aTeam("plum");
+    const { token } = await aTeam("plum/kid");
+    const policy = `
+      path "sys/remount" { capabilities = ["update", "sudo"] }
+      path "auth/token/*" { capabilities = ["update", "sudo"] }
+      path "plum/sys/remount" { capabilities = ["deny"] }
+      path "plum/auth/*" { capabilities = ["deny"] }`;
+    const operator = await anOperator("not-plum", policy);
+    (await operator.put("/v1/sys/remount", { from: "plum/kid/kv", to: "plum/kid/moved" })).expect(403);
+    for (const action of ["lookup", "renew", "revoke", "revoke-orphan"])
+      (await operator.put(`/v1/auth/token/${action}`, { token })).expect(403);
+  });
+
+  test("a lock also applies to requests from a parent namespace, except to revoke and unlock", async () => {
+    const { token } = await aTeam("iris");
+    (await root.put("/v1/sys/namespaces/iris/kid")).expect(200);
+    (await root.put("/v1/sys/namespaces/api-lock/lock/iris/kid")).expect(200);
+    (await root.put("/v1/sys/namespaces/api-lock/lock/iris")).expect(200);
+    (await root.delete("/v1/sys/namespaces/iris/kid")).expect(503);
+    (await root.put("/v1/sys/namespaces/iris/new")).expect(503);
+    (await root.get("/v1/sys/internal/ui/mounts/iris/kv")).expect(503);
+    for (const action of ["lookup", "renew"])
+      (await root.put(`/v1/auth/token/${action}`, { token })).expect(503);
+    assert.equal((await root.get("/v1/sys/namespaces/iris")).expect(200).data.locked, true);
+    (await root.put("/v1/auth/token/revoke", { token })).expect(204);
+    for (const path of ["iris/kid", "iris"])
+      (await root.put(`/v1/sys/namespaces/api-lock/unlock/${path}`)).expect(204);
   });
 
   test("a deleted namespace takes everything along, and its name can begin anew", async () => {

@@ -22,6 +22,7 @@ import {
   type NamespaceRecord,
   namespaceKey,
   namespaceRecord,
+  requireNamespaceUnlocked,
 } from "../../state/namespace-record.ts";
 import type { Transaction } from "../../state/transaction.ts";
 import type { NamespaceRemoval } from "./namespace-removal.ts";
@@ -116,11 +117,18 @@ function pathFrom({ namespacePath = "" }: Request, given = ""): string {
   return path === "" ? namespacePath : `${namespacePath}${path}/`;
 }
 
-/** @throws VaultError permission_denied if a rule denies the request in another spelling */
+/** @throws VaultError if a rule denies the request in another spelling, or the namespace's parent is locked */
 function find(call: ReadCall, endpoint?: string): NamespaceRecord | undefined {
   const { transaction, request, fields } = call;
   requireNoneDenied(call, spellingsOf(fields.path, endpoint));
-  return transaction.read(namespaceRecord, namespaceKey(pathFrom(request, fields.path)));
+  const path = pathFrom(request, fields.path);
+  // Unlocking works under any lock, as it does in the namespace itself.
+  if (endpoint !== "sys/namespaces/api-lock/unlock") requireNamespaceUnlocked(transaction, parentOf(path));
+  return transaction.read(namespaceRecord, namespaceKey(path));
+}
+
+function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf("/", path.length - 2) + 1);
 }
 
 function describe(namespace: NamespaceRecord): JsonObject {

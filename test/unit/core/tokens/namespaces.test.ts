@@ -100,8 +100,7 @@ test("who knows a token of another team can do nothing with it from his own", as
       statuses.push((await core.post(`${at}auth/token/${what}`, { token }, by)).status);
     return statuses;
   };
-  // As for a token that does not exist, a revocation has nothing to do.
-  assert.deepEqual(await triedFrom("blue/", ofBlue), [403, 400, 400, 204]);
+  assert.deepEqual(await triedFrom("blue/", ofBlue), [403, 400, 400, 403]);
   assert.deepEqual(await reachOf(core, token), ["red/below/"]);
   assert.deepEqual((await triedFrom("red/", await tokenAt("red/"))).slice(0, 3), [200, 200, 204]);
   assert.deepEqual(await reachOf(core, token), []);
