@@ -1,11 +1,11 @@
 // Who may do what, once more and slowly: a small server of plain data, written from the manual's pages on namespaces, tokens,
 // policies, identity, second factors, wrapping and rate limits. It shares nothing with src/core, and must not begin to.
 import type { Operation } from "#sdk/logical/operation.ts";
-import { oracleVerdict } from "#test/policy-oracle/oracle.ts";
+import { oracleDenies, oracleVerdict } from "#test/policy-oracle/oracle.ts";
 import type { DrawnPolicy, DrawnValue } from "#test/policy-oracle/policy-case.ts";
 import { DEFAULT_POLICY } from "./default-policy.ts";
 import { Identities } from "./identities.ts";
-import type { Question, Response } from "./question.ts";
+import { HOME, isFrom, nameIn, type Question, type Response } from "./question.ts";
 import { RateLimits } from "./rate-limits.ts";
 
 interface Token {
@@ -51,8 +51,6 @@ interface Route {
   serve: (call: Call) => Response;
 }
 
-const HOME = "127.0.0.1";
-const ALL_HERE = "127.0.0.0/8";
 const GRANTED: Response = { outcome: "granted" };
 const REJECTED: Response = { outcome: "refused" };
 
@@ -199,16 +197,21 @@ export class Model {
     {
       pattern: "auth/token/lookup",
       methods: "PUT",
-      serve: ({ question, body }) => (this.#named(question, body) ? GRANTED : REJECTED),
+      serve: (call) => {
+        const token = this.#named(call);
+        return token && !this.#isLocked(token.namespace) ? GRANTED : REJECTED;
+      },
     },
     {
       pattern: "auth/token/revoke",
       methods: "PUT",
-      serve: ({ question, body }) => {
-        if (this.#tokens.get(String(body.token).slice(1, -1))?.isBatch) return REJECTED;
-        const token = this.#named(question, body);
-        // Revoking what is not there is no fault.
-        if (token) token.isRevoked = true;
+      serve: (call) => {
+        const token = this.#tokens.get(String(call.body.token).slice(1, -1));
+        if (token?.isBatch) return REJECTED;
+        // A token that does not exist counts as revoked.
+        if (!token || !this.#isAliveAsParent(token)) return GRANTED;
+        if (!this.#named(call)) return REJECTED;
+        token.isRevoked = true;
         return GRANTED;
       },
     },
@@ -277,10 +280,17 @@ export class Model {
     return !isRevoked && this.#namespaces.has(namespace) && (!parent || this.#isAliveAsParent(parent));
   }
 
-  /** The token in the body, if the namespace of the question has it or one below. */
-  #named({ namespace }: Question, { token }: Call["body"]): Token | undefined {
-    const named = this.#tokens.get(String(token).slice(1, -1));
-    return named && this.#isAliveAsParent(named) && named.namespace.startsWith(namespace) ? named : undefined;
+  /** The token in the body, if the namespace of the question has it, or one below that is not denied. */
+  #named({ question: { namespace, path }, caller, body }: Call): Token | undefined {
+    const named = this.#tokens.get(String(body.token).slice(1, -1));
+    if (!caller || !named || !this.#isAliveAsParent(named) || !named.namespace.startsWith(namespace)) return;
+    const policies = this.#policiesOf(caller).map((name) => this.#rules(caller.namespace, name));
+    const entityName = caller.entity && this.#identities.nameOf(caller.entity);
+    const pathIn = (place: string) => place.slice(caller.namespace.length) + path;
+    const isDenied = [...this.#namespaces]
+      .filter((one) => one.length > namespace.length && named.namespace.startsWith(one))
+      .some((one) => oracleDenies(policies, entityName, { path: pathIn(one), allowed: pathIn(namespace) }));
+    return isDenied ? undefined : named;
   }
 
   #useSecret({ question }: Call): Response {
@@ -379,22 +389,8 @@ export class Model {
 
   /** Once, by whoever has it. */
   #unwrap({ question: { as = "" } }: Call): Response {
-    const isThere = this.#namespaces.has(this.#wrapped.get(as) ?? "none");
-    return this.#wrapped.delete(as) && isThere ? GRANTED : REJECTED;
+    const namespace = this.#wrapped.get(as) ?? "none";
+    if (this.#isLocked(namespace)) return REJECTED;
+    return this.#wrapped.delete(as) && this.#namespaces.has(namespace) ? GRANTED : REJECTED;
   }
-}
-
-function isFrom({ addresses }: Pick<Token, "addresses">, { from = HOME }: Question): boolean {
-  return addresses.length === 0 || addresses.some((known) => known === from || known === ALL_HERE);
-}
-
-const expressions = new Map<string, RegExp>();
-
-/** What stands in a path for the last `*` of a pattern; `undefined`: the path is another one. */
-function nameIn(pattern: string, path: string): string | undefined {
-  const expression = expressions.getOrInsertComputed(pattern, () => {
-    const parts = pattern.replace(/\*$/, "").split("*").map(RegExp.escape).join("[^/]*");
-    return new RegExp(`^${parts}${pattern.endsWith("*") ? "(.*)" : "()"}$`, "s");
-  });
-  return expression.exec(path)?.[1];
 }

@@ -28,3 +28,21 @@ export interface Response {
 
 export const sameResponse = (a: Response, b: Response): boolean =>
   a.outcome === b.outcome && String(a.policies ?? "") === String(b.policies ?? "");
+
+const expressions = new Map<string, RegExp>();
+
+/** What stands in a path for the last `*` of a pattern; `undefined`: the path is another one. */
+export function nameIn(pattern: string, path: string): string | undefined {
+  const expression = expressions.getOrInsertComputed(pattern, () => {
+    const parts = pattern.replace(/\*$/, "").split("*").map(RegExp.escape).join("[^/]*");
+    return new RegExp(`^${parts}${pattern.endsWith("*") ? "(.*)" : "()"}$`, "s");
+  });
+  return expression.exec(path)?.[1];
+}
+
+export const HOME = "127.0.0.1";
+const ALL_HERE = "127.0.0.0/8";
+
+export function isFrom({ addresses }: { addresses: readonly string[] }, { from = HOME }: Question): boolean {
+  return addresses.length === 0 || addresses.some((known) => known === from || known === ALL_HERE);
+}

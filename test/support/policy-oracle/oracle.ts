@@ -21,6 +21,17 @@ export function oracleVerdict(given: PolicyCase): Verdict {
   };
 }
 
+/** Whether a deny rule decides `path`. A rule that also matches `allowed` was overridden there, and does not count. */
+export function oracleDenies(
+  policies: DrawnPolicy[],
+  entityName: string | undefined,
+  { path, allowed }: { path: string; allowed: string },
+): boolean {
+  const statement = decidingStatement(statementsOf(policies, entityName), path, false);
+  if (!statement?.rules.some((rule) => wordsIn(rule).has("deny"))) return false;
+  return !expressionFor(statement.path).test(allowed);
+}
+
 function isAllowed({ policies, entityName, question }: PolicyCase): boolean {
   // §4.1.9
   if (question.operation === "help") return true;
