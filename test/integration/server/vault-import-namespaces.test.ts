@@ -8,7 +8,7 @@ import { concatBytes } from "#lib/base/bytes.ts";
 import { withLength } from "#test/old-vault.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 
-const FILES = join(import.meta.dirname, "../../server/testdata/openbao-namespaces");
+const FILES = join(import.meta.dirname, "testdata/openbao-namespaces");
 const KEY = "YdKTsvUw3VYFJedxKbBbV/g42DZ2OfWwHDoFM1t5cXM=";
 const TOKEN = "s.8SJstEW2N8Vd3UvutV6KwxTL.o5r0sz";
 const LEASE = "ssh/creds/box/GWESDVd2P1ZUOrlpzkvDUQYM.o5r0sz";

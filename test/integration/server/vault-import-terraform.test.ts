@@ -10,7 +10,7 @@ import { concatBytes } from "#lib/base/bytes.ts";
 import { withLength } from "#test/old-vault.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 
-const FILES = join(import.meta.dirname, "../../server/testdata/vault-by-terraform");
+const FILES = join(import.meta.dirname, "testdata/vault-by-terraform");
 const { key, token, reads } = JSON.parse(gunzipSync(readFileSync(`${FILES}.json.gz`)).toString());
 
 /** The members that the other value has too, at any depth. */
