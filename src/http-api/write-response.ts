@@ -1,4 +1,4 @@
-// Turns the outcome of a request into status, headers and body. All status codes of the API are decided here.
+// Turns the outcome of a request into status, headers and body. Maps error codes to HTTP statuses.
 import { Redirection, RelayedResponse } from "#cluster/forwarding/outcome.ts";
 import type { CoreResponse, MintedToken, WrapInfo } from "#core/model/core-response.ts";
 import { JsonText } from "#lib/base/json/json-text.ts";

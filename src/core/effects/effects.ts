@@ -20,7 +20,7 @@
 //   LATE_MS apart, before it deletes the lease.
 //
 // Password changes take the same steps (new-password.ts), but the leader completes an abandoned one instead
-// of undoing it. Queries and plugin requests record no intent.
+// of undoing it. Queries (which may repeat), renewals and plugin requests record no intent.
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { Effect } from "#sdk/logical/path.ts";

@@ -1,4 +1,4 @@
-// The only authorization decision. Client requests, sub-requests and the rows of summaries all go through it.
+// The authorization decision. Client requests, sub-requests and the rows of summaries all go through it.
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { deniedByPolicy, PERMISSION_DENIED, permissionDenied } from "#lib/base/permission-denied.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";

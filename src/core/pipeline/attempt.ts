@@ -4,7 +4,7 @@
 // An attempt is used once, in this order. `exists` runs the path's existence check, which tells a create from
 // an update. `authorizeRequest` checks the ACL and parses the fields. `run` calls the handler, then adds the
 // login token, lease and response wrapping to the same transaction. `respond` does all three steps. `runSync`
-// is the fast path of `run`: if it returns nothing, `run` continues with its result.
+// is the fast path of `run`: if it returns nothing, `run` takes over without repeating the handler.
 //
 // A request gets a new attempt after a write conflict, after inconsistent reads, and after waiting for a
 // password change (`retry`). It also gets one after an external call (`retryCommitOutcome`): that attempt and

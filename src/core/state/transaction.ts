@@ -9,8 +9,8 @@
 // transaction (docs/decisions/transactions.md).
 //
 // Callers must know these rules:
-// - `get`, `has` and `read` see the buffered writes, and otherwise add a check. `peek` does neither. A value
-//   from a cache needs an explicit `require`. Writing a key does not add a check for it.
+// - `get`, `has` and `read` see the buffered writes, and otherwise add a check. `peek` does neither, and
+//   `readOnce` only adds a check. A cached value needs an explicit `require`. Writing a key adds no check.
 // - Listings see only applied state and add no check. Code that depends on a set of keys must require a
 //   generation key, which every change to the set writes.
 // - Reads do not come from a snapshot unless `store` is one. The checks catch inconsistent reads if the

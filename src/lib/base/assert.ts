@@ -1,6 +1,6 @@
-// Assertions report bugs and stop the process. Invalid input is rejected with a VaultError instead.
+// Assertions report bugs. Invalid input is rejected with a VaultError instead.
 
-/** Thrown when an invariant does not hold. The process's entry point then exits. */
+/** Thrown when an invariant does not hold. It fails a request with 500; if uncaught, the process exits. */
 export class InvariantError extends Error {
   constructor(reason: string) {
     super(`invariant broken: ${reason}`);

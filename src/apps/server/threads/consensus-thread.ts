@@ -1,4 +1,4 @@
-// Entry point of the consensus thread: Raft, the state machine and the leader's checks. It has no secrets.
+// Entry point of the consensus thread: Raft, the state machine and the leader's checks.
 import { flushCompileCache } from "node:module";
 import { parentPort, workerData } from "node:worker_threads";
 import { rejectCodeFromStrings } from "#lib/base/reject-code-from-strings.ts";

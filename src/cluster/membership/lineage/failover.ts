@@ -10,11 +10,11 @@
 // 1. Look. It reads the state of each node of its site. Every node must respond or be named as lost, and none
 //    may still hear a leader unless the operator forces the failover (plan-failover.ts).
 // 2. Pledge. Each node stops replicating and reports the end of its log. If one stops responding, the
-//    coordinator withdraws the pledges and the request fails.
+//    coordinator withdraws the pledges and the request fails. If one declines, the others stay pledged.
 // 3. Lead. The coordinator picks the node with the newest log and signs the new lineage. That node commits
 //    its whole log, becomes the only voter, and records its site as the primary.
 // 4. Copy. The other nodes adopt the lineage when the new leader connects to them, and autopilot promotes
-//    them later. The coordinator waits up to `COPY_MS` to report which of them have a copy.
+//    them later. The coordinator waits up to `COPY_MS` for the first of them to have a copy.
 //
 // The coordinator stores nothing. Each node writes its step to node.json (`Halt`) before it acts, and reports
 // a pledge only once its log is durable. A pledge therefore survives a restart: if the coordinator crashes,
