@@ -43,8 +43,12 @@ function loading(files: readonly string[]): string {
   return `import { test } from "node:test";
 const loaded = Promise.withResolvers();
 test("${files.length} files are loaded", () => loaded.promise);
-for (const url of ${JSON.stringify(urls)}) await import(url);
-loaded.resolve();
+try {
+  for (const url of ${JSON.stringify(urls)}) await import(url);
+  loaded.resolve();
+} catch (error) {
+  loaded.reject(error);
+}
 `;
 }
 

@@ -33,7 +33,7 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   "get-started/production-cluster.md": "test/docs/commands/first-cluster.test.ts",
   "secrets/gcp.md": "a cloud",
   "auth/gcp.md": "a cloud",
-  "get-started/install.md": "test/installing/debian-package.ts",
+  "get-started/install.md": "test/packaging/installing/debian-package.installed.ts",
   "auth/jwt.md": "test/docs/jwt.test.ts",
   "operate/hsm.md": "test/docs/keys-in-hardware.test.ts",
   "kubernetes/overview.md": "a cluster of Kubernetes",

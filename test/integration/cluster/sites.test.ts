@@ -8,7 +8,7 @@ import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
 import { assertRejected } from "#test/security/rejection.ts";
 import { until } from "#test/until.ts";
-import { Shell } from "../../unit/apps/cli/transcript.ts";
+import { Shell } from "../apps/cli/transcript.ts";
 
 const SITES: Readonly<Record<string, string>> = { node1: "geneva", node2: "geneva", node3: "zurich" };
 

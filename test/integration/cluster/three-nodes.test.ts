@@ -7,7 +7,7 @@ import { startCluster } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import { assertRejected } from "#test/security/rejection.ts";
 import { until } from "#test/until.ts";
-import { replay, Shell } from "../../unit/apps/cli/transcript.ts";
+import { replay, Shell } from "../apps/cli/transcript.ts";
 
 // With several threads that serve, though so small a machine would have one.
 const cluster = await startCluster({ nodes: 3, config: "request_threads = 2" });

@@ -7,8 +7,8 @@ import { runCommand } from "#test/run-command.ts";
 const VIEW = {
   site: "zurich",
   nodes: [
-    { node_id: "node4", responds: true, last_term: 3, last_index: 70 },
-    { node_id: "node5", responds: false },
+    { node_id: "node4", answers: true, last_term: 3, last_index: 70 },
+    { node_id: "node5", answers: false },
   ],
   other_sites_last_heard: "2026-12-24T04:00:00Z",
 };
@@ -47,7 +47,7 @@ test("any other answer than the name of the site changes nothing", async () => {
   assert.equal(run.requests.length, 1);
 });
 
-const PRIMARY = { site: "geneva", nodes: [{ node_id: "node1", responds: true, leads: true }] };
+const PRIMARY = { site: "geneva", nodes: [{ node_id: "node1", answers: true, leads: true }] };
 
 test("at the primary it fails without asking for confirmation", async () => {
   const run = await failover("", "geneva\n", PRIMARY);

@@ -5,13 +5,16 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { after, test } from "node:test";
 import { startServer } from "#test/server-for-tests.ts";
-import { assertMatches, parseTranscript, replay, Shell } from "../../../unit/apps/cli/transcript.ts";
+import { assertMatches, parseTranscript, replay, Shell } from "./transcript.ts";
 
 const here = import.meta.dirname;
 const server = await startServer();
 after(() => server[Symbol.asyncDispose]());
 
-for (const file of globSync(join(here, "../../../apps/cli/transcripts/*.txt")).sort()) {
+const files = globSync(join(here, "transcripts/*.txt")).sort();
+assert.ok(files.length > 0, "no transcripts were found");
+
+for (const file of files) {
   test(`session ${basename(file, ".txt")}`, async (t) => {
     const directory = await mkdtemp(join(tmpdir(), "coffer-session-"));
     t.after(() => rm(directory, { recursive: true }));

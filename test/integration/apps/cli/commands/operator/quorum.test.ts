@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { generateKey } from "openpgp";
 import { ServerProcess } from "#test/server/server-process.ts";
 import { clientOf } from "#test/server/unsealed-server.ts";
-import { replay, Shell } from "../../../../../unit/apps/cli/transcript.ts";
+import { replay, Shell } from "../../transcript.ts";
 
 const here = import.meta.dirname;
 const OWN_SEAL = `seal "static" {
