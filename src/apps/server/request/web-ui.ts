@@ -58,7 +58,7 @@ const START = "index.html";
 /** Generated for each request. */
 const NODES = "nodes.json";
 /** Relative to the bundle's layout (scripts/build/bundle.ts). */
-const BUILT = new URL("../ui/built/", import.meta.url);
+const BUILT = new URL("../../ui/built/", import.meta.url);
 const POLICY_HEADER = "Content-Security-Policy";
 const POLICY = [
   "default-src 'none'",
