@@ -131,7 +131,7 @@ async function confirm(
   terminal.err(`Nodes of ${name === "yes" ? "this site" : plainText(name)}:\n`);
   for (const node of objectsIn(nodes)) {
     const has =
-      node.responses === true ? `has entry ${node.last_index} of term ${node.last_term}` : "is unreachable";
+      node.answers === true ? `has entry ${node.last_index} of term ${node.last_term}` : "is unreachable";
     terminal.err(`  ${plainText(node.node_id ?? "")} ${has}\n`);
   }
   const since = typeof heard === "string" ? `at ${plainText(heard)}` : "before its nodes started";
