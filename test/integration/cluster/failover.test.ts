@@ -7,6 +7,7 @@ import { TestNetwork } from "#test/chaos/network/test-network.ts";
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { startNodes } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
+import { runCommand } from "#test/run-command.ts";
 import { unlisted, writeSteadily } from "#test/sites/steady-writes.ts";
 import { until } from "#test/until.ts";
 
@@ -83,6 +84,13 @@ test("a site takes over from one that was killed, and serves writes", async () =
   const early = await client.put("/v1/sys/site/take-over", {});
   assert.match(early.expect(400).json.errors[0], /the primary is still reachable from node\d/);
   await Promise.all(of("geneva").map((node) => node.end("SIGKILL")));
+  const environment = {
+    VAULT_ADDR: asked.address,
+    VAULT_TOKEN: cluster.rootToken,
+    VAULT_SKIP_VERIFY: "true",
+  };
+  const declined = await runCommand("operator site failover", { environment, input: "no\n" });
+  assert.match(declined.stderr, /node3 has entry \d+ of term \d+\n {2}node4 has entry/);
   const taken = await until("zurich takes over", async () => {
     return (await client.put("/v1/sys/site/take-over", {})).expect(200).data;
   });
