@@ -49,7 +49,12 @@ const OF_TOKENS = new Set(["Policies", "TTL", "MaxTTL", "Period", "BoundCIDRs", 
 const vaultImport: VaultImport = {
   async fill(mount) {
     const config = mount.data.json("config");
-    if (config) await mount.write("config", namedAsInApi(config));
+    // Vault stores 0 for a cache size that was never set.
+    if (config)
+      await mount.write(
+        "config",
+        namedAsInApi({ ...config, ocsp_cache_size: config.ocsp_cache_size || null }),
+      );
     for await (const [name, record] of mount.data.records("cert/")) {
       await mount.write(`certs/${name}`, { ...namedAsInApi(record), ...tokenParameters(record) });
       mount.came("certificate auth roles");
