@@ -20,7 +20,7 @@ import {
   findIssuer,
   type Issuer,
   issuerById,
-  type LeafNotAfterBehavior,
+  NOT_AFTER_BEHAVIORS,
   USAGES,
   writeChain,
   writeIssuer,
@@ -103,7 +103,6 @@ async function fillBundle(
   mount.came("issuers");
 }
 
-const NOT_AFTER: readonly LeafNotAfterBehavior[] = ["err", "truncate", "permit"];
 /** Vault's bits of the usages; reading is always allowed. */
 const USAGE_BITS = [0, 2, 4, 8];
 /** By Go's numbers (crypto/x509.SignatureAlgorithm). */
@@ -123,6 +122,9 @@ function writeImportedIssuer(cachedStorage: StorageView, id: string, record: Vau
   const [block] = pemBlocks(record.certificate);
   if (!block) return;
   const { name = "", key_id: keyId = "" } = record;
+  const leafNotAfterBehavior = NOT_AFTER_BEHAVIORS[record.not_after_behavior ?? 0];
+  if (!leafNotAfterBehavior)
+    throw new Error(`the issuer ${name || id} has an unknown leaf_not_after_behavior`);
   const { issuer } = addIssuerWithoutChain(cachedStorage, { id, name, keyId, der: block.der });
   const uris = withoutNulls(record.aia_uris ?? {});
   const urls: UrlSettings = { ...NO_URLS, ...uris };
@@ -130,7 +132,7 @@ function writeImportedIssuer(cachedStorage: StorageView, id: string, record: Vau
     ...issuer,
     manualChain: listOf(record.manual_chain),
     usage: USAGES.filter((_, at) => at === 0 || (record.usage & (USAGE_BITS[at] ?? 0)) !== 0),
-    leafNotAfterBehavior: NOT_AFTER[record.not_after_behavior ?? 0] ?? "err",
+    leafNotAfterBehavior,
     revocationAlgorithm: SIGNATURES[record.revocation_signature_algorithm] ?? "",
     urls: hasUrls(urls) ? urls : null,
     revokedAtMs: record.revoked ? Number(record.revocation_time) * 1000 : 0,

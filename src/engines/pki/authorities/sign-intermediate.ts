@@ -83,7 +83,9 @@ async function signIntermediate(mount: PkiMount, call: SignCall): Promise<Respon
   requireAllowedKey(role, csr.key);
   const issuer = requireIssuer(cachedStorage, fields.issuer_ref || "default", "issuing-certificates");
   const signing = certificateOf(issuer);
-  const behavior = fields.enforce_leaf_not_after_behavior ? issuer.leafNotAfterBehavior : "permit";
+  const isEnforced =
+    fields.enforce_leaf_not_after_behavior || issuer.leafNotAfterBehavior === "always_enforce_err";
+  const behavior = isEnforced ? issuer.leafNotAfterBehavior : "permit";
   const hasOwnNames = usesCsr || fields.exclude_cn_from_sans === true;
   const names = { ...fields, exclude_cn_from_sans: hasOwnNames };
   const requested = requestedNames({ role, roleName: "", caller, fields: names, csr });

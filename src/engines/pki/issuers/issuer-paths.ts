@@ -24,6 +24,7 @@ import {
   findIssuer,
   type Issuer,
   issuerById,
+  NOT_AFTER_BEHAVIORS,
   renameIssuer,
   renewChains,
   requireIssuer,
@@ -40,7 +41,7 @@ const issuerFields = {
   issuer_ref: text('Issuer ID, issuer name or "default".'),
   issuer_name: text("New name of the issuer."),
   leaf_not_after_behavior: text(
-    "Handling of certificates that would expire after the issuer: err (default), truncate or permit.",
+    "Handling of certificates that would expire after the issuer: err (default), truncate, permit, or always_enforce_err, which also rejects CA and ACME certificates.",
   ),
   manual_chain: textList(
     'IDs or names of the certificates in ca_chain, overriding the computed chain. The first is the issuer itself, or "self".',
@@ -176,8 +177,10 @@ function behaviorOf(
   otherwise: Issuer["leafNotAfterBehavior"],
 ): Issuer["leafNotAfterBehavior"] {
   if (value === undefined || value === "") return otherwise;
-  if (value === "err" || value === "truncate" || value === "permit") return value;
-  return throwInvalid("leaf_not_after_behavior must be err, truncate or permit");
+  return (
+    NOT_AFTER_BEHAVIORS.find((one) => one === value) ??
+    throwInvalid("leaf_not_after_behavior must be err, truncate, permit or always_enforce_err")
+  );
 }
 
 /** @throws VaultError invalid_request unless the chain begins with the issuer itself */

@@ -21,7 +21,9 @@ import { chainsOf } from "./chains.ts";
 
 export const USAGES = ["read-only", "issuing-certificates", "crl-signing", "ocsp-signing"] as const;
 export type Usage = (typeof USAGES)[number];
-export type LeafNotAfterBehavior = "err" | "truncate" | "permit";
+/** In the order of Vault's stored numbers. `always_enforce_err` also applies to CAs and ACME orders. */
+export const NOT_AFTER_BEHAVIORS = ["err", "truncate", "permit", "always_enforce_err"] as const;
+export type LeafNotAfterBehavior = (typeof NOT_AFTER_BEHAVIORS)[number];
 
 export interface Issuer {
   readonly id: string;

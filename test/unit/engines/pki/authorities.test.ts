@@ -353,6 +353,8 @@ test("a CA below may outlive its issuer, unless the issuer's rule is to hold", a
   await done(core.post("pki/issuer/default", { leaf_not_after_behavior: "truncate" }));
   const { expiration } = await done(sign(enforced));
   assert.ok(expiration * 1000 <= core.clock.wallMs() + 3 * 3_600_000);
+  await done(core.post("pki/issuer/default", { leaf_not_after_behavior: "always_enforce_err" }));
+  assert.match(`${(await sign({})).errors}`, /beyond the expiration of the CA certificate/);
 });
 
 test("a request says which key usages it wants, if it was told to", { skip }, async () => {

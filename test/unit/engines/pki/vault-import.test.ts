@@ -81,3 +81,25 @@ test("an imported intermediate has its chain, even if its root is imported after
     pems,
   );
 });
+
+test("an issuer with always_enforce_err signs no CA that outlives it", async () => {
+  const old = await withPki();
+  const root = await done(old.post("pki/root/generate/exported", { ...ROOT, ttl: "3h" }));
+  const { csr } = await done(
+    old.post("below/intermediate/generate/internal", { common_name: "Below", key_type: "ec" }),
+  );
+  const { core } = await imported(pkiEngine, {
+    "config/key/k": { private_key: root.private_key },
+    "config/issuer/i": { key_id: "k", certificate: root.certificate, usage: 15, not_after_behavior: 3 },
+    "config/issuers": { default: "i" },
+  });
+  const sign = (ttl: string) => core.post("old/root/sign-intermediate", { csr, ttl });
+  assert.match(String((await sign("50h")).errors), /beyond the expiration of the CA certificate/);
+  await done(sign("1h"));
+});
+
+test("an unknown leaf_not_after_behavior stops the import", async () => {
+  const { own } = await TestAuthority.root();
+  const records = { "config/issuer/i": { certificate: own.pem, usage: 1, not_after_behavior: 4 } };
+  await assert.rejects(imported(pkiEngine, records));
+});
