@@ -1,6 +1,7 @@
 // `-only` imports an auth method without its policies. The import stops if its logins would lose a rule that
 // restricts them on the old server, or would get a different policy of the same name.
 import { DEFAULT_POLICY_TEXT } from "#core/policies/built-in-policies.ts";
+import { grantsSomething } from "#core/policies/capability-set.ts";
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
 import { policyKey } from "#core/policies/policy-record.ts";
@@ -8,7 +9,7 @@ import { readForChange } from "#core/policies/policy-store.ts";
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
 import { failureOf, type ImportPart } from "./import-part.ts";
 import { POLICIES } from "./imported-settings.ts";
-import { isExplicitRestriction, isSameRule, mayOverride } from "./policy-reach.ts";
+import { isCoveredBy, isExplicitRestriction, isSameRule, mayOverride } from "./policy-reach.ts";
 
 export interface LoginPolicies {
   /** Named by the roles and users, which are imported. */
@@ -22,6 +23,18 @@ type RulesByName = ReadonlyMap<string, readonly Rule[]>;
 /** Vault's default policy has one more rule than Coffer's. */
 const BUILT_IN_TEXT = `${DEFAULT_POLICY_TEXT}\npath "sys/control-group/request" { capabilities = ["update"] }`;
 
+/**
+ * Built-in rules that an unedited default policy of Vault or OpenBao may lack. Each allows only reading the
+ * caller's own data, or what another rule or an OIDC assignment allows.
+ */
+const OPTIONAL_RULES_TEXT = `
+path "sys/renew" { capabilities = ["update"] }
+path "sys/events/subscribe/*" { capabilities = ["read"] }
+path "sys/internal/ui/resultant-acl" { capabilities = ["read"] }
+path "identity/entity/id/{{identity.entity.id}}" { capabilities = ["read"] }
+path "identity/entity/name/{{identity.entity.name}}" { capabilities = ["read"] }
+path "identity/oidc/provider/+/authorize" { capabilities = ["read", "update"] }`;
+
 export async function checkLoginPolicies(
   part: ImportPart,
   { direct, ofIdentities }: LoginPolicies,
@@ -34,7 +47,7 @@ export async function checkLoginPolicies(
   // Includes the old server's rules, because the operator may copy them after the import.
   const reachable = [...present.values(), ...old.values()].flat();
   const builtIn = parsePolicy(BUILT_IN_TEXT).rules;
-  warnOfWiderDefault(part, present, [...builtIn, ...(old.get(DEFAULT_POLICY) ?? [])]);
+  checkDefaultGrants(part, present.get(DEFAULT_POLICY) ?? [], old.get(DEFAULT_POLICY) ?? builtIn);
   for (const name of names) {
     const isDefault = name === DEFAULT_POLICY;
     const [here, there] = [present.get(name), old.get(name)];
@@ -60,12 +73,15 @@ export async function checkLoginPolicies(
   }
 }
 
-/** Not an obstacle: a live cluster can neither rename this policy nor change it for one import. */
-function warnOfWiderDefault({ report }: ImportPart, present: RulesByName, known: readonly Rule[]): void {
-  const [added] = without(present.get(DEFAULT_POLICY) ?? [], known);
-  if (added)
-    report.warning(
-      `logins to a chosen auth method get this cluster's default policy, which has rules that the old server's lacks, starting at line ${added.line}`,
+/** Unlike other policies, the two `default` policies need not be equal: this cluster's may grant less. */
+function checkDefaultGrants({ report }: ImportPart, here: readonly Rule[], there: readonly Rule[]): void {
+  const known = [...there, ...parsePolicy(OPTIONAL_RULES_TEXT).rules];
+  const lines = here
+    .filter((rule) => grantsSomething(rule.capabilities) && !known.some((other) => isCoveredBy(rule, other)))
+    .map(({ line }) => line);
+  if (lines.length > 0)
+    report.obstacle(
+      `logins to a chosen auth method would get this cluster's default policy, which grants more than the old server's (line ${lines.join(", ")}): add those rules on the old server, or move them to another policy in this cluster`,
     );
 }
 

@@ -47,6 +47,16 @@ export function isSameRule(a: Rule, b: Rule): boolean {
   return first === second;
 }
 
+/** Whether `other` is the same rule, possibly with more capabilities. */
+export function isCoveredBy(rule: Rule, other: Rule): boolean {
+  const { capabilities } = other;
+  return (
+    grantsSomething(capabilities) &&
+    (rule.capabilities & ~capabilities) === 0 &&
+    isSameRule({ ...rule, capabilities }, other)
+  );
+}
+
 /** Whether the rule may take priority over one of `others` that grants more on the same path. */
 export function mayOverride(rule: Rule, others: readonly Rule[]): boolean {
   const text = textOf(rule);

@@ -100,13 +100,19 @@ test("-only stops if a user's policy has more rules in this cluster, or exists o
   assert.match(await obstaclesOf("", here, { "sys/policy/limits": {} }), /this cluster's policy limits/);
 });
 
-test("-only warns if this cluster's default policy has more rules than the old server's", async () => {
-  const warningsOf = async (text: string) => {
-    const report = new ImportReport();
-    const core = await aStagedCore({ default: text });
-    await checkLoginRestrictions({ core, vault: aVault({}), report }, [METHOD as CopiedMount]);
-    return report.describe().warnings;
-  };
-  assert.match(String(await warningsOf(WRITER)), /this cluster's default policy/);
-  assert.equal(await warningsOf(DEFAULT_POLICY_TEXT), undefined);
+const withDefaults = (here: string, there: string) =>
+  obstaclesOf("", { default: here }, { "sys/policy/default": { Raw: there } });
+
+test("-only stops if this cluster's default policy grants more than the old server's", async () => {
+  const wider = /default policy, which grants more/;
+  assert.match(await withDefaults(DEFAULT_POLICY_TEXT + WRITER, DEFAULT_POLICY_TEXT), wider);
+  const withoutRenewal = DEFAULT_POLICY_TEXT.replace("renew-self", "lookup-self");
+  assert.match(await withDefaults(DEFAULT_POLICY_TEXT, withoutRenewal), wider);
+});
+
+test("-only accepts a default policy that grants less, or has built-in rules that old servers lack", async () => {
+  const more = 'path "other" { capabilities = ["read", "list"] }';
+  assert.equal(await withDefaults(`${rule("other", "read")}\n${DENY}`, more), "");
+  const older = DEFAULT_POLICY_TEXT.replaceAll(/path "(?:identity|sys\/events|sys\/renew).*\n.*\n\}/g, "");
+  assert.equal(await withDefaults(DEFAULT_POLICY_TEXT, older), "");
 });
