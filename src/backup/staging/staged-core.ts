@@ -142,9 +142,10 @@ export class StagedCore {
   /**
    * Whether the writes since the last call have undone a change in this cluster.
    * @param wasImported the last import had the item, so creating it undoes a deletion
+   * @param isDerived selects records whose changes do not count
    */
-  takeOverwritten(wasImported = false): boolean {
-    return this.#wiring.store.takeOverwritten(wasImported);
+  takeOverwritten(wasImported = false, isDerived?: (key: string) => boolean): boolean {
+    return this.#wiring.store.takeOverwritten(wasImported, isDerived);
   }
 
   /** Runs `work` and discards its writes. */

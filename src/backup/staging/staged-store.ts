@@ -85,7 +85,7 @@ export class StagedStore implements KvStore, Consensus {
   #written: Promise<void> = Promise.resolve();
   #turnBeganMs = 0;
   #version: number;
-  #seen = { overwritten: false, created: false, existing: false };
+  #seen = { overwritten: [] as string[], created: false, existing: false };
   #dryRun: DryRun | undefined;
 
   constructor(options: StagedStoreOptions) {
@@ -136,10 +136,10 @@ export class StagedStore implements KvStore, Consensus {
    * Whether the writes since the last call have undone a change in this cluster.
    * @param wasImported the last import had the item, so this cluster deleted it if none of its records exist
    */
-  takeOverwritten(wasImported = false): boolean {
+  takeOverwritten(wasImported = false, isDerived?: (key: string) => boolean): boolean {
     const { overwritten, created, existing } = this.#seen;
-    this.#seen = { overwritten: false, created: false, existing: false };
-    return overwritten || (wasImported && created && !existing);
+    this.#seen = { overwritten: [], created: false, existing: false };
+    return overwritten.some((key) => !isDerived?.(key)) || (wasImported && created && !existing);
   }
 
   /** Writes pending records. Call at the end. */
@@ -231,11 +231,12 @@ export class StagedStore implements KvStore, Consensus {
     const { isWrittenHere = (one) => this.#isOwnSetting(one), exists, staged } = this.#options;
     if (exists?.(key)) this.#seen.existing = true;
     else this.#seen.created ||= hasValue;
-    this.#seen.overwritten ||=
+    const isOverwritten =
       isWrittenHere(key) &&
       !this.#waiting.has(key) &&
       !this.#writing.has(key) &&
       staged.getRaw(key) === undefined;
+    if (isOverwritten) this.#seen.overwritten.push(key);
   }
 
   #isOwnSetting(key: string): boolean {

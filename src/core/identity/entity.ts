@@ -32,6 +32,8 @@ export interface Entity {
   readonly aliases: readonly Alias[];
   /** IDs of entities that were merged into this one. Their tokens now belong to this entity. */
   readonly mergedIds: readonly string[];
+  /** IDs of imported entities that took over its aliases. An import that disables one disables it too. */
+  readonly successorIds?: readonly string[];
   /** Groups of which it is a direct member. Deleted groups may still be among them. */
   readonly groupIds: readonly string[];
   /** Temporary access grants. The next change drops expired ones. Missing: none. */

@@ -32,6 +32,7 @@ import { absentCaIdOf, caIdOf, noteRemoval, writeRevocation } from "./revocation
 export const vaultImport: VaultImport = {
   // Adding an issuer rewrites the chains of the others.
   sharedRecords: /^(?:catalogue$|crl-|issuer\/)/,
+  derivedRecords: /^crl-(?:latest\/|tidied\/|rotated$)/,
   async fill(mount) {
     await fillAuthorities(mount);
     for await (const [name, record] of mount.data.records("role/")) {

@@ -107,6 +107,8 @@ export interface VaultImport {
    * catalog. A repeated import keeps this cluster's version of them, and `fill` brings it up to date.
    */
   readonly sharedRecords?: RegExp;
+  /** Names of bookkeeping records. Rewriting one loses nothing, so the plan does not list it. */
+  readonly derivedRecords?: RegExp;
   /** Fills the mount. What cannot be imported is reported. An error stops the whole import. */
   fill(mount: ImportedMount): Promise<void>;
   /** @param type Vault's name for the kind of secret; `undefined`: Coffer cannot revoke it */

@@ -9,7 +9,7 @@ import { onlyGrants, type WatchedRecord } from "./dropped-restrictions.ts";
 import type { FormerMounts } from "./former-mounts.ts";
 import { attempt, attemptRestriction, type ImportPart } from "./import-part.ts";
 import { LocalChanges } from "./local-changes.ts";
-import { changeStorage, mountData } from "./mount-access.ts";
+import { changeStorage, mountData, nameInMount } from "./mount-access.ts";
 import { reportLostWrites } from "./replaced-mounts.ts";
 
 /** The data to import; `undefined`: nothing has changed since the last import. */
@@ -88,6 +88,8 @@ function importedMount(
   let hasFailed = false;
   /** Whether the last import had the record that is being converted. */
   let wasImported = false;
+  const derived = core.parts.mounts.engineOfMount(entry)?.vaultImport?.derivedRecords;
+  const isDerived = (key: string): boolean => derived?.test(nameInMount(key)) === true;
   const visit = (name?: string): void => {
     wasImported = name !== undefined && source.before?.has(old.prefix + name) === true;
   };
@@ -113,13 +115,13 @@ function importedMount(
       );
       rejected = isWritten ? undefined : path;
       hasFailed = !isWritten;
-      if (core.takeOverwritten(wasImported)) report.overwritten(entry.path + path);
+      if (core.takeOverwritten(wasImported, isDerived)) report.overwritten(entry.path + path);
     },
     change: async (work, path) => {
       local.checkWrite(path);
       if (path !== rejected) rejected = undefined;
       const result = await changeStorage(core, entry, work);
-      if (core.takeOverwritten(wasImported)) report.overwritten(entry.path + (path ?? ""));
+      if (core.takeOverwritten(wasImported, isDerived)) report.overwritten(entry.path + (path ?? ""));
       return result;
     },
     came(kind, count) {

@@ -1,5 +1,6 @@
 import { type Alias, type Entity, entityKey } from "#core/identity/entity.ts";
 import { type Group, groupKey } from "#core/identity/group.ts";
+import type { IdentityRecords } from "#core/identity/identity-records.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { Message } from "#sdk/vault-format/message.ts";
@@ -16,6 +17,7 @@ import {
 import type { ImportPart } from "./import-part.ts";
 import { ENFORCEMENTS, storedEnforcements } from "./imported-mfa.ts";
 import {
+  disableWithSuccessors,
   dropChangedIdentities,
   type IdentityKind,
   protectOwnIdentities,
@@ -64,17 +66,24 @@ export async function importIdentity(options: IdentityImportOptions): Promise<vo
     const memberGroupIds = childrenOf.get(group.id) ?? [];
     const parentGroupIds = group.parentGroupIds.filter((id) => groupIds.has(id) || !deleted.has(id));
     const linked = { ...group, memberGroupIds, parentGroupIds };
-    await core.run((transaction) => {
-      const records = identity.records(transaction, core.namespace);
-      yieldToGroup(records, linked, { own: own.groups, report });
-      records.groups.save(undefined, linked);
-    });
+    if (own.groups.size > 0)
+      await makeRoom(options, (records) => yieldToGroup(records, linked, { own: own.groups, report }));
+    await core.run((transaction) =>
+      identity.records(transaction, core.namespace).groups.save(undefined, linked),
+    );
     if (core.takeOverwritten()) report.overwritten(`the group ${group.name}`);
     report.came("groups");
   }
   await relinkOwnGroups(options, own.groups);
   const groupsOf = idsBy(groups, ({ members }) => members);
   await importEntities(options, groupsOf, (entity) => admits("entity", entity), { own: own.entities, local });
+  await disableWithSuccessors(options, own.entities);
+}
+
+/** `work` lists the records that it changes, so they must not count as an overwrite of the imported one. */
+async function makeRoom({ core }: ImportPart, work: (records: IdentityRecords) => void): Promise<void> {
+  await core.run((transaction) => work(core.parts.identity.records(transaction, core.namespace)));
+  core.takeOverwritten();
 }
 
 async function addedAliases(options: IdentityImportOptions): Promise<LocalAliases> {
@@ -140,12 +149,12 @@ async function importEntities(
   for await (const stored of storedIdentities(options)) {
     if (!admits(stored)) continue;
     const entity = { ...withLocalAliases(stored, local), groupIds: groupsOf.get(stored.id) ?? [] };
+    if (own.size > 0) await makeRoom(options, (records) => yieldToEntity(records, entity, { own, report }));
     await core.run((transaction) => {
       const records = identity.records(transaction, core.namespace);
       for (const { mountUuid, name } of entity.aliases) {
         const other = records.entityByAlias(mountUuid, name);
-        if (other && own.has(other.id)) yieldToEntity(records, { holder: other, mountUuid }, entity, report);
-        else if (other && other.id !== entity.id)
+        if (other && other.id !== entity.id)
           report.restrictionLost(
             `the alias ${name} of the entity ${entity.name}`,
             `the entity ${other.name} has the same alias, ignoring case`,

@@ -7,7 +7,7 @@ import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
 import { attemptRestriction, failureOf, type ImportPart } from "./import-part.ts";
-import { changeStorage, mountData, type RecordVisitor } from "./mount-access.ts";
+import { changeStorage, mountData, nameInMount, type RecordVisitor } from "./mount-access.ts";
 
 interface LocalChange {
   /** Below the mount. */
@@ -135,7 +135,7 @@ export class LocalChanges {
   #discardChanged(written: ReadonlyMap<string, LocalState>, record = "", path?: string): void {
     const id = record.slice(record.lastIndexOf("/"));
     for (const [key, state] of written) {
-      const name = key.split("/").slice(3).join("/");
+      const name = nameInMount(key);
       const isOfOthers = this.#shared?.test(name) && !(UUID.test(id) && name.endsWith(id));
       if (state !== "changed" || isOfOthers) continue;
       this.#changedKeys.add(key);

@@ -1,6 +1,6 @@
 // Separates this cluster's own entities and groups from those of an earlier import that it has changed, as a
 // login does. The changed ones are deleted, so that the import writes them again with all of their indexes.
-import type { Entity } from "#core/identity/entity.ts";
+import { type Entity, mergedKey } from "#core/identity/entity.ts";
 import type { Group } from "#core/identity/group.ts";
 import type { IdentityRecords } from "#core/identity/identity-records.ts";
 import type { IndexedRecords } from "#core/identity/indexed-records.ts";
@@ -10,6 +10,11 @@ import type { ImportPart } from "./import-part.ts";
 interface Named {
   readonly id: string;
   readonly name: string;
+}
+
+interface OwnIdentities extends Pick<ImportPart, "report"> {
+  /** IDs of the entities or groups that only this cluster has. */
+  readonly own: ReadonlySet<string>;
 }
 
 export interface IdentityKind<T extends Named> {
@@ -78,28 +83,48 @@ export async function dropChangedIdentities<T extends Named>(
   return own;
 }
 
-/**
- * The user's first login happened on both servers, so this cluster's entity gives up the alias. It is
- * disabled with the imported one, since the tokens of that login still belong to it.
- */
+/** The user's first login happened on both servers, so this cluster's entity gives up the alias. */
 export function yieldToEntity(
-  { entities }: IdentityRecords,
-  { holder, mountUuid }: { readonly holder: Entity; readonly mountUuid: string },
+  records: IdentityRecords,
   imported: Entity,
-  report: ImportPart["report"],
+  { own, report }: OwnIdentities,
 ): void {
-  const aliases = holder.aliases.filter((alias) => alias.mountUuid !== mountUuid);
-  entities.save(holder, { ...holder, aliases, isDisabled: holder.isDisabled || imported.isDisabled });
-  report.overwritten(`the alias of the entity ${holder.name}, which now belongs to ${imported.name}`);
-  if (imported.isDisabled && !holder.isDisabled)
-    report.overwritten(`the entity ${holder.name}, which is now disabled like ${imported.name}`);
+  for (const { mountUuid, name } of imported.aliases) {
+    const holder = records.entityByAlias(mountUuid, name);
+    if (!holder || !own.has(holder.id)) continue;
+    const aliases = holder.aliases.filter((alias) => alias.mountUuid !== mountUuid);
+    const successorIds = [...new Set(holder.successorIds).add(imported.id)];
+    records.entities.save(holder, { ...holder, aliases, successorIds });
+    report.overwritten(`the alias of the entity ${holder.name}, which now belongs to ${imported.name}`);
+  }
+}
+
+/** An entity that gave up an alias still holds that user's tokens, so it is disabled with the user. */
+export async function disableWithSuccessors(
+  { core, report }: ImportPart,
+  own: ReadonlySet<string>,
+): Promise<void> {
+  for (const id of own)
+    await core.run((transaction) => {
+      const { entities } = core.parts.identity.records(transaction, core.namespace);
+      const holder = entities.byId(id);
+      if (!holder || holder.isDisabled) return;
+      const disabled = holder.successorIds
+        ?.map((one) => entities.byId(one) ?? entities.byIndex(mergedKey(core.namespace, one)))
+        .find((one) => one?.isDisabled);
+      if (!disabled) return;
+      entities.save(holder, { ...holder, isDisabled: true });
+      report.overwritten(`the entity ${holder.name}, which is now disabled like ${disabled.name}`);
+    });
+  // Already listed.
+  core.takeOverwritten();
 }
 
 /** This cluster's own groups give up the name and the alias of an imported group. */
 export function yieldToGroup(
   records: IdentityRecords,
   { name, alias }: Group,
-  { own, report }: Pick<ImportPart, "report"> & { readonly own: ReadonlySet<string> },
+  { own, report }: OwnIdentities,
 ): void {
   const namesake = records.groupByName(name);
   if (namesake && own.has(namesake.id)) {

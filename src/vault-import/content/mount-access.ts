@@ -75,3 +75,8 @@ export async function changeStorage<T>(
   });
   return result;
 }
+
+/** A storage key without its area, namespace and mount UUID. */
+export function nameInMount(key: string): string {
+  return key.split("/").slice(3).join("/");
+}

@@ -84,15 +84,19 @@ describe("import -since", { skip: archivesMissing }, () => {
     addThere("target");
     addThere("early", true);
     addThere("late");
-    await importChanges();
+    const changed = await logIn("changed");
+    addThere("changed");
+    assert.doesNotMatch(String((await importChanges()).overwritten), /the entity (?:early|late|changed)/);
+    await put(`identity/entity/id/${changed.entity_id}`, { metadata: { team: "a" } });
+    addThere("changed", true);
     assert.deepEqual([await statusWith(early), await statusWith(late)], [403, 200]);
     await put("identity/entity/merge", { to_entity_id: "target", from_entity_ids: [merged.entity_id] });
     addThere("late", true);
     await importChanges();
     await importChanges();
     assert.deepEqual(
-      [await statusWith(early), await statusWith(late), await statusWith(merged)],
-      [403, 403, 200],
+      [await statusWith(early), await statusWith(late), await statusWith(changed), await statusWith(merged)],
+      [403, 403, 403, 200],
     );
     assert.equal((await logIn("robert", "local")).entity_id, "target");
   });
@@ -164,6 +168,25 @@ describe("import -since", { skip: archivesMissing }, () => {
       "the rate limit kv1",
       "the tuning of auth/staff/",
     ]);
+  });
+
+  test("certificates revoked on both servers are not listed as overwritten", async () => {
+    const put = async (path: string, body: object) =>
+      (await server.root.put(`/v1/pki/${path}`, body)).expect(200).data;
+    await put("roles/own", { allow_any_name: true, key_type: "ec", ttl: "1m" });
+    const [here, there] = [
+      await put("issue/own", { common_name: "a" }),
+      await put("issue/own", { common_name: "b", format: "der" }),
+    ];
+    await put("revoke", { serial_number: here.serial_number });
+    const folder = `logical/${writtenTo(NEWEST).mounts["pki/"].uuid}/revoked`;
+    vault.put(`${folder}/${there.serial_number}`, {
+      certificate_bytes: there.certificate,
+      revocation_time: 1,
+    });
+    assert.equal((await importChanges()).overwritten, undefined);
+    const { keys } = (await server.root.get("/v1/pki/certs/revoked?list=true")).expect(200).data;
+    assert.ok(keys.includes(here.serial_number) && keys.includes(there.serial_number));
   });
 
   test("mounts that the old server has swapped follow", async () => {
