@@ -99,7 +99,12 @@ async function handle(
   remembered: FakeRequest[],
 ): Promise<void> {
   let body = "";
-  for await (const chunk of incoming) body += chunk;
+  try {
+    for await (const chunk of incoming) body += chunk;
+  } catch {
+    // The client gave up while sending, for example at its timeout.
+    return;
+  }
   respond(incoming, response, { handler, remembered, body });
 }
 
