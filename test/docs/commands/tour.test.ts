@@ -25,7 +25,7 @@ test("what the README says works is there, and nothing that is there is called m
   for (const [row, folder] of Object.entries(rows)) {
     const [, works = "", missing = ""] =
       new RegExp(`^\\| \\[${row}\\]\\S+ \\| (.+) \\| (.*) \\|$`, "m").exec(readme) ?? [];
-    for (const name of readdirSync(join(root, folder))) {
+    for (const name of readdirSync(join(root, folder)).filter((entry) => entry !== "README.md")) {
       assert.ok(works.includes(name), `${name} works`);
       assert.ok(!missing.split(", ").includes(name), `${name} is not missing`);
     }

@@ -117,7 +117,7 @@ function pathFrom({ namespacePath = "" }: Request, given = ""): string {
   return path === "" ? namespacePath : `${namespacePath}${path}/`;
 }
 
-/** @throws VaultError if a rule denies the request in another spelling, or the namespace's parent is locked */
+/** @throws VaultError if a rule denies the request in another spelling, or the parent is locked */
 function find(call: ReadCall, endpoint?: string): NamespaceRecord | undefined {
   const { transaction, request, fields } = call;
   requireNoneDenied(call, spellingsOf(fields.path, endpoint));
