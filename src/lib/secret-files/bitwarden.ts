@@ -106,7 +106,10 @@ async function keysOf(password: string, data: Json): Promise<Keys> {
 
 /** @param text the type of the encryption, then IV, ciphertext and MAC in base64: "2.…|…|…" */
 async function decrypt(text: string, { encryption, signature }: Keys): Promise<Uint8Array> {
-  const [iv, sealed, mac] = text.replace(/^2\./, "").split("|").map(base64Bytes);
+  const [iv, sealed, mac] = text
+    .replace(/^2\./, "")
+    .split("|")
+    .map((part) => base64Bytes(part));
   if (!iv || !sealed || !mac) throw new UnreadableFile("not valid");
   const { subtle } = globalThis.crypto;
   const signed = await new Blob([iv, sealed]).arrayBuffer();

@@ -84,6 +84,8 @@ function valueAt(text: string, from: number, isExported: boolean): Value {
   const rest = text.slice(from, end);
   const start = end - rest.trimStart().length;
   if (text[start] === '"' || text[start] === "'") return quotedAt(text, start);
+  // `NAME = #abc` is as likely a password as an empty value with a comment.
+  if (/^\s+#+[^\s#]/.test(rest)) return { text: undefined, end };
   const comment = rest.search(/\s#/);
   const value = (comment < 0 ? rest : rest.slice(0, comment)).trim();
   const next = text.slice(end + 1, endOfLine(text, end + 1));
@@ -94,11 +96,17 @@ function valueAt(text: string, from: number, isExported: boolean): Value {
 /** Whether an unquoted value has quotes that only some readers know, or continues on the next line. */
 function isUnclear(value: string, nextLine: string): boolean {
   if (/^(?:`|\$'|<<-?["']?[A-Z]+["']?$)/.test(value)) return true;
-  // An uppercase word may be a variable that Docker takes from the environment.
-  const isWrapped = /^[A-Za-z\d+/]{40}$/.test(value.slice(-40)) && /[a-z+/]/.test(nextLine);
-  if (isWrapped && /^[A-Za-z\d+/]+$/.test(nextLine.trim())) return true;
+  if (isWrapped(value.slice(-40), nextLine.trim())) return true;
   const isOpen = /[\\{[(,]$/.test(value);
   return isOpen && !ASSIGNMENT.test(nextLine) && !COMMENT_OR_EMPTY.test(nextLine);
+}
+
+/** Whether base64 or a JWT continues on the next line. @param tail the value's last 40 characters */
+function isWrapped(tail: string, next: string): boolean {
+  if (tail.length < 40) return false;
+  // An uppercase word may be a variable that Docker takes from the environment.
+  if (/^[A-Za-z\d+/]+$/.test(tail + next)) return /[a-z+/]/.test(next);
+  return /^[\w.-]+$/.test(tail + next) && /[a-z]/.test(next) && /[A-Z]/.test(next);
 }
 
 /** An unquoted PEM value of several lines, which may be a chain of blocks. */

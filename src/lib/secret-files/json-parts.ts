@@ -24,12 +24,13 @@ export function textIn(data: Json, name: string): string {
   return typeof value === "string" ? value : "";
 }
 
-/** `Uint8Array.fromBase64` is too recent for the supported browsers. */
-export function base64Bytes(value: unknown): Uint8Array<ArrayBuffer> {
-  if (typeof value !== "string") throw new UnreadableFile("not valid", "base64");
+/** `Uint8Array.fromBase64` is too recent for the supported browsers. @param place for the error */
+export function base64Bytes(value: unknown, place?: string): Uint8Array<ArrayBuffer> {
+  const detail = place === undefined ? "base64" : `base64 in ${place}`;
+  if (typeof value !== "string") throw new UnreadableFile("not valid", detail);
   try {
     return Uint8Array.from(atob(value), (letter) => letter.charCodeAt(0));
   } catch {
-    throw new UnreadableFile("not valid", "base64");
+    throw new UnreadableFile("not valid", detail);
   }
 }

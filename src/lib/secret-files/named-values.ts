@@ -35,7 +35,7 @@ function readKubernetes(objects: readonly Json[], title: string): SecretFile {
       continue;
     }
     const decoded = Object.entries(recordIn(object, "data")).flatMap(([key, value]) => {
-      const text = textOf(base64Bytes(value));
+      const text = textOf(base64Bytes(value, `${name}: ${key}`));
       if (text === undefined) found.leaveOut(`${name}: ${key}`, "not supported");
       return text === undefined ? [] : [[key, text] as const];
     });

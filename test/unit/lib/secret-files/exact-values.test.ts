@@ -308,6 +308,7 @@ const REJECTED: readonly (readonly [string, string, string, string])[] = [
   ...["!Made4up", "&Made4up", "&Made 4up", "*Made4up", "#Made4up", "{Made4up}", "!!binary aGk="].map(
     (value) => [`the YAML value ${value}`, "a.yaml", `password: ${value}`, "needs quotes: line 1"] as const,
   ),
+  ["invalid base64", "a.yaml", "apiVersion: v1\nkind: Secret\ndata:\n  p: x!", "not valid: base64 in a: p"],
   ["a duplicate YAML key", "a.yaml", "a: 1\na: 2", "duplicate key: line 2"],
   ["a duplicate JSON key", "a.json", '{"a":{"a":1},\n"a":2}', "duplicate key: line 2"],
   ["a JSON list", "a.json", '[{"a":1}]', "list"],
