@@ -66,6 +66,8 @@ function inPath(path: string, { placeholder, placeFormat }: Service, credential:
 
 /** APIs that take the key as the username want a filler as the password, such as `x-oauth-basic`. */
 const MAX_FILLER_LENGTH = 16;
+/** `SharedAccessSignature` or `AWS4-ECDSA-P256-SHA256`, but not a key that mixes letters and digits. */
+const SCHEME = /^(?:[A-Za-z][A-Za-z_-]*\d?|[A-Z][A-Z\d]*-[A-Z\d-]+) +(?![ ,])/;
 
 /**
  * An API that gets two credentials may use the other one, and act for another account.
@@ -77,21 +79,22 @@ export function placeOfOtherCredential(head: RequestHead, services: readonly Ser
     // CGI treats underscores and dashes in header names alike.
     const isSame = (other: string) => other.replaceAll("_", "-") === name.replaceAll("_", "-");
     const owners = services.filter((service) => headersOf(service).some(isSame));
-    return owners.length > 0 && sent !== "" && hasOtherCredential(sent, owners);
+    return owners.length > 0 && sent !== "" && hasOtherCredential(name, sent, owners);
   });
   if (header) return `the header ${header[0]}`;
   const parameter = parameterWithOtherValue(head, services);
   return parameter && `the query parameter ${parameter}`;
 }
 
-function hasOtherCredential(sent: string, owners: readonly Service[]): boolean {
+function hasOtherCredential(name: string, sent: string, owners: readonly Service[]): boolean {
   const [, password = ""] = splitOnce(basicOf(sent)?.pair ?? "", ":");
   if (password.length > MAX_FILLER_LENGTH) return !owners.some((one) => one.placeholder === password);
   if (owners.every((one) => inHeader(sent, one, `${one.placeholder}.`) === sent)) return true;
-  if (basicOf(sent)) return false;
+  // Every cookie is a `name=value` part, even if an empty one looks like padded base64.
+  if (basicOf(sent) || name === "cookie") return false;
   // Repeated headers arrive joined by commas. The scheme and `name=value` parameters are no credentials.
   const marked = owners.reduce((text, one) => text.replaceAll(one.placeholder, CREDENTIAL), sent);
-  const words = marked.replace(/^[A-Za-z][\w-]* +(?![ ,])/, "").split(/[\s,]+/);
+  const words = marked.replace(SCHEME, "").split(/[\s,]+/);
   return words.some(
     (word) =>
       word.length > MAX_FILLER_LENGTH &&
