@@ -20,7 +20,7 @@ import {
 } from "../model/system-path.ts";
 import { mountKey } from "../state/mount-entry.ts";
 import { namespaceKey } from "../state/namespace-record.ts";
-import { foldLoginName } from "../state/revoked-paths.ts";
+import { foldLoginName, wasRevoked } from "../state/revoked-paths.ts";
 import { tokenKey, tokenRecord } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 
@@ -244,14 +244,14 @@ class LeaseHandlers {
   }
 
   /**
-   * Rejects a prefix that matches nothing here but something in another namespace. Mount names can be
-   * guessed, so only namespaces in which the caller may revoke the prefix count.
+   * Rejects a prefix that was never mounted here but matches in a descendant: the caller probably omitted
+   * the namespace. Mount names can be guessed, so only namespaces in which the caller may revoke count.
    */
   async #requireOwnPrefix(call: PrefixCall, prefix: string): Promise<void> {
     const { transaction, request } = call;
-    if (call.findRoute(prefix)) return;
+    if (call.findRoute(prefix) || wasRevoked(transaction, request.namespace, prefix)) return;
     if ((await transaction.keys(mountKey(request.namespace, prefix), 1)).length > 0) return;
-    const other = await findNamespace(transaction, call.token ?? request, async (namespace, place) => {
+    const other = await findNamespace(transaction, request, async (namespace, place) => {
       const kind = call.findRoute(prefix, place)?.mount.entry.kind;
       if (!kind || !mayRevokeIn(call, place)) return false;
       // Batch tokens are not stored, so an auth method always counts.
@@ -260,7 +260,7 @@ class LeaseHandlers {
     if (!other) return;
     // Leases outlive a disabled mount until they are revoked.
     if ((await this.#names(call, prefix)).size > 0) return;
-    throwInvalid(`${prefix} is mounted in ${nameOf(other)}, not in this one: revoke it there`);
+    throwInvalid(`${prefix} is mounted in ${nameOf(other)}, not in this one: nothing was revoked`);
   }
 
   async #hasSecretLeases(transaction: Transaction, namespace: string, prefix: string): Promise<boolean> {

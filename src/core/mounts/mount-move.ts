@@ -10,7 +10,7 @@ import type { MountLeases } from "../model/lease.ts";
 import type { JobService } from "../model/services.ts";
 import { type JobEntry, type JobKind, JobPostponed, jobKey } from "../state/job-record.ts";
 import { type MountEntry, mountKey, mountRecord } from "../state/mount-entry.ts";
-import { revokePath } from "../state/revoked-paths.ts";
+import { markRevoked, revokePath } from "../state/revoked-paths.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { MountRemoval } from "./mount-removal.ts";
 import type { Mounts } from "./mounts.ts";
@@ -140,6 +140,7 @@ export class MountMove implements JobKind<Move> {
     if (to === undefined) return transaction.write(mountRecord, mountKey(namespace, path), entry);
     try {
       await this.#options.mounts.move(transaction, namespace, entry, to);
+      if (this.#options.mounts.hasLeases(entry)) markRevoked(transaction, namespace, path);
     } catch (error) {
       if (!(error instanceof VaultError) || error.code !== "invalid_request") throw error;
       this.#fail(transaction, state, error.message);

@@ -8,7 +8,7 @@ import type { MountDependents, MountLeases } from "../model/lease.ts";
 import type { JobService } from "../model/services.ts";
 import { type JobEntry, type JobKind, JobPostponed, jobKey, jobRecord } from "../state/job-record.ts";
 import { type MountEntry, mountKey, mountRecord } from "../state/mount-entry.ts";
-import { revokePath } from "../state/revoked-paths.ts";
+import { markRevoked } from "../state/revoked-paths.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { Mounts } from "./mounts.ts";
 
@@ -69,7 +69,7 @@ export class MountRemoval implements JobKind<Removal> {
     const id = this.#idOf(entry);
     const { uuid, path, accessor } = entry;
     const state = { namespace, uuid, path, accessor };
-    revokePath(transaction, namespace, path);
+    if (entry.kind === "auth" || hasLeases) markRevoked(transaction, namespace, path);
     if (hasLeases) {
       // From now on no new leases are issued, and the engine stays open to revoke the existing ones.
       mounts.change(transaction, namespace, { ...entry, isClosing: true });

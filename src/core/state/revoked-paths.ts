@@ -1,6 +1,7 @@
 // Paths below `auth/` whose tokens were revoked together, by prefix or with their auth method. One record
 // invalidates them all with a single commit; a job deletes them afterward. Batch tokens are not stored, so
-// the record is all that revokes them, and it is never deleted.
+// the record is all that revokes them, and it is never deleted. The same record marks the former path of a
+// secrets engine with leases, so that revoking that prefix again is not mistaken for a wrong namespace.
 import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { TokenEntry } from "./token-entry.ts";
@@ -19,7 +20,11 @@ type TokenPath = Pick<TokenEntry, "namespace" | "path">;
 
 /** Invalidates all tokens issued below `prefix` so far, and their descendants. @param prefix ends in `/` */
 export function revokePath(transaction: Transaction, namespace: string, prefix: string): void {
-  if (!prefix.startsWith(AUTH)) return;
+  if (prefix.startsWith(AUTH)) markRevoked(transaction, namespace, prefix);
+}
+
+/** Records that everything issued below `prefix` so far is revoked, or is being revoked. */
+export function markRevoked(transaction: Transaction, namespace: string, prefix: string): void {
   const key = keyOf(namespace, prefix);
   const before = transaction.read(revokedPathRecord, key)?.revokedAtMs ?? 0;
   transaction.write(revokedPathRecord, key, { revokedAtMs: Math.max(transaction.nowMs, before + 1) });
@@ -44,6 +49,14 @@ export function isRevokedByPath(
 
 export function revokedAtMs(reader: RecordReader, namespace: string, prefix: string): number | undefined {
   return reader.read(revokedPathRecord, keyOf(namespace, prefix))?.revokedAtMs;
+}
+
+/** Whether `prefix` or a path above it was marked. `auth/` alone names no mount, so it is skipped. */
+export function wasRevoked(reader: RecordReader, namespace: string, prefix: string): boolean {
+  const start = prefix.startsWith(AUTH) ? AUTH.length : 0;
+  for (let end = prefix.indexOf("/", start) + 1; end > 0; end = prefix.indexOf("/", end) + 1)
+    if (revokedAtMs(reader, namespace, prefix.slice(0, end)) !== undefined) return true;
+  return false;
 }
 
 /**

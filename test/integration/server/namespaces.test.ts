@@ -270,6 +270,29 @@ describe("namespaces", () => {
     (await root.put(`/v1/sys/leases/revoke-force/${lease_id}`)).expect(400);
   });
 
+  test("revoking a prefix succeeds after its mount is gone, and where only a parent has it", async () => {
+    await aTeam("reed");
+    await aTeam("reed/kid");
+    const role = { key_type: "otp", default_user: "u", cidr_list: "127.0.0.0/8" };
+    for (const mount of ["disabled", "moved"]) {
+      for (const at of ["reed", "reed/kid"]) {
+        (await root.put(`/v1/${at}/sys/mounts/${mount}`, { type: "ssh" })).expect(204);
+        (await root.put(`/v1/${at}/${mount}/roles/box`, role)).expect(204);
+        (await root.put(`/v1/${at}/${mount}/creds/box`, { ip: "127.0.0.1" })).expect(200);
+      }
+    }
+    (await root.delete("/v1/reed/sys/mounts/disabled")).expect(204);
+    (await root.delete("/v1/reed/sys/auth/userpass")).expect(204);
+    (await root.put("/v1/reed/sys/remount", { from: "moved", to: "elsewhere" })).expect(200);
+    await eventually(async () => (await root.get("/v1/reed/elsewhere/roles/box")).expect(200));
+    (await root.put("/v1/reed/kid/sys/namespaces/empty")).expect(200);
+    for (const at of ["reed", "reed/kid/empty"]) {
+      for (const prefix of ["disabled", "moved/creds/box", "auth/userpass/login"])
+        (await root.put(`/v1/${at}/sys/leases/revoke-prefix/${prefix}`)).expect(204);
+    }
+    (await root.list("/v1/reed/kid/sys/leases/lookup/disabled/creds/box")).expect(200);
+  });
+
   test("the deny rules of an intermediate namespace apply to a descendant's mounts and tokens", async () => {
     await aTeam("plum");
     const { token } = await aTeam("plum/kid");
