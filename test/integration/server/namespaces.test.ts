@@ -284,7 +284,10 @@ describe("namespaces", () => {
     (await root.delete("/v1/reed/sys/mounts/disabled")).expect(204);
     (await root.delete("/v1/reed/sys/auth/userpass")).expect(204);
     (await root.put("/v1/reed/sys/remount", { from: "moved", to: "elsewhere" })).expect(200);
-    await eventually(async () => (await root.get("/v1/reed/elsewhere/roles/box")).expect(200));
+    await until(
+      "the mount has moved",
+      async () => (await root.get("/v1/reed/elsewhere/roles/box")).status === 200 || undefined,
+    );
     (await root.put("/v1/reed/kid/sys/namespaces/empty")).expect(200);
     for (const at of ["reed", "reed/kid/empty"]) {
       for (const prefix of ["disabled", "moved/creds/box", "auth/userpass/login"])
@@ -307,6 +310,17 @@ describe("namespaces", () => {
       (await operator.put(`/v1/auth/token/${action}`, { token })).expect(403);
   });
 
+  test("deleting an MFA method does not name an enforcement that the caller may not read", async () => {
+    await aTeam("tansy");
+    const { method_id } = (await root.put("/v1/identity/mfa/method/totp", { issuer: "x" })).expect(200).data;
+    const enforcement = { mfa_method_ids: [method_id], auth_method_types: ["userpass"] };
+    (await root.put("/v1/tansy/identity/mfa/login-enforcement/hidden", enforcement)).expect(204);
+    const operator = await anOperator("mfa", 'path "identity/mfa/*" { capabilities = ["read", "delete"] }');
+    const path = `/v1/identity/mfa/method/totp/${method_id}`;
+    assert.doesNotMatch((await operator.delete(path)).expect(400).text, /hidden/);
+    assert.match((await root.delete(path)).expect(400).text, /hidden/);
+  });
+
   test("a lock also applies to requests from a parent namespace, except to revoke and unlock", async () => {
     const { token } = await aTeam("iris");
     (await root.put("/v1/sys/namespaces/iris/kid")).expect(200);
@@ -317,6 +331,9 @@ describe("namespaces", () => {
     (await root.get("/v1/sys/internal/ui/mounts/iris/kv")).expect(503);
     for (const action of ["lookup", "renew"])
       (await root.put(`/v1/auth/token/${action}`, { token })).expect(503);
+    (await root.put("/v1/sys/capabilities", { token, paths: ["iris/kv/db"] })).expect(503);
+    const { key_info } = (await root.get("/v1/sys/namespaces?scan=true")).expect(200).data;
+    assert.deepEqual([key_info["iris/"].locked, key_info["iris/kid/"]], [true, undefined]);
     assert.equal((await root.get("/v1/sys/namespaces/iris")).expect(200).data.locked, true);
     (await root.put("/v1/auth/token/revoke", { token })).expect(204);
     for (const path of ["iris/kid", "iris"])

@@ -4,7 +4,7 @@ import type { CodeSettings } from "#sdk/framework/totp/one-time-code.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { SystemReadCall } from "../../model/system-path.ts";
-import { idsFrom, namespacesDownTo } from "../../state/namespace-record.ts";
+import { namespacesDownTo, namespacesFrom } from "../../state/namespace-record.ts";
 import type { Transaction } from "../../state/transaction.ts";
 import type { ServiceMethod } from "./services/service-method.ts";
 
@@ -85,13 +85,19 @@ export function findMethod(settings: MfaSettings, nameOrId: string): MfaMethodRe
 }
 
 export async function requireUnused(
-  { transaction, request }: Pick<SystemReadCall, "transaction" | "request">,
+  { transaction, request, requests }: Pick<SystemReadCall, "transaction" | "request" | "requests">,
   id: string,
 ): Promise<void> {
-  for await (const namespace of idsFrom(transaction, request)) {
-    const { enforcements } = readMfaSettings(transaction, namespace);
+  for await (const place of namespacesFrom(transaction, request)) {
+    const { enforcements } = readMfaSettings(transaction, place.namespace);
     const user = enforcements.find(({ methodIds }) => methodIds.includes(id));
-    if (user)
-      throwInvalid(`login enforcement ${JSON.stringify(user.name)} uses this method: change it first`);
+    if (!user) continue;
+    const path = `identity/mfa/login-enforcement/${user.name}`;
+    const isVisible =
+      place.namespace === request.namespace || requests.check({ operation: "read", path, namespace: place });
+    const name = isVisible
+      ? `login enforcement ${JSON.stringify(user.name)}`
+      : "a login enforcement in a child namespace";
+    throwInvalid(`${name} uses this method: change it first`);
   }
 }

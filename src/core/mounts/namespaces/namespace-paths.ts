@@ -152,6 +152,8 @@ async function list(
   const folder = namespaceKey(namespacePath);
   const keys: string[] = [];
   const info: Record<string, JsonObject> = Object.create(null);
+  // Keys are sorted, so a namespace's descendants follow it directly.
+  let locked: string | undefined;
   for await (const page of transaction.allKeys(folder)) {
     for (const key of page) {
       const name = key.slice(folder.length);
@@ -159,7 +161,9 @@ async function list(
       const found = name === "" || !(isDeep || isDirect) ? undefined : transaction.read(namespaceRecord, key);
       if (!found) continue;
       keys.push(name);
+      if (locked !== undefined && name.startsWith(locked)) continue;
       info[name] = describe(found);
+      if (found.unlockKeyHash !== undefined) locked = name;
     }
   }
   return keys.length > 0 ? { data: { keys, key_info: info } } : undefined;

@@ -13,6 +13,7 @@ import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { Acl } from "../../model/acl.ts";
 import { aclIn } from "../../model/acl-of-other-namespace.ts";
+import { requireReachable } from "../../model/other-namespaces.ts";
 import type { PolicySubject } from "../../model/policy-subject.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../../model/system-path.ts";
 import type { Transaction } from "../../state/transaction.ts";
@@ -82,7 +83,12 @@ export function capabilityPaths(policies: Policies, tokens: TokenLookup): AnyPat
           if (given.length > 0) return ofHolder({ ...inNamespaceOf(request), policies: given }, call, "");
           if (!fields.token) throwInvalid(oneError("missing token"));
           const holder = tokens.byId(Secret.ofText(fields.token), transaction);
-          return andThen(holder, (found) => ofHolder(found, call, "invalid token"));
+          return andThen(holder, (found) => {
+            const namespacePath = found?.namespacePath;
+            if (found && namespacePath?.startsWith(request.namespacePath ?? ""))
+              requireReachable(call, { namespace: found.namespace, namespacePath });
+            return ofHolder(found, call, "invalid token");
+          });
         }),
       },
     }),
