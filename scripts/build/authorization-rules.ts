@@ -68,7 +68,6 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       "core/pipeline/recover.ts": "the same rules, for a recovered mount",
       "core/events/": "filters each event for each subscriber, too often for routing",
       [`${REQUEST}events/event-delivery.ts`]: "filters each event for each subscriber, too often for routing",
-      [`${REQUEST}events/outdated-events.ts`]: "withholds more events; never allows",
       "cluster/membership/lineage/missing-writes-view.ts": "filters lost writes, whose mounts may be gone",
       "cluster/membership/paths/failover-paths.ts": "filters lost writes, whose mounts may be gone",
     },

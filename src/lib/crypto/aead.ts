@@ -3,10 +3,27 @@
 // chooses a nonce: it is random, or derived from the message itself (CVE-2023-4680). Keys are plain bytes: a
 // KeyObject makes none of this faster (measured).
 import { type CipherGCM, createCipheriv, createDecipheriv, type DecipherGCM } from "node:crypto";
+import { hchacha } from "@noble/ciphers/chacha.js";
 import { NONCE_BYTES, OVERHEAD_BYTES, openWith, TAG_BYTES } from "./aes-gcm.ts";
 import { fillRandom } from "./secure-random.ts";
 import { hmacSha256 } from "./sha256.ts";
-import { LONG_NONCE_BYTES, shortened } from "./xchacha20.ts";
+
+const LONG_NONCE_BYTES = 24;
+const HASHED_BYTES = 16;
+const SIGMA = wordsOf(new TextEncoder().encode("expand 32-byte k"));
+
+/** XChaCha20 (draft-irtf-cfrg-xchacha-03): 128 bits of the nonce derive a subkey, and 64 remain a nonce. */
+function shortened(key: Uint8Array, nonce: Uint8Array): { key: Uint8Array; nonce: Uint8Array } {
+  const words = new Uint32Array(8);
+  hchacha(SIGMA, wordsOf(key), wordsOf(nonce.subarray(0, HASHED_BYTES)), words);
+  const short = new Uint8Array(12);
+  short.set(nonce.subarray(HASHED_BYTES), 4);
+  return { key: new Uint8Array(words.buffer), nonce: short };
+}
+
+function wordsOf(bytes: Uint8Array): Uint32Array {
+  return new Uint32Array(new Uint8Array(bytes).buffer);
+}
 
 const OPTIONS = { authTagLength: TAG_BYTES } as const;
 

@@ -3,14 +3,44 @@ import type { TargetedKeyboardEvent } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Icon, type IconName } from "../parts/icon.tsx";
 import { leave } from "../parts/link.tsx";
+import { isKv } from "../screens/secrets/kv.ts";
+import { bookmarks, loadBookmarks } from "../state/bookmarks.ts";
 import type { Destination } from "../state/destination.ts";
+import { findMount } from "../state/find-mount.ts";
+import { mounts } from "../state/mounts.ts";
 import { addressOf, isCurrent, place } from "../state/place.ts";
-import { useStore } from "../state/store.ts";
+import { Store, useStore } from "../state/store.ts";
 import { fill, numberText, t } from "../texts/texts.ts";
 import { useDestinations } from "./destinations.ts";
 import { type Found, type Item, type ItemKind, incrementalFind, type NameGroup } from "./find.ts";
-import { recordOpened, useRecent } from "./recent-places.ts";
 import { type SearchIndex, searchIndex, updateIndex } from "./search-index.ts";
+
+const MAX_PLACES = 8;
+
+const recentPlaces = new Store<readonly Item[]>([]);
+
+/** Newest first: the items of this tab, then secrets from earlier visits. */
+function useRecent(): readonly Item[] {
+  const here = useStore(recentPlaces);
+  const { recent = [] } = useStore(bookmarks) ?? {};
+  useEffect(() => void loadBookmarks(), []);
+  const earlier = recent.map((name): Item => ({ kind: "secret", name, more: "", to: `secrets/${name}` }));
+  return [...here, ...earlier.filter(({ to }) => !here.some((one) => one.to === to))].slice(0, MAX_PLACES);
+}
+
+function recordOpened(item: Item): void {
+  const others = recentPlaces.value.filter(({ to, name }) => to !== item.to || name !== item.name);
+  recentPlaces.set([item, ...others].slice(0, MAX_PLACES));
+}
+
+/** Secrets and roles, however they were opened; no folders and lists. */
+place.subscribe(() => {
+  const [area, ...rest] = place.value.segments;
+  const name = rest.join("/");
+  if (area !== "secrets" || name === "" || name.endsWith("/")) return;
+  const mount = findMount(mounts.value ?? [], name)?.[0];
+  recordOpened({ kind: mount && !isKv(mount) ? "page" : "secret", name, more: "", to: `secrets/${name}` });
+});
 
 /** The icon of each, and a word for it. */
 const KINDS: Readonly<Record<ItemKind, readonly [icon: IconName, text: string]>> = {

@@ -1,6 +1,6 @@
 // identity/access/request: lists, reads and decides the access requests of all users.
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
-import { isCreatedBy } from "#sdk/framework/made-by.ts";
+import { isCreatedBy } from "#sdk/framework/created-by.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";

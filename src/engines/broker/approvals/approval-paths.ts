@@ -1,8 +1,8 @@
 // broker/approvals/:id: users approve or deny applications' requests.
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { isCreatedBy } from "#sdk/framework/created-by.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
-import { isCreatedBy } from "#sdk/framework/made-by.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";

@@ -2,7 +2,7 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { renderName } from "#lib/templates/render-name.ts";
-import { isGeneratedName } from "#sdk/framework/made-name.ts";
+import { isGeneratedName } from "#sdk/framework/generated-name.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { defineExternalSecret } from "#sdk/logical/effects/leased-secret.ts";
 import {

@@ -3,7 +3,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { DIRECTORY, orRejected } from "#sdk/framework/directory/bind-password.ts";
 import { comparableDn } from "#sdk/framework/directory/names.ts";
-import { isGeneratedName } from "#sdk/framework/made-name.ts";
+import { isGeneratedName } from "#sdk/framework/generated-name.ts";
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { defineExternalSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";

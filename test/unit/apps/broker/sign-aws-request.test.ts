@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { resigned } from "#apps/broker/credentials/sign-aws-request.ts";
+import { resigned } from "#apps/broker/credentials/fill-in.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { signatureFault } from "#test/aws/verify-signature.ts";
 

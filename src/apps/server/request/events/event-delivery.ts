@@ -12,17 +12,22 @@ import { Subscription } from "#core/events/subscription.ts";
 import { type Acl, requireAllowed } from "#core/model/acl.ts";
 import { systemResponse } from "#core/model/core-response.ts";
 import type { TokenService } from "#core/model/services.ts";
-import { inItsNamespace } from "#core/mounts/namespaces/locate.ts";
+import { findLock, inItsNamespace } from "#core/mounts/namespaces/locate.ts";
+import { mountAccessorKey, mountAccessorRecord } from "#core/mounts/write-mount.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import { type EventRecord, namespacePath } from "#core/state/event-record.ts";
+import { mountKey, mountRecord } from "#core/state/mount-entry.ts";
+import { namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
+import { Transaction } from "#core/state/transaction.ts";
 import type { Outcome } from "#http-api/write-response.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { MessageSocket } from "#lib/http/websocket.ts";
 import { isAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { EventRingReader } from "#storage/shared/event-ring.ts";
-import { isHiddenToday } from "./outdated-events.ts";
 import { SocketSubscriber } from "./socket-subscriber.ts";
 
 export interface EventDeliveryOptions {
@@ -175,4 +180,30 @@ function admissionIn(outcome: Outcome): Admission | undefined {
     return readAdmission(data);
   }
   return "response" in outcome && outcome.response?.data ? readAdmission(outcome.response.data) : undefined;
+}
+
+/** Whether a replayed event's namespace is locked or was recreated, or its mount moved to a denied path. */
+function isHiddenToday(thread: CoreResources, { note, logTimeMs }: EventMessage, acl: Acl): boolean {
+  const path = namespacePath(note.namespace);
+  if (path !== "" && findLock(thread.cache, path) !== undefined) return true;
+  const namespace =
+    path === ""
+      ? { id: ROOT_NAMESPACE, createdAtMs: 0 }
+      : thread.cache.read(namespaceRecord, namespaceKey(path)).value;
+  if (!namespace) return false;
+  if (logTimeMs < (namespace.createdAtMs ?? 0)) return true;
+  const moved = movedDataPath(thread, namespace.id, note);
+  return moved !== undefined && acl.denies?.(path + moved) === true;
+}
+
+function movedDataPath(
+  { cache, store, barrier, logTimeMs }: CoreResources,
+  namespace: string,
+  { mount, dataPath }: EventRecord,
+): string | undefined {
+  if (cache.read(mountRecord, mountKey(namespace, mount.path)).value?.accessor === mount.accessor)
+    return undefined;
+  const transaction = new Transaction({ store, barrier, nowMs: logTimeMs() });
+  const current = transaction.peek(mountAccessorRecord, mountAccessorKey(namespace, mount.accessor))?.path;
+  return current && current + dataPath.slice(mount.path.length);
 }
