@@ -35,7 +35,7 @@ export function scanEnv(source: string): EnvFile {
     let end = at + content.length;
     if (isBase64(previous.trimEnd(), content.trim())) unclear.push(line);
     else if (name !== undefined) {
-      const value = valueAt(text, at + head.length, EXPORT.test(head));
+      const value = valueAt(text, at + head.length, head);
       const earlier = found.get(name);
       if (earlier && earlier.value !== value.text) replaced.push(earlier.line);
       if (value.text === undefined) unclear.push(line);
@@ -79,7 +79,8 @@ function isBase64(previous: string, line: string): boolean {
   return isPadded && (isToken || isRandom || /^[A-Za-z\d+/]{40}$/.test(previous.slice(-40)));
 }
 
-function valueAt(text: string, from: number, isExported: boolean): Value {
+/** @param head the line up to `from` */
+function valueAt(text: string, from: number, head: string): Value {
   const end = endOfLine(text, from);
   const rest = text.slice(from, end);
   const start = end - rest.trimStart().length;
@@ -89,16 +90,27 @@ function valueAt(text: string, from: number, isExported: boolean): Value {
   const comment = rest.search(/\s#/);
   const value = (comment < 0 ? rest : rest.slice(0, comment)).trim();
   const next = text.slice(end + 1, endOfLine(text, end + 1));
-  const isShellCode = isExported ? SHELL_SYNTAX.test(value) : /; ?export /.test(value);
-  return pemAt(text, start) ?? { text: isShellCode || isUnclear(value, next) ? undefined : value, end };
+  const isShellCode = EXPORT.test(head) ? SHELL_SYNTAX.test(value) : /; ?export /.test(value);
+  const needsQuotes = isShellCode || isUnclear(value, next) || isContinued(head, value, next);
+  return pemAt(text, start) ?? { text: needsQuotes ? undefined : value, end };
 }
 
-/** Whether an unquoted value has quotes that only some readers know, or continues on the next line. */
+/** Whether an unquoted value has quotes that only some readers know, or is a wrapped key. */
 function isUnclear(value: string, nextLine: string): boolean {
   if (/^(?:`|\$'|<<-?["']?[A-Z]+["']?$)/.test(value)) return true;
-  if (isWrapped(value.slice(-40), nextLine.trim())) return true;
-  const isOpen = /[\\{[(,]$/.test(value);
-  return isOpen && !ASSIGNMENT.test(nextLine) && !COMMENT_OR_EMPTY.test(nextLine);
+  return isWrapped(value.slice(-40), nextLine.trim());
+}
+
+/** Whether the next line belongs to a value that ends with a backslash, comma or opening bracket. */
+function isContinued(head: string, value: string, nextLine: string): boolean {
+  if (!/[\\{[(,]$/.test(value) || COMMENT_OR_EMPTY.test(nextLine)) return false;
+  const [, name] = ASSIGNMENT.exec(nextLine) ?? [];
+  // A continuation such as `-Dkey=value` also looks like an assignment.
+  if (name === undefined || nextLine.search(/\S/) > head.search(/\S/)) return true;
+  if (!value.endsWith("\\")) return false;
+  if (/[\s,;&]\\$/.test(value)) return true;
+  const isWindowsPath = /^[A-Za-z]:\\|\\./.test(value);
+  return !isWindowsPath && !/^[A-Z_][A-Z\d_]*$/.test(name);
 }
 
 /** Whether base64 or a JWT continues on the next line. @param tail the value's last 40 characters */

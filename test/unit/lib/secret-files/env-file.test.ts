@@ -19,3 +19,22 @@ test("comments are distinguished from values that start with #", () => {
 test("a bare variable name does not continue a JWT", () => {
   assert.deepEqual(scanEnv(`A=${JWT}\nhttp_proxy`).values, { A: JWT });
 });
+
+for (const text of [
+  "A=-Xmx1g \\\n  -Dpassword=Made4up",
+  "A=https://example.com/?a=1&\\\nsig=Made4up",
+  "A=Server=db;\\\nPWD=Made4up",
+  "A=Made\\\nup=4",
+  "A=user=app,\n  password=Made4up",
+])
+  test(`the continued value in ${JSON.stringify(text)} needs quotes`, () => {
+    assert.deepEqual(scanEnv(text).unclear, [1]);
+  });
+
+for (const [text, values] of [
+  ["A=Made4up\\\nB=1", { A: "Made4up\\", B: "1" }],
+  ["  a=C:\\\n  b=.\\logs\\\n  c=x,\n  d=1", { a: "C:\\", b: ".\\logs\\", c: "x,", d: "1" }],
+] as const)
+  test(`each line of ${JSON.stringify(text)} is a variable`, () => {
+    assert.deepEqual(scanEnv(text).values, values);
+  });
