@@ -14,6 +14,7 @@ import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { decodeFixed, encodeDer } from "#lib/crypto/ecdsa/rs-signature.ts";
 import { describeHash, isHashName } from "#lib/crypto/hash-function.ts";
 import type { ManagedKey, ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
+import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { allowedManagedKeys, type MountEntry, storedAt } from "../state/mount-entry.ts";
 import type { StateCache } from "../state/state-cache.ts";
 import type { Transactor } from "../state/transactor.ts";
@@ -42,6 +43,7 @@ export type CallHsm = <K extends OperationName>(
 export interface ManagedKeysOptions {
   readonly cache: StateCache;
   readonly callHsm: CallHsm;
+  readonly status: Pick<NodeStatus, "role">;
   readonly transactor: Transactor;
   readonly logger: Logger;
 }
@@ -132,6 +134,9 @@ class TokenKey implements ManagedKey {
           "upstream_failed",
           `the key ${JSON.stringify(label)} has been used but is missing from the token: restore it, or configure a new key_label`,
         );
+      // Standbys also run handlers, to warm up. A second key with the same label would make both unusable.
+      if (this.#options.status.role !== "leader")
+        throw new VaultError("standby", "not executed: only the leader generates managed keys");
       if (await this.#ask("make", { label, key: this.#newKey() }))
         this.#options.logger.warn("generated a managed key in the HSM: back up the token", {
           name: this.name,

@@ -8,12 +8,18 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { SILENT_LOGGER } from "#lib/base/logger.ts";
 import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
 import { decryptOaep, encryptOaep, type OaepHash } from "#lib/crypto/rsa/oaep.ts";
+import type { Role } from "#storage/shared/node-status.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 
 const core = await aCore();
 const { thread } = core;
 
-function keyOf(settings: object, respond: (use: KeyUse, operation: OperationName) => unknown, id = "1") {
+function keyOf(
+  settings: object,
+  respond: (use: KeyUse, operation: OperationName) => unknown,
+  id = "1",
+  role: Role = "leader",
+) {
   const record = managedKeySettings.after({ ...managedKeySettings.first, id, name: "k" }, settings);
   const callHsm = (async (_library, { argument, operation }) =>
     respond(argument as KeyUse, operation)) as CallHsm;
@@ -21,7 +27,8 @@ function keyOf(settings: object, respond: (use: KeyUse, operation: OperationName
     cache: thread.cache,
     transactor: thread.transactor,
     logger: SILENT_LOGGER,
-    callHsm: callHsm,
+    status: { role },
+    callHsm,
   }).open(record, { namespace: "root" });
 }
 
@@ -43,6 +50,17 @@ test("settings that no token understands are refused", () => {
     [{ key_id: "0xabc" }, /key_id must be hexadecimal/],
   ] as const)
     assert.throws(() => keyOf(settings, () => undefined), reason);
+});
+
+test("a standby never generates a missing key", async () => {
+  const operations: OperationName[] = [];
+  const settings = { key_label: "standby", mechanism: "0x1041", allow_generate_key: true };
+  const respond = (_use: KeyUse, operation: OperationName) => {
+    operations.push(operation);
+    return [];
+  };
+  await assert.rejects(keyOf(settings, respond, "standby", "follower").publicJwk(), /only the leader/);
+  assert.deepEqual(operations, ["find"]);
 });
 
 test("a missing key is made only where its settings allow that", async () => {
