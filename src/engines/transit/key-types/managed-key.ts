@@ -4,7 +4,7 @@ import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { curveOf } from "#lib/crypto/ecdsa/digest-signature.ts";
 import { verifyEcdsa } from "#lib/crypto/ecdsa/ecdsa.ts";
 import { decodeDer, encodeFixed } from "#lib/crypto/ecdsa/rs-signature.ts";
-import { digestOf } from "#lib/crypto/hash-function.ts";
+import { describeHash, digestOf } from "#lib/crypto/hash-function.ts";
 import { encryptOaep, longestOaepMessage } from "#lib/crypto/rsa/oaep.ts";
 import { verifyRsa } from "#lib/crypto/rsa/signature.ts";
 import { rejectChangedKey } from "#sdk/framework/managed-key-fields.ts";
@@ -50,12 +50,17 @@ const cipher: Cipher = {
 /** The key's mechanism determines the padding. */
 const signer: Signer = {
   async sign(use, input, scheme) {
-    const { hash, isDigest, marshaling } = scheme;
+    const { hash, isDigest, marshaling, saltLength } = scheme;
     const managed = managedKeyOf(use);
     const isRsa = managed.scheme === "pss" || managed.scheme === "pkcs1v15";
     if (isRsa && scheme.isPaddingNamed && scheme.padding !== managed.scheme)
       throwInvalid(
         `signature_algorithm: the mechanism of the managed key ${managed.name} requires ${managed.scheme}`,
+      );
+    const isSalted = managed.scheme === "pss" && hash !== "none";
+    if (isSalted && typeof saltLength === "number" && saltLength !== describeHash(hash).bytes)
+      throwInvalid(
+        `salt_length: a managed key signs only with the hash's length, ${describeHash(hash).bytes}`,
       );
     const digest = isDigest || hash === "none" ? input : digestOf(hash, input);
     const signature = await managed.sign(digest, hash);
