@@ -15,8 +15,10 @@ export interface RevokingRequest {
   readonly body: Uint8Array | undefined;
 }
 
-const PREFIX = /^sys\/(?:leases\/)?revoke-(?:prefix|force)\/(.+)$/;
-const LEASE = /^sys\/(?:leases\/)?revoke(?:\/(.+))?$/;
+// The path may start with a namespace.
+const TOKEN = /(?:^|\/)auth\/token\/(revoke[a-z-]*)$/;
+const PREFIX = /(?:^|\/)sys\/(?:leases\/)?revoke-(?:prefix|force)\/(.+)$/;
+const LEASE = /(?:^|\/)sys\/(?:leases\/)?revoke(?:\/(.+))?$/;
 
 /** @returns undefined for all other requests */
 export function revocationOf({ path, token, body }: RevokingRequest): Revocation | undefined {
@@ -24,14 +26,14 @@ export function revocationOf({ path, token, body }: RevokingRequest): Revocation
   if (prefix !== undefined) return { kind: "lease prefix", value: prefix };
   const lease = LEASE.exec(path);
   if (lease !== null) return { kind: "lease", value: lease[1] ?? textIn(body, "lease_id") };
-  switch (path) {
-    case "auth/token/revoke-self":
+  switch (TOKEN.exec(path)?.[1]) {
+    case "revoke-self":
       return { kind: "token", value: token };
-    case "auth/token/revoke":
+    case "revoke":
       return { kind: "token", value: textIn(body, "token") };
-    case "auth/token/revoke-orphan":
+    case "revoke-orphan":
       return { kind: "token alone", value: textIn(body, "token") };
-    case "auth/token/revoke-accessor":
+    case "revoke-accessor":
       return { kind: "accessor", value: textIn(body, "accessor") };
     default:
       return undefined;

@@ -1,0 +1,19 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { revocationOf } from "#apps/agent/cache/revocation.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+
+const body = utf8('{"token":"other","accessor":"a","lease_id":"db/creds/app/1"}');
+
+for (const [path, kind, value] of [
+  ["auth/token/revoke-self", "token", "own"],
+  ["auth/token/revoke", "token", "other"],
+  ["auth/token/revoke-orphan", "token alone", "other"],
+  ["auth/token/revoke-accessor", "accessor", "a"],
+  ["sys/leases/revoke", "lease", "db/creds/app/1"],
+  ["sys/leases/revoke-prefix/db/creds", "lease prefix", "db/creds"],
+])
+  test(`${path} evicts cached responses, also with a namespace in the path`, () => {
+    for (const namespace of ["", "team/", "team/child/"])
+      assert.deepEqual(revocationOf({ path: namespace + path, token: "own", body }), { kind, value });
+  });
