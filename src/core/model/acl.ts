@@ -48,8 +48,8 @@ export interface Acl {
   withGrantDenials?(suffices: (withOne: Acl) => boolean): Acl;
   /** Variants of the path that have a rule and differ only in the case of the last segment. Absent: none. */
   otherCases?(path: string): readonly string[];
-  /** Names of the other policies that restrict what those in `subset` may read. Absent: none does. */
-  restrictingPolicies?(subset: readonly string[]): readonly string[];
+  /** The other policies that restrict what `subset` may read, or deny a path below `prefix`. Absent: none. */
+  restrictingPolicies?(subset: readonly string[], prefix?: string): readonly string[];
 }
 
 export function requireAllowed(acl: Acl | undefined, question: AclQuestion): void {

@@ -60,7 +60,9 @@ export function checkNoEscalation(
   if (lacking.length > 0)
     denyGift(`you can assign only policies that you hold, not ${quoted(lacking)}`, path);
   // Without the caller's restricting rules, the same policies would allow more than they allow the caller.
-  const omitted = isSudo ? [] : (token?.ownAcl.restrictingPolicies?.(names) ?? []);
+  const below = Object.values(fields as Fields).find(({ readsBelow }) => readsBelow)?.readsBelow;
+  const prefix = below && `${call.subRequests().mountOf(path)?.path}${below}`;
+  const omitted = isSudo ? [] : (token?.ownAcl.restrictingPolicies?.(names, prefix) ?? []);
   if (omitted.length > 0)
     denyGift(`you must also assign your policies that restrict these: ${quoted(omitted)}`, path);
   // The record outlives the token, so the token's login must still have these policies.

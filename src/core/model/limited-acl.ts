@@ -41,8 +41,10 @@ export class LimitedAcl implements Acl {
     return this.limited.mayReachBelow(prefix) && this.full.mayReachBelow(prefix);
   }
 
-  restrictingPolicies(subset: readonly string[]): readonly string[] {
-    return [...new Set([this.limited, this.full].flatMap((acl) => acl.restrictingPolicies?.(subset) ?? []))];
+  restrictingPolicies(subset: readonly string[], prefix?: string): readonly string[] {
+    return [
+      ...new Set([this.limited, this.full].flatMap((acl) => acl.restrictingPolicies?.(subset, prefix) ?? [])),
+    ];
   }
 
   otherCases(path: string): readonly string[] {

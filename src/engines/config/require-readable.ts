@@ -24,7 +24,7 @@ export function requireReadable(
 }
 
 /** A deny rule applies to every release that a read includes. @throws VaultError permission_denied */
-export function requireNotDenied(call: Call, layer: Layer): void {
+export function requireNotDenied(call: Call, layer: PlaceNames & Pick<Layer, "definition">): void {
   const others = call.subRequests();
   const path = dataPathOf(call, others, layer);
   if (!others.denies(path, call.request.path)) return;

@@ -112,8 +112,8 @@ export class CompiledAcl implements Acl {
     return otherCases(this, path);
   }
 
-  restrictingPolicies(subset: readonly string[]): readonly string[] {
-    return restrictingPolicies(this.rules, subset, this.#policiesWith);
+  restrictingPolicies(subset: readonly string[], prefix?: string): readonly string[] {
+    return restrictingPolicies(this.rules, subset, this.#policiesWith, prefix);
   }
 
   /** The path of the rule that applies; `undefined`: none, or a deny rule whose template has no value. */

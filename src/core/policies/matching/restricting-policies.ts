@@ -16,11 +16,13 @@ interface Rules {
 /**
  * Errs toward naming a policy: a third rule that overrides both of two overlapping rules is not considered.
  * @param policiesWith names of the policies that have a rule with this path
+ * @param prefix deny rules below it count even if they override no rule of the subset
  */
 export function restrictingPolicies(
   { exact, wildcards }: Rules,
   subset: readonly string[],
   policiesWith: (rule: WildcardRule) => readonly string[],
+  prefix?: string,
 ): string[] {
   const subsetNames = new Set(subset);
   const isInSubset = (name: string) => subsetNames.has(name);
@@ -31,9 +33,11 @@ export function restrictingPolicies(
     const { grant } = rule;
     if (allowsRead(grant) && !grant.constraints) return [];
     const owners = policiesWith(rule);
+    const isDenied = grant.capabilities === DENY;
+    if (isDenied && prefix !== undefined && overlap(rule, wildcardRule(prefix, true, grant))) return owners;
     // Rules for one path merge: a deny or a constraint restricts the others, but a missing capability does
     // not.
-    if (owners.some(isInSubset)) return grant.capabilities === DENY || allowsRead(grant) ? owners : [];
+    if (owners.some(isInSubset)) return isDenied || allowsRead(grant) ? owners : [];
     return overridesReading(rule) ? owners : [];
   });
   return [...new Set(names)].filter((name) => !isInSubset(name));

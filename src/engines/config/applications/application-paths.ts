@@ -16,6 +16,7 @@ const fields = {
   application: text("Name of the application, as its clients send it."),
   description: text("Description of the application, or its owner."),
   anonymous_policies: givenPolicies(
+    "data/",
     "Policies for Apollo clients without an access key. If empty, such clients are denied. You must " +
       "hold these policies, or sudo, to assign them.",
   ),
@@ -96,6 +97,7 @@ const keyFields = {
   ...applicationField,
   key: text("Name of the key."),
   policies: givenPolicies(
+    "data/",
     "Policies for clients with this key. They control access to the settings and to the secrets that " +
       "the settings reference. You must hold these policies, or sudo, to assign them or change the key.",
   ),

@@ -7,7 +7,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import { requireApplication } from "../applications/application.ts";
 import { type ConfigMount, requireComment, requireName } from "../place.ts";
 import { deleteHeads, emitChange, nextNotification } from "../releases/stored-release.ts";
-import { requireReadable } from "../require-readable.ts";
+import { requireNotDenied, requireReadable } from "../require-readable.ts";
 import {
   DEFAULT_CLUSTER,
   type Definition,
@@ -166,7 +166,8 @@ async function parentOf(call: ChangeCall, before: Definition): Promise<Namespace
 }
 
 /**
- * A namespace that is inherited or public can be read under other paths, in every cluster.
+ * A namespace that is inherited or public can be read under other paths, in every cluster, and so can those
+ * that it inherits.
  * @throws VaultError permission_denied
  */
 async function requireExposable(
@@ -179,6 +180,12 @@ async function requireExposable(
   // The wildcard stands for the clusters that are created later.
   for (const cluster of [DEFAULT_CLUSTER, ...(await listClusters(cachedStorage, application)), "+"])
     requireReadable(call, field, { application, cluster, namespace });
+  for (const definition of lineageOf(cachedStorage, exposed).slice(1)) {
+    if (definition.isPublic) continue;
+    const { application: owner, name } = definition;
+    for (const cluster of [DEFAULT_CLUSTER, ...(await listClusters(cachedStorage, owner)), "+"])
+      requireNotDenied(call, { application: owner, cluster, namespace: name, definition });
+  }
 }
 
 /** Also checks descendants: a read would omit their last levels. */

@@ -76,8 +76,8 @@ export function policyNames(description: string): Field<readonly string[]> {
 }
 
 /** Policies that the record assigns to later logins (core/model/given-policies.ts). */
-export function givenPolicies(description: string): Field<readonly string[]> {
-  return { ...policyNames(description), grantsAccess: "own" };
+export function givenPolicies(readsBelow: string, description: string): Field<readonly string[]> {
+  return { ...policyNames(description), grantsAccess: "own", readsBelow };
 }
 
 /** The same for records that Vault also has: a writer may assign any policy except `root`. */

@@ -30,6 +30,8 @@ export interface Field<T> {
    * - "path": others get what is read at this path, so the writer must be allowed to read it.
    */
   grantsAccess?: "own" | "any" | "path";
+  /** With "own": a read below this path of the mount can include others, so all deny rules there count. */
+  readsBelow?: string;
   /** Constrains what others may do, or for how long. test/security/bounds.md names each constraint's test. */
   narrows?: true;
   /** An empty allowlist allows nothing, whereas an empty constraint restricts nothing. */

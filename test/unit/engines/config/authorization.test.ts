@@ -19,6 +19,9 @@ const POLICIES = {
   "no-default": { "config/data/shop/*": ["read"], "config/data/shop/default/*": ["deny"] },
   "no-keys": { "config/data/*": ["read"], "config/data/shop/+/keys": ["deny"] },
   "no-application": { "config/data/*": ["read"], "config/data/shop/+/application": ["deny"] },
+  "deny-application": { "config/data/shop/+/application": ["deny"] },
+  "read-mine": { "config/data/shop/+/mine": ["read"] },
+  "key-writer": { "config/access-keys/shop/*": ["create", "update"], "config/apps/shop": ["update"] },
   editor: { "config/namespaces/shop/*": ["create", "update"], [`${OPEN_API}/apps/*`]: ["create", "update"] },
   script: {
     [`${OPEN_API}/envs/+/apps/shop/*`]: ["read"],
@@ -96,6 +99,31 @@ test("a deny rule for an inherited namespace applies when its values are read", 
     (await core.get("config/data/shop/prod/mine", await tokenFor(core, policy))).status;
   assert.deepEqual([await read("no-prod"), await read("every"), await read("only-mine")], [403, 200, 200]);
 });
+
+for (const [path, body] of [
+  ["config/namespaces/shop/mine", { public: true }],
+  ["config/namespaces/shop/other", { public: true, inherits: "mine" }],
+] as const)
+  test(`${path} does not expose a denied namespace through one that inherits it`, async () => {
+    const core = await aShopWithProd();
+    await succeed(core, "namespaces/shop/mine", { inherits: "application" });
+    const expose = async (policy: string) =>
+      (await core.post(path, body, await tokenFor(core, "editor", policy))).status;
+    assert.equal(await expose("no-application"), 403);
+    assert.ok((await expose("every")) < 300);
+  });
+
+for (const [path, field] of [
+  ["config/access-keys/shop/key", "policies"],
+  ["config/apps/shop", "anonymous_policies"],
+] as const)
+  test(`${field} must include the author's deny rule for a namespace that a read may inherit`, async () => {
+    const core = await aShopWithProd();
+    const token = await tokenFor(core, "key-writer", "read-mine", "deny-application");
+    const assign = async (names: string) => (await core.post(path, { [field]: names }, token)).status;
+    assert.equal(await assign("read-mine"), 403);
+    assert.ok((await assign("read-mine,deny-application")) < 300);
+  });
 
 test("a deny rule for one cluster of a public namespace applies, but not one for its application", async () => {
   const core = await aShopWithProd();
