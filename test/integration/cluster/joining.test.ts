@@ -40,7 +40,7 @@ function respond(joinRequest: JoinRequest, text: string, proof: Uint8Array): Pro
   return server.anybody.put(`${BOOTSTRAP}/answer`, {
     server_id: joinRequest.nodeId,
     challenge: text,
-    response: encodeBase64(proof),
+    answer: encodeBase64(proof),
     incarnation: String(joinRequest.incarnation),
     cluster_addr: joinRequest.clusterAddr,
     forwarding_addr: joinRequest.forwardingAddr,
