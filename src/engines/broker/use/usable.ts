@@ -9,10 +9,10 @@ export const usePathOf = ({ path }: BrokerMount, service: string): string => `${
 export async function usableServices(
   mount: BrokerMount,
   cachedStorage: ReadStorageView,
-  his: Pick<SubRequests, "may">,
+  caller: Pick<SubRequests, "may">,
 ): Promise<[name: string, service: Service][]> {
   const names = (await services.list(cachedStorage)).filter((name) =>
-    his.may("update", usePathOf(mount, name)),
+    caller.may("update", usePathOf(mount, name)),
   );
   return names.flatMap((name) => {
     const service = services.find(cachedStorage, name);
