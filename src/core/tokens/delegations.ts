@@ -30,8 +30,6 @@ import type { TokenLineage } from "./token-lineage.ts";
 import { isExpired, tokenProblem } from "./token-records.ts";
 import { tokenRoleKey } from "./token-roles.ts";
 
-const MAX_DEPTH = 1000;
-
 type Descendant = Pick<TokenEntry, "namespace" | "parent">;
 type FindToken = (name: string) => TokenEntry | undefined;
 
@@ -41,7 +39,9 @@ type FindToken = (name: string) => TokenEntry | undefined;
  */
 function foreignAncestors(token: Descendant, find: FindToken): TokenEntry[] {
   const found: TokenEntry[] = [];
-  for (let name = token.parent, depth = 0; name !== undefined && depth < MAX_DEPTH; depth++) {
+  const seen = new Set<string>();
+  for (let name = token.parent; name !== undefined && !seen.has(name); ) {
+    seen.add(name);
     const ancestor = find(name);
     if (!ancestor || ancestor.revoking === "orphans") break;
     if (ancestor.namespace !== token.namespace && ancestor.entityId !== "") found.push(ancestor);

@@ -143,6 +143,9 @@ function issueServiceToken(
   return mintedToken(entry, id, spec);
 }
 
+/** Validating a token reads all of its ancestors, unless they are cached. */
+const MAX_ANCESTORS = 10_000;
+
 export class TokenIssuer {
   readonly #barrier: Barrier;
   readonly #idHasher: TokenIdHasher;
@@ -155,6 +158,8 @@ export class TokenIssuer {
   }
 
   issue(transaction: Transaction, spec: TokenSpec): MintedToken {
+    if (spec.parent && this.#lineage.ancestorCount(spec.parent) >= MAX_ANCESTORS)
+      throwInvalid(`a token can have at most ${MAX_ANCESTORS} ancestors: create an orphan token instead`);
     const stamp = this.#lineage.stamp(spec);
     return spec.type === "batch"
       ? this.#batch(transaction, spec, stamp)

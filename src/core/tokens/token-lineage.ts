@@ -9,8 +9,6 @@ import {
 import type { StateCache } from "../state/state-cache.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 
-/** Bounds the work for one request. A token with a more distant revoked ancestor waits for the job. */
-const MAX_DEPTH = 1000;
 const MAX_ANCESTORS = 65_536;
 const REVOKED = 0;
 const NEVER = Number.POSITIVE_INFINITY;
@@ -28,9 +26,11 @@ interface Inheritance {
   readonly untilMs: number;
   /** The distinct entities of the token and its ancestors. */
   readonly entities: readonly AncestorEntity[];
+  /** How many ancestors its children have. */
+  readonly depth: number;
 }
 
-const NOTHING: Inheritance = { untilMs: NEVER, entities: [] };
+const NOTHING: Inheritance = { untilMs: NEVER, entities: [], depth: 0 };
 
 export class TokenLineage {
   #epoch = 0;
@@ -68,12 +68,19 @@ export class TokenLineage {
     return this.#inheritedFrom(parent).entities.filter((one) => one.namespace !== namespace);
   }
 
+  ancestorCount({ parent }: Pick<TokenDescent, "parent">): number {
+    return this.#inheritedFrom(parent).depth;
+  }
+
   #inheritedFrom(parent: string | undefined): Inheritance {
+    if (parent === undefined) return NOTHING;
     if (this.#ancestors.size >= MAX_ANCESTORS) this.#reset();
-    const chain: (readonly [key: string, ancestor: TokenEntry | undefined])[] = [];
+    const chain = new Map<string, TokenEntry | undefined>();
     let inherited = NOTHING;
-    for (let name = parent; name !== undefined && chain.length < MAX_DEPTH; ) {
+    // Any ancestor may be the revoked one, so only a cycle in damaged data stops the walk early.
+    for (let name: string | undefined = parent; name !== undefined; ) {
       const key = tokenKey(name);
+      if (chain.has(key)) break;
       const known = this.#ancestors.get(key);
       if (known !== undefined) {
         inherited = known;
@@ -82,23 +89,24 @@ export class TokenLineage {
       const entry = this.#reader.read(tokenRecord, key);
       // The children of a token under `revoke-orphan` no longer depend on it.
       const ancestor = entry?.revoking === "orphans" ? undefined : entry;
-      chain.push([key, ancestor]);
+      chain.set(key, ancestor);
       name = ancestor?.parent;
     }
-    for (const [key, ancestor] of chain.reverse()) {
+    for (const [key, ancestor] of [...chain].reverse()) {
       if (ancestor) inherited = this.#passedOn(inherited, ancestor);
       this.#ancestors.set(key, inherited);
     }
     return inherited;
   }
 
-  #passedOn({ untilMs, entities }: Inheritance, ancestor: TokenEntry): Inheritance {
+  #passedOn({ untilMs, entities, depth }: Inheritance, ancestor: TokenEntry): Inheritance {
     const { namespace, entityId } = ancestor;
     const isNew =
       entityId !== "" && !entities.some((one) => one.entityId === entityId && one.namespace === namespace);
     return {
       untilMs: Math.min(untilMs, this.#ownUntilMs(ancestor)),
       entities: isNew ? [...entities, { namespace, entityId }] : entities,
+      depth: depth + 1,
     };
   }
 

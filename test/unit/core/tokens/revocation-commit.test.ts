@@ -1,5 +1,6 @@
 // A revocation is in force with its first commit. No job runs in these tests unless they say so.
 import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
 import { describe, test } from "node:test";
 import { leasePaths } from "#core/leases/lease-paths.ts";
 import { tokenKey, tokenRecord } from "#core/state/token-entry.ts";
@@ -129,6 +130,38 @@ test("revoking a token's lease invalidates a deep chain of descendants", async (
   const name = core.thread.idHasher.nameOf(new TextEncoder().encode(family.own));
   await core.post("sys/leases/revoke", { lease_id: `auth/staff/login/ann/${name}`, sync: false });
   assert.deepEqual(await valid(core, { ...family, last }), ["batchLogin"]);
+});
+
+/** Inserts ancestors between a token and its parent. Creating each through the API is slow. */
+function lengthenChain(core: TestCore, token: string, count: number) {
+  const key = tokenKey(core.thread.idHasher.nameOf(new TextEncoder().encode(token)));
+  return commit(core, (transaction) => {
+    const entry = transaction.read(tokenRecord, key) ?? assert.fail(key);
+    let parent = entry.parent ?? assert.fail("an orphan");
+    for (let index = 0; index < count; index++) {
+      const name = randomUUID();
+      transaction.write(tokenRecord, tokenKey(name), { ...entry, name, parent });
+      parent = name;
+    }
+    transaction.write(tokenRecord, key, { ...entry, parent });
+  });
+}
+
+test("a token is revoked with an ancestor at any distance", async () => {
+  const { core, family } = await aStage();
+  await lengthenChain(core, family.grandchild, 1100);
+  const tokens = { deep: family.grandchild };
+  assert.deepEqual(await valid(core, tokens), ["deep"]);
+  await revokePrefix(core);
+  assert.deepEqual(await valid(core, tokens), []);
+});
+
+test("a token with 10,000 ancestors works, but cannot create a child", async () => {
+  const { core, family } = await aStage();
+  for (const count of [...Array(9).fill(1000), 997]) await lengthenChain(core, family.grandchild, count);
+  const last = await childOf(core, {}, family.grandchild);
+  assert.deepEqual(await valid(core, { last }), ["last"]);
+  assert.match((await core.post("auth/token/create", {}, last)).errors.join(), /at most 10000 ancestors/);
 });
 
 test("descendants expire with an ancestor, and follow its renewal", async () => {
