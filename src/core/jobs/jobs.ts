@@ -7,6 +7,8 @@ import { jobKey, recordJob } from "../state/job-record.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { waitUntil } from "../state/wait-until.ts";
 
+const PAGE = 1000;
+
 export type JobsOptions = Pick<CoreThread, "store" | "monotonicMs" | "pause">;
 
 export class Jobs implements JobService {
@@ -20,9 +22,18 @@ export class Jobs implements JobService {
     return recordJob(transaction, job);
   }
 
-  finished(id: string, timeoutMs: number): Promise<boolean> {
+  async finished(id: string, timeoutMs: number, { thenKind }: { thenKind?: string } = {}): Promise<boolean> {
     const { store, monotonicMs, pause } = this.#options;
     const deadlineMs = monotonicMs() + timeoutMs;
-    return waitUntil(() => !store.get(jobKey(id)), { pause, leftMs: () => deadlineMs - monotonicMs() });
+    const isDeleted = (key: string): Promise<boolean> =>
+      waitUntil(() => !store.get(key), { pause, leftMs: () => deadlineMs - monotonicMs() });
+    if (!(await isDeleted(jobKey(id)))) return false;
+    if (thenKind === undefined) return true;
+    for (let after: string | undefined; ; ) {
+      const keys = await store.keys({ prefix: jobKey(`${thenKind}-`), limit: PAGE, after });
+      for (const key of keys) if (!(await isDeleted(key))) return false;
+      if (keys.length < PAGE) return true;
+      after = keys.at(-1);
+    }
   }
 }

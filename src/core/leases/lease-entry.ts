@@ -8,6 +8,7 @@ import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey, storageKey } from "#storage/key-areas.ts";
 import { workKey } from "../model/external-work.ts";
 import { expiryKey } from "../state/expiry.ts";
+import type { LeaseOwner } from "../state/token-entry.ts";
 
 /** The account in an external system. */
 export interface LeasedAccount extends Connection {
@@ -23,7 +24,7 @@ type LeaseState =
   /** Revocation has failed repeatedly, so it is only retried once a day. */
   | "irrevocable";
 
-export interface LeaseEntry {
+export interface LeaseEntry extends LeaseOwner {
   state: LeaseState;
   /** The name of the engine's `SecretKind`. */
   secret: string;
@@ -40,8 +41,6 @@ export interface LeaseEntry {
   maxTtlSeconds: number;
   /** Expiry of the batch token that requested it. */
   notAfterMs?: number;
-  /** Name of the token that it is revoked with: the caller's token, or the parent of a batch token. */
-  token?: string;
   /** Undefined: the secret is in the mount's own storage. */
   server?: LeasedAccount;
   /** When the external system is contacted next; for a live lease, to resend its expiry. */

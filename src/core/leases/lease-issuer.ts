@@ -9,7 +9,7 @@ import type { GrantedLease } from "../model/core-response.ts";
 import type { LeaseOrigin } from "../model/services.ts";
 import { decideTtl } from "../model/ttl.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
-import type { TokenEntry } from "../state/token-entry.ts";
+import type { LeaseOwner, TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { accountKey, type LeaseEntry } from "./lease-entry.ts";
 import { addLease, changeLease, findLease } from "./lease-records.ts";
@@ -46,6 +46,7 @@ export class LeaseIssuer {
       ...(connection !== undefined && { server: { connection, account: id } }),
     };
     addLease(transaction, origin.namespace, id, live);
+    secret.onLease?.(id);
     return granted(id, live, warnings);
   }
 
@@ -97,7 +98,6 @@ export class LeaseIssuer {
     if (ttl.kind === "past-max") throw new VaultError("internal", "the TTL of a new lease is 0");
     const notAfterMs = token?.type === "batch" ? token.expiresAtMs : 0;
     const expiresAtMs = nowMs + ttl.seconds * 1000;
-    const holder = holderOf(token);
     return {
       entry: {
         mountAccessor: mount.accessor,
@@ -108,7 +108,7 @@ export class LeaseIssuer {
         ttlSeconds,
         maxTtlSeconds,
         ...(notAfterMs > 0 && { notAfterMs }),
-        ...(holder !== undefined && { token: holder }),
+        ...(token && ownerOf(token)),
       },
       warnings: ttl.warnings,
     };
@@ -116,8 +116,14 @@ export class LeaseIssuer {
 }
 
 /** A batch token is not stored, so its leases are revoked with its parent. */
-function holderOf(token: TokenEntry | undefined): string | undefined {
-  return token?.type === "batch" ? token.parent : token?.name;
+function ownerOf(token: TokenEntry): LeaseOwner {
+  if (token.type !== "batch") return { token: token.name };
+  const { parent, namespace, path, createdAtMs, expiresAtMs, revocationStamp } = token;
+  const stamp = revocationStamp !== undefined && { revocationStamp };
+  return {
+    batchToken: { namespace, path, createdAtMs, expiresAtMs, ...stamp },
+    ...(parent !== undefined && { token: parent }),
+  };
 }
 
 function newId({ requestPath }: LeaseOrigin): string {

@@ -4,7 +4,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import type { RevokedRange } from "../model/lease.ts";
 import type { JobService } from "../model/services.ts";
-import type { JobEntry, JobKind } from "../state/job-record.ts";
+import { type JobEntry, type JobKind, jobKey, jobRecord } from "../state/job-record.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { leaseKey } from "./lease-entry.ts";
 import { findLease } from "./lease-records.ts";
@@ -39,6 +39,19 @@ export class LeaseRangeRevocation implements JobKind<LeaseRange> {
     const state = { namespace, prefix, isForced, askedAtMs: transaction.nowMs, after: "" };
     this.#jobs.begin<LeaseRange>(transaction, { id, kind: this.name, state });
     return id;
+  }
+
+  /** The latest issue time for which an unfinished job will revoke this lease; 0: no job covers it. */
+  async pendingUpToMs(transaction: Transaction, namespace: string, id: string): Promise<number> {
+    let upToMs = 0;
+    for await (const page of transaction.allKeys(jobKey(`${this.name}-`))) {
+      for (const key of page) {
+        const range = transaction.peek(jobRecord, key)?.state as LeaseRange | undefined;
+        if (range?.namespace === namespace && id.startsWith(range.prefix))
+          upToMs = Math.max(upToMs, range.askedAtMs);
+      }
+    }
+    return upToMs;
   }
 
   async step({ state }: JobEntry<LeaseRange>, transaction: Transaction): Promise<LeaseRange | undefined> {

@@ -16,7 +16,7 @@ import type {
   TokenLeaseRevoker,
   Wait,
 } from "../model/lease.ts";
-import type { AccountLeases, JobService, LeaseOrigin } from "../model/services.ts";
+import type { AccountLeases, JobService, LeaseOrigin, TokenService } from "../model/services.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { postponedRevocationMs } from "../state/effects-owner-record.ts";
@@ -95,8 +95,14 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
     });
   }
 
-  async isLive(namespace: string, id: string): Promise<boolean> {
-    const isLive = (transaction: Transaction) => findLease(transaction, namespace, id)?.state === "live";
+  async isLive(namespace: string, id: string, tokens: Pick<TokenService, "isValidOwner">): Promise<boolean> {
+    const isLive = async (transaction: Transaction): Promise<boolean> => {
+      // Jobs are read first: one that finishes in between has already revoked the lease.
+      const revokedUpToMs = await this.rangeRevocation.pendingUpToMs(transaction, namespace, id);
+      const entry = findLease(transaction, namespace, id);
+      if (entry?.state !== "live" || entry.issuedAtMs <= revokedUpToMs) return false;
+      return tokens.isValidOwner(transaction, entry);
+    };
     return (await this.#options.transactor.run(isLive)).result;
   }
 

@@ -12,7 +12,7 @@ import type { Request } from "#sdk/logical/request.ts";
 import type { ClientCredential } from "#sdk/logical/sub-requests.ts";
 import type { TokenCreator } from "#sdk/logical/token-origin.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
-import type { TokenEntry } from "../state/token-entry.ts";
+import type { LeaseOwner, TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { CoreResponse, GrantedLease, MintedToken, StartedEffect } from "./core-response.ts";
 import type { Delegate, Delegation, Reach } from "./delegation.ts";
@@ -43,6 +43,8 @@ export interface DelegationService {
 }
 
 export interface TokenService {
+  /** Whether the token that a lease is revoked with is still valid. */
+  isValidOwner(transaction: Transaction, owner: LeaseOwner): boolean;
   readonly delegations: DelegationService;
   /** @throws VaultError permission_denied: unknown, expired, revoked, or bound to other addresses */
   identify(request: Presented, nowMs: number): Principal;
@@ -97,8 +99,11 @@ export interface NewJob<S extends JsonObject = JsonObject> {
 export interface JobService {
   /** Records the job in a transaction, such as one that disables an object. @returns false: it exists */
   begin<S extends JsonObject>(transaction: Transaction, job: NewJob<S>): boolean;
-  /** Resolves when the job is done, or with false after `timeoutMs`. */
-  finished(id: string, timeoutMs: number): Promise<boolean>;
+  /**
+   * Resolves when the job is done, or with false after `timeoutMs`.
+   * @param options `thenKind`: afterward, also waits for the unfinished jobs of this kind
+   */
+  finished(id: string, timeoutMs: number, options?: { thenKind?: string }): Promise<boolean>;
 }
 
 export interface LeaseOrigin {
@@ -116,7 +121,8 @@ export interface LeaseService {
    * @param options `isGone`: the account does not exist, and can no longer appear
    */
   abandon(namespace: string, id: string, options?: { isGone?: boolean }): Promise<void>;
-  isLive(namespace: string, id: string): Promise<boolean>;
+  /** False from the commit that revokes the lease, its prefix or its token, even before a job reaches it. */
+  isLive(namespace: string, id: string, tokens: Pick<TokenService, "isValidOwner">): Promise<boolean>;
 }
 
 /** Leases of accounts in external systems. They are recorded before the accounts are created. */

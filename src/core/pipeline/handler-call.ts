@@ -95,6 +95,10 @@ export class HandlerCall implements ReadCall, WriteCall {
     return await SubRequestDispatcher.ofClient(parentOf(this.#parts), client);
   }
 
+  isLeaseLive(leaseId: string): Promise<boolean> {
+    return parentOf(this.#parts).dispatcher.isLive(this.request.namespace, leaseId);
+  }
+
   beginJob(name: string, state: JsonObject = {}): boolean {
     const { transaction, request, mount } = this.#parts;
     const owner = { namespace: request.namespace, accessor: mount.entry.accessor };

@@ -95,7 +95,7 @@ export class Pipeline {
       identifyAgain: (principal, presented) => tokenAgain(dependencies, principal, presented),
       identifyCredential: (credential, at) => tokens.identifyCredential(credential, at, logTimeMs()),
       delegations: tokens.delegations,
-      isLive: (namespace, leaseId) => leases.isLive(namespace, leaseId),
+      isLive: (namespace, leaseId) => leases.isLive(namespace, leaseId, tokens),
       findRoute,
     };
   }

@@ -67,3 +67,11 @@ export const tokenRecord = jsonRecord<TokenEntry>("token", 1);
 export function tokenKey(name: string): string {
   return clusterKey("token", name);
 }
+
+/** How a lease refers to the token that requested it. */
+export interface LeaseOwner {
+  /** Name of the token that it is revoked with: the caller's token, or the parent of a batch token. */
+  token?: string;
+  /** A batch token is not stored, so this tells whether a prefix revocation covers it. */
+  batchToken?: Pick<TokenEntry, "namespace" | "path" | "createdAtMs" | "expiresAtMs" | "revocationStamp">;
+}

@@ -3,7 +3,7 @@ import type { Barrier } from "#core/barrier/barrier.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { NamespaceRef } from "../model/services.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
-import type { TokenEntry } from "../state/token-entry.ts";
+import type { LeaseOwner, TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { isBatchId } from "./batch-token.ts";
 import { readBatchToken } from "./read-batch-token.ts";
@@ -54,6 +54,14 @@ export class TokenFinder {
 
   isValid(entry: TokenEntry, nowMs: number): boolean {
     return tokenProblem(entry, nowMs) === undefined && nowMs < this.#lineage.validUntilMs(entry);
+  }
+
+  isValidOwner(transaction: Transaction, { token, batchToken }: LeaseOwner): boolean {
+    const { nowMs } = transaction;
+    if (batchToken && nowMs >= this.#lineage.validUntilMs(batchToken)) return false;
+    if (token === undefined) return true;
+    const entry = this.#records.byName(transaction, token);
+    return entry !== undefined && this.isValid(entry, nowMs);
   }
 
   /** The key after which the list of accessors continues. */

@@ -61,7 +61,11 @@ export class TokenLeases implements LeaseSource {
   }
 
   revokeBelow(transaction: Transaction, namespace: string, { prefix }: RevokedRange): Wait {
-    return this.#endOf(this.#options.revocationBelow.begin(transaction, namespace, prefix));
+    const { revocationBelow, revocation, jobs } = this.#options;
+    const scan = revocationBelow.begin(transaction, namespace, prefix);
+    if (!prefix.startsWith("auth/")) return this.#endOf(scan);
+    // The scan leaves tokens with descendants or many leases to other jobs, which may also have begun earlier.
+    return (timeoutMs) => jobs.finished(scan, timeoutMs, { thenKind: revocation.name });
   }
 
   #endOf(job: string): Wait {

@@ -18,17 +18,22 @@ interface Tokens {
   readonly revocation: TokenRevocation;
 }
 
-/** The tokens issued by an auth mount's logins, which are revoked when it is removed or moved. */
+/**
+ * The tokens issued by an auth mount's logins, which are revoked when it is removed or moved. A token counts
+ * until it is deleted, which happens after its descendants and leases.
+ */
 export function mountLogins({ records, revocation }: Tokens): MountDependents {
   return {
     async removeSome(transaction, namespace, mountUuid) {
       const names = await records.loginsOf(transaction, namespace, mountUuid, PAGE);
-      const valid = names.flatMap((name) => {
+      const entries = names.flatMap((name) => {
         const entry = records.byName(transaction, name);
-        if (entry && !entry.revoking) return entry;
-        records.forgetLogin(transaction, namespace, mountUuid, name);
-        return [];
+        if (!entry) records.forgetLogin(transaction, namespace, mountUuid, name);
+        return entry ?? [];
       });
+      const valid = entries.filter(({ revoking }) => !revoking);
+      if (names.length > 0 && entries.length === names.length && valid.length === 0)
+        throw new JobPostponed("its tokens are being revoked");
       await revokeSome(revocation, valid, transaction);
       return names.length === 0;
     },

@@ -24,7 +24,7 @@ import type {
 import type { CoreThread } from "../state/core-thread.ts";
 import type { ExpiryHandler } from "../state/expiry.ts";
 import type { JobKind } from "../state/job-record.ts";
-import type { TokenEntry } from "../state/token-entry.ts";
+import type { LeaseOwner, TokenEntry } from "../state/token-entry.ts";
 import { Transaction } from "../state/transaction.ts";
 import { Delegations } from "./delegations.ts";
 import { ExpiredTokens } from "./expired-tokens.ts";
@@ -137,6 +137,10 @@ export class Tokens implements TokenService {
 
   identifyCredential(credential: ClientCredential, at: NamespaceRef, nowMs: number): Principal {
     return this.#identifier.identifyCredential(credential, at, nowMs);
+  }
+
+  isValidOwner(transaction: Transaction, owner: LeaseOwner): boolean {
+    return this.#finder.isValidOwner(transaction, owner);
   }
 
   async spendUse(identified: Principal): Promise<Principal> {

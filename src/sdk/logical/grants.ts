@@ -48,4 +48,6 @@ export interface SecretGrant {
   maxTtlSeconds?: number | undefined;
   renewable: boolean;
   internal: JsonObject;
+  /** Runs in the handler's transaction, so that the engine can store the lease ID for `isLeaseLive`. */
+  onLease?(leaseId: string): void;
 }

@@ -78,6 +78,11 @@ export interface WriteCall<F extends Fields = Fields> extends CallBase<F>, JobSt
   readonly credentials: Credentials;
   /** Notifies subscribers once this call's writes commit. @param type such as `kv-v2/data-write` */
   emitEvent(type: string, details?: EventDetails): void;
+  /**
+   * For a leased credential that the engine itself verifies. Revocation invalidates a lease immediately, but
+   * may call the secret's `revoke` later.
+   */
+  isLeaseLive(leaseId: string): Promise<boolean>;
 }
 
 /** Must contain no secrets: the log stores it unencrypted. */

@@ -91,10 +91,17 @@ function givePassword(
     throwInvalid(`ip is not allowed by the role: cidr_list = [${itemsIn(role.cidr_list).join(", ")}]`);
   const ttlSeconds = limits.defaultTtlSeconds;
   const use = { username, ip, role: name, endsMs: nowMs + ttlSeconds * 1000 };
-  const { password: key, internal } = makePassword(storage, use);
+  // vault-ssh-helper expects a UUID.
+  const key = randomUuid();
+  const record = keyOf(key);
   return {
     data: { key_type: "otp", key, username, ip, port: role.port },
-    secret: { kind: passwordSecret.name, renewable: false, internal },
+    secret: {
+      kind: passwordSecret.name,
+      renewable: false,
+      internal: { record },
+      onLease: (leaseId) => storage.write(passwordRecord, record, { ...use, leaseId }),
+    },
   };
 }
 
@@ -127,13 +134,10 @@ async function findRoles(
   return { data: { roles } };
 }
 
-function verifyPassword(
-  _mount: SshMount,
-  { fields, storage, nowMs }: WriteCall<typeof verifyFields>,
-): Response {
-  const { otp = "" } = fields;
+async function verifyPassword(_mount: SshMount, call: WriteCall<typeof verifyFields>): Promise<Response> {
+  const { otp = "" } = call.fields;
   if (otp === ECHO_REQUEST) return { data: { message: ECHO_RESPONSE } };
-  const use = takePassword(storage, otp, nowMs) ?? throwInvalid("OTP not found");
+  const use = (await takePassword(call, otp)) ?? throwInvalid("OTP not found");
   return { data: { username: use.username, ip: use.ip, role_name: use.role } };
 }
 
@@ -166,6 +170,8 @@ interface PasswordUse {
   role: string;
   /** Log time. */
   endsMs: number;
+  /** Absent in passwords of version 0.1.0. */
+  leaseId?: string;
 }
 
 const FOLDER = "otp/";
@@ -185,25 +191,15 @@ export function importedPassword(password: string): JsonObject {
   return { record: keyOf(password) };
 }
 
-interface NewPassword {
-  /** A UUID, as vault-ssh-helper expects it. */
-  password: string;
-  /** For the lease. */
-  internal: JsonObject;
-}
-
-function makePassword(storage: StorageView, use: PasswordUse): NewPassword {
-  const password = randomUuid();
-  const record = keyOf(password);
-  storage.write(passwordRecord, record, use);
-  return { password, internal: { record } };
-}
-
-/** Deletes the password. `undefined`: missing or expired. */
-function takePassword(storage: StorageView, password: string, nowMs: number): PasswordUse | undefined {
+/** Deletes the password. `undefined`: missing, expired or revoked. */
+async function takePassword(
+  call: WriteCall<typeof verifyFields>,
+  password: string,
+): Promise<PasswordUse | undefined> {
   const key = keyOf(password);
-  const use = storage.read(passwordRecord, key);
-  if (!use || use.endsMs <= nowMs) return undefined;
-  storage.delete(key);
+  const use = call.storage.read(passwordRecord, key);
+  if (!use || use.endsMs <= call.nowMs) return undefined;
+  if (use.leaseId !== undefined && !(await call.isLeaseLive(use.leaseId))) return undefined;
+  call.storage.delete(key);
   return use;
 }

@@ -40,6 +40,10 @@ export class MeteredTokens implements TokenService {
     return this.#tokens.entityOf(request, nowMs);
   }
 
+  isValidOwner(...given: Parameters<TokenService["isValidOwner"]>): boolean {
+    return this.#tokens.isValidOwner(...given);
+  }
+
   placeOf(...of: Parameters<TokenService["placeOf"]>): ReturnType<TokenService["placeOf"]> {
     return this.#tokens.placeOf(...of);
   }
