@@ -8,6 +8,8 @@ export interface EnvFile {
   readonly replaced: readonly number[];
   /** Lines that dotenv libraries and shells read differently. They yield no value. */
   readonly unclear: readonly number[];
+  /** Lines whose unquoted value is followed by a comment, which may have been meant as part of it. */
+  readonly commented: readonly number[];
 }
 
 interface Value {
@@ -15,6 +17,7 @@ interface Value {
   readonly text: string | undefined;
   /** End of its last line. */
   readonly end: number;
+  readonly isCommented?: boolean;
 }
 
 export const ASSIGNMENT = /^\s*(?:export\s+)?([\w.-]+)\s*=/;
@@ -22,12 +25,19 @@ export const COMMENT_OR_EMPTY = /^\s*(?:[#;]|$)/;
 const EXPORT = /^\s*export\s+[\w.-]/;
 /** In an unquoted value, a shell removes these or ends the value there. Dotenv libraries keep them. */
 const SHELL_SYNTAX = /[\s;\\'"]/;
+const QUOTES = ['"', "'"] as const;
+const BRACKETS = [
+  ["{", "}"],
+  ["[", "]"],
+  ["(", ")"],
+] as const;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
 
 export function scanEnv(source: string): EnvFile {
   const text = source.replaceAll("\r\n", "\n");
   const found = new Map<string, { value: string; line: number }>();
   const [ignored, replaced, unclear]: [number[], number[], number[]] = [[], [], []];
+  const commented: number[] = [];
   let previous = "";
   for (let at = 0, line = 1; at < text.length; ) {
     const content = text.slice(at, endOfLine(text, at));
@@ -40,6 +50,7 @@ export function scanEnv(source: string): EnvFile {
       if (earlier && earlier.value !== value.text) replaced.push(earlier.line);
       if (value.text === undefined) unclear.push(line);
       else found.set(name, { value: value.text, line });
+      if (value.isCommented) commented.push(line);
       end = value.end;
     } else if (!COMMENT_OR_EMPTY.test(content)) {
       ignored.push(line);
@@ -49,7 +60,7 @@ export function scanEnv(source: string): EnvFile {
     [previous, at] = [content, end + 1];
   }
   const values = Object.fromEntries([...found].map(([name, { value }]) => [name, value]));
-  return { values, ignored, replaced, unclear };
+  return { values, ignored, replaced, unclear, commented };
 }
 
 /** The last line with a name is used. Invalid lines are ignored. */
@@ -91,8 +102,20 @@ function valueAt(text: string, from: number, head: string): Value {
   const value = (comment < 0 ? rest : rest.slice(0, comment)).trim();
   const next = text.slice(end + 1, endOfLine(text, end + 1));
   const isShellCode = EXPORT.test(head) ? SHELL_SYNTAX.test(value) : /; ?export /.test(value);
-  const needsQuotes = isShellCode || isUnclear(value, next) || isContinued(head, value, next);
-  return pemAt(text, start) ?? { text: needsQuotes ? undefined : value, end };
+  const isCut = comment >= 0 && isCutByComment(value, rest.slice(comment));
+  const needsQuotes = isShellCode || isCut || isUnclear(value, next) || isContinued(head, value, text, end);
+  const isCommented = comment >= 0 && value !== "";
+  return pemAt(text, start) ?? { text: needsQuotes ? undefined : value, end, isCommented };
+}
+
+/** Whether the comment closes a quote or bracket that the value opens, as in `{"color": "a #fff"}`. */
+function isCutByComment(value: string, comment: string): boolean {
+  const unescapedValue = value.replace(/\\./g, "");
+  const count = (sign: string): number => unescapedValue.split(sign).length - 1;
+  return (
+    QUOTES.some((quote) => count(quote) % 2 === 1 && comment.includes(quote)) ||
+    BRACKETS.some(([open, close]) => count(open) > count(close) && comment.includes(close))
+  );
 }
 
 /** Whether an unquoted value has quotes that only some readers know, or is a wrapped key. */
@@ -101,16 +124,33 @@ function isUnclear(value: string, nextLine: string): boolean {
   return isWrapped(value.slice(-40), nextLine.trim());
 }
 
-/** Whether the next line belongs to a value that ends with a backslash, comma or opening bracket. */
-function isContinued(head: string, value: string, nextLine: string): boolean {
-  if (!/[\\{[(,]$/.test(value) || COMMENT_OR_EMPTY.test(nextLine)) return false;
+/**
+ * Whether a later line belongs to a value that ends with a backslash, comma or opening bracket.
+ * @param end of the value's line
+ */
+function isContinued(head: string, value: string, text: string, end: number): boolean {
+  if (!/[\\{[(,]$/.test(value)) return false;
+  const isWindowsPath = /^[A-Za-z]:\\|\\./.test(value);
+  const line = text.slice(end + 1, endOfLine(text, end + 1));
+  // After a backslash, `;Password=x` is more likely the rest of the value than a comment.
+  const falseComment = isWindowsPath ? /^\s*;+[^\s;]/ : /^\s*(?:;|#+[^\s#])/;
+  if (value.endsWith("\\") && falseComment.test(line)) return true;
+  const nextLine = lineAfterComments(text, end);
+  if (nextLine.trim() === "") return false;
   const [, name] = ASSIGNMENT.exec(nextLine) ?? [];
   // A continuation such as `-Dkey=value` also looks like an assignment.
   if (name === undefined || nextLine.search(/\S/) > head.search(/\S/)) return true;
   if (!value.endsWith("\\")) return false;
-  if (/[\s,;&]\\$/.test(value)) return true;
-  const isWindowsPath = /^[A-Za-z]:\\|\\./.test(value);
+  if (/(?:^|[\s,;&|=])\\$/.test(value)) return true;
   return !isWindowsPath && !/^[A-Z_][A-Z\d_]*$/.test(name);
+}
+
+function lineAfterComments(text: string, end: number): string {
+  for (let at = end + 1; ; ) {
+    const line = text.slice(at, endOfLine(text, at));
+    if (!/^\s*[#;]/.test(line)) return line;
+    at += line.length + 1;
+  }
 }
 
 /** Whether base64 or a JWT continues on the next line. @param tail the value's last 40 characters */

@@ -151,7 +151,7 @@ function mappingOf(data: unknown): Json {
 function readEnv(text: string, title: string): SecretFile {
   const lines = text.split("\n", LIMITS.values.max + 1);
   checkLimit(lines.length, LIMITS.values);
-  const { values, ignored, replaced, unclear } = scanEnv(text);
+  const { values, ignored, replaced, unclear, commented } = scanEnv(text);
   const section = ignored.find((line) => SECTION.test(lines[line - 1] ?? ""));
   if (section !== undefined) throw new UnreadableFile("has sections", `line ${section}`);
   if (unclear.length > 0) throw new UnreadableFile("needs quotes", `line ${unclear[0]}`);
@@ -159,5 +159,6 @@ function readEnv(text: string, title: string): SecretFile {
   if (Object.keys(values).length > 0) found.addSecret(title, values);
   for (const line of ignored) found.leaveOut(`line ${line}`, "no name and value");
   for (const line of replaced) found.leaveOut(`line ${line}`, "set again later");
+  for (const line of commented) found.leaveOut(`line ${line}`, "comment after the value");
   return found.file;
 }

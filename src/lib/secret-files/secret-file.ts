@@ -21,6 +21,7 @@ export interface LeftOut {
     | "empty"
     | "no name and value"
     | "set again later"
+    | "comment after the value"
     | "not supported";
 }
 

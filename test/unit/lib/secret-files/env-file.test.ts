@@ -25,6 +25,12 @@ for (const text of [
   "A=https://example.com/?a=1&\\\nsig=Made4up",
   "A=Server=db;\\\nPWD=Made4up",
   "A=Made\\\nup=4",
+  "A=Server=db\\\n;Password=Made4up",
+  "A=C:\\bin\\\n;D:\\bin",
+  "A=Made\\\n#4up",
+  "A=\\\nPASSWORD=Made4up",
+  "A=x \\\n# note\n  -Dp=Made4up",
+  "A=user=app,\n# note\n  password=Made4up",
   "A=user=app,\n  password=Made4up",
 ])
   test(`the continued value in ${JSON.stringify(text)} needs quotes`, () => {
@@ -32,9 +38,21 @@ for (const text of [
   });
 
 for (const [text, values] of [
+  ["A=C:\\logs\\\n#B=0\nB=x,\n; note\nC=1", { A: "C:\\logs\\", B: "x,", C: "1" }],
   ["A=Made4up\\\nB=1", { A: "Made4up\\", B: "1" }],
   ["  a=C:\\\n  b=.\\logs\\\n  c=x,\n  d=1", { a: "C:\\", b: ".\\logs\\", c: "x,", d: "1" }],
 ] as const)
   test(`each line of ${JSON.stringify(text)} is a variable`, () => {
     assert.deepEqual(scanEnv(text).values, values);
   });
+
+for (const text of ['A={"p":"Made #4up"}', "A=[a, #b]", 'A={"p":"}\\" #4up"}', "A=-Dp='Made #4up'"])
+  test(`the # inside ${JSON.stringify(text)} needs quotes`, () => {
+    assert.deepEqual(scanEnv(text).unclear, [1]);
+  });
+
+test("a comment after an unquoted value is reported", () => {
+  const { values, commented } = scanEnv("A=Made #4up\nB='b' # note\nC= # note\nD={\"d\":1} # see {d}");
+  assert.deepEqual(values, { A: "Made", B: "b", C: "", D: '{"d":1}' });
+  assert.deepEqual(commented, [1, 4]);
+});

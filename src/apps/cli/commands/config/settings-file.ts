@@ -46,10 +46,11 @@ export async function readSettings(
 }
 
 function readEnv(text: string, warn: Warn): Record<string, string> {
-  const { values, ignored, replaced, unclear } = scanEnv(text);
+  const { values, ignored, replaced, unclear, commented } = scanEnv(text);
   if (unclear.length > 0) throw new CliError(`The value on line ${unclear[0]} needs single quotes`);
   if (ignored.length > 0) throw new CliError(`Line ${ignored[0]} does not have the form NAME=value`);
   for (const line of replaced) warn(`the name on line ${line} is set again later; the last value is used`);
+  for (const line of commented) warn(`the comment on line ${line} is not part of the value`);
   return values;
 }
 

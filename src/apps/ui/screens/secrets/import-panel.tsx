@@ -179,6 +179,7 @@ const REASONS: Readonly<Record<LeftOut["why"], string>> = {
   empty: t.isEmpty,
   "no name and value": t.isNoPair,
   "set again later": t.isSetAgain,
+  "comment after the value": t.isCommentAfterValue,
   "not supported": t.isNotSupported,
 };
 
