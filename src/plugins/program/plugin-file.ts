@@ -31,10 +31,7 @@ export async function openPluginFile(
     if (!stats.isFile()) rejectFile(command, "it is not a regular file");
     const fault = faultOfFile(stats, plugins);
     if (fault !== undefined) rejectFile(command, fault);
-    const found = await hashOf(file);
-    if (!equalSecrets(found, sha256)) {
-      rejectFile(command, `checksums did not match: its SHA-256 is ${found}, but ${sha256} is registered`);
-    }
+    await requireChecksum(file, { command, sha256 });
     return file;
   } catch (error) {
     await file.close();
@@ -57,13 +54,33 @@ async function findIn({ directory, files }: PluginDir, command: string): Promise
   return path;
 }
 
-async function hashOf(file: FileHandle): Promise<string> {
+/**
+ * Copies the open file to `path`, for systems that cannot execute a descriptor. The copied bytes are hashed
+ * again, because the file may have changed since it was opened. @throws VaultError if the copy is rejected
+ */
+export async function copyPluginFile(file: FileHandle, expected: PluginFile, path: string): Promise<void> {
+  await using copy = await open(path, "wx", 0o500);
+  await requireChecksum(file, expected, copy);
+}
+
+async function requireChecksum(
+  file: FileHandle,
+  { command, sha256 }: PluginFile,
+  copy?: FileHandle,
+): Promise<void> {
+  const found = await hashOf(file, copy);
+  if (!equalSecrets(found, sha256))
+    rejectFile(command, `checksums did not match: its SHA-256 is ${found}, but ${sha256} is registered`);
+}
+
+async function hashOf(file: FileHandle, copy: FileHandle | undefined): Promise<string> {
   const hash = sha256Stream();
   const piece = new Uint8Array(PIECE_BYTES);
   for (let at = 0; ; ) {
     const { bytesRead } = await file.read(piece, 0, piece.length, at);
     if (bytesRead === 0) return hash.digest().toHex();
     hash.update(piece.subarray(0, bytesRead));
+    await copy?.appendFile(piece.subarray(0, bytesRead));
     at += bytesRead;
   }
 }

@@ -1,7 +1,7 @@
 // A plugin's process, which may serve several mounts.
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
-import { chmod, copyFile } from "node:fs/promises";
+import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
 import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
@@ -11,7 +11,7 @@ import { Broker } from "./broker.ts";
 import { type Handshake, parseHandshake } from "./handshake.ts";
 import { type HostCertificate, PluginClient, PluginRejection } from "./plugin-client.ts";
 import type { PluginDir } from "./plugin-dir.ts";
-import { openPluginFile, type PluginFile } from "./plugin-file.ts";
+import { copyPluginFile, openPluginFile, type PluginFile } from "./plugin-file.ts";
 import { PluginLog } from "./plugin-log.ts";
 import { environmentOf, type PluginKind } from "./plugin-settings.ts";
 import { type PluginUser, SETPRIV } from "./plugin-users.ts";
@@ -114,7 +114,7 @@ export async function startPlugin(program: PluginProgram, options: StartOptions)
     });
     const home = user && (user.home ?? path);
     const env = environmentOf({ ...program, ...certificate, folder: path, home }, process.env);
-    const [command = "", ...args] = await commandOf(folder, join(plugins.directory, program.command));
+    const [command = "", ...args] = await commandOf(folder, file, program);
     child = spawn(command, [...args, ...program.args], {
       env,
       cwd: "/",
@@ -140,14 +140,13 @@ export async function startPlugin(program: PluginProgram, options: StartOptions)
 }
 
 /** On Linux, executes the open file; elsewhere a private copy. */
-async function commandOf(folder: SocketDir, path: string): Promise<string[]> {
+async function commandOf(folder: SocketDir, file: FileHandle, program: PluginFile): Promise<string[]> {
   if (process.platform === "linux") {
     const open = `/proc/self/fd/${PROGRAM_DESCRIPTOR}`;
     return existsSync(SETPRIV) ? [SETPRIV, ...privileges(folder.user), "--", open] : [open];
   }
   const copy = join(folder.path, "plugin");
-  await copyFile(path, copy);
-  await chmod(copy, 0o500);
+  await copyPluginFile(file, program, copy);
   return [copy];
 }
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { sha256 as hash } from "#lib/crypto/sha256.ts";
-import { openPluginFile } from "#plugins/program/plugin-file.ts";
+import { copyPluginFile, openPluginFile } from "#plugins/program/plugin-file.ts";
 
 const root = mkdtempSync(join(tmpdir(), "plugin-file-"));
 after(() => rmSync(root, { recursive: true }));
@@ -59,4 +59,22 @@ test("refused: a plugin directory that is not there", async () => {
     openPluginFile({ directory: absent }, { command: "fits", sha256 }),
     /cannot read the plugin directory/,
   );
+});
+
+test("a copy has the verified content although the path was replaced", async () => {
+  const path = join(root, write("plugins/replaced"));
+  const plugin = { command: "replaced", sha256 };
+  await using file = await openPluginFile({ directory }, plugin);
+  rmSync(path);
+  writeFileSync(path, "other");
+  await copyPluginFile(file, plugin, join(root, "copy"));
+  assert.equal(readFileSync(join(root, "copy"), "utf8"), text);
+});
+
+test("a copy is rejected if the open file was overwritten", async () => {
+  const path = join(root, write("plugins/overwritten"));
+  const plugin = { command: "overwritten", sha256 };
+  await using file = await openPluginFile({ directory }, plugin);
+  writeFileSync(path, "other");
+  await assert.rejects(copyPluginFile(file, plugin, join(root, "bad-copy")), /checksums did not match/);
 });
