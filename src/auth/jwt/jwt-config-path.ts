@@ -1,7 +1,7 @@
 // auth/<mount>/config: the trusted provider. A write replaces all of it, as in Vault.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
-import { type KeySetPlace, parsePublicKeys, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
+import { type KeySetPlace, requirePublicKeys, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
 import { object, objects, pemList, textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
@@ -108,7 +108,7 @@ async function saveConfig(
   requireOneSource(config);
   requireAuthorities("jwks_ca_pem", config.jwksCaPem);
   requireAuthorities("oidc_discovery_ca_pem", config.discoveryCaPem);
-  parsePublicKeys("jwt_validation_pubkeys", config.publicKeys);
+  requirePublicKeys("jwt_validation_pubkeys", config.publicKeys);
   if (!config.algorithms.every((name) => SIGNATURE_ALGORITHMS.includes(name)))
     throwInvalid(`jwt_supported_algs may contain only ${SIGNATURE_ALGORITHMS.join(", ")}`);
   const fault = await faultOfProvider(jwt, config);

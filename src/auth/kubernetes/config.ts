@@ -2,7 +2,7 @@
 import { pemFault } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
-import { parsePublicKeys } from "#sdk/framework/jwt/key-set.ts";
+import { requirePublicKeys } from "#sdk/framework/jwt/key-set.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
@@ -95,7 +95,7 @@ function saveConfig(
   // Vault accepts any PEM block, and test suites such as hvac's send fake ones.
   if (caCert !== "" && !holdsCertificates(caCert))
     warn("kubernetes_ca_cert contains no readable certificate: no login will succeed");
-  parsePublicKeys("pem_keys", pemKeys);
+  requirePublicKeys("pem_keys", pemKeys);
   if (/[^\x21-\x7e]/.test(reviewerJwt)) throwInvalid("token_reviewer_jwt contains invalid characters");
   storage.write(configRecord, CONFIG_KEY, config);
 }

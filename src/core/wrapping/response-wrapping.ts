@@ -4,7 +4,7 @@ import { decodeBase64, encodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { encodeJson } from "#lib/base/json/json-text.ts";
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { throwInvalid } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { cubbyholeRecord } from "#sdk/framework/cubbyhole-record.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -24,6 +24,7 @@ interface WrittenResponse {
 export interface ResponseWrappingOptions {
   tokens: WrappingTokens;
   jwt: WrappingJwt;
+  maxEntryBytes: number;
   write(result: CoreResponse): WrittenResponse;
 }
 
@@ -69,6 +70,7 @@ export class ResponseWrapping {
       endStream(result);
       throwInvalid("this response is a stream and cannot be wrapped");
     }
+    this.#requireStorable(body);
     const requested = result.response?.wrap;
     const ttlSeconds = Math.min(
       request.wrapTtlSeconds ?? Number.POSITIVE_INFINITY,
@@ -104,6 +106,14 @@ export class ResponseWrapping {
     const unwrapped = this.#read(transaction, entry);
     await this.#options.tokens.remove(transaction, entry);
     return unwrapped;
+  }
+
+  /** The commit would also reject it, but only after the body has been escaped and encrypted. */
+  #requireStorable({ length }: Uint8Array): void {
+    const { maxEntryBytes } = this.#options;
+    if (length <= maxEntryBytes) return;
+    const limit = `the response is too large to wrap: it has ${length} bytes; max_entry_size is ${maxEntryBytes}`;
+    throw new VaultError("too_large", limit);
   }
 
   #shownToken(

@@ -200,6 +200,7 @@ export class TestThread {
     this.wrapping = new ResponseWrapping({
       tokens: tokens.forWrapping,
       jwt: this.wrappingJwt,
+      maxEntryBytes: 1024 * 1024,
       write: writeResponse,
     });
     this.lockout = new Lockout({

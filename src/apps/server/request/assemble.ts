@@ -36,7 +36,6 @@ import { limitsOfMounts, RateLimits } from "#core/quotas/rate-limits.ts";
 import { RequestCounters } from "#core/quotas/request-counters.ts";
 import { NodeRoutes, systemEngine } from "#core/router/node-routes.ts";
 import { Router } from "#core/router/router.ts";
-import type { NodePort } from "#core/sealing/node-port.ts";
 import { type MountEntry, storedAt } from "#core/state/mount-entry.ts";
 import { partWriter } from "#core/state/part-writer.ts";
 import { TokenIdHasher } from "#core/tokens/token-id-hasher.ts";
@@ -99,7 +98,7 @@ export function assemble(options: AssembleOptions): ServerServices {
     identity,
     tokens,
     effectServices,
-    wrapping: createWrapping(tokens, options.node),
+    wrapping: createWrapping(tokens, options),
     leavingMembers: new LeavingMembers(identity),
     lockout: createLockout(thread, idHasher),
     plugins,
@@ -294,9 +293,17 @@ function createTokens({ thread, membership }: AssembleOptions, input: TokenInput
   });
 }
 
-function createWrapping({ forWrapping: tokens }: Tokens, { facts }: NodePort): WrappingPathOptions {
-  const jwt = new WrappingJwt(() => facts.apiAddress);
-  return { tokens, jwt, wrapping: new ResponseWrapping({ tokens, jwt, write: writeResponse }) };
+function createWrapping(
+  { forWrapping: tokens }: Tokens,
+  { node, data }: AssembleOptions,
+): WrappingPathOptions {
+  const jwt = new WrappingJwt(() => node.facts.apiAddress);
+  const { maxEntryBytes } = data;
+  return {
+    tokens,
+    jwt,
+    wrapping: new ResponseWrapping({ tokens, jwt, maxEntryBytes, write: writeResponse }),
+  };
 }
 
 function createPipeline(

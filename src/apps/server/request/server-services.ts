@@ -20,7 +20,7 @@ import type { EffectServices } from "./effect-services.ts";
 import type { IdentityTokens } from "./identity-tokens.ts";
 
 export interface AssembleOptions {
-  data: Pick<RequestThreadData, "kmipNamespacePorts" | "record" | "dataDirectory">;
+  data: Pick<RequestThreadData, "kmipNamespacePorts" | "record" | "dataDirectory" | "maxEntryBytes">;
   thread: CoreResources;
   members: Pick<ClusterMembers, "ids">;
   audit: AuditBroker;

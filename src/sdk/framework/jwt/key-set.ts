@@ -21,6 +21,8 @@ import type { Egress } from "#sdk/logical/egress.ts";
 const MAX_AGE_MS = 300_000;
 /** Delay after a failed fetch. */
 const RETRY_MS = 30_000;
+/** Keys tried for one token. Anyone can attempt a login, and each key takes milliseconds. */
+const MAX_KEYS = 100;
 
 export interface KeySetPlace {
   readonly url: string;
@@ -163,7 +165,10 @@ async function claimsBy(
     if (isOtherKey) return "no key fits";
     if (!(error instanceof errors.JWKSMultipleMatchingKeys)) return undefined;
     // The token does not say which key has signed it.
+    let tried = 0;
     for await (const key of error) {
+      if (++tried > MAX_KEYS)
+        throwInvalid(`more than ${MAX_KEYS} keys of the provider match the token: it needs a unique "kid"`);
       const claims = await claimsOf(compactVerify(token, key, options)).catch(() => undefined);
       if (claims) return claims;
     }
@@ -179,6 +184,13 @@ export const SIGNATURE_ALGORITHMS: readonly string[] = [
 
 /** Even tokens with hundreds of groups have only a few kilobytes. */
 const MAX_TOKEN_LENGTH = 256 * 1024;
+
+/** Validates a new configuration; a stored one may have more keys. @throws VaultError naming the field */
+export function requirePublicKeys(field: string, pems: readonly string[]): void {
+  const blocks = pems.reduce((total, pem) => total + pem.split("-----BEGIN ").length - 1, 0);
+  if (blocks > MAX_KEYS) throwInvalid(`${field}: exceeds the limit of ${MAX_KEYS} keys and certificates`);
+  parsePublicKeys(field, pems);
+}
 
 /** @throws VaultError invalid_request that names the field */
 export function parsePublicKeys(field: string, pems: readonly string[]): PublicKey[] {

@@ -188,3 +188,16 @@ test("the audit log has the token's path and accessor but no content, even on a 
   assert.match(log, new RegExp(`"wrap_info":{"ttl":60,.*"accessor":"${accessor}",.*"creation_path":"kv/a"`));
   assert.doesNotMatch(log, /s3cret/);
 });
+
+test("a response above max_entry_size is rejected before it is stored", async () => {
+  const core = await wrappingCore();
+  const body = { a: "a".repeat(600_000), b: "b".repeat(600_000) };
+  const { status, errors } = await core.request({
+    method: "POST",
+    path: "sys/wrapping/wrap",
+    body,
+    wrapTtlSeconds: 60,
+  });
+  assert.equal(status, 413);
+  assert.match(`${errors}`, /too large to wrap.*max_entry_size is 1048576/);
+});

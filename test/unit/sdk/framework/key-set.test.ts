@@ -1,8 +1,8 @@
 // The keys that a provider of tokens publishes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { exportJWK, generateKeyPair, SignJWT } from "jose";
-import { KeySet } from "#sdk/framework/jwt/key-set.ts";
+import { exportJWK, exportSPKI, generateKeyPair, SignJWT } from "jose";
+import { KeySet, requirePublicKeys } from "#sdk/framework/jwt/key-set.ts";
 import { PublishedIssuer } from "#sdk/framework/jwt/published-issuer.ts";
 import { type Egress, EgressError } from "#sdk/logical/egress.ts";
 import { RecordingLogger } from "#test/core-harness/recording-logger.ts";
@@ -77,3 +77,18 @@ for (const [members, isUsed] of [
     assert.equal(warn.mock.callCount(), isUsed ? 0 : 1);
   });
 }
+
+test("at most 100 keys can be configured, also within one PEM text", async () => {
+  const pem = `${await exportSPKI((await generateKeyPair("ES256")).publicKey)}\n`;
+  requirePublicKeys("pem_keys", [pem.repeat(99), pem]);
+  assert.throws(() => requirePublicKeys("pem_keys", [pem.repeat(100), pem]), /pem_keys: .* 100 keys/);
+});
+
+test("at most 100 published keys are tried for a token without a key ID", async () => {
+  const [published, other] = [await generateKeyPair("ES256"), await generateKeyPair("ES256")];
+  const token = await new SignJWT({}).setProtectedHeader({ alg: "ES256" }).sign(other.privateKey);
+  const text = JSON.stringify({ keys: Array(101).fill(await exportJWK(published.publicKey)) });
+  const egress = { request: async () => ({ status: 200, text }) } as unknown as Egress;
+  const keys = new KeySet(egress, new RecordingLogger());
+  await assert.rejects(keys.verify(token, ["ES256"], { url: URL, caPem: "" }), /more than 100 keys/);
+});

@@ -154,3 +154,11 @@ test("other work runs while many paths are compared with many rules", async () =
 test("a path that no request can have is rejected", async () => {
   await assert.rejects(ask("capabilities-self", { path: "a".repeat(32_769) }), /limit of 32768 characters/);
 });
+
+test("the total length of the paths is limited", async () => {
+  const paths = Array.from({ length: 140 }, (_, at) => `${"a".repeat(30_000)}${at}`);
+  await assert.rejects(
+    ask("capabilities-self", { paths }),
+    invalid("paths: their total length exceeds the limit of 4194304 characters"),
+  );
+});
