@@ -25,7 +25,7 @@ export function checkedNewKey({ name, type, settings }: NewKeyRequest): Omit<Tra
   const whole = { ...NEW_KEY_SETTINGS, ...settings };
   requireDerivable(type, whole);
   requireSize(type, whole.keySize);
-  requirePeriod(whole.autoRotateSeconds);
+  requirePeriod(type, whole.autoRotateSeconds);
   return { name, type, settings: whole, latest: 0, archived: 0, backedUp: undefined, restored: undefined };
 }
 
@@ -47,7 +47,11 @@ function requireSize({ name, sizes }: KeyType, size: number): void {
 
 const MIN_PERIOD_SECONDS = 3600;
 
-export function requirePeriod(seconds: number): number {
+export function requirePeriod(type: KeyType, seconds: number): number {
+  if (seconds !== 0 && type.isManaged)
+    throwInvalid(
+      "auto_rotate_period is not supported for managed keys: rotate to another managed key manually",
+    );
   if (seconds === 0 || seconds >= MIN_PERIOD_SECONDS) return seconds;
   return throwInvalid("auto rotate period must be 0 to disable or at least an hour");
 }

@@ -50,6 +50,7 @@ type NamedCall = Pick<ReadCall, "cachedStorage"> & {
 
 function signingKey(call: NamedCall): TransitKey {
   const key = requireUsable(requireKey(call, `key with provided name '${nameOf(call)}' not found`));
+  if (key.type.isManaged) throwInvalid("csr and set-certificate are not supported for managed keys");
   if (!key.type.signer) throwInvalid(`key type '${key.type.name}' does not support signing`);
   if (key.settings.derived) throwInvalid("operation not supported for keys with derivation enabled");
   return key;

@@ -171,7 +171,7 @@ function configure(_mount: TransitMount, call: ConfigCall): Response {
   return described(call, written);
 }
 
-function changed({ fields, warn }: ConfigCall, { settings }: TransitKey): KeySettings {
+function changed({ fields, warn }: ConfigCall, { type, settings }: TransitKey): KeySettings {
   if (fields.min_decryption_version === 0)
     warn("the versions of a key begin at 1: the minimum for decryption is 1");
   return {
@@ -182,6 +182,9 @@ function changed({ fields, warn }: ConfigCall, { settings }: TransitKey): KeySet
     deletionAllowed: fields.deletion_allowed ?? settings.deletionAllowed,
     exportable: settings.exportable || fields.exportable === true,
     allowPlaintextBackup: settings.allowPlaintextBackup || fields.allow_plaintext_backup === true,
-    autoRotateSeconds: requirePeriod(fields.auto_rotate_period ?? settings.autoRotateSeconds),
+    autoRotateSeconds:
+      fields.auto_rotate_period === undefined
+        ? settings.autoRotateSeconds
+        : requirePeriod(type, fields.auto_rotate_period),
   };
 }
