@@ -1,6 +1,8 @@
 // sys/mounts and sys/auth: the same handlers for secrets engines and auth methods. Terraform recognizes a
 // missing mount by Vault's error text.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { object, textMap } from "#sdk/logical/fields/collections.ts";
@@ -26,7 +28,7 @@ import type { MountUpgrade } from "./mount-upgrade.ts";
 import type { Mounts } from "./mounts.ts";
 import { requireBuiltinVersion } from "./plugins/catalog-paths.ts";
 import type { PluginRegistry } from "./plugins/plugin-registry.ts";
-import { readTuning, TUNING, writeTuning } from "./tune-paths.ts";
+import { readTuning, TUNING, warnAboutLists, writeTuning } from "./tune-paths.ts";
 
 type Kind = MountEntry["kind"];
 
@@ -49,6 +51,7 @@ export interface MountPathOptions {
   mounts: Mounts;
   removal: MountRemoval;
   upgrade: MountUpgrade;
+  logger?: Logger;
   /** Absent: all engines are built in. */
   plugins?: PluginRegistry;
   /** Members whose version lacks leases, and which could not revoke any as leader. Default: none. */
@@ -162,6 +165,7 @@ async function enable(options: MountPathOptions, kind: Kind, call: EnableCall): 
       externalEntropyAccess: fields.external_entropy_access,
     }),
   });
+  warnAboutLists({ call, logger: options.logger }, storedPath(kind, path), fields.config ?? {});
   call.emitEvent(eventOfMount(kind, "enable"), { metadata: { mount_path: path, type } });
   return undefined;
 }

@@ -49,6 +49,23 @@ const LOCKOUT_SETTINGS = [
   "lockout_disable",
 ];
 
+const LIST_SETTINGS = [
+  "audit_non_hmac_request_keys",
+  "audit_non_hmac_response_keys",
+  "passthrough_request_headers",
+  "allowed_response_headers",
+  "allowed_managed_keys",
+  "delegated_auth_accessors",
+];
+
+/** Vault's CLI sends `-allowed-managed-keys=a,b` as one element. It is not split: a key may have a comma. */
+export function listWarnings(settings: JsonObject): string[] {
+  return LIST_SETTINGS.filter((name) => list(settings, name)?.some((item) => item.includes(","))).map(
+    (name) =>
+      `${name}: an element contains a comma and is stored as one name; to set several, send separate elements or repeat the CLI flag`,
+  );
+}
+
 /** The settings of a new mount. @throws VaultError invalid_request naming the field */
 export function newSettings(given: JsonObject): MountConfig {
   rejectBounds(given, SETTINGS);

@@ -1,5 +1,7 @@
 // sys/mounts/:path/tune and sys/auth/:path/tune: reads and changes the settings of a mount.
+
 import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
+import type { Logger } from "#lib/base/logger.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textMap } from "#sdk/logical/fields/collections.ts";
@@ -14,7 +16,7 @@ import type { MountedPlugin } from "../state/mounted-plugin.ts";
 import { requireManagedKeysAt } from "./managed-key-rules.ts";
 import { eventOfMount, shownPath, tuneInfo } from "./mount-info.ts";
 import { pathAndAbove } from "./mount-names.ts";
-import { withSettings } from "./mount-settings.ts";
+import { listWarnings, withSettings } from "./mount-settings.ts";
 import type { MountUpgrade } from "./mount-upgrade.ts";
 import type { Mounts } from "./mounts.ts";
 import { requireBuiltinVersion } from "./plugins/catalog-paths.ts";
@@ -85,7 +87,12 @@ function ownPath({ request }: SystemReadCall, requested: string, { path }: Mount
 }
 
 export function writeTuning(
-  { mounts, upgrade, plugins }: { mounts: Mounts; upgrade: MountUpgrade; plugins?: PluginRegistry },
+  {
+    mounts,
+    upgrade,
+    plugins,
+    logger,
+  }: { mounts: Mounts; upgrade: MountUpgrade; plugins?: PluginRegistry; logger?: Logger },
   call: SystemWriteCall,
   path: string,
 ): Response | undefined {
@@ -113,7 +120,20 @@ export function writeTuning(
   // Several paths tune a mount. The rules of its own path decide who receives the event.
   const dataPath = `${entry.kind === "auth" ? "" : "mounts/"}${entry.path}tune`;
   call.emitEvent(eventOfMount(entry.kind, "tune"), { dataPath, metadata });
+  warnAboutLists({ call, logger }, changed.path, settings);
   return warning === undefined ? undefined : { warnings: [warning] };
+}
+
+/** Also logged, because Vault's CLI does not print the warnings of these requests. */
+export function warnAboutLists(
+  { call, logger }: { call: Pick<SystemWriteCall, "warn" | "request">; logger: Logger | undefined },
+  mount: string,
+  settings: JsonObject,
+): void {
+  for (const warning of listWarnings(settings)) {
+    call.warn(warning);
+    logger?.warn(warning, { mount: `${call.request.namespacePath ?? ""}${mount}` });
+  }
 }
 
 function optionsOfBuiltIn(

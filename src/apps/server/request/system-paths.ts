@@ -117,6 +117,7 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
   const placeOf = (request: Request, path: string) => placeBelow(thread.cache, request, path);
   return [
     ...mountPaths({
+      logger: thread.logger,
       mounts,
       removal,
       upgrade,

@@ -99,3 +99,13 @@ test("a path below a mount stands for the mount, as Terraform's provider has it"
   assert.equal((await core.get("sys/auth/people/tune")).data.description, "all");
   assert.equal((await core.get("sys/mounts/none/config/tune")).status, 400);
 });
+
+test("a list element with a comma causes a warning when tuning and enabling", async () => {
+  const { core } = await mountsCore();
+  const config = { audit_non_hmac_request_keys: ["a,b"], audit_non_hmac_response_keys: "a,b" };
+  for (const { body } of [
+    await core.post("sys/mounts/kv/tune", config),
+    await core.post("sys/mounts/other", { type: "kv", config }),
+  ])
+    assert.match(`${body.warnings}`, /^audit_non_hmac_request_keys: an element contains a comma[^:]*$/);
+});
