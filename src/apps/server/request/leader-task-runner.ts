@@ -25,6 +25,8 @@ export interface LeaderTaskRunnerOptions {
 const PAUSE_MS = 100;
 /** A new leader first serves the requests that have waited for it. */
 const CHECKS_BEFORE_START = 3;
+/** Every restore is on hold until the snapshot proves to be this cluster's own, which needs no warning. */
+const CHECKS_BEFORE_WARNING = 20;
 
 /** Tasks that start and stop together. */
 class TaskGroup {
@@ -62,6 +64,7 @@ export class LeaderTaskRunner {
   #resting = new AbortController();
   /** How many times in a row this node was found to lead. */
   #checks = 0;
+  #checksOnHold = 0;
   #logged: string | undefined;
 
   constructor(options: LeaderTaskRunnerOptions) {
@@ -101,16 +104,24 @@ export class LeaderTaskRunner {
   }
 
   #check(): void {
-    const { status, barrier, cache, logger } = this.#options.thread;
+    const { status, barrier, cache } = this.#options.thread;
     // Also without requests: the record that leads to a new root key is kept only for a limited time.
     if (!barrier.isSealed) cache.refresh();
     this.#checks = status.isOpenLeader && !barrier.isSealed ? this.#checks + 1 : 0;
     const isDue = this.#checks > CHECKS_BEFORE_START;
     const held = isDue ? this.#holdReason() : undefined;
-    if (held !== undefined && held !== this.#logged) logger.warn(held);
-    this.#logged = held;
+    this.#logHold(held, isDue);
     void this.#internal.set(isDue);
     void this.#external.set(isDue && held === undefined);
+  }
+
+  #logHold(held: string | undefined, isDue: boolean): void {
+    const { logger } = this.#options.thread;
+    this.#checksOnHold = held === undefined ? 0 : this.#checksOnHold + 1;
+    if (held !== undefined && this.#checksOnHold < CHECKS_BEFORE_WARNING) return;
+    if (held !== undefined && held !== this.#logged) logger.warn(held);
+    if (isDue && held === undefined && this.#logged !== undefined) logger.info("the hold is released");
+    this.#logged = held;
   }
 
   #holdReason(): string | undefined {

@@ -20,7 +20,7 @@ async function leaderWith(hold: { reason: string | undefined }) {
     copyReason: () => hold.reason,
   });
   const runs = (name: string) => until(`${name} runs`, async () => running.has(name) || undefined);
-  return { running, runs, cache, [Symbol.asyncDispose]: () => runner.close() };
+  return { running, runs, cache, logger: core.logger, [Symbol.asyncDispose]: () => runner.close() };
 }
 
 test("a task that declares nothing waits for the release", async () => {
@@ -39,4 +39,13 @@ test("a running task is stopped before it can read restored data", async () => {
   hold.reason = "restored";
   leader.cache.clear();
   assert.deepEqual([...leader.running], ["internal"]);
+});
+
+test("a brief hold, as during the restore of the cluster's own snapshot, is not logged", async () => {
+  const hold: { reason: string | undefined } = { reason: "restored" };
+  await using leader = await leaderWith(hold);
+  await leader.runs("internal");
+  hold.reason = undefined;
+  await leader.runs("undeclared");
+  assert.doesNotMatch(JSON.stringify(leader.logger.lines), /restored|hold/);
 });
