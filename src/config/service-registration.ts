@@ -10,6 +10,9 @@ export const KUBERNETES_REGISTRATION = {
   keys: {
     namespace: used("Pod namespace.", overriddenBy("K8S_NAMESPACE")),
     pod_name: used("Pod name.", overriddenBy("K8S_POD_NAME")),
+    stateful_set: used(
+      "Name of the pod's StatefulSet. Autopilot then removes members when it is scaled down.",
+    ),
   },
 } satisfies StanzaShape;
 
@@ -35,7 +38,11 @@ export function readServiceRegistration(root: Root) {
   return root.child(KUBERNETES_REGISTRATION, location, (stanza) => {
     const namespace = readName(stanza, "namespace");
     const podName = readName(stanza, "pod_name");
-    return namespace === undefined || podName === undefined ? undefined : { namespace, podName };
+    const statefulSet = stanza.word("stateful_set");
+    if (statefulSet !== undefined && !DNS_NAME.test(statefulSet))
+      stanza.error("stateful_set", "must be a valid Kubernetes name");
+    if (namespace === undefined || podName === undefined) return undefined;
+    return { namespace, podName, ...(statefulSet !== undefined && { statefulSet }) };
   });
 }
 

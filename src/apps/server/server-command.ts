@@ -18,6 +18,7 @@ import { banner, ReloadReport, reportStart, type StartReportOptions } from "./ma
 import { startServer } from "./main/start-server.ts";
 import { beginConsulRegistration } from "./registration/consul-registration.ts";
 import { beginRegistration } from "./registration/kubernetes-registration.ts";
+import { podDeparture } from "./registration/pod-departure.ts";
 import type { PodState } from "./registration/pod-labels.ts";
 import { parseServerFlags, type ServerFlags, serverHelp } from "./server-flags.ts";
 import { createSharedMemory } from "./threads/shared-memory.ts";
@@ -92,12 +93,11 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
   const { logger } = log;
   const registrations = beginRegistrations(server, config, logger.named("registration"));
   const systemd = new ServiceManager({ environment: process.env, logger: logger.named("systemd") });
+  const departure = podDeparture(server, { config, dataDirectory: directory.path, logger });
+  const stopServer = (whileMember?: () => Promise<void>) => server.stop(DRAIN_MS, whileMember);
   const stop = async (): Promise<void> => {
-    await Promise.all([
-      systemd.stopping(),
-      server.stop(DRAIN_MS),
-      ...registrations.map((one) => one?.close()),
-    ]);
+    const stopped = departure ? departure.around(stopServer) : stopServer();
+    await Promise.all([systemd.stopping(), stopped, ...registrations.map((one) => one?.close())]);
   };
   // Registered before any output: a process that reads the banner may stop the server immediately.
   watchSignals({ logger, stop, ended: ended.resolve });
@@ -108,6 +108,7 @@ async function serve({ flags, dev, loaded, config }: Started): Promise<number> {
   else void reportStart(startReport(server, { config, dev, logger }), stopping.signal);
   void systemd.ready();
   directory.tidy();
+  void departure?.deleteFormerData(stopping.signal);
   await Promise.race([dev?.begin(server, config), ended.promise]);
   const code = await ended.promise;
   stopping.abort();

@@ -57,6 +57,11 @@ export class OwnMembership {
     return this.#identity.isRemoved;
   }
 
+  /** `undefined` until the node creates or joins a cluster. */
+  get clusterId(): string | undefined {
+    return this.#identity.record.cluster?.clusterId;
+  }
+
   /** A cluster has admitted this node, which perhaps does not have the state yet. */
   get isJoining(): boolean {
     return this.#identity.record.introduction !== undefined;

@@ -60,6 +60,7 @@ export class NodeThreads {
   readonly #failedStart = Promise.withResolvers<never>();
   /** Until then, a thread's exit fails the start; afterward it exits the process. */
   #isRunning = false;
+  #isDrained = false;
 
   /** Starts the consensus thread, and loads the first request thread in parallel. */
   constructor(options: NodeThreadsOptions) {
@@ -102,6 +103,8 @@ export class NodeThreads {
 
   /** Settles when all request threads have dropped what they decrypted. */
   async forgetKeys(): Promise<void> {
+    // Drained threads use no key, and may be terminated before they respond.
+    if (this.#isDrained) return;
     await Promise.all(this.#requestThreads.map((thread) => this.#forgetKeysOn(thread)));
   }
 
@@ -150,6 +153,7 @@ export class NodeThreads {
   async drain(deadlineMs: number): Promise<void> {
     this.#isRunning = false;
     await Promise.all(this.#requestThreads.map(({ rpc }) => rpc.call("drain", { deadlineMs })));
+    this.#isDrained = true;
   }
 
   async stop(): Promise<void> {

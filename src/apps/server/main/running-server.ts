@@ -84,13 +84,17 @@ export class RunningServer {
     }
   }
 
-  /** SIGTERM: completes pending work, seals the node, and stops the threads. */
-  async stop(deadlineMs: number): Promise<void> {
+  /**
+   * SIGTERM: completes pending work, seals the node, and stops the threads.
+   * @param whileMember runs when the node serves no more clients, but still replicates and votes
+   */
+  async stop(deadlineMs: number, whileMember?: () => Promise<void>): Promise<void> {
     const { joining, cluster, threads, memory, seal, observability, disk } = this.#parts;
     joining.close();
     await cluster.membership.transferLeadership();
     lowerPriority();
     await threads.drain(deadlineMs);
+    await whileMember?.();
     new KeyMemory(memory.keys).zero();
     await seal.close();
     await cluster.close();

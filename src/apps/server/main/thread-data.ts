@@ -72,6 +72,7 @@ export function requestThreadData(
     record: identity.record,
     addresses: settings.addresses,
     autopilotIntervalMs: settings.autopilotIntervalMs,
+    serviceRegistration: config.serviceRegistration,
     /** The log is in a store that all nodes share. */
     sharesStore: config.storage.sharedStore !== undefined,
     cacheBytes: settings.cacheBytes,

@@ -12,6 +12,7 @@ import { ListenerCertificates } from "../listener-certificates/listener-certific
 import type { ServedListener } from "../listener-certificates/served-listener.ts";
 import type { RequestThreadData } from "../main/thread-data.ts";
 import { snapshotMeter } from "../observability/metrics/snapshots.ts";
+import { sizeReader } from "../registration/stateful-set.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
 import { KmipListeners } from "./kmip/kmip-listeners.ts";
 import { type BackgroundTask, LeaderTaskRunner } from "./leader-task-runner.ts";
@@ -105,6 +106,7 @@ export class NodeTasks {
       changes: membership.changes,
       verifier,
       intervalMs: data.autopilotIntervalMs,
+      readSize: sizeReader(data.serviceRegistration),
       logger: thread.logger.named("autopilot"),
     });
     const cluster = () => node.cluster() ?? { name: "", id: "" };

@@ -1,6 +1,6 @@
-// Runs autopilot on the leader's first request thread: promotes members, removes dead ones, moves the votes
-// to another site, records the primary site, and updates the records of members that report a new name, site,
-// address or certificate.
+// Runs autopilot on the leader's first request thread: promotes members, removes dead and departing ones,
+// moves the votes to another site, records the primary site, and updates the records of members that report a
+// new name, site, address or certificate.
 import type { Logger } from "#lib/base/logger.ts";
 import type { MemberView } from "../cluster-view.ts";
 import type { ClusterDependencies, MembershipDependencies } from "../dependencies.ts";
@@ -22,6 +22,8 @@ import type { MembershipChanges, MembershipSteps } from "../membership-changes.t
 import { transferLeadership } from "../transfer-leadership.ts";
 import { AUTOPILOT_KEY, autopilotRecord, DEFAULT_AUTOPILOT } from "./autopilot-config.ts";
 import { type AutopilotStep, autopilotStep, healthOf, observedMembers } from "./autopilot-plan.ts";
+import { ScaleDown, type ScaleDownOptions } from "./scale-down.ts";
+import type { ScaleDownStep } from "./scale-down-plan.ts";
 import { type SiteMoveStep, siteMoveStep } from "./site-move-plan.ts";
 
 export interface AutopilotOptions {
@@ -31,14 +33,19 @@ export interface AutopilotOptions {
   readonly verifier: MemberVerifier;
   /** Interval of the rounds, unless a member waits for its vote. */
   readonly intervalMs: number;
+  /** `undefined`: the members do not follow a StatefulSet. */
+  readonly readSize?: ScaleDownOptions["readSize"] | undefined;
   readonly logger: Logger;
 }
+
+type Step = AutopilotStep | SiteMoveStep | ScaleDownStep;
 
 /** Interval of the rounds while a member waits for its vote. */
 const SHORT_INTERVAL_MS = 100;
 
 export class Autopilot {
   readonly #options: AutopilotOptions;
+  readonly #scaleDown: ScaleDown | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isRunning = false;
   /** The member and the name of the last logged conflict of names. */
@@ -47,6 +54,8 @@ export class Autopilot {
 
   constructor(options: AutopilotOptions) {
     this.#options = options;
+    const { readSize } = options;
+    this.#scaleDown = readSize && new ScaleDown({ ...options, readSize });
   }
 
   start(): void {
@@ -70,8 +79,11 @@ export class Autopilot {
   async #run(): Promise<void> {
     const { cluster, logger, intervalMs } = this.#options;
     let isMoving = false;
+    let isUrgent = false;
     try {
+      await this.#scaleDown?.refresh();
       const step = await this.#nextStep();
+      isUrgent = step?.kind === "release";
       isMoving = step?.kind === "hand-over" || step?.kind === "wait";
       if (step !== undefined) await this.#take(step);
       else if (!(await this.#recordMainSite())) await this.#updateOneRecord();
@@ -82,10 +94,10 @@ export class Autopilot {
     const isVoteDue = this.#candidates(cluster.members.members).some(
       ({ isVoter, wantsVote }) => !isVoter && wantsVote,
     );
-    this.#schedule(isVoteDue || isMoving ? SHORT_INTERVAL_MS : intervalMs);
+    this.#schedule(isVoteDue || isMoving || isUrgent ? SHORT_INTERVAL_MS : intervalMs);
   }
 
-  async #nextStep(): Promise<AutopilotStep | SiteMoveStep | undefined> {
+  async #nextStep(): Promise<Step | undefined> {
     const { cluster, thread } = this.#options;
     const [status, { members }] = await Promise.all([
       cluster.consensus.call("clusterStatus"),
@@ -98,7 +110,9 @@ export class Autopilot {
     const observed = observedMembers(status, move ? members : this.#candidates(members));
     const health = observed.map((member) => healthOf(member, config, status.lastIndex));
     if (move) return siteMoveStep(health, move.to, status.committed);
-    return autopilotStep(health, config, status.committed);
+    return (
+      this.#scaleDown?.nextStep(health, status.committed) ?? autopilotStep(health, config, status.committed)
+    );
   }
 
   get #move(): SiteMove | undefined {
@@ -109,15 +123,16 @@ export class Autopilot {
     return unlessRestoredOver(() => this.#options.thread.cache.read(mainSiteRecord, MAIN_SITE_KEY).value);
   }
 
-  /** Members of other sites get no vote, regardless of `wantsVote`. */
+  /** Departing members and those of other sites get no vote, regardless of `wantsVote`. */
   #candidates(members: readonly MemberView[]): readonly MemberView[] {
     const { thread, cluster } = this.#options;
     if (thread.barrier.isSealed) return [];
     const leader = cluster.members.member(thread.status.get("leader"));
     const mainSite = mainSiteOf(this.#recordedMainSite, leader);
+    const departing = this.#scaleDown?.departing;
     return members.map((member) => ({
       ...member,
-      wantsVote: member.wantsVote && votesHere(member, mainSite),
+      wantsVote: member.wantsVote && votesHere(member, mainSite) && !departing?.has(member.incarnation),
     }));
   }
 
@@ -155,9 +170,11 @@ export class Autopilot {
     return true;
   }
 
-  async #take(step: AutopilotStep | SiteMoveStep): Promise<void> {
+  async #take(step: Step): Promise<void> {
     const { changes, logger, cluster, thread } = this.#options;
     if (step.kind === "wait") return;
+    if (step.kind === "transfer" || step.kind === "demote" || step.kind === "release")
+      return await this.#scaleDown?.take(step);
     if (step.kind === "settle") return this.#settle(step.steps);
     if (step.kind === "hand-over") {
       logger.info("transferring leadership to another site", {

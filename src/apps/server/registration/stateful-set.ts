@@ -1,0 +1,26 @@
+// Reads the replica count of the StatefulSet that this node's pod belongs to.
+import type { StatefulSetSize } from "#cluster/membership/autopilot/scale-down-plan.ts";
+import type { KubernetesRegistrationOptions } from "#config/service-registration.ts";
+import {
+  callKubernetes,
+  type KubernetesEndpoint,
+  kubernetesEndpoint,
+} from "#integrations/kubernetes/call-kubernetes.ts";
+
+/** Autopilot and a stopping node wait for the response. */
+const TIMEOUT_MS = 2000;
+
+/** @returns `undefined` without `stateful_set`, or outside of a pod. The function throws Error */
+export function sizeReader(
+  settings: KubernetesRegistrationOptions | undefined,
+  endpoint: KubernetesEndpoint | undefined = kubernetesEndpoint(process.env),
+): (() => Promise<StatefulSetSize>) | undefined {
+  const name = settings?.statefulSet;
+  if (settings === undefined || name === undefined || endpoint === undefined) return undefined;
+  const path = `/apis/apps/v1/namespaces/${settings.namespace}/statefulsets/${name}/scale`;
+  return async () => {
+    const scale = JSON.parse(await callKubernetes(endpoint, { method: "GET", path }, TIMEOUT_MS));
+    // The API omits a count of zero.
+    return { name, replicas: Number((scale as { spec?: { replicas?: number } }).spec?.replicas ?? 0) };
+  };
+}
