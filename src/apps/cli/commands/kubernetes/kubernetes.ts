@@ -7,6 +7,7 @@ import { type CommandGroup, defineCommand } from "../../command.ts";
 import { cleanPath } from "../../input/paths.ts";
 import { plainText } from "../../output/text.ts";
 import { findSecret } from "../kv/secret-path.ts";
+import { generateSecrets } from "./generate-secrets.ts";
 import { type AccessChange, accessChange, type PresentAccess, type WantedAccess } from "./required-access.ts";
 import { status } from "./status.ts";
 
@@ -146,5 +147,5 @@ export const group: CommandGroup = {
     ],
     ["Show which pods get which secrets:", "kubernetes status shop"],
   ],
-  entries: { allow, status },
+  entries: { allow, "generate-secrets": generateSecrets, status },
 };
