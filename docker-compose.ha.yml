@@ -4,6 +4,8 @@
 #   docker compose -f docker-compose.ha.yml up -d
 #   docker compose -f docker-compose.ha.yml exec node1 vault operator init
 #
+# To have the cluster initialize itself instead, add `-f docker-compose.init.yml`.
+#
 # The nodes join each other and auto-unseal with the peer's transit engine. The API is at https://127.0.0.1:8200, with
 # its certificate at /vault/tls/tls.pem on any node. Prometheus is at http://127.0.0.1:9090.
 
@@ -17,7 +19,7 @@ x-node: &node
   tmpfs: &tmpfs [/tmp, "/home/vault:uid=100,mode=0700", /vault/logs, /vault/file]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  stop_grace_period: 20s
+  stop_grace_period: 30s
   environment: &environment
     VAULT_ADDR: https://127.0.0.1:8200
     VAULT_CACERT: /vault/tls/tls.pem
@@ -25,8 +27,14 @@ x-node: &node
     prepare-peer:
       condition: service_completed_successfully
   healthcheck:
-    # 0 means unsealed. A sealed or uninitialized node also counts as healthy: it is waiting for an operator.
-    test: [CMD-SHELL, "vault status >/dev/null; test $$? -ne 1"]
+    # A sealed or uninitialized node also counts as healthy: it is waiting for an operator.
+    test:
+      - CMD
+      - busybox
+      - wget
+      - -qO/dev/null
+      - --no-check-certificate
+      - https://127.0.0.1:8200/v1/sys/health?standbyok=true&perfstandbyok=true&haunhealthycode=200&sealedcode=200&uninitcode=200
     interval: 5s
     timeout: 4s
     retries: 6

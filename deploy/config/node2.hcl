@@ -4,12 +4,18 @@ api_addr     = "https://node2:8200"
 cluster_addr = "https://node2:8201"
 ui           = true
 
+snapshot_folder = "/vault/file/snapshots"
+
 storage "raft" {
   path    = "/vault/data"
   node_id = "node2"
 
   retry_join {
     leader_api_addr     = "https://node1:8200"
+    leader_ca_cert_file = "/vault/tls/tls.pem"
+  }
+  retry_join {
+    leader_api_addr     = "https://node2:8200"
     leader_ca_cert_file = "/vault/tls/tls.pem"
   }
   retry_join {

@@ -4,6 +4,8 @@ api_addr     = "https://node3:8200"
 cluster_addr = "https://node3:8201"
 ui           = true
 
+snapshot_folder = "/vault/file/snapshots"
+
 storage "raft" {
   path    = "/vault/data"
   node_id = "node3"
@@ -14,6 +16,10 @@ storage "raft" {
   }
   retry_join {
     leader_api_addr     = "https://node2:8200"
+    leader_ca_cert_file = "/vault/tls/tls.pem"
+  }
+  retry_join {
+    leader_api_addr     = "https://node3:8200"
     leader_ca_cert_file = "/vault/tls/tls.pem"
   }
 }

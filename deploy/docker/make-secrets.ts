@@ -1,6 +1,6 @@
-// Makes what a trial needs before its first start: `make-secrets.ts <tls folder> <keys folder> <name>...`. In the first a
-// certificate for all of these names, its key, and the password by which nodes log in to the peer that unseals them; in
-// the second the key that unseals this peer. What is there already stays.
+// Generates the secrets of docker-compose.ha.yml: `make-secrets.ts <tls folder> <keys folder> <name>...`. The first
+// directory gets a certificate for the names, its key, the nodes' password for the peer and the administrator's
+// password. The second gets the peer's seal key. Existing files are kept.
 import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
@@ -13,6 +13,7 @@ if (tls === undefined || keys === undefined || names.length === 0)
 
 putOnce(join(keys, "unseal.key"), () => randomBytes(32));
 putOnce(join(tls, "peer-password"), () => randomBase62(32));
+putOnce(join(tls, "admin-password"), () => randomBase62(32));
 if (!existsSync(join(tls, "tls.pem"))) {
   const made = await makeSelfSignedCertificate({ names, addresses: ["127.0.0.1"], commonName: "coffer" });
   put(join(tls, "tls.key"), made.keyPem, 0o600);

@@ -30,7 +30,7 @@ test("every file that is mounted is there", () => {
   }
 });
 
-test("each node's configuration is one without a problem, and knows the two others", () => {
+test("each node's configuration is valid, and lists all three nodes", () => {
   for (const node of NODES) {
     const { config, errors, warnings, notes } = decide(
       readFileSync(join(ROOT, `deploy/config/${node}.hcl`), "utf8"),
@@ -40,10 +40,10 @@ test("each node's configuration is one without a problem, and knows the two othe
     const { nodeId, retryJoin } = config.storage.cluster;
     assert.equal(nodeId, node);
     assert.equal(config.addresses.apiAddr, `https://${node}:8200`);
-    const others = retryJoin.map(({ leader }) => "apiAddr" in leader && leader.apiAddr);
+    const listed = retryJoin.map(({ leader }) => "apiAddr" in leader && leader.apiAddr);
     assert.deepEqual(
-      others,
-      NODES.filter((other) => other !== node).map((other) => `https://${other}:8200`),
+      listed,
+      NODES.map((other) => `https://${other}:8200`),
     );
   }
 });
