@@ -1,11 +1,13 @@
-// `npm run kubernetes-node`: docs/kubernetes/overview.md in a whole Kubernetes of one machine, command by command as people paste them; then a
-// secret changes, logins break, and a client writes while the leader's pod is deleted and the chart upgraded. For root.
+// `npm test -- --kubernetes`: runs the commands of docs/kubernetes/overview.md on a single-node Kubernetes cluster. Then a
+// secret changes, logins break, and a client writes while the leader's pod is deleted and the chart upgraded. Requires root.
 //
+//   -- --chart      runs docs/kubernetes/helm.md instead: self-initialization, scaling, a lost volume, alerts
 //   -- --pods=200   also starts so many pods at once
 //   -- --stay       starts the cluster with Coffer's image alone, until it is interrupted, and says how commands reach it
 //   CLUSTER         folder of such a cluster, in place of a new one
 //   IMAGE           archive as `docker save` writes it; without it the image is built
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -49,6 +51,16 @@ async function tryAll(shell: ClusterShell, folder: string, pods: number): Promis
   if (pods > 0) say(`${pods} pods had their secret after ${await startManyPods(shell, pods)} s`);
 }
 
+/** In a separate process, because its clients need the cluster's network. */
+async function operateChart(shell: ClusterShell, folder: string): Promise<void> {
+  const program = join(import.meta.dirname, "../../test/support/kubernetes/node/chart-operations.ts");
+  const child = spawn(shell.entrance, [process.execPath, "--no-warnings", program, folder], {
+    stdio: "inherit",
+  });
+  const [code] = await once(child, "exit");
+  if (code !== 0) throw new Error(`chart-operations.ts exited with ${code}`);
+}
+
 async function inNewCluster(folder: string, work: (shell: ClusterShell) => Promise<void>): Promise<void> {
   const missing = missingForCluster();
   if (missing !== undefined) throw new Error(missing);
@@ -58,7 +70,9 @@ async function inNewCluster(folder: string, work: (shell: ClusterShell) => Promi
   await work(cluster.shell);
 }
 
-const { values } = parseArgs({ options: { stay: { type: "boolean" }, pods: { type: "string" } } });
+const { values } = parseArgs({
+  options: { chart: { type: "boolean" }, stay: { type: "boolean" }, pods: { type: "string" } },
+});
 const folder = mkdtempSync(join(tmpdir(), "coffer-pasted-"));
 let isInterrupted = false;
 const interrupted = new Promise<void>((resolve) => {
@@ -70,10 +84,9 @@ const interrupted = new Promise<void>((resolve) => {
 });
 const work = async (shell: ClusterShell): Promise<void> => {
   if (values.stay) say(`kubectl, helm and ctr work behind ${shell.entrance}, until you press Ctrl+C`);
-  await Promise.race([
-    interrupted,
-    ...(values.stay ? [] : [tryAll(shell, folder, Number(values.pods ?? 0))]),
-  ]);
+  const run = () =>
+    values.chart ? operateChart(shell, folder) : tryAll(shell, folder, Number(values.pods ?? 0));
+  await Promise.race([interrupted, ...(values.stay ? [] : [run()])]);
 };
 try {
   if (process.env.CLUSTER === undefined) await inNewCluster(folder, work);

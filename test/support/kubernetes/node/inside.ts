@@ -13,7 +13,7 @@ const ADDRESS = "10.86.0.1";
 const DNS_ADDRESS = "10.96.0.10";
 const POD_ADDRESSES = "10.244.0.0/16";
 const MAX_PODS = 250;
-const VOLUMES = 20;
+const VOLUMES = 40;
 const READY = "the node is ready";
 
 const [folder = ""] = process.argv.slice(2);
@@ -71,9 +71,11 @@ conf_dir = "${inFolder("cni")}"
 runtime_type = "io.containerd.runc.v2"
 `,
   );
-  // Seen in here alone.
-  mkdirSync("/run/containerd", { recursive: true });
-  run("mount -t tmpfs tmpfs /run/containerd");
+  // These mounts are private, so that nothing is left in the host's directories.
+  for (const path of ["/run/containerd", "/run/netns", "/var/lib/cni", "/var/log/containers"]) {
+    mkdirSync(path, { recursive: true });
+    run(`mount -t tmpfs tmpfs ${path}`);
+  }
   processes.run("containerd", { config: inFolder("containerd.toml") });
   const ctr = `ctr --address ${socket} --namespace k8s.io`;
   await processes.soon("containerd", async () => {
