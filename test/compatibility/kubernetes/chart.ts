@@ -47,9 +47,10 @@ export function chartStories(on: () => KubernetesStage): void {
     };
     await cluster.kubectl("apply --server-side --field-manager=helm -f -", DEFINITION);
     try {
-      await helm(`install vault ${CHART} --create-namespace`);
+      // No pods run here, so the Job that generates Secrets would never finish.
+      await helm(`install vault ${CHART} --create-namespace --no-hooks`);
       assert.equal(await definitions(), 1);
-      await helm(`upgrade vault ${CHART} --set operator.enabled=true`);
+      await helm(`upgrade vault ${CHART} --set operator.enabled=true --no-hooks`);
       const all = await definitions();
       assert.ok(all > 10, `${all} definitions`);
       for (const line of ["rollback vault 1", "uninstall vault"]) {

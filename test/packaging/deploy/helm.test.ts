@@ -1,20 +1,11 @@
 // Our chart, with the values that people combine: helm's own checks, Kubernetes' schemas, and one piece with the plain manifests.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, test } from "node:test";
 import { parse, parseAllDocuments } from "yaml";
 import { COFFER_VERSION } from "#lib/base/version.ts";
-import { findProgram } from "#test/kubernetes/programs.ts";
-
-const CHART = join(import.meta.dirname, "../../../deploy/helm/coffer");
-const helm = findProgram("helm");
-if (!helm && process.env.COFFER_CI) throw new Error("helm is missing: the gate needs it");
-const skip = helm ? false : "helm is not installed";
-
-// biome-ignore lint/suspicious/noExplicitAny: manifests of every shape
-type Manifest = any;
+import { CHART, type Manifest, manifestsWith, run, skip } from "./rendered-chart.ts";
 
 const VALUES: Readonly<Record<string, object>> = {
   "as it is": {},
@@ -48,25 +39,6 @@ const VALUES: Readonly<Record<string, object>> = {
   },
 };
 
-function run(words: readonly string[], values: object): string {
-  return execFileSync(helm ?? "", [...words, CHART, "--values", "-"], {
-    encoding: "utf8",
-    input: JSON.stringify(values),
-    // It tells of each symbolic link there.
-    stdio: "pipe",
-  });
-}
-
-function manifestsWith(values: object): Manifest[] {
-  const text = run(["template", "vault", "--namespace", "vault"], values);
-  const documents = parseAllDocuments(text, { merge: true });
-  assert.deepEqual(
-    documents.flatMap(({ errors }) => errors),
-    [],
-  );
-  return documents.map((document) => document.toJS()).filter(Boolean);
-}
-
 describe("the Helm chart", { skip }, () => {
   for (const [how, values] of Object.entries(VALUES)) {
     test(`renders ${how}, and each object once`, () => {
@@ -85,7 +57,7 @@ describe("the Helm chart", { skip }, () => {
     const pods = manifestsWith(VALUES["with everything"] ?? {})
       .filter(({ spec }) => spec?.template?.spec)
       .map(({ metadata, spec }) => [metadata.name, spec.template.spec] as const);
-    assert.equal(pods.length, 4);
+    assert.equal(pods.length, 5);
     for (const [name, { securityContext, containers }] of pods) {
       for (const container of containers) {
         const context = { ...securityContext, ...container.securityContext };
@@ -105,17 +77,6 @@ describe("the Helm chart", { skip }, () => {
     assert.equal(operator, "NotIn");
     for (const { metadata, spec } of manifests.filter((one) => one.spec?.template?.spec))
       assert.ok(values.includes(spec.template.metadata.labels[key]), metadata.name);
-  });
-
-  test("a key that unseals the cluster is never replaced, although each rendering makes another one", () => {
-    const secretOf = () => {
-      const manifests = manifestsWith({ server: { seal: { static: true } } });
-      return manifests.find(({ metadata }) => metadata.name === "vault-seal");
-    };
-    // So do programs that apply the chart without asking the cluster what is there, as Argo CD.
-    const [first, second] = [secretOf(), secretOf()];
-    assert.notEqual(first.data.key, second.data.key);
-    assert.deepEqual([first.immutable, second.immutable], [true, true]);
   });
 
   test("an operator of some namespaces reads the Secrets of its own one only if it is to save logins there", () => {
@@ -142,8 +103,8 @@ describe("the Helm chart", { skip }, () => {
       ...rules,
       ...JSON.parse(data["coffer.json"]).panels.flatMap(({ targets }: Manifest) => targets),
     ];
-    const selectors = queries.flatMap(({ expr }) => expr.match(/\{job.*?\}/g) ?? []);
-    assert.deepEqual(new Set(selectors), new Set(['{job="vault-internal",namespace="vault"}']));
+    const series = queries.flatMap(({ expr }) => expr.match(/\b(up|(vault|coffer|process)_\w+)\b\S*/g));
+    for (const one of series) assert.match(one, /^\w+\{job="vault-internal",namespace="vault"[,}]/);
   });
 
   test("the certificate has every name of the Service", () => {

@@ -109,11 +109,12 @@ nodeSelector: {{ include "coffer.yaml" (list $context .) | nindent 2 }}
 {{- end }}
 {{- end }}
 
-{{/* The join list is left out: it depends on the replica count, and restarting pods while others leave loses quorum. */}}
+{{/* Leaves out what only a pod without data uses: the join list, which depends on the replica count, and self-initialization. */}}
 {{- define "coffer.configChecksum" -}}
 {{- $values := deepCopy .Values -}}
 {{- $_ := set $values.server.ha "replicas" 0 -}}
-{{- include (print .Template.BasePath "/server-config.yaml") (dict "Values" $values "Release" .Release "Chart" .Chart) | sha256sum -}}
+{{- $_ := unset $values.server "initialize" -}}
+{{- include (print .Template.BasePath "/server-config.yaml") (dict "Values" $values "Files" .Files "Release" .Release "Chart" .Chart) | sha256sum -}}
 {{- end }}
 
 {{/* Selects this release's series. The Prometheus Operator names the job after the Service. */}}
@@ -123,4 +124,67 @@ job="{{ include "coffer.name" . }}-internal",namespace="{{ .Release.Namespace }}
 {{- else -}}
 job=~"coffer|{{ include "coffer.name" . }}-internal"
 {{- end -}}
+{{- end }}
+
+{{/* Takes a list of the context and rules or a dashboard. Two releases may share one Prometheus, as a cluster and its peer do. */}}
+{{- define "coffer.scopedQueries" -}}
+{{- $context := first . -}}
+{{- $text := last . -}}
+{{- if $context.Values.serverTelemetry.serviceMonitor.enabled -}}
+{{- $text = regexReplaceAll `\b((?:vault|coffer)_[a-z_]+)\b(\{?)` $text `${1}{job="coffer"}${2}` | replace `"coffer"}{` `"coffer",` -}}
+{{- end -}}
+{{- $text | replace `job="coffer"` (include "coffer.job" $context) -}}
+{{- end }}
+
+{{- define "coffer.autoUnseals" -}}
+{{- $seal := .Values.server.seal -}}
+{{- if or $seal.static $seal.config $seal.transit.address }}true{{ end -}}
+{{- end }}
+
+{{- define "coffer.dnsNames" -}}
+{{- $name := include "coffer.name" . }}
+{{- $internal := printf "%s-internal" $name }}
+{{- $names := list $internal (printf "*.%s" $internal) "localhost" }}
+{{- range list "" "-active" "-standby" }}
+{{- $service := printf "%s%s" $name . }}
+{{- $svc := printf "%s.%s.svc" $service $.Release.Namespace }}
+{{- $names = concat $names (list $service (trimSuffix ".svc" $svc) $svc (printf "%s.%s" $svc $.Values.global.clusterDomain)) }}
+{{- end }}
+{{- concat $names .Values.server.tls.extraNames | toYaml }}
+{{- end }}
+
+{{/* The Secrets that `vault kubernetes generate-secrets` creates, by its flags. */}}
+{{- define "coffer.generatedSecrets" -}}
+{{- $server := .Values.server }}
+{{- if include "coffer.hasServer" . }}
+{{- if and (eq (include "coffer.scheme" .) "https") (not $server.tls.secretName) (not $server.tls.certManager.enabled) }}
+tls: {{ include "coffer.tlsSecret" . }}
+{{- end }}
+{{- if $server.seal.static }}
+seal-key: {{ include "coffer.name" . }}-seal
+{{- end }}
+{{- if and $server.initialize.enabled $server.initialize.unsealPeer }}
+password: {{ include "coffer.name" . }}-unseal
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* `helm upgrade --reuse-values` from an earlier chart lacks the defaults of newer values. */}}
+{{- define "coffer.addDefaults" -}}
+{{- $defaults := (.Files.Get "files/known-values.yaml" | fromYaml).server }}
+{{- $server := .Values.server }}
+{{- range list (list $server $defaults "initialize") (list $server $defaults "snapshotStorage") (list $server.seal $defaults.seal "transit") }}
+{{- $key := last . }}
+{{- $_ := set (first .) $key (mergeOverwrite (get (index . 1) $key) (get (first .) $key | default dict)) }}
+{{- end }}
+{{- end }}
+
+{{/* Takes a list of the context and the weight of the hook. */}}
+{{- define "coffer.hookMetadata" -}}
+name: {{ include "coffer.name" (first .) }}-generate-secrets
+labels: {{- include "coffer.labels" (list (first .) "generate-secrets") | nindent 2 }}
+annotations:
+  helm.sh/hook: pre-install,pre-upgrade
+  helm.sh/hook-weight: {{ last . | quote }}
+  helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end }}

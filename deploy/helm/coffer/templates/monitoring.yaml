@@ -1,7 +1,6 @@
 {{- $name := include "coffer.name" . }}
 {{- $telemetry := .Values.serverTelemetry }}
-{{- $job := include "coffer.job" . }}
-{{- $alerts := .Files.Get "files/alerts.yml" | replace `job="coffer"` $job }}
+{{- $alerts := include "coffer.scopedQueries" (list . (.Files.Get "files/alerts.yml")) }}
 {{- if $telemetry.serviceMonitor.enabled }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
@@ -52,6 +51,16 @@ data:
   alerts.yml: | {{- $alerts | nindent 4 }}
 {{- end }}
 {{- if $telemetry.dashboard.enabled }}
+{{- $dashboard := .Files.Get "files/dashboard.json" | fromJson }}
+{{- range $dashboard.panels }}
+{{- range .targets }}{{ $_ := set . "expr" (include "coffer.scopedQueries" (list $ .expr)) }}{{ end }}
+{{- end }}
+{{- if $telemetry.serviceMonitor.enabled }}
+{{- /* Grafana keeps one dashboard per UID and title. */}}
+{{- $release := printf "%s/%s" .Release.Namespace $name }}
+{{- $_ := set $dashboard "uid" (printf "coffer-%s" (sha256sum $release | trunc 12)) }}
+{{- $_ := set $dashboard "title" (printf "Coffer (%s)" $release) }}
+{{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -61,5 +70,5 @@ metadata:
     {{- include "coffer.labels" (list . "server") | nindent 4 }}
     {{- with $telemetry.dashboard.labels }}{{ toYaml . | nindent 4 }}{{ end }}
 data:
-  coffer.json: | {{- .Files.Get "files/dashboard.json" | replace `job=\"coffer\"` (replace `"` `\"` $job) | nindent 4 }}
+  coffer.json: | {{- toPrettyJson $dashboard | nindent 4 }}
 {{- end }}

@@ -1,6 +1,17 @@
+{{- include "coffer.addDefaults" . }}
 {{- if include "coffer.hasServer" . }}
 {{- $name := include "coffer.name" . }}
 {{- $tls := eq (include "coffer.scheme" .) "https" }}
+{{- $transit := .Values.server.seal.transit }}
+{{- $initialize := .Values.server.initialize }}
+{{- if and $transit.secretName (not $transit.address) }}{{ fail "server.seal.transit.address is required with secretName" }}{{ end }}
+{{- if and $transit.address .Values.server.seal.static }}{{ fail "server.seal.transit and server.seal.static cannot be combined" }}{{ end }}
+{{- if and .Values.server.ha.raft.config (or $transit.address .Values.server.snapshotStorage.enabled) }}
+{{- fail "server.ha.raft.config replaces the configuration that server.seal.transit and server.snapshotStorage need" }}
+{{- end }}
+{{- if and (not $initialize.enabled) (or $initialize.unsealPeer $initialize.requests $initialize.recovery.pgpKeys) }}
+{{- fail "server.initialize.unsealPeer, requests and recovery require server.initialize.enabled" }}
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -13,6 +24,10 @@ data:
 {{- else }}
     cluster_name = {{ $name | quote }}
     ui           = true
+{{- if .Values.server.snapshotStorage.enabled }}
+
+    snapshot_folder = "/vault/snapshots"
+{{- end }}
 
     storage "raft" {
       path = "/vault/data"
@@ -55,12 +70,43 @@ data:
       }
     }
 
-    service_registration "kubernetes" {}
+    service_registration "kubernetes" {
+      stateful_set = {{ $name | quote }}
+    }
 {{- if .Values.server.seal.static }}
 
     seal "static" {
       current_key_id = "chart"
       current_key    = "file:///vault/seal/key"
+    }
+{{- end }}
+{{- if $transit.address }}
+
+    seal "transit" {
+      address    = {{ $transit.address | quote }}
+      key_name   = {{ $transit.keyName | quote }}
+      mount_path = {{ $transit.mountPath | quote }}
+
+      # With a tls_ key, the seal ignores the variables that point the pod's CLI at the pod itself.
+      tls_skip_verify = false
+{{- if and $transit.caKey (hasPrefix "https:" $transit.address) }}
+      tls_ca_cert     = "/vault/transit/{{ $transit.caKey }}"
+{{- end }}
+{{ if eq $transit.auth "token" }}
+      token_file = "/vault/transit/token"
+{{- else if eq $transit.auth "userpass" }}
+      auth "userpass" {
+        username      = {{ $transit.username | quote }}
+        password_file = "/vault/transit/password"
+      }
+{{- else if eq $transit.auth "approle" }}
+      auth "approle" {
+        role_id_file   = "/vault/transit/role-id"
+        secret_id_file = "/vault/transit/secret-id"
+      }
+{{- else }}
+{{- fail "server.seal.transit.auth must be userpass, token or approle" }}
+{{- end }}
     }
 {{- end }}
 {{- with .Values.server.seal.config }}
@@ -70,6 +116,21 @@ data:
 {{- with .Values.server.extraConfig }}
 
 {{ . | indent 4 }}
+{{- end }}
+{{- end }}
+{{- if $initialize.enabled }}
+  initialize.hcl: | {{- include "coffer.initialize" . | nindent 4 }}
+{{- with $initialize.recovery.pgpKeys }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $name }}-recovery
+  labels: {{- include "coffer.labels" (list $ "server") | nindent 4 }}
+data:
+  {{- range $at, $key := . }}
+  {{ $at }}.asc: {{ toJson $key }}
+  {{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- include "coffer.addDefaults" . }}
 {{- if include "coffer.hasServer" . }}
 {{- $name := include "coffer.name" . }}
 apiVersion: v1
@@ -23,6 +24,11 @@ rules:
     resources: [pods]
     resourceNames: [{{ range $at := until (max 7 (int .Values.server.ha.replicas) | int) }}{{ if $at }}, {{ end }}{{ $name }}-{{ $at }}{{ end }}]
     verbs: [get, patch]
+  # The leader removes departing members when the replica count is lowered.
+  - apiGroups: [apps]
+    resources: [statefulsets/scale]
+    resourceNames: [{{ $name }}]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -31,6 +37,16 @@ metadata:
   labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }}-labels }
 subjects: [{ kind: ServiceAccount, name: {{ $name }}, namespace: {{ .Release.Namespace }} }]
+{{- if and .Values.server.initialize.enabled (not .Values.server.initialize.admin.serviceAccount) }}
+---
+# Anyone who can create a token or a pod for this account can administer the cluster.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ include "coffer.adminAccount" . }}
+  labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
+automountServiceAccountToken: false
+{{- end }}
 {{- if .Values.server.authDelegator.enabled }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

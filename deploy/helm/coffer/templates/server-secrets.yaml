@@ -1,13 +1,6 @@
+{{- include "coffer.addDefaults" . }}
 {{- if include "coffer.hasServer" . }}
 {{- $name := include "coffer.name" . }}
-{{- $internal := printf "%s-internal" $name }}
-{{- $names := list $internal (printf "*.%s" $internal) "localhost" }}
-{{- range list "" "-active" "-standby" }}
-{{- $service := printf "%s%s" $name . }}
-{{- $svc := printf "%s.%s.svc" $service $.Release.Namespace }}
-{{- $names = concat $names (list $service (trimSuffix ".svc" $svc) $svc (printf "%s.%s" $svc $.Values.global.clusterDomain)) }}
-{{- end }}
-{{- $names = concat $names .Values.server.tls.extraNames }}
 {{- if and (eq (include "coffer.scheme" .) "https") (not .Values.server.tls.secretName) }}
 {{- if .Values.server.tls.certManager.enabled }}
 {{- $issuer := .Values.server.tls.certManager.issuerRef }}
@@ -49,43 +42,25 @@ metadata:
 spec:
   secretName: {{ include "coffer.tlsSecret" . }}
   privateKey: { algorithm: ECDSA, size: 256, rotationPolicy: Always }
-  dnsNames: {{- toYaml $names | nindent 4 }}
+  dnsNames: {{- include "coffer.dnsNames" . | nindent 4 }}
   ipAddresses: [127.0.0.1]
   issuerRef: {{- toYaml $issuer | nindent 4 }}
-{{- else }}
-{{- $present := lookup "v1" "Secret" .Release.Namespace (include "coffer.tlsSecret" .) }}
-# Generated at first install and valid for 10 years. To replace it, delete the Secret and upgrade.
-apiVersion: v1
-kind: Secret
-metadata:
-  name: {{ include "coffer.tlsSecret" . }}
-  labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
-type: kubernetes.io/tls
-data:
-{{- if $present }}
-{{ toYaml $present.data | indent 2 }}
-{{- else }}
-{{- $authority := genCA (printf "%s-ca" $name) 3650 }}
-{{- $made := genSignedCert $internal (list "127.0.0.1") $names 3650 $authority }}
-  tls.crt: {{ $made.Cert | b64enc }}
-  tls.key: {{ $made.Key | b64enc }}
-  ca.crt: {{ $authority.Cert | b64enc }}
 {{- end }}
 {{- end }}
-{{- end }}
-{{- if .Values.server.seal.static }}
-{{- $present := lookup "v1" "Secret" .Release.Namespace (printf "%s-seal" $name) }}
+{{- /* An earlier chart rendered the generated Secrets. Helm would delete one that is no longer rendered. */}}
+{{- range $kind, $secret := include "coffer.generatedSecrets" . | fromYaml }}
+{{- $present := lookup "v1" "Secret" $.Release.Namespace $secret }}
+{{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $present) $.Release.Name }}
 ---
-# The cluster cannot be unsealed without this key: keep a copy elsewhere.
 apiVersion: v1
 kind: Secret
 metadata:
-  name: {{ $name }}-seal
+  name: {{ $secret }}
+  {{- if eq $kind "seal-key" }}
   annotations: { helm.sh/resource-policy: keep }
-  labels: {{- include "coffer.labels" (list . "server") | nindent 4 }}
-# Argo CD renders the chart without the present key, and would replace it.
-immutable: true
-data:
-  key: {{ if $present }}{{ $present.data.key }}{{ else }}{{ randBytes 32 | b64enc }}{{ end }}
+  {{- end }}
+  labels: {{- include "coffer.labels" (list $ "server") | nindent 4 }}
+{{ pick $present "type" "immutable" "data" | toYaml }}
+{{- end }}
 {{- end }}
 {{- end }}

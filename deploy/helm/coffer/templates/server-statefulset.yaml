@@ -1,8 +1,10 @@
+{{- include "coffer.addDefaults" . }}
 {{- if include "coffer.hasServer" . }}
 {{- $name := include "coffer.name" . }}
 {{- $server := .Values.server }}
 {{- $scheme := include "coffer.scheme" . }}
 {{- $tls := eq $scheme "https" }}
+{{- $isPeer := and $server.initialize.enabled $server.initialize.unsealPeer }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -13,7 +15,7 @@ spec:
   replicas: {{ $server.ha.replicas }}
   podManagementPolicy: Parallel
   # A rolling update would leave pods sealed and waiting for unseal keys.
-  updateStrategy: { type: {{ ternary "RollingUpdate" "OnDelete" (or $server.seal.static (ne $server.seal.config "")) }} }
+  updateStrategy: { type: {{ ternary "RollingUpdate" "OnDelete" (eq (include "coffer.autoUnseals" .) "true") }} }
   minReadySeconds: 10
   selector:
     matchLabels: {{- include "coffer.selector" (list . "server") | nindent 6 }}
@@ -115,6 +117,18 @@ spec:
             {{- if $server.seal.static }}
             - { name: seal, mountPath: /vault/seal, readOnly: true }
             {{- end }}
+            {{- if $server.seal.transit.address }}
+            - { name: seal-transit, mountPath: /vault/transit, readOnly: true }
+            {{- end }}
+            {{- if $isPeer }}
+            - { name: unseal-peer, mountPath: /vault/unseal-peer, readOnly: true }
+            {{- end }}
+            {{- if $server.initialize.recovery.pgpKeys }}
+            - { name: recovery-pgp-keys, mountPath: /vault/recovery, readOnly: true }
+            {{- end }}
+            {{- if $server.snapshotStorage.enabled }}
+            - { name: snapshots, mountPath: /vault/snapshots }
+            {{- end }}
             {{- if $server.auditStorage.enabled }}
             - { name: audit, mountPath: /vault/audit }
             {{- end }}
@@ -142,11 +156,25 @@ spec:
         - name: seal
           secret: { secretName: {{ $name }}-seal, defaultMode: 0440 }
         {{- end }}
+        {{- if $server.seal.transit.address }}
+        - name: seal-transit
+          secret:
+            secretName: {{ required "server.seal.transit.secretName is required with address" $server.seal.transit.secretName }}
+            defaultMode: 0440
+        {{- end }}
+        {{- if $isPeer }}
+        - name: unseal-peer
+          secret: { secretName: {{ $name }}-unseal, defaultMode: 0440 }
+        {{- end }}
+        {{- if $server.initialize.recovery.pgpKeys }}
+        - name: recovery-pgp-keys
+          configMap: { name: {{ $name }}-recovery }
+        {{- end }}
         - { name: home, emptyDir: {} }
         - { name: temporary, emptyDir: {} }
         {{- with $server.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
   volumeClaimTemplates:
-    {{- range $volume, $storage := dict "data" $server.dataStorage "audit" $server.auditStorage }}
+    {{- range $volume, $storage := dict "data" $server.dataStorage "audit" $server.auditStorage "snapshots" $server.snapshotStorage }}
     {{- if or (eq $volume "data") $storage.enabled }}
     - metadata:
         name: {{ $volume }}

@@ -1,0 +1,129 @@
+{{/* A value in HCL. */}}
+{{- define "coffer.hcl" -}}
+{{- if kindIs "map" . -}}
+{{- $fields := list -}}
+{{- range $key, $value := . }}{{ $fields = append $fields (printf "%s = %s" (toJson $key) (include "coffer.hcl" $value)) }}{{ end -}}
+{ {{ join ", " $fields }} }
+{{- else if kindIs "slice" . -}}
+{{- $items := list -}}
+{{- range . }}{{ $items = append $items (include "coffer.hcl" .) }}{{ end -}}
+[{{ join ", " $items }}]
+{{- else if kindIs "invalid" . -}}
+{{- fail "server.initialize.requests contains a null value" -}}
+{{- else -}}
+{{ toRawJson . }}
+{{- end -}}
+{{- end }}
+
+{{/* Takes a list of a stanza's name and its requests. */}}
+{{- define "coffer.initializeStanza" -}}
+initialize {{ first . | quote }} {
+{{- range $at, $request := last . }}
+  {{- range keys $request }}
+  {{- if not (has . (list "name" "operation" "path" "data" "token" "allow_failure")) }}
+  {{- fail (printf "server.initialize.requests[%d] has the unknown field %q" $at .) }}
+  {{- end }}
+  {{- end }}
+  {{- if not $request.path }}{{ fail (printf "server.initialize.requests[%d].path is required" $at) }}{{ end }}
+  request {{ $request.name | default (printf "request-%d" $at) | quote }} {
+    operation = {{ $request.operation | default "update" | quote }}
+    {{- range $field, $value := omit $request "name" "operation" }}
+    {{ $field }} = {{ include "coffer.hcl" $value }}
+    {{- end }}
+  }
+{{- end }}
+}
+{{- end }}
+
+{{- define "coffer.adminAccount" -}}
+{{ .Values.server.initialize.admin.serviceAccount | default (printf "%s-admin" (include "coffer.name" .)) }}
+{{- end }}
+
+{{/* The chart's own requests, as YAML. The audit device comes first, so that it records the others. */}}
+{{- define "coffer.chartRequests" -}}
+{{- $initialize := .Values.server.initialize }}
+{{- if $initialize.audit }}
+- name: audit
+  path: sys/audit/file
+  data:
+    type: file
+    options: { file_path: {{ ternary "/vault/audit/audit.log" "stdout" .Values.server.auditStorage.enabled }} }
+{{- end }}
+- name: kubernetes-auth
+  path: sys/auth/kubernetes
+  data: { type: kubernetes }
+- name: kubernetes-config
+  path: auth/kubernetes/config
+  data: { kubernetes_host: "https://kubernetes.default.svc" }
+- name: admin-policy
+  path: sys/policies/acl/admin
+  data:
+    policy: |
+      path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "recover", "sudo"] }
+- name: admin-role
+  path: auth/kubernetes/role/admin
+  data:
+    bound_service_account_names: [{{ include "coffer.adminAccount" . | quote }}]
+    bound_service_account_namespaces: [{{ $initialize.admin.namespace | default .Release.Namespace | quote }}]
+    audience: {{ printf "%s.%s" (include "coffer.name" .) .Release.Namespace | quote }}
+    token_policies: [admin]
+    token_ttl: {{ $initialize.admin.tokenTTL | quote }}
+    token_max_ttl: {{ $initialize.admin.tokenTTL | quote }}
+{{- with $initialize.kvPath }}
+- name: kv
+  path: {{ printf "sys/mounts/%s" . | quote }}
+  data: { type: kv, options: { version: "2" } }
+{{- end }}
+{{- if $initialize.unsealPeer }}
+- name: transit
+  path: sys/mounts/transit
+  data: { type: transit }
+- name: transit-key
+  path: transit/keys/autounseal
+- name: unseal-policy
+  path: sys/policies/acl/autounseal
+  data:
+    policy: |
+      path "transit/encrypt/autounseal" { capabilities = ["update"] }
+      path "transit/decrypt/autounseal" { capabilities = ["update"] }
+- name: unseal-auth
+  path: sys/auth/userpass
+  data: { type: userpass }
+{{- /* The password is random. With a lockout, anyone could keep the other cluster sealed. */}}
+- name: unseal-lockout
+  path: sys/auth/userpass/tune
+  data: { user_lockout_config: { lockout_disable: true } }
+- name: unseal-user
+  path: auth/userpass/users/autounseal
+  data:
+    password: { eval_source: file, eval_type: string, path: /vault/unseal-peer/password }
+    token_policies: [autounseal]
+    token_ttl: 1h
+{{- end }}
+{{- end }}
+
+{{- define "coffer.initialize" -}}
+{{- $initialize := .Values.server.initialize }}
+{{- if not (or (include "coffer.autoUnseals" .) .Values.server.ha.raft.config .Values.server.extraConfig) }}
+{{- fail "server.initialize.enabled requires auto-unseal: set server.seal.transit, server.seal.config or server.seal.static" }}
+{{- end }}
+{{- if not .Values.server.authDelegator.enabled }}
+{{- fail "server.initialize.enabled requires server.authDelegator.enabled: otherwise the administrator cannot log in" }}
+{{- end }}
+{{- if and $initialize.admin.namespace (not $initialize.admin.serviceAccount) }}
+{{- fail "server.initialize.admin.namespace requires server.initialize.admin.serviceAccount" }}
+{{- end }}
+{{- include "coffer.initializeStanza" (list "chart" (include "coffer.chartRequests" . | fromYamlArray)) }}
+{{- with $initialize.requests }}
+
+{{ include "coffer.initializeStanza" (list "values" .) }}
+{{- end }}
+{{- with $initialize.recovery.pgpKeys }}
+
+initialize_recovery {
+  pgp_keys  = [{{ range $at, $_ := . }}{{ if $at }}, {{ end }}"/vault/recovery/{{ $at }}.asc"{{ end }}]
+  threshold = {{ required "server.initialize.recovery.threshold is required with pgpKeys" $initialize.recovery.threshold | int }}
+  unseals   = {{ $initialize.recovery.unseals }}
+}
+{{- end }}
+{{- end }}

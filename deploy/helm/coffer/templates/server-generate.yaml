@@ -1,0 +1,71 @@
+{{- include "coffer.addDefaults" . }}
+{{- $name := include "coffer.name" . }}
+{{- $wanted := include "coffer.generatedSecrets" . | fromYaml }}
+{{- $isMissing := false }}
+{{- range $wanted }}{{ if not (lookup "v1" "Secret" $.Release.Namespace .) }}{{ $isMissing = true }}{{ end }}{{ end }}
+{{- if $isMissing }}
+{{- $job := printf "%s-generate-secrets" $name }}
+# Random values are generated in the cluster, so that every rendering of the chart is the same.
+apiVersion: v1
+kind: ServiceAccount
+metadata: {{- include "coffer.hookMetadata" (list . -2) | nindent 2 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {{- include "coffer.hookMetadata" (list . -2) | nindent 2 }}
+rules:
+  # RBAC cannot restrict the name of a new object.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [create]
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: {{ values $wanted | sortAlpha | toJson }}
+    verbs: [patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {{- include "coffer.hookMetadata" (list . -1) | nindent 2 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $job }} }
+subjects: [{ kind: ServiceAccount, name: {{ $job }}, namespace: {{ .Release.Namespace }} }]
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {{- include "coffer.hookMetadata" (list . 0) | nindent 2 }}
+spec:
+  backoffLimit: 3
+  # For `kubectl apply`, which does not delete hooks.
+  ttlSecondsAfterFinished: 600
+  template:
+    metadata:
+      labels: {{- include "coffer.labels" (list . "generate-secrets") | nindent 8 }}
+    spec:
+      restartPolicy: Never
+      serviceAccountName: {{ $job }}
+      {{- with .Values.global.imagePullSecrets }}
+      imagePullSecrets: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      securityContext: {{- include "coffer.podSecurity" . | nindent 8 }}
+      {{- include "coffer.placement" (list . .Values.server) | nindent 6 }}
+      containers:
+        - name: generate-secrets
+          image: {{ include "coffer.image" (list . .Values.server.image) }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - vault
+            - kubernetes
+            - generate-secrets
+            {{- range $flag, $secret := $wanted }}
+            - -{{ $flag }}={{ $secret }}
+            {{- end }}
+            {{- if $wanted.tls }}
+            {{- range include "coffer.dnsNames" . | fromYamlArray }}
+            - {{ printf "-dns-name=%s" . | quote }}
+            {{- end }}
+            {{- end }}
+            - {{ .Release.Namespace | quote }}
+          securityContext: {{- include "coffer.containerSecurity" . | nindent 12 }}
+          resources:
+            requests: { cpu: 20m, memory: 64Mi }
+            limits: { memory: 192Mi }
+{{- end }}
