@@ -38,6 +38,7 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       "core/pipeline/recover.ts": "sub-requests as the caller",
       "backup/staging/staged-core.ts": "an import, on staged data that no client reaches",
       [`${REQUEST}requests-of-node.ts`]: "a node's own requests",
+      "apps/server/self-init/send-request.ts": "declared requests, each authorized by its token",
       [`${REQUEST}listener-access.ts`]: "paths that a listener is configured to open",
       "cluster/forwarding/wire/forwarded-request.ts": "those two, forwarded by an authenticated member",
     },

@@ -19,6 +19,7 @@ const SHOWING_THE_WHOLE = [
 
 /** Benchmarks and slow fault tests. Together they take a quarter of the time, and CI has 45 minutes. */
 const NIGHTLY = [
+  "test/integration/cluster/self-init-kills.test.ts",
   "test/tooling/bench/bench.test.ts",
   "test/tooling/bench/short-forms.test.ts",
   "test/integration/cluster/acme.test.ts",

@@ -3,6 +3,7 @@ import type { StanzaShape } from "#lib/config-reader/key-table.ts";
 import { STORE_TYPES } from "#physical/store-types.ts";
 import { SEAL_TYPES } from "#seals/seal-types.ts";
 import { AUDIT_DEVICE } from "./audit.ts";
+import { INITIALIZE, INITIALIZE_RECOVERY, INITIALIZE_REQUEST } from "./initialize/initialize.ts";
 import { KMS_LIBRARY } from "./kms-library.ts";
 import { LISTENER_IN_FLIGHT, LISTENER_TELEMETRY } from "./listener/open-access.ts";
 import { UNIX_LISTENER } from "./listener/unix-socket.ts";
@@ -33,4 +34,7 @@ export const ALL_STANZAS: readonly StanzaShape[] = [
   KUBERNETES_REGISTRATION,
   USER_LOCKOUT,
   AUDIT_DEVICE,
+  INITIALIZE,
+  INITIALIZE_REQUEST,
+  INITIALIZE_RECOVERY,
 ];

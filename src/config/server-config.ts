@@ -16,6 +16,7 @@ import { readAddresses } from "./addresses.ts";
 import { ALL_STANZAS } from "./all-stanzas.ts";
 import { readAuditDevices } from "./audit.ts";
 import { type ConfigSource, flagValues, parseSources } from "./files/config-sources.ts";
+import { readSelfInit } from "./initialize/initialize.ts";
 import { readKmsLibraries } from "./kms-library.ts";
 import { readLeases, readMaxRequestDurationMs } from "./leases.ts";
 import { readListeners, rejectClusterPortOverlap } from "./listener.ts";
@@ -114,6 +115,7 @@ function readServer(root: Stanza<TopLevelKey>) {
     /** `undefined`: no plugin may run. */
     plugins: readPlugins(root),
     kmsLibraries: readKmsLibraries(root),
+    selfInit: readSelfInit(root, { storage: declared, sealType: seals?.seal.type }),
   };
   const isAlone = rest.addresses.clusteringDisabled && declared?.sharedStore !== undefined;
   const storage = declared && isAlone ? { ...declared, cluster: undefined } : declared;

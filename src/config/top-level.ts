@@ -33,7 +33,8 @@ const BLOCKS = {
   kms_library: used("Block: an HSM library for managed keys. Repeatable.", {
     reloads: true,
   }),
-  initialize: rejected("automatic initialization is not supported yet; use operator init"),
+  initialize: used("Block: requests for self-initialization. Repeatable."),
+  initialize_recovery: used("Block: recovery keys for self-initialization."),
   plugin: rejected(PLUGINS),
   replication: ignored(ENTERPRISE),
   sentinel: ignored(ENTERPRISE),

@@ -8,7 +8,7 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { redacted } from "../model/redacted.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
-import { clusterSealConfig, type LeaderView, type NodePort } from "./node-port.ts";
+import { isClusterInitialized, type LeaderView, type NodePort } from "./node-port.ts";
 import { sealBackendPath } from "./seal-paths.ts";
 
 /** A status that allows a body. An empty value counts as absent, unlike for other numbers. */
@@ -71,7 +71,7 @@ interface Known {
 
 async function health(node: NodePort, call: HealthCall): Promise<Response> {
   const known = {
-    isInitialized: (await clusterSealConfig(node)) !== undefined,
+    isInitialized: await isClusterInitialized(node),
     isRemoved: await node.removedFromCluster(),
   };
   const data = redacted(healthBody(node, known), call.request);
@@ -110,7 +110,7 @@ function isReachable({ apiAddress, isReachable: takesRequests }: LeaderView): bo
 }
 
 function healthBody(node: NodePort, { isInitialized, isRemoved }: Known): JsonObject {
-  const isSealed = node.isSealed();
+  const isSealed = node.isSealed() || !isInitialized;
   const cluster = node.cluster();
   const view = node.leader();
   const role = node.isReplaced() ? "following" : node.siteRole();

@@ -11,6 +11,8 @@ export interface InitRequest {
   rootTokenPgpKey?: string;
   /** Also store the root key encrypted with the recovery key. */
   recoveryUnseals?: boolean;
+  /** Store the PGP-encrypted recovery keys, as a rekey with `backup` does. */
+  backsUpRecoveryKeys?: boolean;
 }
 
 export interface InitFields {

@@ -17,6 +17,7 @@ import { CLUSTER_KEY, clusterRecord } from "../state/cluster-record.ts";
 import { Transaction } from "../state/transaction.ts";
 import type { InitRequest } from "./init-request.ts";
 import { privateBarrier } from "./private-barrier.ts";
+import { backupOf, keyBackupKey, keyBackupRecord } from "./quorum/new-keys.ts";
 import { recoveryCopy } from "./recovery-copy.ts";
 import { RECOVERY_KEY_KEY, ROOT_KEY_KEY, SEAL_CONFIG_KEY, sealConfigRecord } from "./seal-records.ts";
 import { deliverShares, readPgpKey, readPgpKeys } from "./share-delivery.ts";
@@ -55,13 +56,25 @@ export async function initialize(options: InitializeOptions): Promise<Initializa
       : await protectWithShares(rootKey, guarding);
     const copy = request.recoveryUnseals && guarded.recoveryKey;
     const copies = copy ? [await recoveryCopy(rootKey, copy)] : [];
-    const made = writesOf(options, rootKey, { ...guarded, sealType: seal?.type ?? "shamir" });
+    const seeds = request.backsUpRecoveryKeys
+      ? [...options.seeds, seedBackup(holderKeys, guarded.shares)]
+      : options.seeds;
+    const made = writesOf({ ...options, seeds }, rootKey, { ...guarded, sealType: seal?.type ?? "shamir" });
     made.writes.push(...copies);
     if (!rootTokenKey) return made;
     return { ...made, rootToken: encodeBase64(await rootTokenKey.encrypt(utf8(made.rootToken))) };
   } finally {
     rootKey.wipe();
   }
+}
+
+function seedBackup(holderKeys: readonly PgpKey[], shares: ShareTexts): Seed {
+  const backup = backupOf(
+    randomUuid(),
+    holderKeys.map(({ fingerprint }) => fingerprint),
+    shares.hex,
+  );
+  return (transaction) => transaction.write(keyBackupRecord, keyBackupKey("recovery"), backup);
 }
 
 interface ProtectedRootKey {

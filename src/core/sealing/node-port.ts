@@ -16,6 +16,8 @@ export interface NodeFacts {
   /** The configured seal's type, used before initialization. */
   sealType: string;
   unsealsItself: boolean;
+  /** The configuration has an `initialize` block. */
+  initializesItself: boolean;
   apiAddress: string;
   clusterAddress: string;
   /** Whether sys/internal/inspect is enabled (`introspection_endpoint`). */
@@ -42,6 +44,8 @@ export interface NodePort {
   isSealed(): boolean;
   /** Undefined before initialization. */
   sealConfig(): SealConfig | undefined;
+  /** The cluster has not yet run all declared requests. It reports itself as not initialized until then. */
+  isSelfInitPending(): boolean;
   /** Undefined while sealed. */
   cluster(): ClusterIdentity | undefined;
   leader(): LeaderView;
@@ -78,13 +82,11 @@ export interface SealBackend {
   readonly isDisabled: boolean;
 }
 
-/** The seal configuration of the cluster, even before this node has joined. Undefined before init. */
-export async function clusterSealConfig(
-  node: Pick<NodePort, "sealConfig" | "progress">,
-): Promise<SealConfig | undefined> {
-  const stored = node.sealConfig();
-  if (stored) return stored;
-  const { joining } = await node.progress();
+/** Whether this node's cluster is initialized, even before the node has joined it. */
+export async function isClusterInitialized(
+  node: Pick<NodePort, "sealConfig" | "progress" | "isSelfInitPending">,
+): Promise<boolean> {
+  const joining = node.sealConfig() ? undefined : (await node.progress()).joining;
   // The state may have arrived in the meantime.
-  return node.sealConfig() ?? joining;
+  return (node.sealConfig() ?? joining) !== undefined && !node.isSelfInitPending();
 }

@@ -9,8 +9,9 @@ import type { Response } from "#sdk/logical/response.ts";
 import { redacted } from "../model/redacted.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { initRequest } from "./init-request.ts";
-import { clusterSealConfig, type NodePort } from "./node-port.ts";
+import { isClusterInitialized, type NodePort } from "./node-port.ts";
 import type { UnsealProgress } from "./seal-manager.ts";
+import { SELF_INIT_PENDING } from "./self-init-record.ts";
 
 const INIT = {
   secret_shares: integer("Number of unseal keys to create."),
@@ -30,6 +31,8 @@ const UNSEAL = {
   recovery: boolean("Enter a recovery key to unseal, because the seal is lost."),
 };
 
+const INITIALIZES_ITSELF = "this node is configured for self-initialization: see its log";
+
 /** These paths act on the node itself. The pipeline proposes no write for them, so all count as reads. */
 const NODE = { access: "none", runsOn: "asked", whenSealed: "serve", anyCase: true } as const;
 
@@ -40,7 +43,7 @@ export function sealPaths(node: NodePort): AnyPath<unknown>[] {
       pattern: "init",
       summary: "Initialize the cluster, or read whether it is initialized.",
       operations: {
-        read: systemReads(async () => bare({ initialized: (await clusterSealConfig(node)) !== undefined })),
+        read: systemReads(async () => bare({ initialized: await isClusterInitialized(node) })),
         update: systemReads((call) => init(node, call)),
       },
     }),
@@ -78,7 +81,9 @@ function bare(data: JsonObject): Response {
 }
 
 async function init(node: NodePort, call: SystemReadCall<typeof INIT>): Promise<Response> {
+  if (node.isSelfInitPending()) throwInvalid(SELF_INIT_PENDING);
   if (node.sealConfig()) throw alreadyInitialized();
+  if (node.facts.initializesItself) throwInvalid(INITIALIZES_ITSELF);
   const { unsealsItself, sealType: type } = node.facts;
   const made = await node.prepareInit(initRequest(call.fields, { unsealsItself, type }));
   await node.commitInit(made);
@@ -114,10 +119,13 @@ async function sealStatus(node: NodePort): Promise<JsonObject> {
   const progress: UnsealProgress = isSealed ? await node.progress() : NO_PROGRESS;
   const config = node.sealConfig() ?? progress.joining;
   const cluster = node.cluster();
+  const isPending = node.isSelfInitPending();
+  const warning = isPending ? SELF_INIT_PENDING : !config && facts.initializesItself && INITIALIZES_ITSELF;
   return {
     type: config?.type ?? facts.sealType,
-    initialized: config !== undefined,
-    sealed: isSealed,
+    initialized: config !== undefined && !isPending,
+    // `vault status` serves as a readiness probe, and its exit code depends only on this field.
+    sealed: isSealed || isPending,
     t: config?.threshold ?? 0,
     n: config?.shares ?? 0,
     progress: progress.entered,
@@ -131,6 +139,7 @@ async function sealStatus(node: NodePort): Promise<JsonObject> {
     storage_type: facts.storageType,
     removed_from_cluster: await node.removedFromCluster(),
     coffer_version: facts.cofferVersion,
+    ...(warning && { warnings: [warning] }),
   };
 }
 

@@ -1,7 +1,9 @@
 // A public OpenPGP key (RFC 9580) that encrypts new key shares, so that the operator does not see them. The
 // package is loaded on first use.
 import type { PublicKey } from "openpgp";
-import { decodeBase64 } from "#lib/base/bytes.ts";
+import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
+import { readPem } from "#lib/base/pem.ts";
+import { decodeText } from "#lib/base/text-file.ts";
 
 /** The largest keys in use are a few tens of kilobytes, mostly third-party signatures. */
 const MAX_KEY_BYTES = 512 * 1024;
@@ -12,6 +14,20 @@ export class PgpKeyError extends Error {
     super(message);
     this.name = "PgpKeyError";
   }
+}
+
+/** Reads an armored, binary or base64 file. @returns the text for `PgpKey.parse` @throws PgpKeyError */
+export function pgpKeyOfFile(bytes: Uint8Array): string {
+  const blocks = readPem(bytes).filter(({ label }) => label.startsWith("PGP "));
+  const [key, ...others] = blocks;
+  if (others.length > 0) throw new PgpKeyError(`more than one key found: the file contains ${blocks.length}`);
+  if (key?.label === "PGP PRIVATE KEY BLOCK")
+    throw new PgpKeyError("the file contains a private key instead of a public one");
+  if (key && !key.der) throw new PgpKeyError("the file does not contain a valid PGP key");
+  if (key?.der) return encodeBase64(key.der);
+  // A key in binary form is not UTF-8 text.
+  const text = (decodeText(bytes) ?? "").replace(/\s+/g, "");
+  return text === "" || decodeBase64(text) === undefined ? encodeBase64(bytes) : text;
 }
 
 export class PgpKey {

@@ -22,6 +22,7 @@ const RENAMED: Readonly<Record<string, string>> = {
   serviceRegistration: "KubernetesApi",
   auditDevices: "declaredDevice",
   sharedStore: "SharedStore",
+  selfInit: "SelfInitOptions",
 };
 /**
  * By the first three src/config itself judges and refuses; lockouts are looked up by a mount's type, and what kind a secret's place is

@@ -1,6 +1,13 @@
 // `status`: whether a server is sealed, and which node leads. Scripts read this output and the exit code.
 import type { FlagSet } from "#lib/base/flags/flag.ts";
-import { isJsonObject, type Json, type JsonObject, numberOf, objectOf } from "#lib/client/json-text.ts";
+import {
+  isJsonObject,
+  type Json,
+  type JsonObject,
+  numberOf,
+  objectOf,
+  textsOf,
+} from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../call.ts";
@@ -23,7 +30,9 @@ export const status = defineCommand({
     const status = await checked(call, "seal status", getSealStatus);
     const leader = await checked(call, "leader status", getLeader);
     await printSealStatus(call, status, leader);
-    if (call.terminal.stderrIsTty && call.format === "table")
+    const warnings = textsOf(status.warnings);
+    if (call.format === "table") for (const warning of warnings) call.warn(warning);
+    if (call.terminal.stderrIsTty && call.format === "table" && warnings.length === 0)
       call.terminal.err(nextStep(call.program, status));
     return status.sealed === true ? 2 : 0;
   },

@@ -1,5 +1,5 @@
 // The calls between request threads and the main thread.
-import type { JoinTarget } from "#cluster/membership/joining/join-target.ts";
+import type { JoinTarget, SelfInitVote } from "#cluster/membership/joining/join-target.ts";
 import type { Rejection } from "#cluster/membership/network/rejection-log.ts";
 import type { NewLineage } from "#cluster/membership/own-membership.ts";
 import type { FailureVerdict, LockedNames, LoginName } from "#core/lockout/failure-counters.ts";
@@ -35,6 +35,7 @@ export type MainMethods = QuorumMethods & {
   rootKeyLost(): Promise<void>;
   /** Creates a cluster and its first records. */
   prepareInit(argument: { request: InitRequest }): Promise<Initialization>;
+  selfInitVote(): SelfInitVote | undefined;
   join(target: JoinTarget): Promise<boolean>;
   /** This node's DR failover steps (cluster/membership/own-membership.ts). */
   pledge(argument: { pledge: string }): Promise<Lineage | undefined>;

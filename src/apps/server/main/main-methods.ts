@@ -30,7 +30,7 @@ export interface MainMethodOptions {
 /** The parts of the server that exist once its state is open. */
 type OpenedServer = Pick<
   ServerParts,
-  "sealManager" | "seal" | "cluster" | "quorum" | "joining" | "firstRecords"
+  "sealManager" | "seal" | "cluster" | "quorum" | "joining" | "firstRecords" | "selfInit"
 >;
 
 export function mainMethods(server: OpenedServer, options: MainMethodOptions): MainMethods {
@@ -65,6 +65,7 @@ export function mainMethods(server: OpenedServer, options: MainMethodOptions): M
     lead: (lineage) => server.cluster.membership.lead(lineage),
     sealJoinSecret: () => server.joining.sealJoinSecret(),
     prepareInit: ({ request }) => server.firstRecords.prepare(request),
+    selfInitVote: () => server.selfInit?.vote,
     initialized: () => server.firstRecords.committed(),
   };
 }

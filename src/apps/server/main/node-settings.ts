@@ -45,6 +45,7 @@ export function nodeSettings(config: ServerConfig, machine: Machine, dataDirecto
       storageType: config.storage.type,
       sealType: config.seal.type,
       unsealsItself: config.seal.type !== "shamir",
+      initializesItself: config.selfInit !== undefined,
       apiAddress: config.addresses.apiAddr,
       clusterAddress: `https://${formatHostPort(config.addresses.clusterAddr)}`,
       isInspectable: config.node.isInspectable,

@@ -11,6 +11,7 @@ import type { DiskWatch } from "../disk/disk-watch.ts";
 import { servedListeners } from "../listener-certificates/served-listener.ts";
 import { prepareStartCertificates } from "../listener-certificates/start-certificates.ts";
 import type { MainObservability } from "../observability/threads/main-observability.ts";
+import type { SelfInitializer } from "../self-init/self-initializer.ts";
 import { systemClock } from "../system-clock.ts";
 import type { SharedMemory } from "../threads/shared-memory.ts";
 import { type FirstRecords, seedDevKv } from "./cluster/first-records.ts";
@@ -38,6 +39,8 @@ export interface ServerParts {
   readonly quorum: QuorumOperations;
   readonly joining: NodeJoining;
   readonly firstRecords: FirstRecords;
+  /** `undefined`: this node never initializes a cluster by itself. */
+  readonly selfInit: SelfInitializer | undefined;
 }
 
 export class RunningServer {
@@ -90,6 +93,7 @@ export class RunningServer {
    */
   async stop(deadlineMs: number, whileMember?: () => Promise<void>): Promise<void> {
     const { joining, cluster, threads, memory, seal, observability, disk } = this.#parts;
+    this.#parts.selfInit?.close();
     joining.close();
     await cluster.membership.transferLeadership();
     lowerPriority();

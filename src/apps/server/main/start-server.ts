@@ -1,6 +1,8 @@
 // Starts the parts of a server in the order of their dependencies.
+import type { JoinTarget } from "#cluster/membership/joining/join-target.ts";
 import { RejectionLog } from "#cluster/membership/network/rejection-log.ts";
 import { OwnIdentity } from "#cluster/membership/own-identity.ts";
+import { nodeFiles } from "#config/files/file-access.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import type { DeviceRequest } from "#core/audit/device-record.ts";
 import { KeyMemory } from "#core/barrier/key-memory.ts";
@@ -16,6 +18,7 @@ import { NodeStatus } from "#storage/shared/node-status.ts";
 import { DiskWatch } from "../disk/disk-watch.ts";
 import { MeteredSealManager } from "../observability/metrics/seal.ts";
 import { MainObservability } from "../observability/threads/main-observability.ts";
+import { SelfInitializer } from "../self-init/self-initializer.ts";
 import { systemClock } from "../system-clock.ts";
 import { hsmCaller } from "../token-modules.ts";
 import { FirstRecords } from "./cluster/first-records.ts";
@@ -43,7 +46,7 @@ export interface StartOptions extends Omit<RequestThreadInput, "identity"> {
 export async function startServer(options: StartOptions): Promise<RunningServer> {
   const { config, settings, memory, logger } = options;
   const { dataDirectory } = settings;
-  const targets = retryTargets(config.storage, config.addresses.apiAddr);
+  const targets = retryTargets(config.storage);
   await assertPortsFree(portsOf(config, settings));
   for (const { socket } of config.listeners) if (socket) await removeStaleSocket(socket.socketPath);
   const status = new NodeStatus(memory.status);
@@ -61,7 +64,9 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
   try {
     const store = await threads.openState(() => openStateStore(dataDirectory));
     const opened = { identity, status, seals, auditDevices, threads, store, observability, fail };
-    const parts = { dataDirectory, memory, disk, threads, observability, ...createParts(options, opened) };
+    const created = createParts(options, opened);
+    const selfInit = createSelfInit(options, opened, { ...created, targets });
+    const parts = { dataDirectory, memory, disk, threads, observability, selfInit, ...created };
     const { seal, sealManager, joining, cluster } = parts;
     const server = new RunningServer(parts, config.kmsLibraries);
     await threads.serve({
@@ -76,7 +81,9 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
       },
     });
     if (!identity.isRemoved) {
-      joining.begin(targets);
+      // All nodes may have the same list.
+      joining.begin(targets.filter(({ leaderApiAddr }) => leaderApiAddr !== config.addresses.apiAddr));
+      parts.selfInit?.start();
       cluster.membership.rotateCertificate(() => threads.credentialsChanged());
     }
     return server;
@@ -158,6 +165,25 @@ function createParts(
     logger,
   });
   return { seal, quorum, sealManager, cluster, joining, firstRecords };
+}
+
+function createSelfInit(
+  { config, settings, logger }: StartOptions,
+  { identity, store, threads }: OpenedState,
+  { firstRecords, targets }: { firstRecords: FirstRecords; targets: readonly JoinTarget[] },
+): SelfInitializer | undefined {
+  if (!config.selfInit || config.storage.cluster?.joinsAsNonVoter) return undefined;
+  return new SelfInitializer({
+    declared: config.selfInit,
+    peers: targets,
+    identity,
+    site: settings.site,
+    store,
+    inputs: { environment: process.env, files: nodeFiles },
+    initialize: async (request) =>
+      threads.commitInit(await firstRecords.prepare(request, { isSelfInit: true })),
+    logger: logger.named("self-init"),
+  });
 }
 
 function watchDisk({ config, settings, logger }: StartOptions, status: NodeStatus): Promise<DiskWatch> {

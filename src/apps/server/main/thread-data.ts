@@ -1,4 +1,5 @@
-// The data with which threads are started. It is copied, and has no secrets but those of a shared store.
+// The data with which threads are started. It is copied. Its only secrets are those of a shared store
+// and of `initialize` blocks.
 import { hostname } from "node:os";
 import type { MessagePort } from "node:worker_threads";
 import type { ClusterAddresses } from "#cluster/membership/network/addresses.ts";
@@ -99,6 +100,8 @@ export function requestThreadData(
     dataDirectory: settings.dataDirectory,
     /** For the first schedule of snapshots. `undefined`: there is none. */
     snapshotFolder: config.node.snapshotFolder,
+    /** `undefined`: there is no `initialize` block. */
+    declaredRequests: thread.index === 0 ? config.selfInit?.requests : undefined,
     /** `undefined`: plugins are disabled. */
     plugins: config.plugins,
     /** Response headers that name this node. */

@@ -4,6 +4,8 @@ import { SnapshotSchedules } from "#backup/schedule/snapshot-schedules.ts";
 import { Autopilot } from "#cluster/membership/autopilot/autopilot.ts";
 import { admissionTask, StoreApplication } from "#cluster/membership/joining/store-admission.ts";
 import { ownRecordTask } from "#cluster/membership/own-record.ts";
+import { nodeFiles } from "#config/files/file-access.ts";
+import { LeaderTask } from "#core/state/leader-task.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
@@ -13,6 +15,8 @@ import type { ServedListener } from "../listener-certificates/served-listener.ts
 import type { RequestThreadData } from "../main/thread-data.ts";
 import { snapshotMeter } from "../observability/metrics/snapshots.ts";
 import { sizeReader } from "../registration/stateful-set.ts";
+import { DeclaredRequests } from "../self-init/declared-requests.ts";
+import { requestSender } from "../self-init/send-request.ts";
 import type { ClusterEndpoint } from "./cluster-endpoint.ts";
 import { KmipListeners } from "./kmip/kmip-listeners.ts";
 import { type BackgroundTask, LeaderTaskRunner } from "./leader-task-runner.ts";
@@ -123,7 +127,7 @@ export class NodeTasks {
     });
     return new LeaderTaskRunner({
       thread,
-      tasks,
+      tasks: [...tasks, selfInitTask(data, core)],
       copyReason: () => parts.effectServices.effectsOwner.copyReason(),
     });
   }
@@ -144,6 +148,17 @@ export class NodeTasks {
       logger: thread.logger.named("tls"),
     });
   }
+}
+
+function selfInitTask(data: RequestThreadData, { thread, parts }: ThreadCore): BackgroundTask {
+  const requests = new DeclaredRequests({
+    ...thread,
+    requests: data.declaredRequests,
+    inputs: { environment: process.env, files: nodeFiles },
+    send: requestSender(parts.pipeline, thread, data.addresses),
+    logger: thread.logger.named("self-init"),
+  });
+  return new LeaderTask((signal) => requests.run(signal));
 }
 
 function createSchedules(data: RequestThreadData, core: ThreadCore): SnapshotSchedules {

@@ -1,6 +1,6 @@
 // The node's own state for requests, from shared memory, from storage, and from the main thread.
 import type { ClusterMembers, MemberView } from "#cluster/membership/cluster-view.ts";
-import type { JoiningPort, JoinTarget } from "#cluster/membership/joining/join-target.ts";
+import type { JoiningPort, JoinTarget, SelfInitVote } from "#cluster/membership/joining/join-target.ts";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { InitRequest } from "#core/sealing/init-request.ts";
@@ -11,6 +11,7 @@ import type { KeyUse, UnsealProgress } from "#core/sealing/seal-manager.ts";
 import { alreadyInitialized } from "#core/sealing/seal-paths.ts";
 import { SEAL_CONFIG_KEY, type SealConfig, sealConfigRecord } from "#core/sealing/seal-records.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
+import { isSelfInitPending } from "#core/sealing/self-init-record.ts";
 import { CLUSTER_KEY, type ClusterIdentity, clusterRecord } from "#core/state/cluster-record.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Outcome } from "#storage/consensus.ts";
@@ -57,6 +58,14 @@ export class RemoteNode implements NodePort, JoiningPort {
   sealConfig(): SealConfig | undefined {
     const stored = this.#options.thread.store.get(SEAL_CONFIG_KEY);
     return stored && sealConfigRecord.decode(stored.value);
+  }
+
+  isSelfInitPending(): boolean {
+    return isSelfInitPending(this.#options.thread.store);
+  }
+
+  selfInitVote(): Promise<SelfInitVote | undefined> {
+    return this.#options.main.call("selfInitVote");
   }
 
   cluster(): ClusterIdentity | undefined {

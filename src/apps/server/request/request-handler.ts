@@ -13,6 +13,7 @@ import { isEventSubscription } from "#core/events/subscribe-path.ts";
 import { type CoreResponse, systemResponse } from "#core/model/core-response.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { type Leadership, serveWithProofOfLeadership } from "#core/pipeline/proof-of-leadership.ts";
+import { isSelfInitPending, SELF_INIT_PENDING } from "#core/sealing/self-init-record.ts";
 import type { Outcome } from "#http-api/write-response.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { andThen, type MaybePromise } from "#lib/base/maybe-promise.ts";
@@ -53,6 +54,7 @@ export class RequestHandler {
   readonly #leadership: Leadership;
   /** Runs the core's pipeline. */
   readonly #handle: (request: Request) => MaybePromise<CoreResponse>;
+  #isConfigured = false;
 
   constructor(options: RequestHandlerOptions) {
     const { data, thread, parts, forwarding } = options;
@@ -90,6 +92,7 @@ export class RequestHandler {
     // 2. A sealed node responds itself, as sealed even if it unseals right now: its state may be old.
     const { thread, parts } = this.#options;
     if (thread.barrier.isSealed) return parts.pipeline.respondSealed(request);
+    if (!this.#isConfigured) this.#requireConfigured(request);
     // An unsealed node serves node-local paths itself.
     const path = parts.paths.ofSystem(request.path);
     if (path?.runsOn === "asked")
@@ -102,6 +105,16 @@ export class RequestHandler {
     const outcome = this.#cluster.handle(request);
     if (!this.#isSubscription(request)) return outcome;
     return andThen(outcome, (admitted) => this.#options.events.poll(request, admitted));
+  }
+
+  /**
+   * Until self-initialization has finished, an auth method may lack its audit device or MFA. Joining and
+   * health checks need `sys/`. @throws VaultError
+   */
+  #requireConfigured({ path }: Request): void {
+    this.#isConfigured = !isSelfInitPending(this.#options.thread.store);
+    if (!this.#isConfigured && !path.startsWith("sys/"))
+      throw new VaultError("not_executed", SELF_INIT_PENDING);
   }
 
   /** A WebSocket request. @throws VaultError */

@@ -5,7 +5,6 @@ import { ApiError } from "#lib/client/response.ts";
 import type { TlsSettings } from "#lib/client/tls-settings.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
 import { equalSecrets } from "#lib/crypto/equal.ts";
-import type { MemberAddress } from "../network/member-table.ts";
 import {
   type Acceptance,
   type JoinRequest,
@@ -14,7 +13,7 @@ import {
   proveAcceptance,
   proveJoin,
 } from "./join-protocol.ts";
-import type { JoinTarget } from "./join-target.ts";
+import type { JoinTarget, NodeContact, SelfInitVote } from "./join-target.ts";
 
 /** A secret that only the cluster's seal can unwrap. */
 export interface SealedSecret {
@@ -51,12 +50,17 @@ export class JoinClient implements Disposable {
     });
   }
 
-  /** The cluster address of the target node. @throws ApiError, TransportError, TypeError */
-  async address(): Promise<MemberAddress> {
+  /** @throws ApiError, TransportError, TypeError */
+  async contact(): Promise<NodeContact> {
     const envelope = await this.#client.read(CONTACT);
     if (!isJsonObject(envelope?.data)) throw noResponse(CONTACT);
-    const { incarnation, cluster_addr: clusterAddr } = envelope.data;
-    return { incarnation: Number(incarnation), clusterAddr: String(clusterAddr) };
+    const { incarnation, node_id: nodeId, cluster_addr: clusterAddr, self_init: vote } = envelope.data;
+    return {
+      incarnation: Number(incarnation),
+      nodeId: String(nodeId),
+      clusterAddr: String(clusterAddr),
+      ...(isJsonObject(vote) && { selfInit: voteOf(vote) }),
+    };
   }
 
   /** @throws ApiError, TransportError; TypeError when the response is malformed */
@@ -117,6 +121,14 @@ export class JoinClient implements Disposable {
     if (!isJsonObject(envelope?.data)) throw noResponse(path);
     return envelope.data;
   }
+}
+
+function voteOf({ has_cluster: hasCluster, site, candidate }: JsonObject): SelfInitVote {
+  return {
+    hasCluster: hasCluster !== false,
+    site: site ? String(site) : undefined,
+    candidate: candidate ? Number(candidate) : undefined,
+  };
 }
 
 /** Leaders of the first release, which a cluster may have during an upgrade, send the wrapped root key. */

@@ -122,7 +122,8 @@ export class MemberSearch {
     const responses = await Promise.allSettled(
       apiAddresses.map(async (leaderApiAddr) => {
         using client = new JoinClient({ ...target, leaderApiAddr, autoJoin: undefined });
-        return await client.address();
+        const { incarnation, clusterAddr } = await client.contact();
+        return { incarnation, clusterAddr };
       }),
     );
     const addresses = responses.flatMap((response) =>

@@ -1,6 +1,8 @@
 // sys/storage/raft/join, which each node serves locally, and sys/storage/raft/bootstrap/*, which a joining
 // node calls on the cluster.
+
 import { type SystemReadCall, systemPath, systemReads } from "#core/model/system-path.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -56,14 +58,18 @@ export function joiningPaths(node: JoiningPort): AnyPath<unknown>[] {
       whenSealed: "serve",
       pattern: "storage/raft/bootstrap/contact",
       summary: "Read this node's cluster address.",
-      operations: {
-        read: systemReads(() => {
-          const { incarnation, nodeId, clusterAddr } = node.contact;
-          return { data: { incarnation: String(incarnation), node_id: nodeId, cluster_addr: clusterAddr } };
-        }),
-      },
+      operations: { read: systemReads(async () => ({ data: await contactBody(node) })) },
     }),
   ];
+}
+
+async function contactBody(node: JoiningPort): Promise<JsonObject> {
+  const { incarnation, nodeId, clusterAddr } = node.contact;
+  const body = { incarnation: String(incarnation), node_id: nodeId, cluster_addr: clusterAddr };
+  const vote = await node.selfInitVote();
+  if (!vote) return body;
+  const { hasCluster, site = "", candidate = "" } = vote;
+  return { ...body, self_init: { has_cluster: hasCluster, site, candidate: String(candidate) } };
 }
 
 export function admissionPaths(cluster: MembershipOperations): AnyPath<unknown>[] {

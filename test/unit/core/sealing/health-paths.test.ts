@@ -32,6 +32,7 @@ function aNode(state: Partial<NodePort>): NodePort {
     wallMs: () => 0,
     progress: async () => NO_PROGRESS,
     removedFromCluster: () => false,
+    isSelfInitPending: () => false,
     isReplaced: () => false,
     siteRole: () => "alone",
     respondsWithoutLeader: () => false,

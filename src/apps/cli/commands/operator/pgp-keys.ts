@@ -1,7 +1,5 @@
 // Reads public PGP keys from files and returns them in the API's format: the binary form in base64.
-import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
-import { readPem } from "#lib/base/pem.ts";
-import { decodeText } from "#lib/base/text-file.ts";
+import { PgpKeyError, pgpKeyOfFile } from "#lib/crypto/pgp-key.ts";
 import { CliError } from "../../cli-error.ts";
 import { readFileOr } from "../../input/text.ts";
 
@@ -16,14 +14,9 @@ export async function readPgpKey(path: string, flag: string): Promise<string> {
   if (path.startsWith("keybase:"))
     throw rejected("Keybase is not supported: save the public key to a file and specify the file");
   const bytes = await readFileOr(path.replace(/^@/, ""), rejected);
-  const blocks = readPem(bytes).filter(({ label }) => label.startsWith("PGP "));
-  const [key, ...others] = blocks;
-  if (others.length > 0) throw rejected(`more than one key found: the file contains ${blocks.length}`);
-  if (key?.label === "PGP PRIVATE KEY BLOCK")
-    throw rejected("the file contains a private key instead of a public one");
-  if (key && !key.der) throw rejected("the file does not contain a valid PGP key");
-  if (key?.der) return encodeBase64(key.der);
-  // A key in binary form is not UTF-8 text.
-  const text = (decodeText(bytes) ?? "").replace(/\s+/g, "");
-  return text === "" || decodeBase64(text) === undefined ? encodeBase64(bytes) : text;
+  try {
+    return pgpKeyOfFile(bytes);
+  } catch (error) {
+    throw error instanceof PgpKeyError ? rejected(error.message) : error;
+  }
 }

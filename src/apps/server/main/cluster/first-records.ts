@@ -9,6 +9,7 @@ import type { InitRequest } from "#core/sealing/init-request.ts";
 import { type Initialization, initialize, type Seed } from "#core/sealing/initialize.ts";
 import type { SealManager } from "#core/sealing/seal-manager.ts";
 import { alreadyInitialized } from "#core/sealing/seal-paths.ts";
+import { SELF_INIT_KEY, selfInitRecord } from "#core/sealing/self-init-record.ts";
 import { seedTokens } from "#core/tokens/token-issuer.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
@@ -51,6 +52,8 @@ export interface FirstRecordsOptions {
 export interface FirstRecordsAdditions {
   readonly rootTokenId?: string | undefined;
   readonly seeds?: readonly Seed[];
+  /** Stores the root token for the declared requests. */
+  readonly isSelfInit?: true;
 }
 
 export class FirstRecords {
@@ -76,7 +79,12 @@ export class FirstRecords {
         (transaction) => storeDeclaredSalts(transaction, auditDevices, secureRandom),
         ...(additions.seeds ?? []),
       ],
-      seedRootToken: (transaction) => seedTokens(transaction, additions.rootTokenId),
+      seedRootToken: (transaction) => {
+        const rootToken = seedTokens(transaction, additions.rootTokenId);
+        if (additions.isSelfInit)
+          transaction.write(selfInitRecord, SELF_INIT_KEY, { rootToken, finished: [] });
+        return rootToken;
+      },
     });
   }
 

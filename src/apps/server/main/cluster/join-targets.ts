@@ -12,11 +12,8 @@ import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 
 /** @throws Error when a file cannot be read */
-export function retryTargets({ cluster }: StorageOptions, ownApiAddr: string): JoinTarget[] {
-  if (!cluster) return [];
-  const targets = cluster.retryJoin.map((options) => targetOf(options, cluster.joinsAsNonVoter));
-  // All nodes may have the same list.
-  return targets.filter(({ leaderApiAddr }) => leaderApiAddr !== ownApiAddr);
+export function retryTargets({ cluster }: StorageOptions): JoinTarget[] {
+  return cluster?.retryJoin.map((options) => targetOf(options, cluster.joinsAsNonVoter)) ?? [];
 }
 
 function targetOf(options: RetryJoinOptions, isNonVoter: boolean): JoinTarget {

@@ -34,3 +34,19 @@ listener "unix" {
   socket_user  = "coffer"
   socket_group = "apps"
 }
+
+initialize "setup" {
+  request "mounts" {
+    operation     = "read"
+    path          = "sys/mounts"
+    data          = {}
+    token         = ""
+    allow_failure = true
+  }
+}
+
+initialize_recovery {
+  pgp_keys  = ["/etc/coffer/holder.asc"]
+  threshold = 1
+  unseals   = true
+}

@@ -140,6 +140,7 @@ telemetry {
 service_registration "kubernetes" {
   namespace = "vault"
   pod_name  = "vault-0"
+  stateful_set = "vault"
 }
 
 user_lockout "all" {

@@ -1,0 +1,43 @@
+// Starts three empty nodes together and kills them at seeded random times. COFFER_SEEDS sets the count.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setTimeout as delay } from "node:timers/promises";
+import {
+  declaredRequest,
+  oneReadyCluster,
+  rootTokenCount,
+  SELF_INIT_ENV,
+  selfInitConfig,
+} from "#test/cluster/self-init.ts";
+import { startNodes } from "#test/cluster/start-cluster.ts";
+import { seededRandom } from "#test/seeded-random.ts";
+
+const MOUNTS = 40;
+const KILLS = 3;
+const mounts = Array.from({ length: MOUNTS }, (_, at) =>
+  declaredRequest(`kv${at}`, `sys/mounts/kv${at}`, '{ type = "kv" }'),
+);
+const config = selfInitConfig(mounts.join(""));
+
+for (let seed = 1; seed <= Number(process.env.COFFER_SEEDS ?? 50); seed++) {
+  test(`seed ${seed}: random kills during the first start leave one fully configured cluster`, async (t) => {
+    const random = seededRandom(seed);
+    await using cluster = await startNodes({ nodes: 3, config, envOf: () => SELF_INIT_ENV });
+    for (let kill = 0; kill < KILLS; kill++) {
+      await delay(random.below(900));
+      // The first node wins the election, so it has the most to lose.
+      await cluster.node(random.below(2) * random.below(3)).restart("SIGKILL");
+    }
+    const admin = await oneReadyCluster(cluster).catch((error) => assert.fail(`${error}\n${cluster.output}`));
+    const found = Object.keys((await admin.get("/v1/sys/mounts")).expect(200).data);
+    assert.equal(found.filter((path) => path.startsWith("kv")).length, MOUNTS);
+    assert.equal(await rootTokenCount(admin), 0);
+    assert.ok((cluster.output.match(/initialized the cluster/g) ?? []).length <= 1);
+    if (
+      /ran a declared request.*\n(?:.*\n)*?.*vault is unsealed(?:.*\n)*?.*ran a declared request/.test(
+        cluster.node(0).output,
+      )
+    )
+      t.diagnostic("resumed after a kill between requests");
+  });
+}
