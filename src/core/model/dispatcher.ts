@@ -59,6 +59,8 @@ export interface Dispatcher {
   identifyCredential(credential: ClientCredential, at: NamespaceRef): Principal;
   readonly delegations: DelegationService;
   isLive(namespace: string, leaseId: string): Promise<boolean>;
+  /** @param path from the root, with trailing slash */
+  hasNamespace(path: string): boolean;
   findRoute(namespace: string, path: string): Route | undefined;
 }
 

@@ -27,6 +27,7 @@ import { type LoadedSnapshots, routeInSnapshot } from "../model/snapshot-reads.t
 import { accessOf, withCallerToken } from "../model/tokenless-access.ts";
 import type { RateLimits } from "../quotas/rate-limits.ts";
 import { isCoreMount } from "../state/mount-entry.ts";
+import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { Proposer, Try } from "../state/proposer.ts";
 import { Attempt, type AttemptDependencies } from "./attempt.ts";
 import { AuditTrail } from "./audit-trail.ts";
@@ -96,6 +97,7 @@ export class Pipeline {
       identifyCredential: (credential, at) => tokens.identifyCredential(credential, at, logTimeMs()),
       delegations: tokens.delegations,
       isLive: (namespace, leaseId) => leases.isLive(namespace, leaseId, tokens),
+      hasNamespace: (path) => cache.read(namespaceRecord, namespaceKey(path)).value !== undefined,
       findRoute,
     };
   }

@@ -183,6 +183,11 @@ export class SubRequestDispatcher implements Requests, SubRequests {
     return entry && { path: entry.path, type: entry.type, options: entry.options ?? {} };
   }
 
+  isInChildNamespace(path: string): boolean {
+    const { dispatcher, request } = this.#parent;
+    return dispatcher.hasNamespace(`${request.namespacePath ?? ""}${path.split("/", 1)[0]}/`);
+  }
+
   #identifyAgain(): Principal {
     const principal = this.#requester.identifyAgain();
     if (!principal) throw permissionDenied("no token");

@@ -78,4 +78,6 @@ export interface SubRequests {
   origin(): readonly TokenCreator[];
   /** `undefined`: no mount holds the path. Whether the caller may know of it is for `read` to decide. */
   mountOf(path: string): PathMount | undefined;
+  /** Such a path cannot be read: sub-requests stay in the namespace of their request. */
+  isInChildNamespace(path: string): boolean;
 }

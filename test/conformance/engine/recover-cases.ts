@@ -6,8 +6,14 @@ import { type Declared, declaredBy, keysOf, stage } from "./engine-stage.ts";
 import type { EngineCase, EngineSubject } from "./engine-subject.ts";
 import { INEXACT } from "./recover-exceptions.ts";
 
-/** Deleting a KMIP role revokes its client certificates, and recovering it must not undo a revocation. */
-const REVOKED_WITH_ROLE = /\/(credential|issued|revoked)[\w-]*\//;
+/**
+ * Deleting a KMIP role revokes its client certificates, and deleting a broker service its approvals. Recovery
+ * must not undo a revocation.
+ */
+const REVOKED_ON_DELETE: Readonly<Record<string, RegExp>> = {
+  kmip: /\/(credential|issued|revoked)[\w-]*\//,
+  broker: /\/approval\//,
+};
 
 export function recoverCases(subject: EngineSubject): EngineCase[] {
   const check = async (): Promise<void> => {
@@ -54,7 +60,7 @@ async function isRejected(subject: EngineSubject, { request, path }: Declared): 
 function recordsOf(core: TestCore, subject: EngineSubject): Record<string, unknown> {
   return Object.fromEntries(
     keysOf(core, subject)
-      .filter((key) => !(subject.engine.type === "kmip" && REVOKED_WITH_ROLE.test(key)))
+      .filter((key) => !REVOKED_ON_DELETE[subject.engine.type]?.test(key))
       .map((key) => {
         const bytes = core.thread.barrier.decrypt(key, core.store.get(key)?.value ?? new Uint8Array());
         const content = bytes.subarray(bytes.indexOf(0x0a) + 1);

@@ -41,6 +41,13 @@ export function findApproval(storage: ReadStorageView, id: string, nowMs: number
   return found && found.untilMs > nowMs ? found : undefined;
 }
 
+export async function deleteApprovalsOf(storage: StorageView, service: string): Promise<void> {
+  for (const id of await storage.list(APPROVAL_FOLDER)) {
+    if (storage.read(approvalRecord, APPROVAL_FOLDER + id)?.use.service === service)
+      deleteApproval(storage, id);
+  }
+}
+
 export const writeApproval = (storage: StorageView, id: string, approval: Approval): void =>
   storage.write(approvalRecord, APPROVAL_FOLDER + id, approval);
 export const deleteApproval = (storage: StorageView, id: string): void =>

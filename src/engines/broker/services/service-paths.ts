@@ -3,6 +3,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { deleteApprovalsOf } from "../approvals/approval.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { storedCredential } from "../use/credential.ts";
 import { type Settings, serviceFields, serviceSettings, services } from "./service.ts";
@@ -47,7 +48,7 @@ export const servicePaths = [
         return service && { data: { ...serviceSettings.describe(service), author: service.author.name } };
       }),
       update: writes(saveService, { summary: "Create a service, or update the given settings." }),
-      delete: writes((_mount, call) => void services.delete(call.cachedStorage, nameOf(call)), {
+      delete: writes(deleteService, {
         summary: "Delete a service. Dynamic credentials are revoked with the tokens of their applications.",
       }),
     },
@@ -72,6 +73,8 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
     throwInvalid(
       "source: cubbyhole/, identity/, sys/ and auth/token/ cannot be sources, since they depend on the caller",
     );
+  if (others.isInChildNamespace(service.source))
+    throwInvalid("source: the path is in a child namespace; create the service in that namespace");
   const credential = await storedCredential(others, service);
   if (credential === "nothing") call.warn("The source does not exist yet");
   if (typeof credential === "object" && credential.text.length < SHORT_CREDENTIAL)
@@ -85,6 +88,12 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   if (!others.outlivesToken({ gives: { paths: [service.source], capabilities: ["read"] } }))
     call.warn(TOKEN_BOUND);
   services.write(cachedStorage, nameOf(call), { ...service, placeholder, author: others.delegator() });
+}
+
+/** Also deletes its approvals, which would otherwise apply to a new service of the same name. */
+async function deleteService(_mount: BrokerMount, call: WriteCall<typeof serviceFields>): Promise<undefined> {
+  services.delete(call.cachedStorage, nameOf(call));
+  await deleteApprovalsOf(call.storage, nameOf(call));
 }
 
 /** Changing the template replaces the existing settings. */

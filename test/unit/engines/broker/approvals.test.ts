@@ -43,6 +43,17 @@ test("a decision for one request counts once, and a no is a no", async () => {
   assert.deepEqual((await fetch(MERGE)).errors, ["an approver denied this request"]);
 });
 
+test("an approval does not apply to a re-created service", async () => {
+  const { core, fetch, token, id } = await withQuestion();
+  await done(core.post(`broker/approvals/${id}`, { decision: "allow", ttl: "1h" }, await token("approver")));
+  await done(core.delete("broker/services/other"));
+  await done(fetch(MERGE));
+  await done(core.delete("broker/services/github"));
+  const service = { template: "github", source: "secret/data/github", approve: ["POST /repos/*/merges"] };
+  await done(core.post("broker/services/github", service));
+  assert.match((await fetch(MERGE)).errors.join(), /waits for approval/);
+});
+
 test("an approval does not cover another source of the same service", async () => {
   const { core, fetch, token, id } = await withQuestion();
   await done(core.post(`broker/approvals/${id}`, { decision: "allow", ttl: "1h" }, await token("approver")));

@@ -76,3 +76,9 @@ test("a service of somebody who has left does not work any more", async () => {
   await done(core.delete(`identity/entity/id/${entity_id}`));
   assert.match((await ask()).errors.join(), /author of the service/);
 });
+
+test("a source in a child namespace is rejected", async () => {
+  const { core } = await aBroker({ namespaces: ["team/"] });
+  const { errors } = await core.post("broker/services/github", { source: "team/secret/data/github" });
+  assert.match(errors.join(), /the path is in a child namespace/);
+});
