@@ -110,8 +110,12 @@ function makesRootToken(path: string, { auth, data }: Members): boolean {
 }
 
 const TOKEN = /\b(?:hv[sbr]\.[\w-]{20,}|[sbr]\.[A-Za-z\d]{24})(?:\.\w+)?/g;
-/** Old clients put tokens in these paths. Cubbyhole names are private, and a nonce belongs to one login. */
-const SECRET_REST = /^(auth\/token\/(?:lookup|renew|revoke|revoke-orphan)|cubbyhole|auth\/.+\/verify)\/.+/;
+/**
+ * Old clients put tokens in these paths. Cubbyhole names are private, a nonce belongs to one login, and an
+ * AppRole is unlocked by its role ID.
+ */
+const SECRET_REST =
+  /^(auth\/token\/(?:lookup|renew|revoke|revoke-orphan)|cubbyhole|auth\/.+\/verify|sys\/locked-users\/auth_approle_[^/]+\/unlock)\/.+/;
 
 export function withoutSecrets(path: string): string {
   return path.replace(SECRET_REST, "$1/…").replace(TOKEN, "…");

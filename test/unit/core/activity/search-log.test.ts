@@ -97,6 +97,8 @@ test("neither values nor tokens nor accessors leave the node, not even those in 
     { at: NOON, path: `kv/data/${token}` },
     { at: NOON, path: "auth/token/revoke/0e2b7c9a-of-an-old-server" },
     { at: NOON, path: "cubbyhole/my-own-name" },
+    { at: NOON, path: "sys/locked-users/auth_approle_1a2b3c4d/unlock/a-role-id" },
+    { at: NOON, path: "sys/locked-users/auth_userpass_1a2b3c4d/unlock/ben" },
   ]);
   const { events } = await search(log);
   assert.deepEqual(events.map(({ event }) => event.path).sort(), [
@@ -104,6 +106,8 @@ test("neither values nor tokens nor accessors leave the node, not even those in 
     "auth/token/revoke/…",
     "cubbyhole/…",
     "kv/data/…",
+    "sys/locked-users/auth_approle_1a2b3c4d/unlock/…",
+    "sys/locked-users/auth_userpass_1a2b3c4d/unlock/ben",
   ]);
   assert.doesNotMatch(JSON.stringify(events), /in clear|hmac|hvs/);
 });
