@@ -102,7 +102,7 @@ export class AuditWatch {
     this.#reportedMismatch = text;
     if (!mismatch) return;
     thread.logger.warn(
-      "the audit blocks of this node differ from the active node's; it forwards all reads while one is missing",
+      "the audit blocks of this node differ from the active node's; while one is missing, it serves only node-local paths",
       { missing: mismatch.missing.join(", "), extra: mismatch.extra.join(", ") },
     );
   }
