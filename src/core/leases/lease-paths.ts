@@ -10,6 +10,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import { requireStoredPath } from "../model/acl.ts";
 import { type Lease, type LeaseSource, secondsLeft, waitForAll } from "../model/lease.ts";
 import { findNamespace, mayRevokeIn, nameOf, requireInNoNamespace } from "../model/other-namespaces.ts";
+import type { NamespaceRef } from "../model/services.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -249,13 +250,14 @@ class LeaseHandlers {
    */
   async #requireOwnPrefix(call: PrefixCall, prefix: string): Promise<void> {
     const { transaction, request } = call;
-    if (call.findRoute(prefix) || wasRevoked(transaction, request.namespace, prefix)) return;
-    if ((await transaction.keys(mountKey(request.namespace, prefix), 1)).length > 0) return;
+    const matchesMount = async (place: NamespaceRef): Promise<boolean> =>
+      call.findRoute(prefix, place) !== undefined ||
+      (await transaction.keys(mountKey(place.namespace, prefix), 1)).length > 0;
+    if (wasRevoked(transaction, request.namespace, prefix) || (await matchesMount(request))) return;
     const other = await findNamespace(transaction, request, async (namespace, place) => {
-      const kind = call.findRoute(prefix, place)?.mount.entry.kind;
-      if (!kind || !mayRevokeIn(call, place)) return false;
+      if (!(await matchesMount(place)) || !mayRevokeIn(call, place)) return false;
       // Batch tokens are not stored, so an auth method always counts.
-      return kind === "auth" || (await this.#hasSecretLeases(transaction, namespace, prefix));
+      return prefix.startsWith("auth/") || (await this.#hasSecretLeases(transaction, namespace, prefix));
     });
     if (!other) return;
     // Leases outlive a disabled mount until they are revoked.

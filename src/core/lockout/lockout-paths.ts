@@ -1,10 +1,12 @@
 // sys/locked-users: lists the users that are locked out on this node, and unlocks them.
 import { withoutAccents } from "#lib/base/accents.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import { findNamespace, mayRevokeIn, nameOf } from "../model/other-namespaces.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -59,7 +61,16 @@ async function unlock(
   call: SystemWriteCall<typeof FIELDS>,
 ): Promise<undefined> {
   const { mount_accessor: mount = "", alias_identifier: name = "" } = call.fields;
-  if (!hasMount(call.transaction, call.request.namespace, mount)) return;
+  if (!hasMount(call.transaction, call.request.namespace, mount)) {
+    const other = await findNamespace(
+      call.transaction,
+      call.token ?? call.request,
+      (namespace, place) => hasMount(call.transaction, namespace, mount) && mayRevokeIn(call, place),
+    );
+    if (other) throwInvalid(`mount_accessor belongs to ${nameOf(other)}: unlock the user there`);
+    // As in Vault, an unknown accessor is not an error.
+    return;
+  }
   for (const form of new Set([name, withoutAccents(name.toLowerCase())])) {
     await lockout.unlock(call.transaction, { mount, name: form });
   }

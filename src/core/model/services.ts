@@ -33,6 +33,8 @@ export interface DelegationService {
     at: NamespaceRef,
   ): boolean;
   reachOf(delegation: Delegation, holder: Delegate): Reach;
+  /** @param name normalized */
+  policyExists(namespace: string, name: string): boolean;
   /** Adds the token that a record of version 0.1.0 does not name, if it can be found. */
   complete(delegator: Delegator): Promise<Delegator>;
   /**

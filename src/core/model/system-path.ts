@@ -35,6 +35,8 @@ export interface SystemAccess {
   findRoute(path: string, at?: NamespaceRef): Route | undefined;
   /** How much of an access grant is in force now. */
   reachOf(grant: Delegation, holder: Delegate): Reach;
+  /** @param name normalized */
+  policyExists(namespace: string, name: string): boolean;
   /** Sub-requests as the caller. @throws VaultError permission_denied if there is no caller */
   readonly requests: Requests;
   /** Runs after the commit and before the response is sent. Its result replaces the handler's. */

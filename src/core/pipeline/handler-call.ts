@@ -144,6 +144,10 @@ export class CoreCall extends HandlerCall implements SystemAccess {
     return parentOf(this.#parts).dispatcher.delegations.reachOf(grant, holder);
   }
 
+  policyExists(namespace: string, name: string): boolean {
+    return parentOf(this.#parts).dispatcher.delegations.policyExists(namespace, name);
+  }
+
   get requests(): Requests {
     return SubRequestDispatcher.ofCaller(parentOf(this.#parts), requesterOf(this.#parts));
   }

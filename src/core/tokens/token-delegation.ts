@@ -8,6 +8,7 @@ import type { DelegationService, NamespaceRef } from "../model/services.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { Delegations } from "./delegations.ts";
+import type { PolicyService } from "./services.ts";
 import type { TokenFinder } from "./token-finder.ts";
 import { originOf } from "./token-origin.ts";
 
@@ -16,6 +17,7 @@ const SEARCH_INTERVAL_MS = 10 * 60_000;
 
 interface EarlierDelegatorsOptions {
   readonly delegations: Delegations;
+  readonly policies: Pick<PolicyService, "exists">;
   readonly finder: TokenFinder;
   read(): Transaction;
 }
@@ -102,6 +104,10 @@ export class TokenDelegation implements DelegationService {
 
   reachOf(delegation: Delegation, holder: Delegate): Reach {
     return this.#options.delegations.reachOf(delegation, holder);
+  }
+
+  policyExists(namespace: string, name: string): boolean {
+    return this.#options.policies.exists(namespace, name);
   }
 
   complete(delegator: Delegator): Promise<Delegator> {

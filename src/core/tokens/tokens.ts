@@ -116,7 +116,7 @@ export class Tokens implements TokenService {
       restoredAtMs: (nowMs) => options.restoredAtMs(nowMs),
     });
     const [finder, issuer, revocation] = [this.#finder, this.#issuer, this.#revocation];
-    this.delegations = new TokenDelegation({ delegations, finder, read });
+    this.delegations = new TokenDelegation({ delegations, policies: options.policies, finder, read });
     this.mountLogins = mountLogins({ records, revocation });
     this.paths = tokenPaths({ ...options, records, finder, issuer, revocation, tidy });
     this.leases = new TokenLeases({ records, revocation, revocationBelow, jobs });

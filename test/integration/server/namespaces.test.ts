@@ -270,6 +270,29 @@ describe("namespaces", () => {
     (await root.put(`/v1/sys/leases/revoke-force/${lease_id}`)).expect(400);
   });
 
+  test("revoking a prefix is rejected if it is above a mount of another namespace only", async () => {
+    await aTeam("yarrow");
+    (await root.put("/v1/yarrow/sys/mounts/hosts/otp", { type: "ssh" })).expect(204);
+    (await root.put("/v1/yarrow/sys/auth/fleet/ci", { type: "approle" })).expect(204);
+    const role = { key_type: "otp", default_user: "u", cidr_list: "127.0.0.0/8" };
+    (await root.put("/v1/yarrow/hosts/otp/roles/box", role)).expect(204);
+    (await root.put("/v1/yarrow/hosts/otp/creds/box", { ip: "127.0.0.1" })).expect(200);
+    for (const prefix of ["hosts", "auth/fleet"]) {
+      const { text } = (await root.put(`/v1/sys/leases/revoke-prefix/${prefix}`)).expect(400);
+      assert.match(text, /the namespace yarrow\//);
+      (await root.put(`/v1/yarrow/sys/leases/revoke-prefix/${prefix}`)).expect(204);
+    }
+  });
+
+  test("unlocking a user is rejected if the auth method is in another namespace", async () => {
+    await aTeam("sorrel");
+    const { accessor } = (await root.get("/v1/sorrel/sys/auth/userpass")).expect(200).data;
+    const path = `sys/locked-users/${accessor}/unlock/ann`;
+    assert.match((await root.put(`/v1/${path}`)).expect(400).text, /the namespace sorrel\//);
+    (await root.put(`/v1/sorrel/${path}`)).expect(204);
+    (await root.put("/v1/sys/locked-users/unknown/unlock/ann")).expect(204);
+  });
+
   test("revoking a prefix succeeds after its mount is gone, and where only a parent has it", async () => {
     await aTeam("reed");
     await aTeam("reed/kid");

@@ -43,6 +43,9 @@ export function grantAccess(
     approval.ttlSeconds === 0
       ? { ...withGiftForGood(records, call, { entity, approval }), grants }
       : { ...entity, grants: [...grants, grantOf(records, call, asked, approval)] };
+  // After the permission checks, so that only an approver who may grant a policy learns whether it exists.
+  if (approval.policy && !call.policyExists(person.namespace, policiesOf([approval.policy])[0] ?? ""))
+    throwInvalid(`policy: ${JSON.stringify(approval.policy)} not found; expected the name of one policy`);
   records.entities.save(entity, { ...changed, updatedAtMs: call.nowMs });
 }
 

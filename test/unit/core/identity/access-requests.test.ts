@@ -271,3 +271,15 @@ test("texts that could mislead those who decide are refused", async () => {
       JSON.stringify(body),
     );
 });
+
+test("granting a policy that does not exist is rejected and grants nothing", async () => {
+  const { ask, decide, reads } = await aCompany();
+  const id = await ask("dora");
+  for (const policy of ["finanse", "finance,lead", " "]) {
+    assert.match((await decide("wanda", id, { policy })).errors.join(), /expected the name of one policy/);
+    assert.equal((await decide("ida", id, { policy, ttl: 0 })).status, 400);
+  }
+  assert.equal(await reads("dora"), 403);
+  await done(decide("wanda", id, { policy: "Finance" }));
+  assert.equal(await reads("dora"), 200);
+});
