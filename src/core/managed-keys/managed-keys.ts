@@ -134,7 +134,7 @@ class TokenKey implements ManagedKey {
           "upstream_failed",
           `the key ${JSON.stringify(label)} has been used but is missing from the token: restore it, or configure a new key_label`,
         );
-      // Standbys also run handlers, to warm up. A second key with the same label would make both unusable.
+      // Two nodes could each generate a key with this label, which would make both unusable.
       if (this.#options.status.role !== "leader")
         throw new VaultError("standby", "not executed: only the leader generates managed keys");
       if (await this.#ask("make", { label, key: this.#newKey() }))

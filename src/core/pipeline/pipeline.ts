@@ -26,7 +26,6 @@ import type { RequestMeter } from "../model/services.ts";
 import { type LoadedSnapshots, routeInSnapshot } from "../model/snapshot-reads.ts";
 import { accessOf, withCallerToken } from "../model/tokenless-access.ts";
 import type { RateLimits } from "../quotas/rate-limits.ts";
-import { isCoreMount } from "../state/mount-entry.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { Proposer, Try } from "../state/proposer.ts";
 import { Attempt, type AttemptDependencies } from "./attempt.ts";
@@ -374,16 +373,15 @@ export class Pipeline {
   }
 
   /**
-   * Runs an engine's request without its writes, to compile the code and fill the caches. Never logins or the
-   * core's own paths, which have other effects. @throws VaultError
+   * Runs a request without its writes and external calls, to compile the code and fill the caches. Only for
+   * engines that declare `warmsUp`. @throws VaultError
    */
   async warmUp(incoming: Request): Promise<void> {
     const { findRoute, tokens, logTimeMs, proposer } = this.#dependencies;
     const request = this.place(incoming);
-    const route = findRoute(request.namespace, request.path);
-    const { kind, type, plugin } = route?.mount.entry ?? {};
-    // Plugins run only on the leader, and must see each request once.
-    if (kind !== "secret" || type === undefined || isCoreMount(kind, type) || plugin) return;
+    const live = findRoute(request.namespace, request.path);
+    if (!live?.mount.engine.warmsUp) return;
+    const route = { ...live, mount: { ...live.mount, instance: live.mount.offlineInstance } };
     const principal = tokens.identify(request, logTimeMs());
     const attempt = new Attempt(this.#dependencies, { request, route, principal });
     await attempt.respond();

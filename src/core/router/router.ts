@@ -7,6 +7,7 @@ import { MAX_MOUNT_SEGMENTS, type OpenMount, type Route } from "../model/route.t
 import { engineKey, type MountEntry, mountKey, mountRecord } from "../state/mount-entry.ts";
 import type { CachedRecord, StateCache } from "../state/state-cache.ts";
 import { PathMatcher } from "./match-path.ts";
+import { offlineContext } from "./offline-context.ts";
 
 /** Maximum number of open engines per thread. The oldest one is closed, and reopened when needed. */
 const MAX_OPEN = 4096;
@@ -68,7 +69,8 @@ export class Router {
     this.#close(key);
     const context = this.#options.contextOf(entry);
     const instance = engine.open(context);
-    const mount = { entry, stored: { key, version: record.version }, engine, instance };
+    const offlineInstance = engine.warmsUp && engine.open(offlineContext(context));
+    const mount = { entry, stored: { key, version: record.version }, engine, instance, offlineInstance };
     this.#open.set(key, { record, context, mount });
     if (this.#open.size > MAX_OPEN) this.#forgetOldest();
     return mount;

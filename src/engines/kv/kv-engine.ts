@@ -34,6 +34,7 @@ import { VersionInfos } from "./v2/version-infos.ts";
 const kvV2 = defineEngine<KvMount>({
   type: "kv",
   kind: "secret",
+  warmsUp: true,
   paths: [
     configPath,
     dataPath,

@@ -54,6 +54,7 @@ const unsupportedPaths = Object.entries(PATTERNS).flatMap(([operation, patterns]
 export const pkiEngine = defineEngine<PkiMount>({
   type: "pki",
   kind: "secret",
+  warmsUp: true,
   paths: [
     ...fetchPaths,
     ...issuingPaths,

@@ -36,6 +36,7 @@ const vaultImport: VaultImport = {
 export const sshEngine = defineEngine<SshMount>({
   type: "ssh",
   kind: "secret",
+  warmsUp: true,
   paths: [...issuerPaths, ...rolePaths, ...signPaths, ...passwordPaths],
   open: ({ random, keyWork, limits, wallMs }) => ({ random, work: keyWork ?? ownKeyWork, limits, wallMs }),
   vaultImport,

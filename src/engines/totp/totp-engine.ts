@@ -176,6 +176,7 @@ const keyPath = definePath<TotpMount>()(newKeyFields, {
 export const totpEngine = defineEngine<TotpMount>({
   type: "totp",
   kind: "secret",
+  warmsUp: true,
   paths: [keysPath, keyPath, codePath],
   vaultImport,
   open: ({ random, wallMs }) => ({ random, wallMs }),

@@ -75,7 +75,8 @@ async function* rotatedKeys({ cachedStorage }: MountViews): AsyncGenerator<Rotat
     if (!key) continue;
     const changedMs = newestOf(key).createdMs;
     const { autoRotateSeconds } = key.settings;
-    const nextMs = autoRotateSeconds > 0 ? changedMs + autoRotateSeconds * 1000 : undefined;
+    const nextMs =
+      autoRotateSeconds > 0 && !key.type.isManaged ? changedMs + autoRotateSeconds * 1000 : undefined;
     yield { name, changedMs, nextMs, renewedAt: `keys/${name}/rotate`, describedAt: `keys/${name}` };
   }
 }
@@ -83,6 +84,7 @@ async function* rotatedKeys({ cachedStorage }: MountViews): AsyncGenerator<Rotat
 export const transitEngine = defineEngine<TransitMount>({
   type: "transit",
   kind: "secret",
+  warmsUp: true,
   paths: [
     encryptPath,
     decryptPath,

@@ -21,6 +21,11 @@ export interface Engine<E = unknown> {
   databases?: readonly string[];
   /** Part of the core, with a single mount that is created at initialization. */
   isBuiltIn?: true;
+  /**
+   * Standbys also run some forwarded requests, on a second instance whose context reaches no external system.
+   * `open` must be cheap, and the storage cache, which both instances share, must not refer to either.
+   */
+  warmsUp?: true;
   paths: readonly AnyPath<E>[];
   open(context: MountContext): E;
   /** Renews a token that this auth method issued. `undefined`: the login would no longer succeed. */

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defineEngine } from "#sdk/logical/engine.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, writes } from "#sdk/logical/path.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
@@ -14,6 +15,7 @@ const engineOf = (kind: "secret" | "auth") =>
   defineEngine<null>({
     type: "diary",
     kind,
+    ...(kind === "secret" && { warmsUp: true }),
     open: () => null,
     paths: [
       definePath<null>()({
@@ -57,3 +59,21 @@ test("what may not be done is not run either", async () => {
   await assert.rejects(warmUp(core, "diary/entry", "hvs.unknown"));
   assert.deepEqual(ran, []);
 });
+
+for (const [system, reach] of Object.entries<(context: MountContext) => unknown>({
+  "an HSM": (context) => context.managedKey?.({ name: "ca" }),
+  "a server": (context) => context.egress.request({ method: "GET", url: "invalid" }),
+}))
+  test(`a warm-up cannot reach ${system}`, async () => {
+    const update = writes<MountContext, Record<never, never>>(async (context) => void (await reach(context)));
+    const path = definePath<MountContext>()({ pattern: "call", summary: "A call.", operations: { update } });
+    const engine = defineEngine<MountContext>({
+      type: "caller",
+      kind: "secret",
+      warmsUp: true,
+      open: (context) => context,
+      paths: [path],
+    });
+    const core = await aCore({ engines: [engine], mounts: [{ path: "caller/", type: "caller" }] });
+    await assert.rejects(warmUp(core, "caller/call"), /no access to external systems/);
+  });
