@@ -1,4 +1,5 @@
 // Starts three empty nodes together and kills them at seeded random times. COFFER_SEEDS sets the count.
+// Every fifth seed uses PostgreSQL as shared storage.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
@@ -10,21 +11,36 @@ import {
   selfInitConfig,
 } from "#test/cluster/self-init.ts";
 import { startNodes } from "#test/cluster/start-cluster.ts";
+import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
 import { seededRandom } from "#test/seeded-random.ts";
+import { until } from "#test/until.ts";
 
 const MOUNTS = 40;
 const KILLS = 3;
+const STEPS = [
+  /^/,
+  /^/,
+  /initialized the cluster|vault is unsealed/,
+  /setup\.policy|setup\.kv/,
+  /setup\.kv[23]\d/,
+];
 const mounts = Array.from({ length: MOUNTS }, (_, at) =>
   declaredRequest(`kv${at}`, `sys/mounts/kv${at}`, '{ type = "kv" }'),
 );
 const config = selfInitConfig(mounts.join(""));
 
 for (let seed = 1; seed <= Number(process.env.COFFER_SEEDS ?? 50); seed++) {
-  test(`seed ${seed}: random kills during the first start leave one fully configured cluster`, async (t) => {
+  test(`seed ${seed}: random kills during the first start leave one fully configured cluster`, async () => {
     const random = seededRandom(seed);
-    await using cluster = await startNodes({ nodes: 3, config, envOf: () => SELF_INIT_ENV });
+    await using database = seed % 5 === 0 && !postgresqlMissing() ? await Postgresql.start() : undefined;
+    const url = `postgres://postgres:root-pw@127.0.0.1:${database?.port}/postgres`;
+    const sharedStorage = database && `storage "postgresql" { connection_url = "${url}" }`;
+    await using cluster = await startNodes({ nodes: 3, config, sharedStorage, envOf: () => SELF_INIT_ENV });
     for (let kill = 0; kill < KILLS; kill++) {
-      await delay(random.below(900));
+      // The election takes most of the time, so some kills wait for a later step.
+      const step = STEPS[random.below(STEPS.length)] ?? /^/;
+      await until(step.source, () => step.test(cluster.output), 120_000, 20);
+      await delay(random.below(100));
       // The first node wins the election, so it has the most to lose.
       await cluster.node(random.below(2) * random.below(3)).restart("SIGKILL");
     }
@@ -33,11 +49,5 @@ for (let seed = 1; seed <= Number(process.env.COFFER_SEEDS ?? 50); seed++) {
     assert.equal(found.filter((path) => path.startsWith("kv")).length, MOUNTS);
     assert.equal(await rootTokenCount(admin), 0);
     assert.ok((cluster.output.match(/initialized the cluster/g) ?? []).length <= 1);
-    if (
-      /ran a declared request.*\n(?:.*\n)*?.*vault is unsealed(?:.*\n)*?.*ran a declared request/.test(
-        cluster.node(0).output,
-      )
-    )
-      t.diagnostic("resumed after a kill between requests");
   });
 }

@@ -19,7 +19,7 @@ const RENAMED: Readonly<Record<string, string>> = {
   ldap: "LockoutRule",
   clientCertificateHeader: "CertificateHeaderRules",
   proxyProtocol: "ProxyProtocolRules",
-  serviceRegistration: "KubernetesApi",
+  serviceRegistration: "KubernetesRegistrationOptions",
   auditDevices: "declaredDevice",
   sharedStore: "SharedStore",
   selfInit: "SelfInitOptions",
