@@ -107,6 +107,10 @@ initialize {{ first . | quote }} {
 {{- if not (or (include "coffer.autoUnseals" .) .Values.server.ha.raft.config .Values.server.extraConfig) }}
 {{- fail "server.initialize.enabled requires auto-unseal: set server.seal.transit, server.seal.config or server.seal.static" }}
 {{- end }}
+{{- $config := .Values.server.ha.raft.config }}
+{{- if and (regexMatch `storage\s+"?raft` $config) (not (contains "retry_join" $config)) (gt (int .Values.server.ha.replicas) 1) }}
+{{- fail "server.initialize.enabled requires a retry_join block for each pod in server.ha.raft.config: otherwise each pod creates its own cluster" }}
+{{- end }}
 {{- if not .Values.server.authDelegator.enabled }}
 {{- fail "server.initialize.enabled requires server.authDelegator.enabled: otherwise the administrator cannot log in" }}
 {{- end }}

@@ -18,6 +18,7 @@ import { NodeStatus } from "#storage/shared/node-status.ts";
 import { DiskWatch } from "../disk/disk-watch.ts";
 import { MeteredSealManager } from "../observability/metrics/seal.ts";
 import { MainObservability } from "../observability/threads/main-observability.ts";
+import { sizeReader } from "../registration/stateful-set.ts";
 import { SelfInitializer } from "../self-init/self-initializer.ts";
 import { systemClock } from "../system-clock.ts";
 import { hsmCaller } from "../token-modules.ts";
@@ -176,6 +177,7 @@ function createSelfInit(
   return new SelfInitializer({
     declared: config.selfInit,
     peers: targets,
+    readSize: config.storage.sharedStore ? undefined : sizeReader(config.serviceRegistration),
     identity,
     site: settings.site,
     store,

@@ -10,6 +10,17 @@ import {
 /** Autopilot and a stopping node wait for the response. */
 const TIMEOUT_MS = 2000;
 
+/**
+ * After `kubectl scale`, a pod that lost its volume might not know the pods that hold the cluster.
+ * @param listed the number of `retry_join` addresses @throws Error unless they can cover all pods
+ */
+export function requireAllPodsListed({ name, replicas }: StatefulSetSize, listed: number): void {
+  if (replicas <= Math.max(listed, 1)) return;
+  throw new Error(
+    `the StatefulSet ${name} has ${replicas} replicas, but retry_join lists ${listed}: list every pod (in the Helm chart, set server.ha.replicas), and restart this one`,
+  );
+}
+
 /** @returns `undefined` without `stateful_set`, or outside of a pod. The function throws Error */
 export function sizeReader(
   settings: KubernetesRegistrationOptions | undefined,

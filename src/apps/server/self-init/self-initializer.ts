@@ -1,5 +1,6 @@
 // The first half of self-initialization, on the main thread: takes part in the election, and creates the
 // cluster if this node wins. The leader then runs the requests (declared-requests.ts).
+import type { StatefulSetSize } from "#cluster/membership/autopilot/scale-down-plan.ts";
 import type { JoinTarget, SelfInitVote } from "#cluster/membership/joining/join-target.ts";
 import type { OwnIdentity } from "#cluster/membership/own-identity.ts";
 import type { RecoveryOptions, SelfInitOptions } from "#config/initialize/initialize.ts";
@@ -9,6 +10,7 @@ import type { Logger } from "#lib/base/logger.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { PgpKey, pgpKeyOfFile } from "#lib/crypto/pgp-key.ts";
 import type { KvReader } from "#storage/kv-store.ts";
+import { requireAllPodsListed } from "../registration/stateful-set.ts";
 import { pause, systemClock } from "../system-clock.ts";
 import { decideElection } from "./election.ts";
 import { checkInputs, type NodeInputs, readInputFile } from "./evaluate-request.ts";
@@ -18,6 +20,8 @@ export interface SelfInitializerOptions {
   readonly declared: SelfInitOptions;
   /** All `retry_join` addresses, including this node's. */
   readonly peers: readonly JoinTarget[];
+  /** `undefined`: the nodes are not the pods of a known StatefulSet. */
+  readonly readSize?: (() => Promise<StatefulSetSize>) | undefined;
   readonly identity: Pick<OwnIdentity, "record">;
   readonly site: string | undefined;
   readonly store: KvReader;
@@ -84,7 +88,7 @@ export class SelfInitializer {
 
   /** @returns what this node waits for @throws if its inputs are missing, or the initialization fails */
   async #round(): Promise<string | undefined> {
-    const { declared, peers, identity, site, inputs, initialize } = this.#options;
+    const { declared, peers, identity, site, inputs, initialize, readSize } = this.#options;
     const probes = await Promise.all(peers.map(probePeer));
     if (this.#isDone) return undefined;
     const { incarnation, nodeId, cluster } = identity.record;
@@ -94,6 +98,7 @@ export class SelfInitializer {
       this.#candidate = undefined;
       return waitsFor;
     }
+    if (readSize) requireAllPodsListed(await readSize(), peers.length);
     // Any voter may have to resume the requests, so each checks its inputs.
     for (const request of declared.requests)
       await naming(`request ${request.name}`, async () => checkInputs(request, inputs));
