@@ -2,6 +2,7 @@
 // secret changes, logins break, and a client writes while the leader's pod is deleted and the chart upgraded. Requires root.
 //
 //   -- --chart      runs docs/kubernetes/helm.md instead: self-initialization, scaling, a lost volume, alerts
+//   -- --starts=50  instead self-initializes a cluster so many times, with random kills
 //   -- --pods=200   also starts so many pods at once
 //   -- --stay       starts the cluster with Coffer's image alone, until it is interrupted, and says how commands reach it
 //   CLUSTER         folder of such a cluster, in place of a new one
@@ -18,6 +19,7 @@ import { buildImage } from "#test/containers/test-image.ts";
 import { ClusterShell } from "#test/kubernetes/node/cluster-shell.ts";
 import { startManyPods } from "#test/kubernetes/node/many-pods.ts";
 import { PageInCluster } from "#test/kubernetes/node/page-in-cluster.ts";
+import { RepeatedStarts } from "#test/kubernetes/node/repeated-starts.ts";
 import { missingForCluster, WholeCluster } from "#test/kubernetes/node/whole-cluster.ts";
 
 const IMAGE = `coffer:${COFFER_VERSION}`;
@@ -61,6 +63,12 @@ async function operateChart(shell: ClusterShell, folder: string): Promise<void> 
   if (code !== 0) throw new Error(`chart-operations.ts exited with ${code}`);
 }
 
+async function repeatStarts(shell: ClusterShell, rounds: number): Promise<void> {
+  const starts = new RepeatedStarts(shell, Number(process.env.SEED ?? 1));
+  await starts.install();
+  for (let round = 1; round <= rounds; round++) say(`one cluster in round ${round}: ${await starts.round()}`);
+}
+
 async function inNewCluster(folder: string, work: (shell: ClusterShell) => Promise<void>): Promise<void> {
   const missing = missingForCluster();
   if (missing !== undefined) throw new Error(missing);
@@ -71,7 +79,12 @@ async function inNewCluster(folder: string, work: (shell: ClusterShell) => Promi
 }
 
 const { values } = parseArgs({
-  options: { chart: { type: "boolean" }, stay: { type: "boolean" }, pods: { type: "string" } },
+  options: {
+    chart: { type: "boolean" },
+    starts: { type: "string" },
+    stay: { type: "boolean" },
+    pods: { type: "string" },
+  },
 });
 const folder = mkdtempSync(join(tmpdir(), "coffer-pasted-"));
 let isInterrupted = false;
@@ -84,8 +97,10 @@ const interrupted = new Promise<void>((resolve) => {
 });
 const work = async (shell: ClusterShell): Promise<void> => {
   if (values.stay) say(`kubectl, helm and ctr work behind ${shell.entrance}, until you press Ctrl+C`);
-  const run = () =>
-    values.chart ? operateChart(shell, folder) : tryAll(shell, folder, Number(values.pods ?? 0));
+  const run = (): Promise<void> => {
+    if (values.starts !== undefined) return repeatStarts(shell, Number(values.starts));
+    return values.chart ? operateChart(shell, folder) : tryAll(shell, folder, Number(values.pods ?? 0));
+  };
   await Promise.race([interrupted, ...(values.stay ? [] : [run()])]);
 };
 try {

@@ -136,6 +136,13 @@ test("the nodes can write an audit log to /vault/logs", { skip }, async () => {
   (await root.put("/v1/sys/audit/file", device)).expect(204);
 });
 
+test("the leader saves a snapshot without further setup", { skip }, async () => {
+  await eventually("the first snapshot", async () => {
+    const status = await root.get("/v1/sys/storage/raft/snapshot-auto/status/daily");
+    return status.expect(200).data.last_snapshot_url?.includes("/vault/file/snapshots/") || undefined;
+  });
+});
+
 test("Prometheus sees every node, and which one leads", { skip }, async () => {
   await eventually("all targets are up", async () => {
     const up = await query('up{job="coffer"}');

@@ -48,6 +48,17 @@ test("each node's configuration is valid, and lists all three nodes", () => {
   }
 });
 
+test("docker-compose.init.yml gives every node the same requests, with the audit device first", () => {
+  const { services } = parse(readFileSync(join(ROOT, "docker-compose.init.yml"), "utf8"));
+  for (const node of NODES) {
+    const files = [`deploy/config/${node}.hcl`, services[node].volumes[0].split(":")[0]];
+    const sources = files.map((name) => ({ name, text: readFileSync(join(ROOT, name), "utf8") }));
+    const { config, errors, warnings } = decide("", { sources });
+    assert.deepEqual(lines([...errors, ...warnings]), []);
+    assert.equal(config?.selfInit?.requests[0]?.name, "compose.audit");
+  }
+});
+
 test("the peer that unseals them has a configuration without a problem, and a key that no node sees", () => {
   const peer = decide(readFileSync(join(ROOT, "deploy/config/peer.hcl"), "utf8"));
   assert.deepEqual(lines([...peer.errors, ...peer.warnings, ...peer.notes]), []);

@@ -18,6 +18,7 @@ const PATIENCE_MS = 300_000;
 const MAX_GAP_MS = 5000;
 const [directory = ""] = process.argv.slice(2);
 
+const SECRET = JSON.stringify({ path: "secret/data/web/db", data: { data: { password: "s3cret" } } });
 const READER = `
 apiVersion: v1
 kind: ServiceAccount
@@ -64,10 +65,8 @@ kubectl label namespace vault pod-security.kubernetes.io/enforce=restricted`);
   writeFileSync(join(directory, "reader.yaml"), READER);
   const [command = ""] = blocks("Install with self-initialization", "sh");
   // Five servers must fit on a node with two cores.
-  await timed(
-    "installed the cluster",
-    command.replace("values.yaml", `${values} --set server.resources.requests.cpu=100m`),
-  );
+  const flags = `--set server.resources.requests.cpu=100m --set-json 'server.initialize.requests[2]=${SECRET}'`;
+  await timed("installed the cluster", command.replace("values.yaml", `${values} ${flags}`));
 }
 
 async function logIn(): Promise<HttpClient> {
@@ -79,14 +78,13 @@ async function logIn(): Promise<HttpClient> {
 }
 
 await install();
-const admin = await logIn();
-(await admin.put("/v1/secret/data/web/db", { data: { password: "s3cret" } })).expect(200);
 await run(
   `kubectl apply -f ${directory}/reader.yaml; kubectl wait --for=condition=Ready pod/reader --timeout=300s`,
 );
 assert.match(await run("kubectl exec reader -c web -- cat /vault/secrets/db"), /s3cret/);
 console.log("a pod read its secret");
 
+const admin = await logIn();
 const writer = new CheckedWriter(admin);
 const pods = () =>
   run(

@@ -14,6 +14,7 @@ export interface WriteReport {
 }
 
 const CLIENTS = 3;
+const READERS = 16;
 const PAUSE_MS = 150;
 const NOT_EXECUTED = "503";
 
@@ -60,10 +61,14 @@ export class CheckedWriter {
         const response = await this.#client.get(`/v1/secret/data/checked/${key}`);
         return response.status < 500 ? response : undefined;
       });
-    for (const key of this.#acknowledged) {
-      const { data, metadata } = (await read(key)).expect(200).data;
-      assert.deepEqual([data, metadata.version], [{ key }, 1]);
-    }
+    const keys = this.#acknowledged.values();
+    const readRest = async (): Promise<void> => {
+      for (const key of keys) {
+        const { data, metadata } = (await read(key)).expect(200).data;
+        assert.deepEqual([data, metadata.version], [{ key }, 1]);
+      }
+    };
+    await Promise.all(Array.from({ length: READERS }, readRest));
     for (const key of this.#notExecuted) (await read(key)).expect(404);
     return this.#acknowledged.length;
   }

@@ -1,0 +1,83 @@
+// The chart's values for a transit seal and self-initialization, as the server reads them.
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+import { decide, lines } from "../../unit/config/decide.ts";
+import { manifestsWith, skip } from "./rendered-chart.ts";
+
+const transit = { address: "https://peer.vault.svc:8200", secretName: "peer-unseal" };
+const PEER = { seal: { static: true }, initialize: { enabled: true, unsealPeer: true } };
+/** As the StatefulSet sets it. */
+const environment = {
+  VAULT_K8S_POD_NAME: "vault-0",
+  VAULT_K8S_NAMESPACE: "vault",
+  VAULT_ADDR: "https://127.0.0.1:8200",
+  VAULT_API_ADDR: "https://vault-0.vault-internal:8200",
+  VAULT_CLUSTER_ADDR: "https://vault-0.vault-internal:8201",
+  VAULT_CACERT: "/vault/tls/ca.crt",
+  VAULT_TLS_SERVER_NAME: "vault-internal",
+};
+
+function configWith(server: object) {
+  const { data } = manifestsWith({ server }).find(({ metadata }) => metadata.name === "vault-config");
+  const sources = Object.entries<string>(data).map(([name, text]) => ({ name, text }));
+  const { config, errors, warnings } = decide("", { sources, environment });
+  assert.deepEqual(lines([...errors, ...warnings]), []);
+  return config ?? assert.fail();
+}
+
+describe("the Helm chart's seals and self-initialization", { skip }, () => {
+  test("every rendering is the same, and contains no Secret", () => {
+    const first = manifestsWith({ server: PEER });
+    assert.deepEqual(manifestsWith({ server: PEER }), first);
+    assert.ok(!first.some(({ kind }) => kind === "Secret"));
+  });
+
+  for (const auth of ["userpass", "token", "approle"]) {
+    test(`a transit seal with ${auth} uses neither the pod's CA nor its server name`, () => {
+      const { seal } = configWith({ seal: { transit: { ...transit, auth, caKey: "" } } });
+      assert.ok(seal.type === "transit");
+      assert.equal(seal.address, transit.address);
+      assert.doesNotMatch(JSON.stringify(seal), /vault-internal|ca\.crt/);
+    });
+  }
+
+  test("the audit device comes first, and the values' requests last, with their data unchanged", () => {
+    const text = 'a "{{b}}" <\\>\né';
+    const requests = [{ path: "secret/a", data: { text, large: 20261223 } }];
+    const declared = configWith({ ...PEER, initialize: { ...PEER.initialize, requests } }).selfInit?.requests;
+    assert.equal(declared?.[0]?.name, "chart.audit");
+    assert.deepEqual(declared?.at(-1)?.data, {
+      kind: "map",
+      members: [
+        ["large", { kind: "literal", value: 20261223 }],
+        ["text", { kind: "literal", value: text }],
+      ],
+    });
+  });
+
+  test("changing the requests restarts no pod", () => {
+    const podWith = (requests: object[]) =>
+      manifestsWith({ server: { seal: { transit }, initialize: { enabled: true, requests } } }).find(
+        ({ kind }) => kind === "StatefulSet",
+      ).spec.template;
+    assert.deepEqual(podWith([{ path: "a" }]), podWith([]));
+  });
+
+  test("values that cannot work are rejected by name", () => {
+    for (const [server, reason] of [
+      [{ initialize: { enabled: true } }, /requires auto-unseal/],
+      [
+        { initialize: { enabled: true }, ha: { raft: { config: 'storage "raft" {}' } } },
+        /requires a retry_join/,
+      ],
+      [{ initialize: { unsealPeer: true } }, /require server\.initialize\.enabled/],
+      [{ seal: { transit: { address: transit.address } } }, /transit\.secretName is required/],
+      [{ seal: { transit }, ha: { raft: { config: "ui = true" } } }, /replaces the configuration/],
+      [
+        { ...PEER, initialize: { enabled: true, requests: [{ path: "a", date: {} }] } },
+        /unknown field "date"/,
+      ],
+    ] as const)
+      assert.throws(() => manifestsWith({ server }), reason);
+  });
+});
