@@ -60,6 +60,8 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
   readonly #logger: Logger;
   /** A missing key with one of these labels is lost, not new. Replacing it would invalidate HSM backups. */
   readonly #usedLabels = new Set<string | undefined>();
+  /** IDs of the keys that this seal has used, by label. Another server may have replaced a lost key. */
+  readonly #usedIds = new Map<string | undefined, Set<string>>();
   #settings: Pkcs11Settings;
   /** Looked up once, and again after a failure. */
   #current: Promise<CurrentKeys> | undefined;
@@ -178,9 +180,13 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
     types: readonly NewKey["type"][],
     made: NewKey,
   ): Promise<{ readonly address: KeyAddress; readonly type: NewKey["type"] }> {
-    const find = async () => (await this.#call("find", wanted)).find(({ type }) => types.includes(type));
-    let key = await find();
     const { label } = wanted;
+    const find = async () => {
+      const found = await this.#call("find", wanted);
+      if (wanted.id === undefined) this.#rejectReplacement(label, found);
+      return found.find(({ type }) => types.includes(type));
+    };
+    let key = await find();
     if (!key && label !== undefined && wanted.id === undefined && this.#settings.makesKeys) {
       if (this.#usedLabels.has(label))
         throw new TokenError(
@@ -193,16 +199,38 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
     }
     const name = JSON.stringify(label ?? wanted.id);
     if (!key) throw new TokenError("no such key", `the token has no ${types.join(" or ")} key ${name}`);
+    this.#recordUse(label, key.id);
     return { address: { label, id: key.id === "" ? undefined : key.id }, type: key.type };
   }
 
-  #use(verb: KeyUse["verb"], key: KeyAddress, mechanism: Mechanism, data: Uint8Array): Promise<Uint8Array> {
-    return this.#call("use", { verb, key, mechanism, data }).catch((error: unknown) => {
+  #recordUse(label: string | undefined, id: string): void {
+    this.#usedIds.set(label, new Set(this.#usedIds.get(label)).add(id));
+  }
+
+  /** Wrapping the root key with a replacement would hide the loss and invalidate HSM backups. */
+  #rejectReplacement(label: string | undefined, found: readonly { readonly id: string }[]): void {
+    const used = this.#usedIds.get(label);
+    if (!used || found.length === 0 || found.some(({ id }) => used.has(id))) return;
+    throw new TokenError(
+      "no such key",
+      `the key ${JSON.stringify(label)} is in use, but the token has a different key with that label: restore the original, or configure a new label`,
+    );
+  }
+
+  async #use(
+    verb: KeyUse["verb"],
+    key: KeyAddress,
+    mechanism: Mechanism,
+    data: Uint8Array,
+  ): Promise<Uint8Array> {
+    const result = await this.#call("use", { verb, key, mechanism, data }).catch((error: unknown) => {
       const isOaep = mechanism.name === "rsa-oaep" && error instanceof TokenError;
       if (!isOaep || !/CKR_(?:ARGUMENTS_BAD|MECHANISM_PARAM_INVALID)/.test(error.message)) throw error;
       const hint = `the HSM may not support rsa_oaep_hash = "${mechanism.hash}"`;
       throw new TokenError(error.failure, `${error.message}: ${hint}`);
     });
+    if (key.id !== undefined) this.#recordUse(key.label, key.id);
+    return result;
   }
 
   async #call<K extends OperationName>(

@@ -90,6 +90,20 @@ function testWithTokens(): void {
     assert.equal((await open({ key, token, makesKeys: false }).checkHealth()).healthy, false);
   });
 
+  test("a key that another server generated under the label of a lost key is not used", async () => {
+    const key = { label: "replaced" };
+    const token = { label: "one" };
+    const seal = open({ key, token });
+    assert.equal((await seal.checkHealth()).healthy, true);
+    token.label = "two";
+    assert.equal((await open({ key, token }).checkHealth()).healthy, true);
+    // The first failure clears the cached key, so the second check looks it up by its label.
+    await seal.checkHealth();
+    assert.match(JSON.stringify(await seal.checkHealth()), /a different key with that label/);
+    token.label = "one";
+    assert.equal((await seal.checkHealth()).healthy, true);
+  });
+
   test("an OAEP hash that the token rejects is named", async () => {
     const seal = open({ mechanism: "rsa-oaep", key: { label: "rsa" }, oaepHash: "sha256" });
     assert.match(JSON.stringify(await seal.checkHealth()), /may not support rsa_oaep_hash/);
