@@ -23,7 +23,7 @@ import {
   encodeContentRecords,
 } from "#storage/snapshot/state-content.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
-import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
+import { DamagedEntryError, type StoredVault } from "#vault-import/reader/stored-vault.ts";
 import { ImportProgress, progressAt } from "./import-progress.ts";
 import { ImportReport } from "./import-report.ts";
 import { clusterIdOf, importVault } from "./import-vault.ts";
@@ -124,7 +124,7 @@ export class ImportService {
     } catch (error) {
       await this.discard(id);
       if (isNoSpace(error)) throw this.#diskFull(error);
-      throw error instanceof ArchiveError ? rejectionOf(error) : error;
+      throw rejectionOf(error);
     }
     if (report.isBlocked) await this.discard(id);
     else this.#plans.removeWhenForgotten(thread.logger);
@@ -260,7 +260,11 @@ export class ImportService {
   }
 }
 
-function rejectionOf({ message, isTooLarge }: ArchiveError): VaultError {
+/** Unreadable data is the client's error. */
+function rejectionOf(error: unknown): unknown {
+  if (error instanceof DamagedEntryError) return new VaultError("invalid_request", error.message);
+  if (!(error instanceof ArchiveError)) return error;
+  const { message, isTooLarge } = error;
   return new VaultError(
     isTooLarge ? "too_large" : "invalid_request",
     `this is not a Vault snapshot: ${message}`,

@@ -6,6 +6,7 @@ import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import { type CopiedMount, copyMounts } from "./content/copy-mounts.ts";
 import { copyNamespaces, folderOf } from "./content/copy-namespaces.ts";
 import { fillMount } from "./content/fill-mount.ts";
+import { checkForeignMembers } from "./content/foreign-members.ts";
 import { FormerMounts } from "./content/former-mounts.ts";
 import type { ImportPart } from "./content/import-part.ts";
 import { importApplications } from "./content/imported-applications.ts";
@@ -58,6 +59,7 @@ export async function importVault(root: ImportPart, choice: ImportChoice): Promi
     imported.push({ part, namespace, copied: mounts });
   }
   await checkPolicyPaths(root, imported);
+  await checkForeignMembers(imported);
   await importCluster(root, copied, imported);
 }
 
@@ -77,8 +79,14 @@ async function importMounts(
   // Before the mounts are filled: roles may name password policies.
   if (isWhole) await importPolicies(part);
   if (isWhole) await importPlugins(part);
+  if (isWhole) await listWorkflows(part);
   for (const one of copied) await fillMount(part, one, former);
   return copied;
+}
+
+async function listWorkflows({ vault, report }: ImportPart): Promise<void> {
+  for await (const name of vault.names("workflows/"))
+    report.left(`the workflow ${name}`, "Coffer does not support OpenBao workflows");
 }
 
 /** Imports a namespace's identities, tokens and leases. */

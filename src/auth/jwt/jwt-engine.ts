@@ -38,6 +38,10 @@ const vaultImport: VaultImport = {
       await mount.write(`role/${name}`, { ...settingsOf(record), ...tokenParameters(record) });
       mount.came("JWT roles");
     }
+    for await (const [name, record] of mount.data.records("cel/role/")) {
+      await mount.write(`cel/role/${name}`, settingsOf(record));
+      mount.came("JWT roles");
+    }
   },
   login: ({ name, metadata, stored }) => ({
     role: metadata.role ?? "",

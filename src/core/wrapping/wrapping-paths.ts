@@ -121,8 +121,9 @@ class WrappingHandlers {
     const given = fields.token || textOf(request.token?.reveal());
     if (!given) throw missing(call);
     const { jwt, tokens } = this.#options;
-    const id = given.split(".").length === 3 ? await jwt.idOf(transaction, given) : given;
-    const entry = id === undefined ? undefined : tokens.find(transaction, { id, caller: call.token });
+    // A token that was imported from an OpenBao namespace also has three segments.
+    const id = (given.split(".").length === 3 && (await jwt.idOf(transaction, given))) || given;
+    const entry = tokens.find(transaction, { id, caller: call.token });
     if (!entry) throwInvalid("wrapping token is not valid or does not exist");
     requireNamespaceUnlocked(transaction, entry.namespacePath);
     return entry;

@@ -39,6 +39,10 @@ export const vaultImport: VaultImport = {
       await mount.write(`roles/${name}`, roleParameters(record));
       mount.came("certificate roles");
     }
+    for await (const [name, record] of mount.data.records("cel/role/")) {
+      await mount.write(`cel/roles/${name}`, { cel_program: record.validation_program });
+      mount.came("certificate roles");
+    }
     // After the roles, which the settings of ACME may name.
     await fillSettings(mount);
     await fillCertificates(mount);
@@ -212,8 +216,16 @@ function roleParameters(record: VaultRecord): JsonObject {
     if (isSet(String(name), value)) parameters[String(name)] = value;
   for (const name of ["ttl", "max_ttl", "not_before_duration"])
     parameters[name] = secondsOf(parameters[name]);
+  if (Array.isArray(record.allowed_ip_sans_cidr))
+    parameters.allowed_ip_sans_cidr = record.allowed_ip_sans_cidr.map(cidrOf);
   for (const old of ["lease", "lease_max", "name"]) delete parameters[old];
   return parameters as JsonObject;
+}
+
+/** OpenBao stores a network as its address and a base64 mask. */
+function cidrOf({ IP: address, Mask: mask }: VaultRecord): string {
+  const bits = Array.from(decodeBase64(mask) ?? [], (byte) => Math.clz32(~(byte << 24)));
+  return `${address}/${bits.reduce((sum, one) => sum + one)}`;
 }
 
 /** Legacy permissions, which apply only if set. */

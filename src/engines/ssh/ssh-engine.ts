@@ -15,6 +15,7 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
 };
 /** Fields of stored roles that are not settings. */
 const OWN = new Set(["version", "role_version", "key"]);
+const WILDCARDS = "allow_wildcards_in_identity_templates";
 
 const vaultImport: VaultImport = {
   async fill(mount) {
@@ -70,7 +71,11 @@ async function fillAuthority(mount: ImportedMount): Promise<void> {
 }
 
 function roleParameters(record: VaultRecord): JsonObject {
+  // A wildcard from a template is literal here, and only host principals match as patterns. The write
+  // rejects a role that depends on OpenBao's restriction.
+  const isNeeded = record[WILDCARDS] === false && record.allowed_domains_template === true;
   const named = Object.entries(record)
+    .filter(([name]) => name !== WILDCARDS || isNeeded)
     .filter(([name, value]) => !OWN.has(name) && value !== null && value !== "")
     .map(([name, value]) => [
       OTHER_NAMES[name] ?? name,

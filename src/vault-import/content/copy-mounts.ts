@@ -164,7 +164,7 @@ async function copyMount(
   );
   if (problem === undefined && isRemoving)
     report.obstacle(
-      `${core.namespacePath}${path} is still being disabled in this cluster: import again when that has finished`,
+      `${core.namespacePath}${path} is still being disabled in this cluster: import again when that has finished. If the old server moved this mount from another namespace, first disable it at its former path in this cluster`,
     );
   else if (problem === undefined) report.came(kind === "auth" ? "auth methods" : "secrets engines");
   // Otherwise the next import would treat the skipped changes as imported.

@@ -9,6 +9,7 @@ import {
   namespaceRecord,
 } from "#core/state/namespace-record.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { KEYRING } from "#sdk/vault-format/vault-barrier.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import { attempt, type ImportPart } from "./import-part.ts";
 import { vaultMounts } from "./imported-mounts.ts";
@@ -38,7 +39,7 @@ export async function copyNamespaces(root: ImportPart): Promise<NamespaceRecord[
       report.left(`the namespace ${old.path}`, `its parent ${above} was not imported`);
       continue;
     }
-    if (await hasAny(vault.below(folderOf(old)), "core/keyring")) {
+    if (vault.has(folderOf(old) + KEYRING)) {
       report.left(`the namespace ${old.path}`, "it has its own seal, and an import does not have those keys");
       continue;
     }
@@ -61,7 +62,7 @@ async function storedNamespaces(vault: StoredVault): Promise<NamespaceRecord[]> 
   const folders = [""];
   for (const folder of folders) {
     const part = vault.below(folder);
-    if (folder !== "" && (await hasAny(part, "core/keyring"))) continue;
+    if (folder !== "" && part.has(KEYRING)) continue;
     for await (const name of part.names(RECORDS)) {
       const { id, uuid, path, tainted, custom_metadata, unlock_key } = part.json(RECORDS + name) ?? {};
       if (tainted || !path) continue;

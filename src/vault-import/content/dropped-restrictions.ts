@@ -5,7 +5,7 @@ import type { MountEntry } from "#core/state/mount-entry.ts";
 import type { VaultRecord } from "#sdk/logical/vault-import.ts";
 
 /** Roles only grant access, so skipping one is safe. */
-const ROLES = /^(?:static-)?roles?\//;
+const ROLES = /^(?:static-|cel\/)?roles?\//;
 
 /** Further paths whose absence denies more, by kind and type of mount. Any other failure stops the import. */
 const ONLY_GRANTING: Readonly<Record<string, RegExp>> = {

@@ -18,6 +18,8 @@ interface Kind {
   readonly title: string;
   write(storage: StorageView, name: string, stored: StoredJson): void;
   remove(storage: StorageView, name: string): void;
+  /** Reports what Coffer does not support. @returns whether the record is imported */
+  admits?(report: ImportPart["report"], name: string, stored: StoredJson): boolean;
 }
 
 const KINDS: readonly Kind[] = [
@@ -49,6 +51,13 @@ const KINDS: readonly Kind[] = [
         accessTokenSeconds: secondsOf(stored.access_token_ttl),
       }),
     remove: deleteClient,
+    // OpenBao's clients choose their flows. Coffer's all have the authorization code flow, and no other.
+    admits(report, name, { authorization_code: hasCodeFlow = true, client_credentials }) {
+      if (!hasCodeFlow) report.left(`the OIDC client ${name}`, "it may not use the authorization code flow");
+      else if (client_credentials)
+        report.left(`the client credentials flow of the OIDC client ${name}`, "Coffer does not support it");
+      return hasCodeFlow;
+    },
   },
   {
     folder: "provider/",
@@ -70,19 +79,20 @@ export async function importApplications(
 ): Promise<void> {
   const mount = core.parts.mounts.at(core.namespace, "identity/");
   if (!mount) return;
-  for (const { folder, title, write, remove } of KINDS) {
+  for (const { folder, title, write, remove, admits } of KINDS) {
     const prefix = `${identityPrefix}oidc_provider/${folder}`;
     for await (const { name, value, isGone } of vault.changedEntries(prefix)) {
       // This assignment is built in.
       if (name === ALLOW_ALL) continue;
+      const isImported = !isGone && admits?.(report, name, jsonOf(value)) !== false;
       await core.run((transaction) => {
         const { storage } = viewsOfMount(transaction, { namespace: core.namespace, uuid: mount.uuid });
-        if (isGone) remove(storage, name);
-        else write(storage, name, jsonOf(value));
+        if (isImported) write(storage, name, jsonOf(value));
+        else if (vault.before?.has(prefix + name)) remove(storage, name);
       });
       if (core.takeOverwritten(vault.before?.has(prefix + name)))
         report.overwritten(`identity/oidc/${folder}${name}`);
-      if (!isGone) report.came(title);
+      if (isImported) report.came(title);
     }
   }
 }

@@ -24,6 +24,8 @@ interface SettingKind {
   readonly isMerged?: true;
   /** Whether this cluster has changed or deleted what the last import wrote with these parameters. */
   readonly isChangedHere?: (part: ImportPart, name: string, last: JsonObject) => boolean;
+  /** Parameters that depend on what this cluster has under the name. */
+  readonly presentParameters?: (part: ImportPart, name: string) => Promise<JsonObject>;
   /** Names of built-in items. */
   readonly builtIn?: ReadonlySet<string>;
 }
@@ -48,7 +50,7 @@ async function importKind(part: ImportPart, kind: SettingKind): Promise<void> {
         what: `${one} ${name}`,
         kind: all,
         path,
-        parameters,
+        parameters: { ...parameters, ...(await kind.presentParameters?.(part, name)) },
         restricts,
         wasImported: Boolean(last),
       });
@@ -64,6 +66,11 @@ export const POLICIES: Omit<SettingKind, "parametersOf"> = {
   builtIn: new Set(["response-wrapping", "control-group", "default-ceiling"]),
   // Even without a deny rule: a specific rule overrides a broader one of another policy.
   restricts: true,
+  // Either server may have set `cas_required`.
+  async presentParameters({ core }, name) {
+    const { result } = await core.run((transaction) => readForChange(transaction, core.namespace, name));
+    return { cas: result?.version ?? -1 };
+  },
 };
 
 function policyParameters(stored: StoredJson, nowMs: number): JsonObject | undefined {
@@ -74,6 +81,7 @@ function policyParameters(stored: StoredJson, nowMs: number): JsonObject | undef
   const isTemplated = typeof policy === "string" && policy.includes("{{");
   return {
     policy,
+    cas_required: stored.CASRequired === true,
     allow_slashes_in_identity_templates: isTemplated && allowsSlashes === true,
     ...(expiresAtMs > 0 && { expiration: new Date(expiresAtMs).toISOString() }),
   };
@@ -221,7 +229,8 @@ function tokenRole(role: StoredJson): JsonObject {
   const named = Object.entries(role)
     .filter(([name, value]) => name !== "name" && value !== null && value !== "")
     .map(([name, value]) => [name, DURATIONS.test(name) ? secondsOf(value) : value])
-    .filter(([, value]) => value !== 0);
+    // Token roles have no such field here, so a role that sets OpenBao's is rejected.
+    .filter(([name, value]) => value !== 0 && (value || name !== "token_strictly_bind_ip"));
   const { token_type: type, ...others } = Object.fromEntries(named);
   return { ...others, ...(type !== undefined && { token_type: tokenType(type) }) };
 }

@@ -156,9 +156,9 @@ export class StoredVault {
   }
 }
 
-class DamagedEntryError extends Error {
+export class DamagedEntryError extends Error {
   constructor(key: string) {
-    super(`the entry ${key} does not open: it is damaged, or was written by a newer version`);
+    super(`the entry ${key} cannot be decrypted: it is damaged, or was written by a newer version`);
     this.name = "DamagedEntryError";
   }
 }

@@ -283,4 +283,75 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
       (await server.root.put("/v1/auth/token/lookup", { token })).status;
     assert.deepEqual(await Promise.all(["child", "grandchild", "unrelated"].map(statusOf)), [403, 403, 200]);
   });
+
+  test("a damaged entry is named", async () => {
+    const entries = (await OldVault.open()).entries.map(({ key, value }) => ({
+      key,
+      value: key === "sys/policy/default" ? value.slice(0, -1) : value,
+    }));
+    const keys = withLength({ shares: writtenTo(NEWEST).init.keys_base64, format: "entries" });
+    const body = concatBytes(keys, ...entries.map(encodeEntry));
+    const { json } = (await server.root.send({ method: "POST", path: "/v1/sys/import", body })).expect(400);
+    assert.match(JSON.stringify(json), /sys\/policy\/default cannot be decrypted/);
+  });
+
+  test("OpenBao's settings are imported or listed", async (t) => {
+    const vault = await OldVault.open();
+    const cel_program = { expression: "false" };
+    vault.put("core/namespaces/u", { id: "Sealed", uuid: "u", path: "sealed/" });
+    vault.put("namespaces/u/core/keyring", {});
+    vault.put("workflows/deploy", {});
+    vault.put("sys/policy/guarded", { Raw: READER, CASRequired: true });
+    vault.put("sys/token/roles/loose", { token_strictly_bind_ip: false });
+    vault.put("sys/token/roles/strict", { token_strictly_bind_ip: true });
+    const ssh = {
+      key_type: "ca",
+      allow_host_certificates: true,
+      allow_wildcards_in_identity_templates: false,
+    };
+    const sshRoles = { "roles/plain": ssh, "roles/templated": { ...ssh, allowed_domains_template: true } };
+    vault.mount("core/mounts", "ssh", sshRoles, "hosts");
+    const pkiRoles = {
+      "role/net": { allowed_ip_sans_cidr: [{ IP: "10.16.0.0", Mask: "//AAAA==" }] },
+      "cel/role/c": { validation_program: cel_program },
+    };
+    vault.mount("core/mounts", "pki", pkiRoles, "ca");
+    vault.mount("core/auth", "jwt", { "cel/role/c": { cel_program, expiration_leeway: 1e10 } }, "ci");
+    const identity = vault.json("core/mounts").entries.find(({ type = "" }) => type === "identity");
+    const client = { client_id: "id", key: "default", authorization_code: false, client_credentials: true };
+    vault.put(`logical/${identity.uuid}/oidc_provider/client/machine`, client);
+    const wrapping = { policies: ["response-wrapping"], num_uses: 1 };
+    addToken(vault, "s.wrapped.Suffix", wrapping);
+    const skipped = JSON.stringify((await bringEntries(server, vault.entries)).left_behind);
+    const get = (path: string) => server.root.get(`/v1/${path}`);
+
+    await t.test("a namespace with its own seal is skipped", () => {
+      assert.match(skipped, /the namespace sealed\/.*its own seal/);
+    });
+    await t.test("a workflow is listed", () => assert.match(skipped, /the workflow deploy/));
+    await t.test("an OIDC client without the authorization code flow is skipped", async () => {
+      assert.match(skipped, /the OIDC client machine/);
+      (await get("identity/oidc/client/machine")).expect(404);
+    });
+    await t.test("a role is skipped only if it depends on an unsupported restriction", async () => {
+      for (const path of ["auth/token/roles/loose", "hosts/roles/plain"]) (await get(path)).expect(200);
+      for (const path of ["auth/token/roles/strict", "hosts/roles/templated"]) (await get(path)).expect(404);
+    });
+    await t.test("a PKI role keeps its networks", async () => {
+      assert.deepEqual((await get("ca/roles/net")).data.allowed_ip_sans_cidr, ["10.16.0.0/12"]);
+    });
+    await t.test("CEL roles are imported", async () => {
+      assert.equal((await get("ca/cel/roles/c")).data.cel_program.expression, "false");
+      assert.equal((await get("auth/ci/cel/role/c")).data.expiration_leeway, 10);
+    });
+    await t.test("a wrapping token with a namespace suffix is not taken for a JWT", async () => {
+      (await server.root.put("/v1/sys/wrapping/lookup", { token: "s.wrapped.Suffix" })).expect(200);
+    });
+    await t.test("a policy keeps cas_required, which does not block a later import", async () => {
+      vault.put("sys/policy/guarded", { Raw: `# Changed.\n${READER}`, CASRequired: true });
+      await bringEntries(server, vault.entries, { since: true });
+      const { data } = await get("sys/policies/acl/guarded");
+      assert.deepEqual([data.cas_required, data.policy], [true, `# Changed.\n${READER}`]);
+    });
+  });
 });
