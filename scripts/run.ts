@@ -14,6 +14,7 @@ const PROGRAMS: Record<string, Record<string, readonly string[]>> = {
   },
   chaos: {
     "": ["scripts/test/chaos.ts"],
+    compare: ["scripts/test/chaos-compare.ts"],
     sites: ["scripts/test/chaos-sites.ts"],
     "kill-loop": ["scripts/test/kill-loop.ts"],
     "seal-storm": ["scripts/test/seal-storm.ts"],

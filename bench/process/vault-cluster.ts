@@ -23,14 +23,16 @@ export interface VaultClusterOptions {
 
 interface Node {
   readonly port: number;
-  readonly child: ChildProcess;
+  readonly config: string;
+  child: ChildProcess;
   readonly client: HttpClient;
 }
 
 export class VaultCluster implements AsyncDisposable {
   readonly #options: VaultClusterOptions;
   readonly #nodes: Node[] = [];
-  #rootToken = "";
+  #unsealKey = "";
+  rootToken = "";
   token = "";
 
   private constructor(options: VaultClusterOptions) {
@@ -54,6 +56,41 @@ export class VaultCluster implements AsyncDisposable {
     return this.#nodes.map(({ child }) => child.pid ?? 0);
   }
 
+  get addresses(): string[] {
+    return this.#nodes.map(({ port }) => `http://127.0.0.1:${port}`);
+  }
+
+  /** Restarts and unseals nodes that exited, and waits until one may fail again. @returns the leader's process ID */
+  async recover(): Promise<number> {
+    const deadline = Date.now() + 3 * START_MS;
+    while (Date.now() < deadline) {
+      await delay(5 * CHECK_INTERVAL_MS);
+      const leaders = await Promise.all(this.#nodes.map((node) => this.#revive(node).catch(() => undefined)));
+      const leader = this.#nodes[leaders.indexOf(true)];
+      if (leader === undefined || leaders.includes(undefined)) continue;
+      const { data } = await leader.client
+        .with({ token: this.rootToken })
+        .get("/v1/sys/storage/raft/autopilot/state");
+      if (data?.healthy && data.failure_tolerance > 0) return leader.child.pid ?? 0;
+    }
+    throw new Error(`the cluster of ${this.#options.program} did not recover`);
+  }
+
+  /** @returns whether the node is the leader. @throws Error until it serves */
+  async #revive(node: Node): Promise<boolean> {
+    if (hasExited(node.child)) node.child = this.#spawn(node.config);
+    await node.client.put("/v1/sys/unseal", { key: this.#unsealKey });
+    return (await node.client.get("/v1/sys/health")).expect(200, 429).status === 200;
+  }
+
+  #spawn(config: string): ChildProcess {
+    const { program, env } = this.#options;
+    return spawn(program, ["server", `-config=${config}`, "-log-level=error"], {
+      stdio: "ignore",
+      env: { ...process.env, ...env },
+    });
+  }
+
   /** The leader. */
   get target(): Target {
     return { host: "127.0.0.1", port: this.#first.port, protocol: "http1" };
@@ -61,13 +98,13 @@ export class VaultCluster implements AsyncDisposable {
 
   /** Asks the leader with the root token. */
   get root(): HttpClient {
-    return this.#first.client.with({ token: this.#rootToken });
+    return this.#first.client.with({ token: this.rootToken });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const { child, client } of this.#nodes) {
       client[Symbol.dispose]();
-      if (child.exitCode !== null) continue;
+      if (hasExited(child)) continue;
       const ended = new Promise((resolve) => child.once("exit", resolve));
       child.kill("SIGKILL");
       await ended;
@@ -81,22 +118,19 @@ export class VaultCluster implements AsyncDisposable {
   }
 
   async #add(folder: string): Promise<void> {
-    const { program, env } = this.#options;
+    const { program } = this.#options;
     const port = await freePort();
     mkdirSync(join(folder, "data"), { recursive: true, mode: 0o700 });
     const config = join(folder, "server.hcl");
     writeFileSync(config, configText(folder, port, this.#nodes[0]?.port));
-    const child = spawn(program, ["server", `-config=${config}`, "-log-level=error"], {
-      stdio: "ignore",
-      env: { ...process.env, ...env },
-    });
+    const child = this.#spawn(config);
     const gone = new Promise<never>((_, reject) => {
       child.once("error", reject);
       child.once("exit", () => reject(new Error(`${program} ended`)));
     });
     gone.catch(() => {});
     const client = new HttpClient({ address: `http://127.0.0.1:${port}` });
-    this.#nodes.push({ port, child, client });
+    this.#nodes.push({ port, config, child, client });
     await Promise.race([gone, until(client, "/v1/sys/seal-status", 200)]);
   }
 
@@ -111,12 +145,17 @@ export class VaultCluster implements AsyncDisposable {
       // The first leads alone before others join it.
       await until(node.client, `/v1/sys/health?standbyok=${node !== this.#first}`, 200);
     }
-    this.#rootToken = root_token;
+    this.rootToken = root_token;
+    this.#unsealKey = keys_base64[0];
     using root = this.root;
     this.token = await prepareKv(root);
     // A new kv v2 mount answers 400 until it has prepared itself.
     await until(root, "/v1/v2/config", 200);
   }
+}
+
+function hasExited({ exitCode, signalCode }: ChildProcess): boolean {
+  return exitCode !== null || signalCode !== null;
 }
 
 async function until(client: HttpClient, path: string, status: number): Promise<void> {

@@ -1,55 +1,88 @@
-// `npm run chaos -- [--minutes N] [--seed S] [--only "kill -9,SIGSTOP"] [--peer] [--storage etcd] [--keep]`: breaks three real
-// nodes in every way we know while clients work, and checks what these were told. With --peer another cluster unseals them
-// and is broken too. With --storage they share a store, which is broken too. A run that fails leaves its history, and says how to run its plan again.
+// `npm run chaos -- [--minutes N] [--seed S] [--only kill,pause] [--released] [--peer] [--storage etcd] [--report FILE]`: runs
+// `coffer chaos -local`. With --released, one node runs the last release. With --peer, another cluster unseals the nodes.
+// With --storage, they share a backend. The peer and the backend get faults too.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describeRun } from "#test/chaos/describe-run.ts";
-import { faultNames } from "#test/chaos/faults/draw-plan.ts";
-import { runChaos } from "#test/chaos/run-chaos.ts";
-import { choose } from "#test/command/choose.ts";
+import type { Faults } from "#apps/chaos/local/faults/fault.ts";
+import { Call } from "#apps/cli/call.ts";
+import { CliError } from "#apps/cli/cli-error.ts";
+import { runChaos } from "#apps/cli/commands/chaos/chaos.ts";
+import { FLAGS } from "#apps/cli/commands/chaos/chaos-settings.ts";
+import { ProcessTerminal } from "#apps/cli/terminal.ts";
+import { parseFlags } from "#lib/base/flags/parse-flags.ts";
+import { storeFaults } from "#test/chaos/store-faults.ts";
+import { UnsealPeer } from "#test/cluster/unseal-peer.ts";
 import { readOptions } from "#test/command/read-options.ts";
+import { runCommand } from "#test/run-command.ts";
 import { chosenStore } from "#test/shared-store/servers/chosen-store.ts";
+import { StoreOnTheWay } from "#test/shared-store/servers/store-on-the-way.ts";
+import { RELEASED } from "../../bench/beside/beside-gates.ts";
+import { checkOut } from "../../bench/beside/commit-tree.ts";
 
-const MAX_SHOWN = 20;
+const RATE = 600;
 
 const options = readOptions({
   minutes: 3,
   seed: Date.now() % 1_000_000,
   only: "",
+  released: false,
   peer: false,
   storage: "",
-  keep: false,
+  report: "",
 });
-const { minutes, seed, peer: hasPeer } = options;
 const storage = chosenStore(options.storage);
-const kinds = choose(faultNames({ hasPeer, hasStore: storage !== undefined }), options.only);
-const folder = mkdtempSync(join(tmpdir(), `coffer-chaos-${seed}-`));
-const only = options.only && ` --only "${options.only}"`;
-const over = storage === undefined ? "" : ` --storage ${storage}`;
-const again = `npm run chaos -- --minutes ${minutes} --seed ${seed}${hasPeer ? " --peer" : ""}${over}${only}`;
-console.log(again);
+const seconds = Math.ceil(options.minutes * 60);
 
-let hasFailed = true;
+/** Nodes that start meanwhile wait for the peer. Running nodes do not need it. */
+function peerFaults({ node, cluster }: UnsealPeer): Faults {
+  return {
+    "kill-peer": {
+      target: "peer",
+      async run({ random, say, wait }) {
+        say("SIGKILL to the peer");
+        await node.end("SIGKILL");
+        await wait(random.below(3000));
+        await node.start();
+        await cluster.whole();
+      },
+    },
+  };
+}
+
+/** The peer's own clients must lose nothing either. */
+async function loadPeer({ node, cluster }: UnsealPeer): Promise<number> {
+  const environment = { VAULT_ADDR: node.address, VAULT_TOKEN: cluster.rootToken };
+  const { code, stdout, stderr } = await runCommand(`chaos -duration=${seconds}s`, { environment });
+  console.log(`The peer:\n${stderr}${stdout}`);
+  return code;
+}
+
+const folder = mkdtempSync(join(tmpdir(), "coffer-released-"));
 try {
-  const report = await runChaos({
-    seed,
-    seconds: minutes * 60,
-    kinds,
-    hasPeer,
-    storage,
-    folder,
-    say: (line) => console.log(line),
+  await using store = storage && (await StoreOnTheWay.start(storage));
+  await using peer = options.peer ? await UnsealPeer.start() : undefined;
+  const words = ["-local", `-duration=${seconds}s`, `-rate=${RATE}`, `-seed=${options.seed}`];
+  if (options.only) words.push(`-fault=${options.only}`);
+  if (options.report) words.push(`-report=${options.report}`);
+  if (options.released) words.push(`-previous-release=${checkOut(RELEASED, join(folder, RELEASED))}`);
+  const { values: flags, given } = parseFlags(FLAGS, words, false);
+  const call = new Call({
+    program: "coffer",
+    terminal: new ProcessTerminal(),
+    flags,
+    given,
+    shared: {},
+    args: [],
   });
-  for (const line of ["", ...describeRun(report), ""]) console.log(line);
-  const { problems } = report;
-  hasFailed = problems.length > 0;
-  for (const problem of problems.slice(0, MAX_SHOWN)) console.log(`✗ ${problem}`);
-  if (problems.length > MAX_SHOWN) console.log(`✗ … and ${problems.length - MAX_SHOWN} more`);
-  if (!hasFailed) console.log("nothing lost, nothing done twice, every history linearizable");
+  const faults = { ...(peer && peerFaults(peer)), ...(store && storeFaults(store)) };
+  const dependencies = { seal: peer?.seal(), storage: store?.storage, faults };
+  const codes = await Promise.all([runChaos(call, dependencies), peer ? loadPeer(peer) : 0]);
+  process.exitCode = Math.max(...codes);
+} catch (error) {
+  if (!(error instanceof CliError)) throw error;
+  console.error(error.message);
+  process.exitCode = 2;
 } finally {
-  if (hasFailed) console.log(`the same plan again: ${again}`);
-  if (hasFailed || options.keep) console.log(`history and logs: ${folder}`);
-  else rmSync(folder, { recursive: true, force: true });
-  process.exitCode = hasFailed ? 1 : 0;
+  rmSync(folder, { recursive: true, force: true });
 }

@@ -1,7 +1,8 @@
 // `npm run sim:sites -- [--seeds N] [--from S]`: clusters at two sites that are lost, take over and come back (docs/internals/raft-testing.md).
 // `--seed S`: one run again, with its events when it fails.
+
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { readOptions } from "#test/command/read-options.ts";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { simulateSites } from "#test/simulation/sites/simulate-sites.ts";
 
 const options = readOptions({ seeds: 300, from: 1, seed: undefined });

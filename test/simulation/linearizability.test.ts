@@ -1,11 +1,11 @@
 // The checker against histories whose verdict is known: drawn by hand, made so, or judged by the definition.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
-import type { Operation } from "#test/simulation/clients/operation.ts";
+import { isLinearizable } from "#apps/chaos/history/is-linearizable.ts";
+import type { Operation } from "#apps/chaos/history/operation.ts";
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { isLinearizableByForce } from "#test/simulation/linearizability/brute-force.ts";
 import { drawHistory, withStaleRead } from "#test/simulation/linearizability/draw-history.ts";
-import { isLinearizable } from "#test/simulation/linearizability/is-linearizable.ts";
 
 /** One client a line: `[w1..]` writes 1 while the dots last, `[r1]` reads 1, `[c1>2]` changes 1 to 2, `?`: unknown. */
 function history(...lines: string[]): Operation[] {

@@ -1,7 +1,7 @@
 // The short form of `npm run sim -- sites`: two or three sites that take over from each other.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { type SitesResult, simulateSites } from "#test/simulation/sites/simulate-sites.ts";
 import { INCIDENTS } from "#test/simulation/sites/site-incidents.ts";
 

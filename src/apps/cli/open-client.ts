@@ -112,7 +112,7 @@ function timeoutMs(environment: Environment): number | undefined {
   throw notParsed(environment, "CLIENT_TIMEOUT", "a duration such as 60s");
 }
 
-function rateLimitOf(environment: Environment): RateLimit | undefined {
+export function rateLimitOf(environment: Environment): RateLimit | undefined {
   const text = setting(environment, "RATE_LIMIT");
   if (text === undefined) return undefined;
   const match = /^(\d+(?:\.\d+)?)(?::(\d+))?$/.exec(text);

@@ -48,6 +48,11 @@ export const rootGroup: CommandGroup = {
       "Let applications use credentials without seeing them",
       () => import("./commands/broker/broker.ts"),
     ),
+    chaos: lazyCommand(
+      "Test a cluster's failover under load",
+      () => import("./commands/chaos/chaos.ts"),
+      "chaos",
+    ),
     config: lazyGroup("Manage application settings", () => import("./commands/config/config.ts")),
     events: lazyGroup("Subscribe to events", () => import("./commands/events/events.ts")),
     export: lazyCommand(

@@ -1,6 +1,6 @@
 // Runs one node of a local cluster as a separate process with a log file.
 import { type ChildProcess, spawn } from "node:child_process";
-import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { programDirectory } from "#config/installation.ts";
 import { isJsonObject } from "#lib/client/json-text.ts";
@@ -17,36 +17,50 @@ interface NodeHealth {
   sealed: boolean;
 }
 
+interface StartOptions {
+  /** Default: this program. */
+  readonly launcher?: string | undefined;
+  /** Gives the node a separate process group, so that it outlives Ctrl-C until its parent stops it. */
+  readonly ignoresCtrlC?: boolean;
+}
+
 export class LocalServer {
   readonly node: LocalNode;
   #child: ChildProcess;
   readonly client: VaultClient;
 
-  private constructor(node: LocalNode, child: ChildProcess) {
+  readonly #options: StartOptions;
+
+  private constructor(node: LocalNode, options: StartOptions) {
     this.node = node;
-    this.#child = child;
+    this.#options = options;
+    this.#child = spawnNode(node, options);
     this.client = new VaultClient({ address: node.apiAddress, retries: 0, timeoutMs: 5000 });
   }
 
-  static start(node: LocalNode): LocalServer {
-    return new LocalServer(node, spawnNode(node));
+  static start(node: LocalNode, options: StartOptions = {}): LocalServer {
+    return new LocalServer(node, options);
   }
 
   restart(): void {
-    this.#child = spawnNode(this.node);
+    this.#child = spawnNode(this.node, this.#options);
+  }
+
+  get name(): string {
+    return this.node.name;
   }
 
   get pid(): number {
     return this.#child.pid ?? 0;
   }
 
-  get #isRunning(): boolean {
+  get isRunning(): boolean {
     return this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
   get ended(): Promise<void> {
     return new Promise((resolve) => {
-      if (this.#isRunning) this.#child.once("exit", () => resolve());
+      if (this.isRunning) this.#child.once("exit", () => resolve());
       else resolve();
     });
   }
@@ -57,7 +71,7 @@ export class LocalServer {
     for (;;) {
       const health = await this.#health();
       if (health && isReady(health)) return health;
-      if (!this.#isRunning) throw new Error(`${this.node.name} exited: ${this.#lastLine()}`);
+      if (!this.isRunning) throw new Error(`${this.node.name} exited: ${this.lastLogLine()}`);
       if (Date.now() > deadline)
         throw new Error(
           `${this.node.name} is not ready after ${START_MS / 1000} s; see ${this.node.logPath}`,
@@ -87,21 +101,36 @@ export class LocalServer {
     }
   }
 
-  #lastLine(): string {
+  lastLogLine(): string {
     return readFileSync(this.node.logPath, "utf8").trim().split("\n").at(-1) ?? "no log";
   }
 
   stop(): void {
-    if (this.#isRunning) this.#child.kill("SIGTERM");
+    this.signal("SIGTERM");
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    if (this.isRunning) this.#child.kill(signal);
+  }
+
+  /** Resolves when the process has exited. */
+  kill(signal: "SIGTERM" | "SIGKILL"): Promise<void> {
+    this.signal(signal);
+    return this.ended;
   }
 }
 
 /** Also writes the node's process id to a file beside its configuration, for users who want to kill it. */
-function spawnNode(node: LocalNode): ChildProcess {
+function spawnNode(
+  node: LocalNode,
+  { launcher = LAUNCHER, ignoresCtrlC = false }: StartOptions,
+): ChildProcess {
   const log = openSync(node.logPath, "a", 0o600);
   // The node exits when this channel closes (apps/server/server-command.ts). Nothing is sent on it.
   const stdio: ("ignore" | "ipc" | number)[] = ["ignore", log, log, "ipc"];
-  const child = spawn(LAUNCHER, ["server", `-config=${node.configPath}`], { stdio });
+  const child = spawn(launcher, ["server", `-config=${node.configPath}`], { stdio, detached: ignoresCtrlC });
+  // A program that cannot be executed then appears as a node that exited, with the reason in its log.
+  child.once("error", ({ message }) => appendFileSync(node.logPath, `${message}\n`));
   closeSync(log);
   writeFileSync(node.pidPath, `${child.pid}\n`, { mode: 0o600 });
   return child;

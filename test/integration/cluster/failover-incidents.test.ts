@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { type TestContext, test } from "node:test";
-import { TestNetwork } from "#test/chaos/network/test-network.ts";
+import { NodeNetwork } from "#apps/chaos/local/network/node-network.ts";
 import { startCluster, startNodes } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
@@ -22,7 +22,7 @@ interface LostWrite {
 
 /** One node at geneva, the primary, and one at zurich. */
 async function twoSites(t: TestContext) {
-  const network = new TestNetwork();
+  const network = new NodeNetwork();
   const storageOf = (name: string): string => `site = "${name === "node1" ? "geneva" : "zurich"}"`;
   const cluster = await startNodes({ nodes: 2, network, storageOf, seal: SEAL });
   t.after(async () => {

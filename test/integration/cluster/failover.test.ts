@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { TestNetwork } from "#test/chaos/network/test-network.ts";
+import { NodeNetwork } from "#apps/chaos/local/network/node-network.ts";
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { startNodes } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
@@ -18,7 +18,7 @@ const SITES: Readonly<Record<string, string>> = {
   node4: "zurich",
 };
 
-const network = new TestNetwork();
+const network = new NodeNetwork();
 const cluster = await startNodes({
   nodes: 4,
   network,
@@ -144,7 +144,7 @@ async function endOf(node: ClusterNode | undefined): Promise<number> {
 }
 
 /** The connections between the two sites. */
-function setLinks(change: (link: ReturnType<TestNetwork["link"]>) => void): void {
+function setLinks(change: (link: ReturnType<NodeNetwork["link"]>) => void): void {
   for (const { name: from } of of("geneva")) {
     for (const { name: to } of of("zurich")) {
       change(network.link(from, to));

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, statfsSync, watch } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { SmallDisks } from "#test/chaos/faults/small-disks.ts";
+import { SmallDisks } from "#apps/chaos/local/small-disks.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import { until } from "#test/until.ts";
 

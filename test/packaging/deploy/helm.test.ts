@@ -17,6 +17,7 @@ const VALUES: Readonly<Record<string, object>> = {
       tls: { certManager: { enabled: true }, extraNames: ["vault.example.com"] },
       extraSecretEnvironmentVars: [{ envName: "A", secretName: "a", secretKey: "a" }],
       tolerations: [{ operator: "Exists" }],
+      test: { tokenSecret: "chaos-token", extraArgs: ["-max-outage=2s"] },
     },
     csi: { enabled: true },
     operator: { enabled: true, namespaces: ["shop", "bank"] },
@@ -203,6 +204,15 @@ describe("the Helm chart", { skip }, () => {
       mounts.filter(({ mountPath }) => mountPath === "/tmp"),
       volumeMounts,
     );
+  });
+
+  test("`helm test` runs chaos against each pod, if it has a token", () => {
+    const podIn = (values: object): Manifest => manifestsWith(values).find(({ kind }) => kind === "Pod");
+    const { metadata, spec } = podIn({ server: { ha: { replicas: 2 }, test: { tokenSecret: "token" } } });
+    const addresses = "-addresses=https://vault-0.vault-internal:8200,https://vault-1.vault-internal:8200";
+    assert.equal(metadata.annotations["helm.sh/hook"], "test");
+    assert.deepEqual(spec.containers[0].command, ["coffer", "chaos", addresses, "-duration=10s"]);
+    assert.equal(podIn({}), undefined);
   });
 
   test("a server elsewhere leaves none here, and its address goes everywhere", () => {

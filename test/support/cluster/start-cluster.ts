@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { NodeNetwork } from "#apps/chaos/local/network/node-network.ts";
 import { encodeHex } from "#lib/base/bytes.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
-import type { TestNetwork } from "#test/chaos/network/test-network.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
 import { freePort } from "#test/server/free-port.ts";
 import { until } from "#test/until.ts";
@@ -30,7 +30,7 @@ export interface ClusterOptions {
   /** Nodes find each other by retry_join, unless false. */
   readonly joins?: boolean;
   /** Stands between the nodes; by default they talk without any. */
-  readonly network?: TestNetwork;
+  readonly network?: NodeNetwork;
   /** Where the node with this name runs. */
   readonly placeOf?: (name: string) => Place;
   /** Environment of the node with this name. */

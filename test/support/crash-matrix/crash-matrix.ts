@@ -1,5 +1,7 @@
 // Opens the log on every disk that a crash could leave: at every prefix of a workload's disk operations × what may
 // survive of the unsynced ones; then the same for crashes during the recovery itself.
+
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { Disk } from "#storage/disk/disk.ts";
 import type { LogWrite } from "#storage/log/log-write.ts";
 import { SegmentedLog } from "#storage/log/segmented-log.ts";
@@ -15,7 +17,6 @@ import {
 } from "#test/simulated-disk/crash-policy.ts";
 import type { DiskOperation } from "#test/simulated-disk/disk-operation.ts";
 import { DiskState } from "#test/simulated-disk/disk-state.ts";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { SimulatedDisk } from "#test/simulated-disk/simulated-disk.ts";
 import { BitFlips } from "./bit-flips.ts";
 import { DIRECTORY, type Moment, type RecordedLife, recordLife, SMALL_LIMITS } from "./log-workload.ts";

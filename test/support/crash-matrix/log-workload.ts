@@ -1,6 +1,7 @@
 // A random life of a log: appends, votes, conflicts, checkpoints, compaction, snapshots, idle moments, clean stops,
 // and processes killed in the middle of a write. Records every disk operation and what was acknowledged when.
 import assert from "node:assert/strict";
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { Entry } from "#raft/core/entry.ts";
 import type { Disk } from "#storage/disk/disk.ts";
 import type { LogLimits } from "#storage/log/log-limits.ts";
@@ -8,7 +9,6 @@ import type { LogWrite } from "#storage/log/log-write.ts";
 import { SegmentedLog } from "#storage/log/segmented-log.ts";
 import type { DiskOperation } from "#test/simulated-disk/disk-operation.ts";
 import { DiskState } from "#test/simulated-disk/disk-state.ts";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { SimulatedDisk } from "#test/simulated-disk/simulated-disk.ts";
 import { ReferenceLog, textOfLog } from "./reference-log.ts";
 

@@ -1,8 +1,8 @@
 // A shared store in virtual time, as a node meets it: answers take a while, are lost after the write was carried out, or the write is
 // carried out long after the node has given it up.
 import { sameBytes } from "#lib/base/bytes.ts";
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { LeaseTimes, SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
-import type { SeededRandom } from "../simulated-disk/seeded-random.ts";
 
 export interface StoreWorld {
   readonly records: Map<string, Uint8Array>;

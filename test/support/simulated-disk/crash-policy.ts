@@ -1,5 +1,5 @@
 // Decides for each write and name change that was not synced whether it survives a power loss.
-import { SeededRandom } from "./seeded-random.ts";
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 
 /** The fate of one sector of a torn write. */
 export type SectorFate = "written" | "before" | "zeros" | "garbage";

@@ -1,7 +1,8 @@
 // Runs one plan: trouble, then healing, then what must be true of a healed cluster.
+
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
 import { decodeStored } from "#storage/state/stored-value.ts";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { ACTIONS, type Plan } from "./plan/draw-plan.ts";
 import { Operator } from "./plan/operator.ts";
 import { Cluster } from "./world/cluster.ts";

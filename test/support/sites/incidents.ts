@@ -1,10 +1,11 @@
 // What may happen during a partition, before a DR failover: at the primary, which keeps running, and at the
 // DR secondary.
+
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import type { TestCluster } from "#test/cluster/start-cluster.ts";
 import { writeUntilTaken } from "#test/cluster/write-until.ts";
 import type { HttpClient } from "#test/http-client/http-client.ts";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { until } from "#test/until.ts";
 
 export interface Partition {

@@ -1,61 +1,87 @@
-// Clients that work at one side of a take-over: what they were told there must be linearizable by itself.
-import { linearizabilityProblems } from "#test/chaos/history/linearizability-check.ts";
-import { RunHistory } from "#test/chaos/history/run-history.ts";
-import { Clients } from "#test/chaos/load/clients.ts";
-import { KvLoad } from "#test/chaos/load/kv-load.ts";
+// Clients on one side of a DR failover. What they were told there must be linearizable by itself.
+import { Findings } from "#apps/chaos/history/findings.ts";
+import { checkLinearizability } from "#apps/chaos/history/linearizability-check.ts";
+import { placeOf, RunHistory } from "#apps/chaos/history/run-history.ts";
+import { Clients } from "#apps/chaos/load/clients.ts";
+import { KvLoad } from "#apps/chaos/load/kv-load.ts";
+import { Requester, summaryOf } from "#apps/chaos/requester.ts";
+import { Secret } from "#lib/base/secret.ts";
+import { VaultClient } from "#lib/client/vault-client.ts";
 import type { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { until } from "#test/until.ts";
 
 export interface SideOptions {
   readonly name: string;
-  /** That the clients use, each one of them. */
+  /** The clients use each of them. */
   readonly nodes: readonly ClusterNode[];
   readonly rootToken: string;
   readonly seed: number;
   readonly say: (line: string) => void;
 }
 
-const CLIENTS = 6;
+const PER_SECOND = 300;
 
 export class SideOfFailover {
   readonly #options: SideOptions;
   readonly #history = new RunHistory();
+  readonly #findings = new Findings();
+  readonly #stop = new AbortController();
+  readonly #mount: string;
+  readonly #requester: Requester;
   readonly #load: KvLoad;
-  readonly #clients: Clients;
+  #running: Promise<void> | undefined;
 
-  private constructor(options: SideOptions, load: KvLoad) {
+  private constructor(options: SideOptions) {
+    const token = Secret.ofText(options.rootToken);
+    // A redirect could lead to the other side.
+    const endpoints = options.nodes.map(({ name, address }) => {
+      return { name, client: new VaultClient({ address, token, followRedirects: false }) };
+    });
     this.#options = options;
-    this.#load = load;
-    this.#clients = new Clients({ ...options, loads: [load], history: this.#history, clients: CLIENTS });
+    this.#mount = options.name.replaceAll(" ", "-");
+    this.#requester = new Requester({ endpoints, namespace: "", isCoffer: true, perSecond: PER_SECOND });
+    this.#load = new KvLoad({ mount: this.#mount, findings: this.#findings });
   }
 
   static async start(options: SideOptions): Promise<SideOfFailover> {
-    const [node] = options.nodes;
-    if (!node) throw new RangeError("there is no node at this side");
-    const load = new KvLoad(node.as(options.rootToken), options.name.replaceAll(" ", "-"));
-    await load.prepare();
-    const side = new SideOfFailover(options, load);
+    if (options.nodes.length === 0) throw new RangeError("there is no node on this side");
+    const side = new SideOfFailover(options);
+    const [requester, history] = [side.#requester, side.#history];
+    const json = { type: "kv", options: { version: "2" } };
+    await requester.require({ method: "POST", path: `sys/mounts/${side.#mount}`, json });
+    await side.#load.prepare(requester);
+    side.#running = new Clients({ requester, loads: [side.#load], history, seed: options.seed }).run(
+      side.#stop.signal,
+    );
     // On a busy machine the first response may take longer than a short run lasts.
     await until(`${options.name}: a first response`, () =>
-      side.#history.calls.some(({ outcome }) => outcome === "answered"),
+      history.calls.some(({ outcome }) => outcome === "completed"),
     );
     return side;
   }
 
-  /** @returns what cannot be true of all that the clients were told */
+  /** Stops the clients. @returns the contradictions in what they were told */
   async end(): Promise<string[]> {
-    await this.#clients.end();
-    const { calls, operations } = this.#history;
-    const received = calls.filter(({ outcome }) => outcome === "answered").length;
+    this.#stop.abort();
+    await this.#running;
+    const { calls } = this.#history;
+    const completed = calls.filter(({ outcome }) => outcome === "completed").length;
     const { name, say } = this.#options;
-    say(`${name}: ${calls.length} requests, ${received} answered`);
-    const problems = [...linearizabilityProblems(operations), ...this.#clients.problems];
-    if (received === 0) problems.push("no request was answered");
+    say(`${name}: ${calls.length} requests, ${completed} completed`);
+    checkLinearizability(calls, this.#findings);
+    const unexpected = calls.filter(({ outcome }) => outcome === "unexpected");
+    const problems = [...this.#problems, ...unexpected.map((call) => `${placeOf(call)}: ${summaryOf(call)}`)];
     return problems.map((problem) => `${name}: ${problem}`);
   }
 
-  /** @returns what is there and should not be, or is not and should; only where nothing was lost since */
+  /** @returns differences between the stored data and the history; only valid if no failover lost data since */
   async stored(): Promise<readonly string[]> {
-    return this.#load.problems();
+    const known = new Set(this.#problems);
+    await this.#load.verify(this.#requester);
+    return this.#problems.filter((problem) => !known.has(problem));
+  }
+
+  get #problems(): string[] {
+    return [...this.#findings.errors, ...this.#findings.results.flatMap(({ violations }) => violations)];
   }
 }

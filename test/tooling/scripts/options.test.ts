@@ -19,7 +19,6 @@ test("a number that is none, an unknown option and an unknown name end a command
   const wrong = [
     ["scripts/test/kill-loop.ts", "--rounds=ten", /^--rounds takes a number from 0 on/],
     ["scripts/test/seal-storm.ts", "--seal=10", /^Unknown option '--seal'/],
-    ["scripts/test/chaos.ts", "--only=kill,nap", /^--only takes kill -9, .*; there is no "kill"/],
     ["bench/kv.ts", "--only=kv2 reads", /^--only takes kv2 read, .*; there is no "kv2 reads"/],
   ] as const;
   for (const [file, word, says] of wrong) {

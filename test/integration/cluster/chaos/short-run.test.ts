@@ -1,22 +1,45 @@
-// One short run of `npm run chaos`, always the same: what hurts most, once each. `npm run nightly` has the long ones, with new plans,
-// over databases that nodes share, and with a peer that unseals them.
+// One short, seeded run of `coffer chaos -local` with the most severe faults. `npm run nightly` has the long runs.
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { mkdtempDisposableSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { describeRun } from "#test/chaos/describe-run.ts";
-import { runChaos } from "#test/chaos/run-chaos.ts";
+import { freePort } from "#test/server/free-port.ts";
+import { RELEASED } from "../../../../bench/beside/beside-gates.ts";
+import { checkOut, hasCommit } from "../../../../bench/beside/commit-tree.ts";
 
-const KINDS = ["kill -9", "one-way partition", "SIGSTOP", "disk full", "all nodes killed"];
+const COFFER = join(import.meta.dirname, "../../../../bin/coffer");
+const FAULTS = ["kill", "one-way-partition", "pause", "disk-full", "restart-without-quorum"];
+/** Draws short faults. */
+const SEED = 289;
 
-test("three nodes are broken while clients work: nothing is lost, nothing done twice", async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), "coffer-chaos-"));
-  const say = (line: string): void => t.diagnostic(line);
-  const report = await runChaos({ seconds: 20, kinds: KINDS, seed: 1, folder, say });
-  for (const line of describeRun(report)) say(line);
-  assert.deepEqual(report.problems.slice(0, 5), [], `history and logs: ${folder}`);
-  assert.ok(report.history.longestGapMs(0) > 0);
-  assert.ok(report.history.calls.length > 100);
-  rmSync(folder, { recursive: true });
+test("three local nodes lose nothing under faults", { skip: process.platform !== "linux" }, async (t) => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-short-run-"));
+  const page = join(folder.path, "report.html");
+  const faults = [...FAULTS];
+  const flags = [
+    `-seed=${SEED}`,
+    `-port=${await freePort(24)}`,
+    "-rate=300",
+    `-report=${page}`,
+    "-format=json",
+  ];
+  if (hasCommit(RELEASED)) {
+    faults.push("previous-release");
+    flags.push(`-previous-release=${checkOut(RELEASED, join(folder.path, RELEASED))}`);
+  } else t.diagnostic(`this clone lacks the release ${RELEASED}`);
+  const { status, stdout, stderr } = spawnSync(COFFER, ["chaos", "-local", `-fault=${faults}`, ...flags], {
+    encoding: "utf8",
+  });
+  t.diagnostic(stderr);
+  assert.equal(status, 0, stdout + stderr);
+  const report = JSON.parse(stdout);
+  assert.deepEqual(report.faults.map(({ name }: { name: string }) => name).sort(), faults.sort());
+  assert.deepEqual(
+    new Set(report.checks.map(({ status }: { status: string }) => status)),
+    new Set(["passed"]),
+  );
+  assert.ok(report.outages.some(({ fault }: { fault: string }) => fault === "restart-without-quorum"));
+  assert.match(readFileSync(page, "utf8"), /<rect class="outage"/);
 });

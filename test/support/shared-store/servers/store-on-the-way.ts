@@ -1,7 +1,7 @@
 // A store and the way to it. The nodes know the near end of the way only, so that it can be slow, silent, or lose what the store says.
 import { setTimeout as delay } from "node:timers/promises";
-import { Gate } from "../../chaos/network/gate.ts";
-import { Link } from "../../chaos/network/link.ts";
+import { Gate } from "#apps/chaos/local/network/gate.ts";
+import { Link } from "#apps/chaos/local/network/link.ts";
 import { freePort } from "../../server/free-port.ts";
 import type { StoreServer } from "./store-server.ts";
 import { STORES, type StoreName } from "./store-servers.ts";

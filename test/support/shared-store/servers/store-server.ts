@@ -2,7 +2,7 @@
 import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SmallDisks } from "../../chaos/faults/small-disks.ts";
+import { SmallDisks } from "#apps/chaos/local/small-disks.ts";
 
 export interface StoreServer extends AsyncDisposable {
   readonly port: number;

@@ -1,9 +1,10 @@
 // All that clients did and were told, and whether it could have been one register a key, in one order.
+
+import { isLinearizable } from "#apps/chaos/history/is-linearizable.ts";
+import type { Operation } from "#apps/chaos/history/operation.ts";
+import { shortestViolation } from "#apps/chaos/history/shortest-violation.ts";
 import type { ClusterHistory } from "../checkers/cluster-history.ts";
-import { isLinearizable } from "../linearizability/is-linearizable.ts";
-import { shortestViolation } from "../linearizability/shortest-violation.ts";
 import { Violation } from "../world/violation.ts";
-import type { Operation } from "./operation.ts";
 
 export class ClientHistory {
   readonly #operations = new Map<string, Operation[]>();

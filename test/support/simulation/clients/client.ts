@@ -1,14 +1,15 @@
 // A client that does one thing after the other: reads, writes, and changes what it has read. Writes go to whatever
 // node it thinks leads, reads to any. It is patient only so long, and sends again what may not have been executed, under the same id.
+
+import type { Operation } from "#apps/chaos/history/operation.ts";
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import { type Outcome, type Proposal, proposalName } from "#storage/consensus.ts";
 import type { Write } from "#storage/kv-store.ts";
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import type { World } from "../world/world.ts";
 import type { ClientHistory } from "./client-history.ts";
-import type { Operation } from "./operation.ts";
 import type { ReadResponse } from "./request-service.ts";
 
 export interface ClientOptions {

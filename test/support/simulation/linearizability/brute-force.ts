@@ -1,6 +1,6 @@
 // The slowest checker there is, straight from the definition (Herlihy and Wing 1990): is there any order of the
 // operations, with any of the unknown ones left out, that respects real time and makes every answer right?
-import type { Operation } from "../clients/operation.ts";
+import type { Operation } from "#apps/chaos/history/operation.ts";
 
 export function isLinearizableByForce(operations: readonly Operation[], state = 0): boolean {
   const known = operations.filter(({ endedAt }) => endedAt !== Number.POSITIVE_INFINITY);

@@ -1,7 +1,8 @@
 // Random histories of one register, made by playing a real one: each operation takes effect at one moment between its
 // beginning and its end. So they are linearizable, and what spoils them is known.
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
-import type { Operation } from "../clients/operation.ts";
+
+import type { Operation } from "#apps/chaos/history/operation.ts";
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 
 export interface HistoryShape {
   readonly operations: number;

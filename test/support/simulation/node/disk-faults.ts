@@ -1,5 +1,5 @@
 // Faults of one machine's disk, as hooks of the simulated one.
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type {
   AttemptedOperation,
   DiskFault,

@@ -1,5 +1,7 @@
 // A machine and what survives on it: disk, state store, clocks. Processes come and go; what they die of decides over
 // what the next one finds.
+
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import { LostEntriesError } from "#raft/core/raft-log.ts";
 import { LogDamageError, LogFailure } from "#storage/log/log-errors.ts";
 import { StateDamageError } from "#storage/storage-errors.ts";
@@ -11,7 +13,6 @@ import {
   randomSubset,
   randomTorn,
 } from "#test/simulated-disk/crash-policy.ts";
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { SimulatedDisk } from "#test/simulated-disk/simulated-disk.ts";
 import { SimulatedCrash } from "../world/simulated-crash.ts";
 import { Violation } from "../world/violation.ts";

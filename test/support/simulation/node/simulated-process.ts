@@ -1,4 +1,6 @@
 // One life of a node's process: the production node over simulated threads, disk, state store and network.
+
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { Acknowledgement } from "#raft/node/acknowledged-logs.ts";
 import type { PeerBatch, PeerNote } from "#raft/node/ports.ts";
 import { makeRaftNode, type RaftReplicatedNode } from "#storage/raft/raft-replicated-node.ts";
@@ -8,7 +10,6 @@ import { decodeNodeMark } from "#storage/raft/recovery/recovery-marks.ts";
 import { ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { EventRingWriter } from "#storage/shared/event-ring.ts";
 import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { checkBounds } from "../checkers/bounds-checks.ts";
 import { checkSilence } from "../checkers/log-checks.ts";
 import type { NodeProgress } from "../checkers/node-checks.ts";

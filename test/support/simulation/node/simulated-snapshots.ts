@@ -1,11 +1,12 @@
 // Content of snapshots on its way between nodes: pulled in chunks, interrupted, spoiled, verified, and only then
 // offered to the node that asked.
+
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { Snapshot } from "#raft/core/log-storage.ts";
 import type { SnapshotPort, StagedSnapshot } from "#raft/node/ports.ts";
 import { encodeNodeMark, stateMarkWrite } from "#storage/raft/recovery/recovery-marks.ts";
 import { SetHash } from "#storage/state/set-hash.ts";
 import { storedElement } from "#storage/state/stored-value.ts";
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { Trace } from "../world/trace.ts";
 import { Violation } from "../world/violation.ts";
 import type { World } from "../world/world.ts";

@@ -1,9 +1,10 @@
 // The state port in virtual time: what LevelDB's threads take, and what a power loss finds half done.
+
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { StagedState } from "#storage/ordered-log.ts";
 import type { StatePort, StateScan } from "#storage/replicated/state/state-port.ts";
 import { LAST_OWN_KEY, type StateWrite } from "#storage/state/applied-state.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { SimulatedStateStore } from "./simulated-state-store.ts";
 
 /** Content that was pulled and verified; it survives only once it is in the place of the state. */

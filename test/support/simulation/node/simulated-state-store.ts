@@ -1,8 +1,9 @@
 // LevelDB as it behaves: batches are atomic and soon visible; what was not flushed may be gone after a
 // power loss from some point on, with a hole in it besides; and damaged tables may hide a record, or show an older
 // one, or another value, without any error.
+
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { RawRecord, StateWrite } from "#storage/state/applied-state.ts";
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import type { FaultCounts } from "../world/fault-counts.ts";
 
 export type StateRot = "state: bit flipped" | "state: key vanished" | "state: key stale";

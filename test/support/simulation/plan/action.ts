@@ -1,4 +1,4 @@
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { Cluster } from "../world/cluster.ts";
 import type { Operator } from "./operator.ts";
 

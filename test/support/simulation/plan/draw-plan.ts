@@ -1,5 +1,5 @@
 // Draws the actions on a cluster from a seed before anything runs, so that parts of the plan can be left out.
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { drawSettings, type Settings } from "../world/settings.ts";
 import type { Action, PlannedAction } from "./action.ts";
 import { dataActions } from "./data-actions.ts";

@@ -1,5 +1,5 @@
 // Faults of the network: storms, and partitions of every shape.
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import type { Cluster } from "../world/cluster.ts";
 import { CALM } from "../world/simulated-network.ts";

@@ -1,8 +1,9 @@
 // The cluster's operator: carries out changes of membership one after the other, replaces members that lost their
 // data, and takes machines away that are no members any more. Never asks for what would cost the quorum.
+
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { ConfChange, ConfChangeStep } from "#raft/core/confchange/conf-change.ts";
 import { allMembers, isJoint, type Membership } from "#raft/core/confchange/membership.ts";
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import type { Cluster } from "../world/cluster.ts";
 import type { FaultKind } from "../world/fault-counts.ts";

@@ -1,9 +1,10 @@
 // A cluster at two or three sites, of which one is lost, another takes over, or two at the same time, and all come back: with crashes, cut links
 // and writes at all of them. What is checked stands beside the invariants of each lineage: docs/internals/raft-testing.md lists them.
+
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { ConfChangeStep } from "#raft/core/confchange/conf-change.ts";
 import { proposalName } from "#storage/consensus.ts";
 import type { Write } from "#storage/kv-store.ts";
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import { Cluster } from "../world/cluster.ts";
 import { drawSettings } from "../world/settings.ts";

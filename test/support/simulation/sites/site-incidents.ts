@@ -1,10 +1,10 @@
 // What operators and autopilot do at a primary that is cut off from its DR secondaries and keeps running.
 import { DEFAULT_AUTOPILOT } from "#cluster/membership/autopilot/autopilot-config.ts";
 import { autopilotStep, healthOf } from "#cluster/membership/autopilot/autopilot-plan.ts";
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { ConfChangeStep } from "#raft/core/confchange/conf-change.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
 import type { Write } from "#storage/kv-store.ts";
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import { KEY_CHANGES, keyWrites } from "./site-keys.ts";
 

@@ -6,10 +6,10 @@ import {
   signed,
   withFailoverKey,
 } from "#cluster/membership/lineage/failover-signature.ts";
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
 import type { Write } from "#storage/kv-store.ts";
 import { decodeStored } from "#storage/state/stored-value.ts";
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
 
 const KEY_BYTES = 32;

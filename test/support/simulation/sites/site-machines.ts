@@ -3,6 +3,7 @@
 import { descendsFrom, includes, leadsFrom, relationOf } from "#cluster/membership/lineage/lineage.ts";
 import { latest, type NodeState, successorOf } from "#cluster/membership/lineage/plan-failover.ts";
 import { standingOf } from "#cluster/membership/lineage/standing.ts";
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import { allMembers } from "#raft/core/confchange/membership.ts";
 import type { Lineage } from "#raft/grpc/peer-protocol.ts";
 import { proposalName } from "#storage/consensus.ts";
@@ -14,7 +15,6 @@ import {
   withoutUncommitted,
 } from "#storage/raft/recovery/other-lineage.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { SimulatedDisk } from "#test/simulated-disk/simulated-disk.ts";
 import type { SimulatedMachine } from "../node/simulated-machine.ts";
 import { storeOf } from "../node/simulated-state-port.ts";

@@ -1,6 +1,7 @@
 // A whole simulated cluster: machines, network, clients, and the checkers that watch them.
+
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { PeerBatch } from "#raft/node/ports.ts";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { ClusterHistory } from "../checkers/cluster-history.ts";
 import { LogChecks } from "../checkers/log-checks.ts";
 import { NodeChecks } from "../checkers/node-checks.ts";

@@ -1,9 +1,10 @@
 // How one simulated cluster is configured: mostly with small limits, so that every limit is met, and with timers from
 // sensible to absurd, since none may decide over safety.
+
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { LogLimits } from "#storage/log/log-limits.ts";
 import type { RaftLimits } from "#storage/raft/raft-log.ts";
 import { DEFAULT_RAFT_LIMITS } from "#storage/raft/raft-replicated-node.ts";
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 
 export interface Settings {
   readonly nodes: number;

@@ -1,8 +1,9 @@
 // Carries batches between nodes: mostly in order and soon, sometimes late, twice, out of order or never. Links
 // can be cut in one direction or both, in any pattern.
+
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import { entriesBytes } from "#raft/core/entry.ts";
 import type { PeerBatch } from "#raft/node/ports.ts";
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import type { FaultCounts } from "./fault-counts.ts";
 import type { VirtualTime } from "./virtual-time.ts";
 

@@ -1,5 +1,5 @@
 // Clock, random source and history that all parts of a simulated cluster share.
-import type { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
+import type { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { ClusterHistory } from "../checkers/cluster-history.ts";
 import type { LogChecks } from "../checkers/log-checks.ts";
 import type { NodeChecks } from "../checkers/node-checks.ts";

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { ForwardError } from "#cluster/forwarding/outcome.ts";
 import type { ForwardedResponse } from "#cluster/forwarding/wire/forwarded-response.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import { Flows } from "#test/chaos/network/flows.ts";
+import { Flows } from "#test/chaos/flows.ts";
 import { aRequest } from "#test/forwarding/a-request.ts";
 import { aForwardingPair, type ForwardingPairOptions, said } from "#test/forwarding/forwarding-pair.ts";
 import { until } from "#test/until.ts";

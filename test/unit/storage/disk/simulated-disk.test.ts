@@ -1,6 +1,7 @@
 // The simulated disk must lose what a real one may lose: proofs that rest on it are worth no more than this.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { DiskError } from "#storage/disk/disk.ts";
 import {
   type CrashPolicy,
@@ -14,7 +15,6 @@ import {
 import type { DiskOperation } from "#test/simulated-disk/disk-operation.ts";
 import { DiskState } from "#test/simulated-disk/disk-state.ts";
 import { LyingDisk } from "#test/simulated-disk/lying-disk.ts";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { SimulatedDisk } from "#test/simulated-disk/simulated-disk.ts";
 
 /** A disk with one durable file of `bytes`. */

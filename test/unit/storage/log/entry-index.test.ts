@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { EntryIndex, type EntryLocation, TermRuns } from "#storage/log/entry-index.ts";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 
 function location(seed: number): EntryLocation {
   return { recordPosition: seed * 1_000_003, recordBytes: seed + 7, dataBytes: seed };

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { RECORDS_OFFSET } from "#storage/log/format/layout.ts";
 import { BitFlips, type ProtectedRange } from "#test/crash-matrix/bit-flips.ts";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import type { SimulatedDisk } from "#test/simulated-disk/simulated-disk.ts";
 import { aLog, bulk, entriesFrom, openLog, vote } from "#test/small-log.ts";
 

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { entriesBytes } from "#raft/core/entry.ts";
 import { draftWrites } from "#storage/log/draft-writes.ts";
 import { LogDamageError } from "#storage/log/log-errors.ts";
@@ -7,7 +8,6 @@ import { LogReader } from "#storage/log/log-reader.ts";
 import { LogState } from "#storage/log/log-state.ts";
 import type { LogWrite } from "#storage/log/log-write.ts";
 import type { SegmentedLog } from "#storage/log/segmented-log.ts";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import type { SimulatedDisk } from "#test/simulated-disk/simulated-disk.ts";
 import { aLog, bulk, entriesFrom, SMALL_LOG_DIRECTORY, SMALL_LOG_LIMITS } from "#test/small-log.ts";
 

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { EMPTY_MEMBERSHIP } from "#raft/core/confchange/membership.ts";
 import type { Check, Outcome } from "#storage/consensus.ts";
 import { ProposalBatch } from "#storage/proposal-codec.ts";
@@ -14,7 +15,6 @@ import { NODE_STATUS_BYTES, NodeStatus } from "#storage/shared/node-status.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
 import { decodeStored } from "#storage/state/stored-value.ts";
 import { SharedList, SharedLog } from "#test/shared-log.ts";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 import { SimulatedStatePort, storeOf } from "#test/simulation/node/simulated-state-port.ts";
 import { SimulatedStateStore } from "#test/simulation/node/simulated-state-store.ts";
 

@@ -9,6 +9,7 @@ import { WorkDirectory } from "#apps/maintenance/migration/work-directory.ts";
 import { intoStore } from "#apps/maintenance/migration/write-destination.ts";
 import { findState } from "#cluster/state-transfer/stored-state.ts";
 import { sameBytes, utf8 } from "#lib/base/bytes.ts";
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { encodePayload, stampLogTime } from "#storage/entry-payload.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { encodeGroup } from "#storage/shared-log/entry-group.ts";
@@ -16,7 +17,6 @@ import { encodeLease, firstLease } from "#storage/shared-log/lease-record.ts";
 import { groupKey, LEASE_KEY } from "#storage/shared-log/shared-store.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
 import { SimulatedStore } from "#test/shared-store/simulated-store.ts";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "coffer-migration-test-"));
 after(() => rmSync(folder, { recursive: true }));

@@ -1,0 +1,47 @@
+{{- $test := .Values.server.test | default dict }}
+{{- if and (include "coffer.hasServer" .) $test.tokenSecret }}
+{{- $name := include "coffer.name" . }}
+{{- $scheme := include "coffer.scheme" . }}
+{{- $addresses := list }}
+{{- range until (int .Values.server.ha.replicas) }}
+{{- $addresses = append $addresses (printf "%s://%s-%d.%s-internal:8200" $scheme $name . $name) }}
+{{- end }}
+apiVersion: v1
+kind: Pod
+metadata:
+  name: {{ $name }}-test
+  labels: {{- include "coffer.labels" (list . "test") | nindent 4 }}
+  annotations:
+    helm.sh/hook: test
+    # The pod is kept for `helm test --logs`.
+    helm.sh/hook-delete-policy: before-hook-creation
+spec:
+  restartPolicy: Never
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  {{- with .Values.global.imagePullSecrets }}
+  imagePullSecrets: {{- toYaml . | nindent 4 }}
+  {{- end }}
+  securityContext: {{- include "coffer.podSecurity" . | nindent 4 }}
+  {{- include "coffer.placement" (list . .Values.server) | nindent 2 }}
+  containers:
+    - name: chaos
+      image: {{ include "coffer.image" (list . .Values.server.image) }}
+      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      command: [coffer, chaos, "-addresses={{ join "," $addresses }}", -duration=10s]
+      {{- with $test.extraArgs }}
+      args: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      securityContext: {{- include "coffer.containerSecurity" . | nindent 8 }}
+      resources:
+        requests: { cpu: 100m, memory: 128Mi }
+        limits: { memory: 512Mi }
+      env:
+        - name: VAULT_TOKEN
+          valueFrom: { secretKeyRef: { name: {{ $test.tokenSecret | quote }}, key: token } }
+        {{- if eq $scheme "https" }}
+        - name: VAULT_CACERT_BYTES
+          {{- include "coffer.authority" . | nindent 10 }}
+        - { name: VAULT_TLS_SERVER_NAME, value: {{ $name }}-internal }
+        {{- end }}
+{{- end }}

@@ -1,0 +1,182 @@
+// Sends requests within the rate limit, and decides what each response proves about the request's effect.
+import { Secret } from "#lib/base/secret.ts";
+import { RateLimiter } from "#lib/client/exchange.ts";
+import { type JsonObject, objectOf, parseJson, textsOf } from "#lib/client/json-text.ts";
+import { reasonInOneLine } from "#lib/client/response.ts";
+import { TransportError } from "#lib/client/transport.ts";
+import type { ApiRequest, VaultClient } from "#lib/client/vault-client.ts";
+import { ChaosError } from "./chaos-error.ts";
+import { pause } from "./pause.ts";
+
+/** `unexpected` is a response that a correct cluster does not give. Its effect counts as unknown. */
+export type Outcome = "completed" | "not executed" | "unknown" | "unexpected";
+
+export interface Result {
+  readonly outcome: Outcome;
+  /** 0 if there was no response. */
+  readonly status: number;
+  readonly body: JsonObject;
+  /** The error message, if any. */
+  readonly reason: string;
+}
+
+export interface Request extends Pick<ApiRequest, "method" | "path" | "query" | "json" | "headers"> {
+  /** Default: the operator's. An empty string sends none. */
+  readonly token?: string;
+  /** Default: the requester's. */
+  readonly namespace?: string;
+  readonly timeoutMs?: number;
+}
+
+/** One address of the cluster: a node or a load balancer. */
+export interface Endpoint {
+  readonly name: string;
+  readonly client: VaultClient;
+}
+
+export interface RequesterOptions {
+  readonly endpoints: readonly Endpoint[];
+  readonly namespace: string;
+  /** Only Coffer promises that a 503 was not executed. */
+  readonly isCoffer: boolean;
+  readonly perSecond: number;
+}
+
+export const DISK_FULL = 423;
+/** Longer than any election, shorter than the longest pause of a local node. */
+export const TIMEOUT_MS = 10_000;
+/** How long the cluster may be unavailable during setup, verification and cleanup. */
+export const RECOVERY_MS = 60_000;
+const RETRY_MS = 250;
+const MAX_RESPONSE_BYTES = 32 << 20;
+const MAX_REASON_LENGTH = 300;
+/** Rejections are results too: a check-and-set mismatch, a missing key, a revoked token, an old cursor. */
+const COMPLETED: ReadonlySet<number> = new Set([200, 204, 400, 403, 404, 410]);
+const NO_LEADER = "active cluster node not found";
+
+export class Requester {
+  readonly endpoints: readonly Endpoint[];
+  readonly namespace: string;
+  readonly isCoffer: boolean;
+  readonly #limiter: RateLimiter;
+  readonly #options: RequesterOptions;
+  /** The endpoint that responded last to `retry`. */
+  #preferred = 0;
+
+  constructor(options: RequesterOptions) {
+    this.#options = options;
+    this.endpoints = options.endpoints;
+    this.namespace = options.namespace;
+    this.isCoffer = options.isCoffer;
+    this.#limiter = new RateLimiter({ perSecond: options.perSecond, burst: 1 }, performance.now());
+  }
+
+  /** The new requester has a separate rate limit. */
+  with(changes: Partial<RequesterOptions>): Requester {
+    return new Requester({ ...this.#options, ...changes });
+  }
+
+  /** Wraps around. */
+  endpoint(index: number): Endpoint {
+    return this.endpoints[index % this.endpoints.length] as Endpoint;
+  }
+
+  /** Waits until the rate limit allows `count` calls of `sendNow`. */
+  async reserve(count: number): Promise<void> {
+    let waitMs = 0;
+    for (let taken = 0; taken < count; taken++) waitMs = this.#limiter.take(performance.now());
+    if (waitMs > 0) await pause(waitMs);
+  }
+
+  async send(index: number, request: Request): Promise<Result> {
+    await this.reserve(1);
+    return await this.sendNow(index, request);
+  }
+
+  /** Sends the request exactly once. The caller is responsible for the rate limit. */
+  async sendNow(index: number, request: Request): Promise<Result> {
+    const { token, namespace = this.namespace, timeoutMs = TIMEOUT_MS, ...call } = request;
+    const client = this.endpoint(index).client.with({
+      ...(token !== undefined && { token: Secret.ofText(token) }),
+      namespace,
+      timeoutMs,
+      retries: 0,
+      rateLimit: undefined,
+      maxResponseBytes: MAX_RESPONSE_BYTES,
+    });
+    try {
+      const { status, bytes } = await client.call({ ...call, expected: () => true });
+      return resultOf(status, new TextDecoder().decode(bytes), this.isCoffer);
+    } catch (error) {
+      const isNotSent = error instanceof TransportError && error.delivery === "not-sent";
+      const reason = shortened(error instanceof TransportError ? error.reason : error);
+      return { outcome: isNotSent ? "not executed" : "unknown", status: 0, body: {}, reason };
+    }
+  }
+
+  /** For idempotent requests: tries all endpoints until a response is final. @throws ChaosError */
+  async retry(request: Request, isFinal: (result: Result) => boolean = () => true): Promise<Result> {
+    const deadlineMs = performance.now() + RECOVERY_MS;
+    for (let index = this.#preferred; ; index++) {
+      const result = await this.send(index, request);
+      if (result.outcome === "completed" && isFinal(result)) {
+        this.#preferred = index;
+        return result;
+      }
+      if (performance.now() > deadlineMs)
+        throw new ChaosError(`${describe(request, result)} (retried for ${RECOVERY_MS / 1000} s)`);
+      await pause(RETRY_MS);
+    }
+  }
+
+  /** Like `retry`, but the status must be 200, 204 or one of `allowed`. @throws ChaosError */
+  async require(request: Request, ...allowed: readonly number[]): Promise<Result> {
+    const result = await this.retry(request);
+    if (result.status < 300 || allowed.includes(result.status)) return result;
+    throw failure(request, result);
+  }
+}
+
+export function failure(request: Request, result: Result): ChaosError {
+  const advice = result.status === 403 ? ". Add -output-policy to print the policy that the token needs" : "";
+  return new ChaosError(describe(request, result) + advice);
+}
+
+function describe({ method, path }: Request, result: Result): string {
+  return `${method} ${path}: ${summaryOf(result)}`;
+}
+
+export function summaryOf({ status, reason }: Pick<Result, "status" | "reason">): string {
+  return status === 0 ? reason : `${status} ${reason}`.trim();
+}
+
+export function resultOf(status: number, text: string, isCoffer: boolean): Result {
+  const body = jsonIn(text);
+  const isFromServer = Array.isArray(body?.errors);
+  const reason = status < 300 ? "" : shortened(isFromServer ? textsOf(body?.errors).join("; ") : text);
+  const result = (outcome: Outcome): Result => ({ outcome, status, body: body ?? {}, reason });
+  // An error page of a load balancer says nothing about what the node behind it did.
+  if (body === undefined && status !== 204 && status !== 307) return result("unknown");
+  if (COMPLETED.has(status)) return result("completed");
+  if (status === 307 || (status === 429 && isFromServer)) return result("not executed");
+  if (!isCoffer || !isFromServer || status === 409) return result("unknown");
+  const isRejected = status === 503 || status === DISK_FULL || (status === 500 && reason.includes(NO_LEADER));
+  return result(isRejected ? "not executed" : "unexpected");
+}
+
+function jsonIn(text: string): JsonObject | undefined {
+  try {
+    return objectOf(parseJson(text));
+  } catch {
+    return undefined;
+  }
+}
+
+function shortened(reason: unknown): string {
+  return reasonInOneLine(reason).slice(0, MAX_REASON_LENGTH);
+}
+
+/** The `data` object of a response. */
+export function dataOf({ body }: Result): JsonObject {
+  return objectOf(body.data);
+}

@@ -1,0 +1,42 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { parseFaultCommand, runFaultCommand, withLeader } from "#apps/chaos/faults/fault-command.ts";
+
+test("a command is split into words with a shell's quoting", () => {
+  assert.deepEqual(parseFaultCommand(` ssh  a\\ b 'x; "y"' "\\"z\\""-1 ''`), [
+    "ssh",
+    "a b",
+    'x; "y"',
+    '"z"-1',
+    "",
+  ]);
+});
+
+test("shell syntax, an open quote and an unknown placeholder are rejected", () => {
+  for (const text of ["a; b", "a | b", "a && b", "a $X", "a 'b", "a\nb", "", "{leader} x", "a {leader_ip}"])
+    assert.throws(() => parseFaultCommand(text), /-fault-command/, text);
+});
+
+test("{leader} is the first label of the leader's host name, or its IP address", () => {
+  const words = ["kill", "pod/{leader}", "{leader_port}"];
+  assert.deepEqual(withLeader(words, "https://vault-1.vault-internal:8200"), ["kill", "pod/vault-1", "8200"]);
+  assert.deepEqual(withLeader(words, "https://10.0.0.7"), ["kill", "pod/10.0.0.7", "443"]);
+});
+
+test("a leader name that could act as an option or as shell syntax is rejected", () => {
+  for (const address of [
+    "https://--all:8200",
+    "https://a;reboot",
+    "https://$(id)",
+    "x://a'b",
+    "node1",
+    "https://.a",
+  ])
+    assert.throws(() => withLeader(["kill", "{leader}"], address), /no valid host name/, address);
+});
+
+test("a command that fails or is missing is an error", async () => {
+  const { signal } = new AbortController();
+  await assert.rejects(runFaultCommand(["sh", "-c", "exit 4"], signal), /exited with 4/);
+  await assert.rejects(runFaultCommand(["/no/such/program"], signal), /could not start/);
+});

@@ -1,0 +1,102 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Findings } from "#apps/chaos/history/findings.ts";
+import type { Call } from "#apps/chaos/history/run-history.ts";
+import { htmlReport } from "#apps/chaos/report/html-report.ts";
+import { buildReport, type Report, type RunFacts } from "#apps/chaos/report/report.ts";
+import type { Observations } from "#apps/chaos/run-chaos.ts";
+
+const END_MS = 5000;
+
+/** One probe every 25 ms, to three addresses in turn. */
+function probes(fails: (atMs: number, address: number) => boolean): Call[] {
+  return Array.from({ length: END_MS / 25 }, (_, at) => ({
+    ...({
+      name: "probe write",
+      check: "linearizability",
+      endpoint: "a",
+      reason: "",
+      operation: undefined,
+    } as const),
+    ...{ atMs: at * 25, tookMs: 5, begunAt: 2 * at, endedAt: 2 * at + 1 },
+    ...(fails(at * 25, at % 3) ? { outcome: "unknown", status: 0 } : { outcome: "completed", status: 200 }),
+  }));
+}
+
+function reportOf(
+  calls: Call[],
+  facts: Partial<RunFacts> = {},
+  observed: Partial<Observations> = {},
+): Report {
+  const run = {
+    product: "Coffer",
+    addresses: ["a", "b", "c"],
+    startedAt: "",
+    rate: 100,
+    seed: 1,
+    isLocal: false,
+  };
+  const events = { faults: [], leaders: [], problems: [], findings: new Findings(), wasInterrupted: false };
+  return buildReport(
+    { ...run, maxOutageMs: undefined, skippedFaults: [], ...facts },
+    { ...events, calls, probes: calls, endMs: END_MS, ...observed },
+  );
+}
+
+test("an outage lasts from one acknowledged write to the next", () => {
+  const { outages, verdict } = reportOf(probes((atMs) => atMs > 1000 && atMs < 3000));
+  assert.deepEqual(
+    [verdict, outages],
+    ["passed", [{ startMs: 1005, lengthMs: 2000, hasEnded: true, fault: "" }]],
+  );
+});
+
+test("unreachable nodes are no outage while another one accepts writes", () => {
+  assert.equal(reportOf(probes((_, address) => address > 0)).longestGapMs, 0);
+});
+
+test("a stall of the command itself is no outage", () => {
+  assert.equal(
+    reportOf(probes(() => false).filter(({ atMs }) => atMs < 1000 || atMs > 3000)).longestGapMs,
+    0,
+  );
+});
+
+test("a short gap is an outage only if the leader changed or it exceeds -max-outage", () => {
+  const calls = probes((atMs) => atMs > 1000 && atMs < 1200);
+  const leaders = [
+    { atMs: 0, leader: "a" },
+    { atMs: 1300, leader: "b" },
+  ];
+  assert.equal(reportOf(calls).outages.length, 0);
+  assert.equal(reportOf(calls, {}, { leaders }).outages.length, 1);
+  assert.deepEqual(
+    [199, 200].map((maxOutageMs) => reportOf(calls, { maxOutageMs }).verdict),
+    ["failed", "passed"],
+  );
+});
+
+test("a run does not pass if writes never resumed, or if it was interrupted", () => {
+  assert.equal(reportOf(probes((atMs) => atMs > 1000)).verdict, "inconclusive");
+  assert.equal(
+    reportOf(
+      probes(() => false),
+      {},
+      { wasInterrupted: true },
+    ).verdict,
+    "inconclusive",
+  );
+});
+
+test("text from the server stays text in the HTML report", () => {
+  const text = `"'><img src=x>`;
+  const calls = probes((atMs) => atMs > 4000).map((call) => ({ ...call, reason: text }));
+  const findings = new Findings();
+  findings.violate("events", text);
+  findings.errors.push(text);
+  const faults = [{ name: text, description: text, startMs: 4000, endMs: 4100 }];
+  const observed = { findings, faults, leaders: [{ atMs: 0, leader: text }] };
+  const page = htmlReport(reportOf(calls, { product: text, addresses: [text] }, observed), calls);
+  assert.doesNotMatch(page, /<img/);
+  assert.match(page, /&#60;img src=x&#62;/);
+});
