@@ -26,6 +26,8 @@ export interface Request extends Pick<ApiRequest, "method" | "path" | "query" | 
   /** Default: the requester's. */
   readonly namespace?: string;
   readonly timeoutMs?: number;
+  /** Executing it twice does no harm. */
+  readonly repeatable?: boolean;
 }
 
 /** One address of the cluster: a node or a load balancer. */
@@ -98,6 +100,8 @@ export class Requester {
     const { token, namespace = this.namespace, timeoutMs = TIMEOUT_MS, ...call } = request;
     const client = this.endpoint(index).client.with({
       ...(token !== undefined && { token: Secret.ofText(token) }),
+      // A Vault standby also redirects a request that it forwarded without getting a response.
+      ...(!this.isCoffer && !request.repeatable && { followRedirects: false }),
       namespace,
       timeoutMs,
       retries: 0,
@@ -118,7 +122,7 @@ export class Requester {
   async retry(request: Request, isFinal: (result: Result) => boolean = () => true): Promise<Result> {
     const deadlineMs = performance.now() + RECOVERY_MS;
     for (let index = this.#preferred; ; index++) {
-      const result = await this.send(index, request);
+      const result = await this.send(index, { ...request, repeatable: true });
       if (result.outcome === "completed" && isFinal(result)) {
         this.#preferred = index;
         return result;
@@ -158,7 +162,7 @@ export function resultOf(status: number, text: string, isCoffer: boolean): Resul
   // An error page of a load balancer says nothing about what the node behind it did.
   if (body === undefined && status !== 204 && status !== 307) return result("unknown");
   if (COMPLETED.has(status)) return result("completed");
-  if (status === 307 || (status === 429 && isFromServer)) return result("not executed");
+  if (status === 307 ? isCoffer : status === 429 && isFromServer) return result("not executed");
   if (!isCoffer || !isFromServer || status === 409) return result("unknown");
   const isRejected = status === 503 || status === DISK_FULL || (status === 500 && reason.includes(NO_LEADER));
   return result(isRejected ? "not executed" : "unexpected");

@@ -52,7 +52,7 @@ async function requesterIn(namespace: string): Promise<Requester> {
 for (const kind of ["namespace", "mount"] as const) {
   const tables = kind === "namespace" ? [NAMESPACES] : [MOUNTS, AUTH_METHODS];
   const scratchOf = (requester: Requester): Scratch =>
-    new Scratch({ requester, kind, heartbeatMs: 30, say: () => {} });
+    new Scratch({ requester, kind, heartbeatMs: 150, say: () => {} });
 
   describe(`with a scratch ${kind}`, { concurrency: true }, () => {
     test("the printed policy is enough for a run on a healthy node, which passes and leaves nothing", async () => {

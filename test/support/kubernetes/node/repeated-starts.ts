@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { SeededRandom } from "#test/simulated-disk/seeded-random.ts";
+import { SeededRandom } from "#lib/base/seeded-random.ts";
 import { until } from "#test/until.ts";
 import type { ClusterShell } from "./cluster-shell.ts";
 

@@ -11,6 +11,13 @@ test("only Coffer's own 503 proves that a write was not executed", () => {
   assert.equal(resultOf(503, '{"message":"gateway"}', true).outcome, "unknown");
 });
 
+test("a redirect from another server may follow a forwarded attempt that was executed", () => {
+  assert.deepEqual(
+    [true, false].map((isCoffer) => resultOf(307, "", isCoffer).outcome),
+    ["not executed", "unknown"],
+  );
+});
+
 test("an error page of a load balancer is no denial", () => {
   assert.equal(resultOf(403, "<html>", true).outcome, "unknown");
   assert.equal(resultOf(403, ERROR, true).outcome, "completed");
