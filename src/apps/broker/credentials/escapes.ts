@@ -78,6 +78,16 @@ const OUTER_ENCODINGS: readonly ((text: string) => string)[] = [
   (text) => text.replaceAll("&", "&amp;"),
 ];
 
+/** A header carries a Latin-1 character as one byte. A host repeats it, or replaces it as invalid UTF-8. */
+function bytesOfSpellings(letter: string): Buffer[] {
+  const isLatin1 = /[\x80-\xff]/.test(letter);
+  const inner = isLatin1
+    ? [...escapesOf(letter), `%${hex(letter.charCodeAt(0), 2)}`, ...escapesOf("\ufffd")]
+    : escapesOf(letter);
+  const all = inner.flatMap((text) => OUTER_ENCODINGS.map((outer) => Buffer.from(outer(text))));
+  return isLatin1 ? [...all, Buffer.from(letter, "latin1")] : all;
+}
+
 const known = new Map<string, Spellings>();
 
 /** @param letter one code point */
@@ -85,9 +95,9 @@ export function spellingsOf(letter: string): Spellings {
   const cached = known.get(letter);
   if (cached) return cached;
   const root: Spellings = { next: new Map(), isComplete: false };
-  for (const text of escapesOf(letter).flatMap((inner) => OUTER_ENCODINGS.map((outer) => outer(inner)))) {
+  for (const bytes of bytesOfSpellings(letter)) {
     let node = root;
-    for (const byte of Buffer.from(text).map(lowercase)) {
+    for (const byte of bytes.map(lowercase)) {
       const child = node.next.get(byte) ?? { next: new Map(), isComplete: false };
       node.next.set(byte, child);
       node = child;

@@ -152,3 +152,22 @@ test("HTML5 entity names do not hide a credential", () => {
   const special = new ResponseCleaner(formsOf("/Xk7!q9Zr@2mPw$5t^L[v[8|", ""));
   assert.equal(special.text(text), "*".repeat(text.length));
 });
+
+test("a credential is redacted without the whitespace that a host strips from a header", () => {
+  for (const stored of [`${SECRET} `, `\t${SECRET}`, `${SECRET}\u00a0`]) {
+    const padded = new ResponseCleaner(formsOf(stored, PLACEHOLDER));
+    for (const encode of Object.values(forms))
+      assert.equal(padded.text(`<${encode(SECRET)}>`), cleaner.text(`<${encode(SECRET)}>`));
+  }
+});
+
+test("a Latin-1 credential is redacted as a header carries it", () => {
+  const secret = "correct-h\u00f6rse-battery";
+  const sent = Buffer.from(secret, "latin1");
+  const latin1 = new ResponseCleaner(formsOf(secret, ""));
+  const echoes = [sent, sent.toString(), sent.toString("base64"), "correct-h%F6rse-battery", secret];
+  for (const echo of echoes.map((one) => Buffer.from(one))) {
+    latin1.redact(echo);
+    assert.match(echo.toString(), /^\*+$/);
+  }
+});
