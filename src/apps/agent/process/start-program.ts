@@ -7,11 +7,14 @@ export interface StartedProgram {
   signal(signal: NodeJS.Signals): void;
 }
 
-/** @param options for the terminal and the environment */
+/** @param options for the terminal and the environment @throws Error */
 export function startProgram(
   [program = "", ...words]: readonly string[],
   options: Pick<SpawnOptions, "env" | "stdio">,
 ): StartedProgram {
+  // The error of `spawn` would quote the value, which may be a secret.
+  const [invalid] = Object.entries(options.env ?? {}).find(([, value]) => value?.includes("\0")) ?? [];
+  if (invalid !== undefined) throw new Error(`the environment variable ${invalid} contains a NUL character`);
   const isShell = /(?:^|\/)sh$/.test(program) && words[0] === "-c";
   const child = spawn(program, words, { ...options, detached: isShell });
   return {
