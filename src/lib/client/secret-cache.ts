@@ -3,7 +3,7 @@
 import type { Envelope } from "./envelope.ts";
 import { type JsonObject, numberOf } from "./json-text.ts";
 import type { LoginSession } from "./login-session.ts";
-import { isCapped, RENEWAL_FRACTION } from "./renewal.ts";
+import { isCapped, namespaceInPath, RENEWAL_FRACTION } from "./renewal.ts";
 import { ApiError } from "./response.ts";
 import type { Query } from "./server-address.ts";
 import type { VaultClient } from "./vault-client.ts";
@@ -93,7 +93,8 @@ export class SecretCache {
     if (Date.now() < due) return cached;
     if (leaseId === "" || !renewable) return undefined;
     try {
-      const renewed = await client.write("sys/leases/renew", { lease_id: leaseId, increment: lifeSeconds });
+      const path = `${namespaceInPath(cached.question.path, leaseId)}sys/leases/renew`;
+      const renewed = await client.write(path, { lease_id: leaseId, increment: lifeSeconds });
       if (renewed === undefined || isCapped(renewed.leaseDurationSeconds, lifeSeconds)) return undefined;
       return { ...cached, dueAtMs: Date.now() + renewed.leaseDurationSeconds * 1000 * this.#renewalFraction };
     } catch (error) {

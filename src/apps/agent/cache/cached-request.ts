@@ -49,3 +49,8 @@ export function pathOf(target: string): string {
   const [path = ""] = target.split("?");
   return posix.normalize(decodeLeniently(path)).replace(/^\/v1\//, "");
 }
+
+/** The path from the root namespace, whether the request names its namespace in the header or the path. */
+export function fullPath(namespace: string, path: string): string {
+  return namespace === "" || namespace === "root" ? path : `${namespace}/${path}`;
+}

@@ -1,5 +1,7 @@
 // Stores the cached responses. Removing a token also removes all responses to requests with that token.
 // Beyond its limits the least recently used responses are removed.
+import { namespaceInPath } from "#lib/client/renewal.ts";
+import { fullPath } from "./cached-request.ts";
 import { type CachedResponse, sizeOf } from "./cached-response.ts";
 import type { Revocation } from "./revocation.ts";
 
@@ -83,9 +85,10 @@ export class CachedResponses {
         this.forgetWhere(({ grant }) => grant.kind === "lease" && grant.id === value);
         break;
       case "lease prefix":
-        this.forgetWhere(({ grant, request }) =>
-          (grant.kind === "lease" ? grant.id : request.path).startsWith(value),
-        );
+        this.forgetWhere(({ grant, request: { namespace, path } }) => {
+          const id = grant.kind === "lease" ? namespaceInPath(path, grant.id) + grant.id : path;
+          return fullPath(namespace, id).startsWith(value);
+        });
         break;
       case "accessor":
         this.forgetWhere(({ grant }) => grant.accessor === value);

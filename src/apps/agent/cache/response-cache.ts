@@ -4,7 +4,7 @@ import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { isCapped, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
+import { isCapped, namespaceInPath, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { RelayedRequest, VaultClient } from "#lib/client/vault-client.ts";
 import type { HttpResponse } from "#lib/http/exchange.ts";
@@ -217,7 +217,8 @@ export class ResponseCache implements Disposable {
       const renewed = await client.write("auth/token/renew-self", { increment });
       return (renewed?.auth?.leaseDurationSeconds ?? 0) * 1000;
     }
-    const renewed = await client.write("sys/leases/renew", { lease_id: grant.id, increment });
+    const path = `${namespaceInPath(request.path, grant.id)}sys/leases/renew`;
+    const renewed = await client.write(path, { lease_id: grant.id, increment });
     return (renewed?.leaseDurationSeconds ?? 0) * 1000;
   }
 }

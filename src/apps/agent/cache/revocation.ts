@@ -1,15 +1,20 @@
 // Detects requests that revoke leases or tokens, so that the cache removes them once the server has.
 import { textOf } from "#lib/client/json-text.ts";
 import { jsonObjectOf } from "./bodies.ts";
+import { fullPath } from "./cached-request.ts";
 
 export type Revocation =
-  | { readonly kind: "lease" | "lease prefix" | "token" | "accessor"; readonly value: string }
+  /** The value starts at the root namespace. */
+  | { readonly kind: "lease prefix"; readonly value: string }
+  | { readonly kind: "lease" | "token" | "accessor"; readonly value: string }
   /** Revokes a token, but not its children. */
   | { readonly kind: "token alone"; readonly value: string };
 
 export interface RevokingRequest {
   /** Below `/v1/`, decoded, without the query. */
   readonly path: string;
+  /** From the header. */
+  readonly namespace?: string;
   /** The client's token. */
   readonly token: string;
   readonly body: Uint8Array | undefined;
@@ -17,13 +22,13 @@ export interface RevokingRequest {
 
 // The path may start with a namespace.
 const TOKEN = /(?:^|\/)auth\/token\/(revoke[a-z-]*)$/;
-const PREFIX = /(?:^|\/)sys\/(?:leases\/)?revoke-(?:prefix|force)\/(.+)$/;
+const PREFIX = /^((?:[^/]+\/)*?)sys\/(?:leases\/)?revoke-(?:prefix|force)\/(.+)$/;
 const LEASE = /(?:^|\/)sys\/(?:leases\/)?revoke(?:\/(.+))?$/;
 
 /** @returns undefined for all other requests */
-export function revocationOf({ path, token, body }: RevokingRequest): Revocation | undefined {
-  const prefix = PREFIX.exec(path)?.[1];
-  if (prefix !== undefined) return { kind: "lease prefix", value: prefix };
+export function revocationOf({ path, namespace = "", token, body }: RevokingRequest): Revocation | undefined {
+  const [, inPath = "", prefix] = PREFIX.exec(path) ?? [];
+  if (prefix !== undefined) return { kind: "lease prefix", value: fullPath(namespace, inPath + prefix) };
   const lease = LEASE.exec(path);
   if (lease !== null) return { kind: "lease", value: lease[1] ?? textIn(body, "lease_id") };
   switch (TOKEN.exec(path)?.[1]) {

@@ -1,6 +1,6 @@
 // Leases and tokens in responses: which secrets depend on them, their lifetime, and their renewal.
 import type { Logger } from "#lib/base/logger.ts";
-import { isCapped } from "#lib/client/renewal.ts";
+import { isCapped, namespaceInPath } from "#lib/client/renewal.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { VaultResponse, VaultSecret } from "#lib/templates/vault/dependency.ts";
@@ -23,13 +23,14 @@ export function leaseLifeMs({ auth, leaseDurationSeconds }: VaultSecret): number
 /** Renews the lease. @returns undefined if it must be read again. @throws if the server is not available */
 export async function renewedLease(
   client: VaultClient,
-  response: VaultResponse,
+  { path, response }: { readonly path: string; readonly response: VaultResponse },
   logger: Logger,
 ): Promise<VaultResponse | undefined> {
   if (response.kind === "names" || response.secret === undefined) return undefined;
   const { leaseId, leaseDurationSeconds: askedSeconds } = response.secret;
   try {
-    const renewed = await client.write("sys/leases/renew", { lease_id: leaseId, increment: askedSeconds });
+    const renewPath = `${namespaceInPath(path, leaseId)}sys/leases/renew`;
+    const renewed = await client.write(renewPath, { lease_id: leaseId, increment: askedSeconds });
     if (renewed === undefined) return undefined;
     const { leaseDurationSeconds, renewable } = renewed;
     const isRenewable = renewable && !isCapped(leaseDurationSeconds, askedSeconds);

@@ -183,3 +183,25 @@ test("beyond its size the cache forgets what was not used for longest", async ()
   for (const name of ["a", "c", "b"]) found.push((await programs.ask(`db/creds/${name}`)).cache);
   assert.deepEqual(found, ["HIT", "HIT", "MISS"]);
 });
+
+test("a lease is renewed in the namespace at the start of its request's path", async () => {
+  await using programs = await Programs.open(leases(1));
+  await programs.ask("team/db/creds/x");
+  const renewal = await until("a renewal", () => programs.vault.requests[1]);
+  assert.equal(renewal.url, "/v1/team/sys/leases/renew");
+});
+
+test("revoking a prefix evicts entries of that namespace only, named in the header or the path", async () => {
+  await using programs = await Programs.open();
+  const inTeam = { headers: [["x-vault-namespace", "team"]] } as const;
+  const states = async () => [
+    (await programs.ask("team/auth/token/create", { method: "POST" })).cache,
+    (await programs.ask("db/creds/x", inTeam)).cache,
+    (await programs.ask("team/db/creds/x")).cache,
+    (await programs.ask("db/creds/x")).cache,
+  ];
+  await states();
+  await programs.ask("sys/leases/revoke-prefix/auth/token", { method: "PUT", ...inTeam });
+  await programs.ask("team/sys/leases/revoke-prefix/db", { method: "PUT" });
+  assert.deepEqual(await states(), ["MISS", "MISS", "MISS", "HIT"]);
+});

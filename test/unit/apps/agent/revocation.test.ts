@@ -11,9 +11,13 @@ for (const [path, kind, value] of [
   ["auth/token/revoke-orphan", "token alone", "other"],
   ["auth/token/revoke-accessor", "accessor", "a"],
   ["sys/leases/revoke", "lease", "db/creds/app/1"],
-  ["sys/leases/revoke-prefix/db/creds", "lease prefix", "db/creds"],
 ])
   test(`${path} evicts cached responses, also with a namespace in the path`, () => {
     for (const namespace of ["", "team/", "team/child/"])
       assert.deepEqual(revocationOf({ path: namespace + path, token: "own", body }), { kind, value });
   });
+
+test("a revoked prefix starts at the root namespace", () => {
+  const request = { namespace: "team", path: "child/sys/leases/revoke-prefix/db/creds", token: "own", body };
+  assert.deepEqual(revocationOf(request), { kind: "lease prefix", value: "team/child/db/creds" });
+});

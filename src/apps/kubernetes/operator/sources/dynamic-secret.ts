@@ -3,11 +3,15 @@ import { type JsonObject, numberOf } from "#lib/client/json-text.ts";
 import { intervalMs, type SourceCall, type SourceResponse } from "./source.ts";
 import { transformed } from "./transformation.ts";
 
+export function pathOfDynamicSecret({ owner: { spec } }: SourceCall): string {
+  return `${spec.mount}/${spec.path}`.replace(/\/{2,}/g, "/").replace(/^\//, "");
+}
+
 export async function readDynamicSecret(call: SourceCall): Promise<SourceResponse> {
-  const { mount, path, params, requestHTTPMethod, refreshAfter } = call.owner.spec;
+  const { params, requestHTTPMethod, refreshAfter } = call.owner.spec;
   const hasParameters = Object.keys(params ?? {}).length > 0;
   const writes = hasParameters || requestHTTPMethod === "PUT" || requestHTTPMethod === "POST";
-  const full = `${mount}/${path}`.replace(/\/{2,}/g, "/").replace(/^\//, "");
+  const full = pathOfDynamicSecret(call);
   // Events report passwords that are rotated early.
   call.follow(full);
   const { envelope, dueAtMs } = await call.cache.read({

@@ -2,9 +2,11 @@
 // server is revoked here, if the resource says so.
 import { KubernetesError } from "#integrations/kubernetes/call-kubernetes.ts";
 import type { Logger } from "#lib/base/logger.ts";
+import { namespaceInPath } from "#lib/client/renewal.ts";
 import { ApiError, reasonInOneLine } from "#lib/client/response.ts";
 import { type ClusterClient, type KubernetesObject, secretPath } from "../cluster/objects.ts";
 import { Rejection } from "../rejection.ts";
+import { pathOfDynamicSecret } from "../sources/dynamic-secret.ts";
 import { revokeCertificate } from "../sources/pki-secret.ts";
 import type { SourceCall } from "../sources/source.ts";
 
@@ -86,7 +88,8 @@ function isPermanent(error: unknown): boolean {
 export async function revokeCreated(call: SourceCall): Promise<void> {
   const { owner, withClient } = call;
   const { serialNumber: serial = "", secretLease } = owner.status ?? {};
-  if (secretLease?.id)
-    await withClient((client) => client.write("sys/leases/revoke", { lease_id: secretLease.id }));
-  else if (serial !== "") await revokeCertificate(call, serial);
+  if (secretLease?.id) {
+    const path = `${namespaceInPath(pathOfDynamicSecret(call), secretLease.id)}sys/leases/revoke`;
+    await withClient((client) => client.write(path, { lease_id: secretLease.id }));
+  } else if (serial !== "") await revokeCertificate(call, serial);
 }
