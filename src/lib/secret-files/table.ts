@@ -7,6 +7,7 @@ import {
   type FirstColumn,
   type ReadOptions,
   type SecretFile,
+  UnreadableFile,
 } from "./secret-file.ts";
 import { parseTable, type Table } from "./table-layout.ts";
 
@@ -62,7 +63,9 @@ function addLogins(found: FoundItems, { header = [], rows }: Table): void {
     return [[role ?? header[at] ?? "", value]];
   };
   const isKeePass = product?.name === "KeePassXC";
-  for (const { cells } of rows) {
+  for (const { line, cells } of rows) {
+    // A single cell is probably the rest of an unquoted value. It must not be displayed as a title.
+    if (cells.length === 1) throw new UnreadableFile("needs quotes", `line ${line}`);
     const [title = "", group = ""] = (["title", "folder"] as const).map(
       (role) => cells[columnOf.get(role) ?? -1],
     );
