@@ -1,6 +1,7 @@
 // An open mount of transit. It keeps no keys: parsed keys are cached with the stored record that they come
 // from, and released when the record changes or the node is sealed.
 import type { Random } from "#lib/base/random.ts";
+import { requireNoManagedKey } from "#sdk/framework/managed-key-fields.ts";
 import type { ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
 import type { KeyType, MaterialSource, TransitWork } from "./key-types/key-type.ts";
 import type { KeyMaterial } from "./keys/key-settings.ts";
@@ -24,6 +25,7 @@ export class TransitMount {
     createdMs: number,
     managedKey: ManagedKeyReference = {},
   ): Promise<NewVersion> {
+    if (!type.isManaged) requireNoManagedKey(managedKey, "a key of type managed_key");
     const source: MaterialSource = { random: this.random, work: this.work, keySize, managedKey };
     return this.versionOf(type, await type.material.make(source), createdMs);
   }

@@ -24,3 +24,8 @@ export function rejectChangedKey({ name }: Pick<ManagedKey, "name">): never {
 
 /** For servers without an HSM. */
 export const withoutManagedKeys: FindManagedKey = () => throwInvalid("this server has no managed keys");
+
+/** For a software key, which the caller would believe to be in the HSM. @throws VaultError */
+export function requireNoManagedKey({ name, id }: ManagedKeyReference, requirement: string): void {
+  if (name || id) throwInvalid(`${name ? "managed_key_name" : "managed_key_id"} requires ${requirement}`);
+}

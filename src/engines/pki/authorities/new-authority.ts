@@ -11,7 +11,7 @@ import {
 } from "#lib/crypto/x509/extensions.ts";
 import { writeCertificateRequest } from "#lib/crypto/x509/request.ts";
 import { keyIdOf, shapeOf } from "#lib/crypto/x509/signer.ts";
-import { managedKeyIn } from "#sdk/framework/managed-key-fields.ts";
+import { managedKeyIn, requireNoManagedKey } from "#sdk/framework/managed-key-fields.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean } from "#sdk/logical/fields/scalars.ts";
@@ -197,6 +197,7 @@ async function caKeyFor(
   fields: FieldValues<typeof newKeyFields>,
 ): Promise<CaKey> {
   const { exported = "", key_type: type = "", key_bits: bits = 0, key_ref: reference = "" } = fields;
+  if (exported !== "kms") requireNoManagedKey(managedKeyIn(fields), "a path that ends in generate/kms");
   switch (exported) {
     case "internal":
     case "exported":

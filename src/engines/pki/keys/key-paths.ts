@@ -3,7 +3,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { keyIdOf, shapeOf } from "#lib/crypto/x509/signer.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
-import { managedKeyFields, managedKeyIn } from "#sdk/framework/managed-key-fields.ts";
+import { managedKeyFields, managedKeyIn, requireNoManagedKey } from "#sdk/framework/managed-key-fields.ts";
 import { integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -123,6 +123,7 @@ async function generate(
   const { exported, key_name: name = "", key_type: type = "", key_bits: bits = 0 } = fields;
   if (exported !== "internal" && exported !== "exported" && exported !== "kms")
     throwInvalid("the last part of the path must be internal, exported or kms");
+  if (exported !== "kms") requireNoManagedKey(managedKeyIn(fields), "a path that ends in generate/kms");
   const key =
     exported === "kms"
       ? await mount.managedPair(managedKeyIn(fields))
