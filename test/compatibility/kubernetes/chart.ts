@@ -8,6 +8,8 @@ import { programPath } from "#test/kubernetes/programs.ts";
 import type { KubernetesStage } from "#test/kubernetes/stage.ts";
 
 const CHART = join(import.meta.dirname, "../../../deploy/helm/coffer");
+/** No pods run here, so the Job that generates a certificate would never finish. */
+const NO_JOB = "--set global.tlsDisable=true";
 const THEIRS = "vaultstaticsecrets.secrets.hashicorp.com";
 
 /** As the chart of another operator has installed it. */
@@ -47,10 +49,9 @@ export function chartStories(on: () => KubernetesStage): void {
     };
     await cluster.kubectl("apply --server-side --field-manager=helm -f -", DEFINITION);
     try {
-      // No pods run here, so the Job that generates Secrets would never finish.
-      await helm(`install vault ${CHART} --create-namespace --no-hooks`);
+      await helm(`install vault ${CHART} --create-namespace ${NO_JOB}`);
       assert.equal(await definitions(), 1);
-      await helm(`upgrade vault ${CHART} --set operator.enabled=true --no-hooks`);
+      await helm(`upgrade vault ${CHART} --set operator.enabled=true ${NO_JOB}`);
       const all = await definitions();
       assert.ok(all > 10, `${all} definitions`);
       for (const line of ["rollback vault 1", "uninstall vault"]) {
