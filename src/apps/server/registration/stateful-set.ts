@@ -8,7 +8,7 @@ import {
 } from "#integrations/kubernetes/call-kubernetes.ts";
 
 /** Autopilot and a stopping node wait for the response. */
-const TIMEOUT_MS = 2000;
+const TIMEOUT_MS = 4000;
 
 /**
  * After `kubectl scale`, a pod that lost its volume might not know the pods that hold the cluster.

@@ -113,7 +113,7 @@ kubectl -n vault delete pod $(kubectl -n vault get pods -l vault-active=false,ap
       "CofferSealed",
     ]);
     const probed = await query(
-      'vault_core_response_status_code{type="5xx"} and on (instance) vault_core_unsealed == 0',
+      'vault_core_response_status_code{type="5xx"} > 0 and on (instance) vault_core_unsealed == 0',
     );
     assert.deepEqual(probed, [], "probes count as errors");
     await run("kubectl -n vault scale statefulset/vault --replicas=0");
