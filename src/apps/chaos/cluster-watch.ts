@@ -4,7 +4,7 @@ import { withoutBrackets } from "#lib/base/host-port.ts";
 import { textOf } from "#lib/client/json-text.ts";
 import { ChaosError } from "./chaos-error.ts";
 import { every } from "./pause.ts";
-import { type Request, type Requester, summaryOf } from "./requester.ts";
+import { type Request, type Requester, summaryOf, TIMEOUT_MS } from "./requester.ts";
 
 export interface Product {
   readonly isCoffer: boolean;
@@ -42,15 +42,19 @@ export async function identifyProduct(requester: Requester): Promise<Product> {
 }
 
 /** @returns the leader's API address according to one endpoint, or "" */
-export async function leaderAddress(requester: Requester, index: number): Promise<string> {
-  return textOf((await requester.send(index, statusRequest("sys/leader"))).body.leader_address);
+export async function leaderAddress(
+  requester: Requester,
+  index: number,
+  timeoutMs?: number,
+): Promise<string> {
+  return textOf((await requester.send(index, statusRequest("sys/leader", timeoutMs))).body.leader_address);
 }
 
 /** @returns the first address that is not an unsealed node in contact with a leader */
 export async function unhealthyEndpoint(requester: Requester): Promise<string | undefined> {
   const query = Object.entries({ standbyok: "true", perfstandbyok: "true" });
   for (const [index, { name }] of requester.endpoints.entries()) {
-    const { status } = await requester.send(index, { ...statusRequest("sys/health"), query });
+    const { status } = await requester.send(index, { ...statusRequest("sys/health", TIMEOUT_MS), query });
     if (status !== 200) return name;
   }
   return undefined;

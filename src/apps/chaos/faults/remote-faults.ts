@@ -3,7 +3,7 @@ import { shellWord } from "#lib/base/shell-word.ts";
 import { ChaosError } from "../chaos-error.ts";
 import { leaderAddress, unhealthyEndpoint } from "../cluster-watch.ts";
 import { pause } from "../pause.ts";
-import { failure } from "../requester.ts";
+import { failure, TIMEOUT_MS } from "../requester.ts";
 import { needsLeader, runFaultCommand, withLeader } from "./fault-command.ts";
 import type { DriverContext, FaultDriver } from "./fault-driver.ts";
 
@@ -60,7 +60,7 @@ export async function stepDown({ requester, begin }: DriverContext): Promise<voi
 
 export function commandFault(words: readonly string[]): RemoteFault {
   return async ({ requester, begin, interrupted }) => {
-    const leader = needsLeader(words) ? await leaderAddress(requester, 0) : undefined;
+    const leader = needsLeader(words) ? await leaderAddress(requester, 0, TIMEOUT_MS) : undefined;
     if (leader === "") throw new ChaosError("the cluster reports no leader for the fault command");
     const command = withLeader(words, leader ?? "");
     using _fault = begin("command", command.map(shellWord).join(" "));
