@@ -10,12 +10,12 @@ type Call = Pick<ReadCall, "request" | "subRequests">;
 /** @param field the parameter that exposes the settings @throws VaultError permission_denied */
 export function requireReadable(
   call: Call,
-  field: "data_center" | "inherits" | "public",
+  field: "data_center" | "inherits" | "merge_clusters" | "public",
   place: PlaceNames,
 ): void {
   const others = call.subRequests();
   const path = dataPathOf(call, others, place);
-  // `inherits` and `public` are stored, so they would outlast a temporary grant.
+  // The other fields are stored, so they would outlast a temporary grant.
   const isAllowed = field === "data_center" ? others.may("read", path) : others.mayShare(path);
   if (!isAllowed)
     throw new VaultError("permission_denied", `permission denied: ${field} requires read on ${path}`);

@@ -108,6 +108,9 @@ export async function changeNamespace(mount: ConfigMount, call: ChangeCall): Pro
   requireApplication(cachedStorage, name.application);
   const stored = findDefinition(cachedStorage, name);
   if (isPublic && stored && !stored.isPublic) await requireExposable(call, "public", stored);
+  const place = { application: name.application, cluster: DEFAULT_CLUSTER, namespace: name.name };
+  // Merging exposes the default cluster to the readers of clusters that have their own release.
+  if (mergesClusters && stored && !stored.mergesClusters) requireReadable(call, "merge_clusters", place);
   const before = stored ?? (await newDefinition(mount, call, name));
   const inherits = await parentOf(call, before);
   await requireFewLevels(cachedStorage, before, inherits);
@@ -123,7 +126,6 @@ export async function changeNamespace(mount: ConfigMount, call: ChangeCall): Pro
   const changed = inherits ? { ...plain, inherits } : plain;
   await requirePublicity(call, before, changed);
   writeDefinition(cachedStorage, changed);
-  const place = { application: name.application, cluster: DEFAULT_CLUSTER, namespace: name.name };
   emitChange(call, "config/namespace-write", { ...place, notification: changed.notification });
 }
 

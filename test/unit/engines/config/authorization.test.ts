@@ -157,6 +157,16 @@ for (const [denied, ...policies] of [
     assert.equal((await core.get(path, await tokenFor(core, ...policies))).status, 403);
   });
 
+test("enabling merge_clusters requires read on the default cluster, but keeping it does not", async () => {
+  const core = await aShopWithProd();
+  const merge = async (policy: string) => {
+    const token = await tokenFor(core, "editor", policy);
+    return (await core.post("config/namespaces/shop/application", { merge_clusters: true }, token)).status;
+  };
+  assert.deepEqual([await merge("no-default"), await merge("prod")], [403, 403]);
+  assert.deepEqual([await merge("base"), await merge("prod")], [204, 204]);
+});
+
 test("creating a public namespace requires no read", async () => {
   const core = await aShopWithProd();
   const editor = await tokenFor(core, "editor");
