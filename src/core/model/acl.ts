@@ -48,9 +48,15 @@ export interface Acl {
   withGrantDenials?(suffices: (withOne: Acl) => boolean): Acl;
   /** Variants of the path that have a rule and differ only in the case of the last segment. Absent: none. */
   otherCases?(path: string): readonly string[];
-  /** The other policies that restrict what `subset` may read, or deny a path below `prefix`. Absent: none. */
-  restrictingPolicies?(subset: readonly string[], prefix?: string): readonly string[];
+  /** The policies whose restrictions on reads a client with `subset` and no entity lacks. Absent: none. */
+  restrictingPolicies?(subset: readonly string[], scope?: DenyScope): readonly string[];
 }
+
+/**
+ * For the path of a deny rule: the prefix below which it also restricts reads of other paths.
+ * `undefined`: there is none.
+ */
+export type DenyScope = (rulePath: string) => string | undefined;
 
 export function requireAllowed(acl: Acl | undefined, question: AclQuestion): void {
   if (acl?.allows(question)) return;

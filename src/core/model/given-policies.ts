@@ -5,7 +5,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";
 import type { AnyPath, ReadCall } from "#sdk/logical/path.ts";
 import { normalizePolicyNames } from "#sdk/logical/policy-names.ts";
-import type { Acl } from "./acl.ts";
+import type { Acl, DenyScope } from "./acl.ts";
 import type { Principal } from "./principal.ts";
 import { NO_PARAMETERS } from "./read-fields.ts";
 
@@ -60,13 +60,29 @@ export function checkNoEscalation(
   if (lacking.length > 0)
     denyGift(`you can assign only policies that you hold, not ${quoted(lacking)}`, path);
   // Without the caller's restricting rules, the same policies would allow more than they allow the caller.
-  const below = Object.values(fields as Fields).find(({ readsBelow }) => readsBelow)?.readsBelow;
-  const prefix = below && `${call.subRequests().mountOf(path)?.path}${below}`;
-  const omitted = isSudo ? [] : (token?.ownAcl.restrictingPolicies?.(names, prefix) ?? []);
-  if (omitted.length > 0)
-    denyGift(`you must also assign your policies that restrict these: ${quoted(omitted)}`, path);
+  const lost = isSudo ? [] : (token?.ownAcl.restrictingPolicies?.(names, denyScopeOf(fields, call)) ?? []);
+  const templated = lost.filter((name) => names.includes(name));
+  if (templated.length > 0)
+    denyGift(`you cannot assign these: only a templated rule of ${quoted(templated)} restricts them`, path);
+  if (lost.length > 0)
+    denyGift(`you must also assign your policies that restrict these: ${quoted(lost)}`, path);
   // The record outlives the token, so the token's login must still have these policies.
   if (!isSudo) call.subRequests().delegator();
+}
+
+/** Covers every mount of the engine, since a secret reference can read another one. */
+function denyScopeOf(fields: Fields, call: ReadCall): DenyScope | undefined {
+  const below = Object.values(fields).find(({ readsBelow }) => readsBelow)?.readsBelow;
+  if (below === undefined) return undefined;
+  const others = call.subRequests();
+  const type = others.mountOf(call.request.path)?.type;
+  return (rulePath) => {
+    const mount = others.mountOf(rulePath);
+    if (mount) return mount.type === type ? mount.path + below : undefined;
+    // A wildcard may stand for such a mount, or one may be enabled there later.
+    const mayMatch = rulePath.includes("+") || rulePath.includes(`/${below}`);
+    return mayMatch && !others.isInChildNamespace(rulePath) ? "" : undefined;
+  };
 }
 
 function quoted(names: readonly string[]): string {

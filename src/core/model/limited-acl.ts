@@ -1,6 +1,6 @@
 // Allows only what both ACLs allow, so that omitting a policy never removes one of its restrictions.
 import type { Capability } from "#sdk/logical/operation.ts";
-import type { Acl, AclQuestion } from "./acl.ts";
+import type { Acl, AclQuestion, DenyScope } from "./acl.ts";
 
 export class LimitedAcl implements Acl {
   readonly limited: Acl;
@@ -41,9 +41,9 @@ export class LimitedAcl implements Acl {
     return this.limited.mayReachBelow(prefix) && this.full.mayReachBelow(prefix);
   }
 
-  restrictingPolicies(subset: readonly string[], prefix?: string): readonly string[] {
+  restrictingPolicies(subset: readonly string[], scope?: DenyScope): readonly string[] {
     return [
-      ...new Set([this.limited, this.full].flatMap((acl) => acl.restrictingPolicies?.(subset, prefix) ?? [])),
+      ...new Set([this.limited, this.full].flatMap((acl) => acl.restrictingPolicies?.(subset, scope) ?? [])),
     ];
   }
 

@@ -2,10 +2,12 @@
 import type { Check } from "#storage/consensus.ts";
 import type { TemplateContext } from "../model/caller-identity.ts";
 import { fixedPolicy } from "./built-in-policies.ts";
+import { DENY } from "./capability-set.ts";
 import { renderTemplate } from "./document/path-template.ts";
 import { POLICY_LIMITS } from "./document/policy-limits.ts";
 import type { Rule } from "./document/rule.ts";
-import type { RulePath } from "./matching/compiled-acl.ts";
+import type { PoliciesWith, RulePath } from "./matching/compiled-acl.ts";
+import { ANY_PATH, type RuleOrigin } from "./matching/restricting-policies.ts";
 import type { LibraryEntry } from "./policy-library.ts";
 import { policyKey } from "./policy-record.ts";
 
@@ -57,21 +59,18 @@ export class PolicySet {
   }
 
   /** Looks up the names of the policies that have a rule for a path. The index is built on first use. */
-  policiesByPath(templates: TemplateContext | undefined): (path: RulePath) => readonly string[] {
+  policiesByPath(templates: TemplateContext | undefined): PoliciesWith {
     let index: ReadonlyMap<string, readonly string[]> | undefined;
-    return ({ text, isPrefix }) => {
+    return (path, origin) => {
       index ??= this.#index(templates);
-      return index.get(keyOf(text, isPrefix)) ?? [];
+      return index.get(keyOf(path, origin)) ?? [];
     };
   }
 
   #index(templates: TemplateContext | undefined): Map<string, string[]> {
     const index = new Map<string, string[]>();
     for (const { name, rules } of this.#policies) {
-      for (const { pattern } of rules) {
-        const text = renderTemplate(pattern.parts, templates, pattern.allowsSlashes);
-        if (text === undefined) continue;
-        const key = keyOf(text, pattern.isPrefix);
+      for (const key of rules.flatMap((rule) => keysOf(rule, templates))) {
         const names = index.get(key);
         if (!names) index.set(key, [name]);
         else if (names.at(-1) !== name) names.push(name);
@@ -81,6 +80,13 @@ export class PolicySet {
   }
 }
 
-function keyOf(text: string, isPrefix: boolean): string {
-  return (isPrefix ? "*" : "=") + text;
+function keysOf({ pattern, capabilities }: Rule, templates: TemplateContext | undefined): string[] {
+  const text = renderTemplate(pattern.parts, templates, pattern.allowsSlashes);
+  if (text === undefined) return capabilities === DENY ? [keyOf(ANY_PATH, "unresolved-deny")] : [];
+  const path = { text, isPrefix: pattern.isPrefix };
+  return pattern.isTemplate ? [keyOf(path), keyOf(path, "template")] : [keyOf(path)];
+}
+
+function keyOf({ text, isPrefix }: RulePath, origin?: RuleOrigin): string {
+  return (origin ?? "") + (isPrefix ? "*" : "=") + text;
 }

@@ -6,19 +6,16 @@ import { bitsOfWords, DENY } from "../capability-set.ts";
 import { renderTemplate } from "../document/path-template.ts";
 import type { Rule } from "../document/rule.ts";
 import type { Reason } from "../reason.ts";
-import { type AclRules, CompiledAcl, type RulePath } from "./compiled-acl.ts";
+import { type AclRules, CompiledAcl, type PoliciesWith } from "./compiled-acl.ts";
 import { type Grant, mergeGrants } from "./grant.ts";
 import { UnresolvedDeny } from "./unresolved-deny.ts";
 import { hasWildcardSegment, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
 
-/**
- * @param templates undefined: the caller has no entity, so no template has a value
- * @param policiesWith names of the policies that have a rule with a path
- */
+/** @param templates undefined: the caller has no entity, so no template has a value */
 export function compileAcl(
   rules: readonly Rule[],
   templates: TemplateContext | undefined,
-  policiesWith?: (path: RulePath) => readonly string[],
+  policiesWith?: PoliciesWith,
 ): CompiledAcl {
   return new CompiledAcl(mergeRules(rules, templates), policiesWith);
 }

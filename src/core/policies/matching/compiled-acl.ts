@@ -3,7 +3,7 @@
 import { matchesGlob } from "#lib/base/glob.ts";
 import { type Capability, isListOperation } from "#sdk/logical/operation.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
-import type { Acl, AclQuestion } from "../../model/acl.ts";
+import type { Acl, AclQuestion, DenyScope } from "../../model/acl.ts";
 import {
   bitOfOperation,
   DENY,
@@ -16,7 +16,7 @@ import {
 } from "../capability-set.ts";
 import type { Grant } from "./grant.ts";
 import { meetsConstraints } from "./meets-constraints.ts";
-import { restrictingPolicies } from "./restricting-policies.ts";
+import { type RuleOrigin, restrictingPolicies } from "./restricting-policies.ts";
 import type { UnresolvedDeny } from "./unresolved-deny.ts";
 import { countUpTo, WildcardIndex } from "./wildcard-index.ts";
 import { bySpecificity, matchesAfterStem, type WildcardRule } from "./wildcard-rules.ts";
@@ -33,6 +33,9 @@ export interface RulePath {
   readonly isPrefix: boolean;
 }
 
+/** Names of the policies that have a rule with this path. */
+export type PoliciesWith = (path: RulePath, origin?: RuleOrigin) => readonly string[];
+
 export class CompiledAcl implements Acl {
   readonly isRoot = false;
   readonly rules: AclRules;
@@ -42,12 +45,11 @@ export class CompiledAcl implements Acl {
   /** Sorted exact paths that grant something; built when first needed. */
   #openPaths: readonly string[] | undefined;
   #stems: readonly string[] | undefined;
-  readonly #policiesWith: (path: RulePath) => readonly string[];
+  readonly #policiesWith: PoliciesWith;
   /** Cached by grant, since each rule path has its own. */
   readonly #policiesOf = new Map<Grant, readonly string[]>();
 
-  /** @param policiesWith names of the policies that have a rule with this path */
-  constructor(rules: AclRules, policiesWith: (path: RulePath) => readonly string[] = () => []) {
+  constructor(rules: AclRules, policiesWith: PoliciesWith = () => []) {
     this.rules = rules;
     this.#wildcards = new WildcardIndex(rules.wildcards);
     this.#segmentDenies = new Set(
@@ -112,8 +114,8 @@ export class CompiledAcl implements Acl {
     return otherCases(this, path);
   }
 
-  restrictingPolicies(subset: readonly string[], prefix?: string): readonly string[] {
-    return restrictingPolicies(this.rules, subset, this.#policiesWith, prefix);
+  restrictingPolicies(subset: readonly string[], scope?: DenyScope): readonly string[] {
+    return restrictingPolicies(this.rules, subset, this.#policiesWith, scope);
   }
 
   /** The path of the rule that applies; `undefined`: none, or a deny rule whose template has no value. */

@@ -1,5 +1,6 @@
 // Finds the policies of a caller that restrict what a subset of its policies may read. Without them, a token
 // with that subset could read more than the caller.
+import type { DenyScope } from "../../model/acl.ts";
 import { bitOfOperation, DENY, NOTHING } from "../capability-set.ts";
 import type { Grant } from "./grant.ts";
 import { byPriority, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
@@ -7,6 +8,10 @@ import { byPriority, type WildcardRule, wildcardRule } from "./wildcard-rules.ts
 const READ = bitOfOperation("read");
 /** Characters of rule paths to compare. Past that, a rule is assumed to override the others. */
 const MAX_COMPARED = 2_000_000;
+
+/** Selects only templated rules. Deny rules whose template has no value all have the path `*`. */
+export type RuleOrigin = "template" | "unresolved-deny";
+export const ANY_PATH = { text: "", isPrefix: true } as const;
 
 interface Rules {
   readonly exact: ReadonlyMap<string, Grant>;
@@ -16,31 +21,44 @@ interface Rules {
 /**
  * Errs toward naming a policy: a third rule that overrides both of two overlapping rules is not considered.
  * @param policiesWith names of the policies that have a rule with this path
- * @param prefix deny rules below it count even if they override no rule of the subset
+ * @returns a policy of the subset too, if it restricts only callers that have an entity
  */
 export function restrictingPolicies(
   { exact, wildcards }: Rules,
   subset: readonly string[],
-  policiesWith: (rule: WildcardRule) => readonly string[],
-  prefix?: string,
+  policiesWith: (rule: Pick<WildcardRule, "text" | "isPrefix">, origin?: RuleOrigin) => readonly string[],
+  scope?: DenyScope,
 ): string[] {
   const subsetNames = new Set(subset);
   const isInSubset = (name: string) => subsetNames.has(name);
   const reading = wildcards.filter((rule) => allowsRead(rule.grant) && policiesWith(rule).some(isInSubset));
   const overridesReading = overridesAny(reading);
   const all = [...exact].map(([text, grant]) => wildcardRule(text, false, grant)).concat(wildcards);
-  const names = all.flatMap((rule) => {
+  const restricting = all.filter((rule) => {
     const { grant } = rule;
-    if (allowsRead(grant) && !grant.constraints) return [];
-    const owners = policiesWith(rule);
+    if (allowsRead(grant) && !grant.constraints) return false;
     const isDenied = grant.capabilities === DENY;
-    if (isDenied && prefix !== undefined && overlap(rule, wildcardRule(prefix, true, grant))) return owners;
+    const prefix = isDenied ? scope?.(rule.text) : undefined;
+    if (prefix !== undefined && overlap(rule, wildcardRule(prefix, true, grant))) return true;
     // Rules for one path merge: a deny or a constraint restricts the others, but a missing capability does
     // not.
-    if (owners.some(isInSubset)) return isDenied || allowsRead(grant) ? owners : [];
-    return overridesReading(rule) ? owners : [];
+    if (policiesWith(rule).some(isInSubset)) return isDenied || allowsRead(grant);
+    return overridesReading(rule);
   });
-  return [...new Set(names)].filter((name) => !isInSubset(name));
+  const omitted = restricting
+    .flatMap((rule) => policiesWith(rule))
+    .concat(policiesWith(ANY_PATH, "unresolved-deny"))
+    .filter((name) => !isInSubset(name));
+  // Without an entity, a templated rule applies only if it denies.
+  const dropped = all
+    .filter(({ grant }) => grant.capabilities !== DENY && (!allowsRead(grant) || grant.constraints))
+    .flatMap((rule) => {
+      const owners = policiesWith(rule, "template");
+      if (owners.length === 0) return [];
+      const isMerged = policiesWith(rule).some((name) => isInSubset(name) && !owners.includes(name));
+      return (isMerged && allowsRead(rule.grant)) || overridesReading(rule) ? owners : [];
+    });
+  return [...new Set([...omitted, ...dropped])];
 }
 
 /** A rule can only override rules whose stem is a prefix of its own, so only those are compared. */

@@ -30,7 +30,7 @@ export interface Field<T> {
    * - "path": others get what is read at this path, so the writer must be allowed to read it.
    */
   grantsAccess?: "own" | "any" | "path";
-  /** With "own": a read below this path of the mount can include others, so all deny rules there count. */
+  /** With "own": a read below this path of any such mount can include others, so its deny rules count. */
   readsBelow?: string;
   /** Constrains what others may do, or for how long. test/security/bounds.md names each constraint's test. */
   narrows?: true;

@@ -1,7 +1,9 @@
 // Clients of an application have the policies that somebody gave them. Who writes applications gives no more than they have.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { aShop, asHcl, succeed, tokenFor } from "./config-stage.ts";
+import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
+import { configEngine } from "#engines/config/config-engine.ts";
+import { aShop, asHcl, CONFIG_MOUNT, succeed, tokenFor } from "./config-stage.ts";
 
 const POLICIES = {
   writer: { "config/*": ["create", "read", "update", "delete"] },
@@ -49,6 +51,7 @@ const OTHER_RULES = [
   ["secret/*", 'capabilities = ["deny"]', 403],
   ["kv/team/shop/db", 'capabilities = ["list"]', 403],
   ["kv/team/*", 'capabilities = ["list"]', 403],
+  ["secret/data/{{identity.entity.metadata.team}}", 'capabilities = ["deny"]', 403],
   ["kv/team/bank/*", 'capabilities = ["deny"]', 204],
   ["secret/*", 'capabilities = ["list"]', 204],
   ["secret/data/payroll", 'capabilities = ["read", "update"]', 204],
@@ -66,6 +69,48 @@ for (const [path, rule, status] of OTHER_RULES) {
     assert.equal(await assign("bankers,shops,other"), 204);
   });
 }
+
+for (const [denied, status] of [
+  ["env/prod/data/shop/+/private", 403],
+  ["env/+/data/shop/+/private", 403],
+  ["later/data/shop/default/*", 403],
+  ["env/prod/releases/*", 204],
+  ["*", 204],
+] as const)
+  test(`with a second config mount, omitting a deny rule for ${denied} returns ${status}`, async () => {
+    const held = { prod: { "env/+/data/shop/+/web": ["read"] }, other: { [denied]: ["deny"] } } as const;
+    const core = await aShop({
+      mounts: [CONFIG_MOUNT, { path: "env/prod/", type: "config" }],
+      policyTexts: asHcl({ ...POLICIES, ...held }),
+    });
+    const writer = await tokenFor(core, "writer", "prod", "other");
+    const assign = async (anonymous_policies: string) =>
+      (await core.post("config/apps/shop", { anonymous_policies }, writer)).status;
+    assert.deepEqual([await assign("prod"), await assign("prod,other")], [status, 204]);
+  });
+
+for (const [path, rule, status] of [
+  ["secret/{{identity.entity.id}}/*", 'capabilities = ["list"]', 403],
+  ["secret/{{identity.entity.id}}", 'capabilities = ["read"]\nmin_wrapping_ttl = "1m"', 403],
+  ["secret/{{identity.entity.id}}/*", 'capabilities = ["deny"]', 204],
+  ["kv/{{identity.entity.id}}/*", 'capabilities = ["read"]\nmin_wrapping_ttl = "1m"', 204],
+] as const)
+  test(`assigning the templated rule ${path} ${JSON.stringify(rule)} returns ${status}`, async () => {
+    const core = await aShop({
+      engines: [configEngine, userpassEngine],
+      mounts: [
+        CONFIG_MOUNT,
+        { path: "identity/", type: "identity" },
+        { path: "auth/staff/", type: "userpass" },
+      ],
+      policyTexts: { ...asHcl(POLICIES), other: `path "${path}" {\n${rule}\n}`, default: "" },
+    });
+    const password = "correct-horse";
+    await core.post("auth/staff/users/ed", { password, token_policies: "writer,bankers,other" });
+    const writer = (await core.post("auth/staff/login/ed", { password }, null)).auth.client_token;
+    const assigned = await core.post("config/apps/shop", { anonymous_policies: "bankers,other" }, writer);
+    assert.equal(assigned.status, status);
+  });
 
 test("a restricted writer can disable a key, but not enable it or replace its secret", async () => {
   const core = await aShop({
