@@ -1,6 +1,6 @@
 // The guarantees that a run checks, and the evidence for and against each.
 
-export const CHECKS = {
+const CHECKS = {
   linearizability: "Acknowledged writes are kept, and reads are linearizable",
   "not-executed": "A write that returned 503 was not executed",
   "single-use": "Single-use tokens and secret IDs succeed at most once",

@@ -102,6 +102,14 @@ export class LocalCluster implements AsyncDisposable {
     await node.waitFor(() => true).catch((error: Error) => Promise.reject(new ChaosError(error.message)));
   }
 
+  /** @throws ChaosError if the node does not shut down */
+  async terminate(node: LocalServer): Promise<void> {
+    const exited = new AbortController();
+    void node.kill("SIGTERM").then(() => exited.abort());
+    await pause(RECOVERY_MS, exited.signal);
+    if (node.isRunning) throw new ChaosError(`${node.name} still runs ${RECOVERY_MS / 1000} s after SIGTERM`);
+  }
+
   dataDirectory(node: LocalServer): string {
     return join(this.#options.directory, node.name);
   }
@@ -114,9 +122,13 @@ export class LocalCluster implements AsyncDisposable {
   }
 
   /** @returns `undefined` if no node claims to be the leader right now */
-  async leader(): Promise<LocalServer | undefined> {
-    const claims = await Promise.all(this.nodes.map((node) => this.#read(node, "sys/leader")));
-    return this.nodes.find((_, index) => claims[index]?.is_self === true);
+  async leader(timeoutMs = STATUS_TIMEOUT_MS): Promise<LocalServer | undefined> {
+    const claims = this.nodes.map(async (node) => {
+      const response = await node.client.with({ timeoutMs }).json({ method: "GET", path: "sys/leader" });
+      if (objectOf(response).is_self !== true) throw new Error("not the leader");
+      return node;
+    });
+    return await Promise.any(claims).catch(() => undefined);
   }
 
   /** Waits until all nodes are unsealed voters that reach the leader. @throws ChaosError */

@@ -20,6 +20,8 @@ export interface LocalPlan {
 
 /** Normal operation before each round. */
 const CALM_MS = 1000;
+/** On a busy machine, a shorter wait would miss the leader and hit a random node. */
+const LEADER_TIMEOUT_MS = 10_000;
 
 export function localDriver(plan: LocalPlan): FaultDriver {
   return async (context) => {
@@ -68,7 +70,7 @@ async function runRound(
   const inject = async ({ name, seed, afterMs, hitsLeader }: PlannedFault): Promise<void> => {
     const random = new SeededRandom(seed);
     await wait(afterMs);
-    const leader = hitsLeader ? await cluster.leader() : undefined;
+    const leader = hitsLeader ? await cluster.leader(LEADER_TIMEOUT_MS) : undefined;
     const at =
       leader && candidates.includes(leader) ? candidates.indexOf(leader) : random.below(candidates.length);
     const victim = candidates.splice(at, 1)[0] as LocalServer;

@@ -25,7 +25,7 @@ export interface RunFacts {
   readonly skippedFaults: readonly SkippedFault[];
 }
 
-export interface FailedRequests {
+interface FailedRequests {
   readonly outcome: Outcome;
   readonly response: string;
   readonly count: number;

@@ -15,7 +15,7 @@ const MAX_STEP_DOWNS = 10;
 async function kill(context: FaultContext, signal: "SIGKILL" | "SIGTERM"): Promise<void> {
   const { cluster, victim, random, say, wait } = context;
   say(`${signal} to ${victim.name}`);
-  await victim.kill(signal);
+  await (signal === "SIGTERM" ? cluster.terminate(victim) : victim.kill(signal));
   await wait(random.below(MAX_DOWN_MS));
   await cluster.start(victim);
 }
@@ -73,7 +73,7 @@ async function replace({ cluster, victim, random, say, wait }: FaultContext): Pr
 async function restartInTurn({ cluster, say }: FaultContext): Promise<void> {
   say("SIGTERM to each node in turn");
   for (const node of cluster.nodes) {
-    await node.kill("SIGTERM");
+    await cluster.terminate(node);
     await cluster.start(node);
     await cluster.healthy();
   }
@@ -88,7 +88,7 @@ async function failOverAcrossReleases(context: FaultContext): Promise<void> {
     if (++count > MAX_STEP_DOWNS) throw new ChaosError(`${old.name} did not become the leader`);
     // With the third node down, the old one is the only possible successor.
     const third = cluster.nodes.find((node) => node !== old && node !== leader) as LocalServer;
-    if (leader) await third.kill("SIGTERM").then(() => requestStepDown(cluster, leader));
+    if (leader) await cluster.terminate(third).then(() => requestStepDown(cluster, leader));
     await cluster.start(third);
     await cluster.healthy();
   }
