@@ -85,7 +85,7 @@ export class LocalCluster implements AsyncDisposable {
     }
     this.network.attach(this.nodes);
     await Promise.all(this.nodes.map((node) => node.waitFor(() => true)));
-    await initialize(settings, (this.nodes[0] as LocalServer).client);
+    await initialize(settings, (this.nodes[0] as LocalServer).client.with({ timeoutMs: RECOVERY_MS }));
     this.#rootToken = readLine(settings.rootTokenPath) ?? "";
     await this.healthy();
   }
