@@ -1,5 +1,6 @@
 // Sends gRPC calls, which need HTTP/2 trailers. All others use HTTP/1.1 (lib/client/node-transport.ts).
 import { once } from "node:events";
+import { validateHeaderValue } from "node:http";
 import {
   type ClientHttp2Session,
   type ClientHttp2Stream,
@@ -42,8 +43,7 @@ export class GrpcTransport implements Transport {
       const session = await this.#session(origin, address);
       const stream = session.request(
         {
-          // HTTP/2 frames the body itself.
-          ...Object.fromEntries(headers.filter(([name]) => name !== "transfer-encoding")),
+          ...http2Headers(headers),
           ":method": method,
           ":path": target,
           ":authority": new URL(origin).host,
@@ -111,6 +111,17 @@ export class GrpcTransport implements Transport {
       throw error;
     }
   }
+}
+
+/**
+ * Node's HTTP/2 client drops an invalid value, and sends only the low byte of each character. Redaction would
+ * not find a credential that was changed that way. @throws Error without the value
+ */
+function http2Headers(headers: WireRequest["headers"]): Record<string, string> {
+  for (const [name, value] of headers) validateHeaderValue(name, value);
+  // HTTP/2 frames the body itself, and forbids whitespace around a value.
+  const sent = headers.filter(([name]) => name !== "transfer-encoding");
+  return Object.fromEntries(sent.map(([name, value]) => [name, value.trim()]));
 }
 
 /** UNAVAILABLE, which clients also report when their own connection drops. */

@@ -174,6 +174,28 @@ for (const [what, interrupt] of Object.entries(INTERRUPTIONS))
     assert.equal(trailers["grpc-status"], "14");
   });
 
+for (const [what, credential, received] of [
+  ["without the space after it", `${SECRET} `, [`Bearer ${SECRET}`]],
+  ["never if it has a line break", `${SECRET}\nmore`, []],
+  ["never if a character needs two bytes", `${SECRET}\u20acmore`, []],
+] as const)
+  test(`a gRPC host gets a credential ${what}`, async () => {
+    const seen: unknown[] = [];
+    const api: Api = (incoming, outgoing) => {
+      seen.push(incoming.headers.authorization);
+      outgoing.writeHead(200, { "content-type": "application/grpc", "grpc-status": "0" }).end();
+    };
+    await using lab = await BrokerLab.start({ api });
+    lab.cluster.credentials.set("github", credential);
+    const socket = await lab.tunnel({ protocol: "h2" });
+    const session = connect(`https://localhost:${lab.apiPort}`, { createConnection: () => socket });
+    const headers = { ":method": "POST", ":path": "/a/b", "content-type": "application/grpc", authorization };
+    const [trailers] = await once(session.request(headers).end().resume(), "trailers");
+    session.close();
+    assert.deepEqual(seen, received);
+    assert.doesNotMatch(trailers["grpc-message"] ?? "", /ghp_real/);
+  });
+
 test("gRPC-Web needs no HTTP/2", async () => {
   await using lab = await BrokerLab.start({
     api: ({ httpVersion }, outgoing) => void outgoing.setHeader("content-length", 3).end(httpVersion),
