@@ -1,5 +1,6 @@
 // Reads CSV: exports of password managers and browsers by their columns, other tables by their first column.
 import { firstColumnOf, isTitleColumn, normalized, productOf, type Role, roleOf } from "./columns.ts";
+import type { Row } from "./csv.ts";
 import { FoundItems, valuesByName } from "./found-items.ts";
 import {
   AmbiguousFile,
@@ -20,9 +21,13 @@ const RECYCLE_BIN =
 const URL_WITH_PASSWORD = /:\/\/[^/:@]*:[^/@]+@/;
 const CARD_NUMBER = /^(\d[ -]?){13,19}$/;
 
+/** The first line of a PEM block, or a full line of wrapped base64. */
+const CONTINUED = /(?:-----BEGIN [^-]{1,40}-----|[\w+/-]{40})$/;
+
 /** @param title names the secret if the table does not */
 export function readTable(text: string, title: string, options: ReadOptions): SecretFile {
-  const table = parseTable(text, options);
+  const table = withoutComments(parseTable(text, options));
+  rejectContinuation(table.rows, (previous) => CONTINUED.test(previous));
   const { header = [], width } = table;
   const roles = header.map(roleOf);
   const hasLogins = roles.includes("password") && (roles.includes("title") || roles.includes("url"));
@@ -36,6 +41,23 @@ export function readTable(text: string, title: string, options: ReadOptions): Se
   else if (width === 2) addPairs(found, table, title);
   else addNamedRows(found, table);
   return found.file;
+}
+
+function withoutComments(table: Table): Table {
+  const isComment = ({ cells }: Row): boolean => cells.length === 1 && /^#+ /.test(cells[0] ?? "");
+  const preamble = [...table.preamble, ...table.rows.filter(isComment)];
+  return { ...table, preamble, rows: table.rows.filter((row) => !isComment(row)) };
+}
+
+/**
+ * A row with a single cell may be the rest of an unquoted multiline value, which would be stored incomplete.
+ * @param mayContinue gets the end of the previous row. By default, every such row is rejected
+ */
+function rejectContinuation(rows: readonly Row[], mayContinue = (_previous: string): boolean => true): void {
+  const found = rows.find(
+    ({ cells }, at) => cells.length === 1 && mayContinue(rows[at - 1]?.cells.at(-1)?.slice(-80) ?? ""),
+  );
+  if (found) throw new UnreadableFile("needs quotes", `line ${found.line}`);
 }
 
 function inferredFirstColumn({ header, rows }: Table): FirstColumn | undefined {
@@ -63,9 +85,8 @@ function addLogins(found: FoundItems, { header = [], rows }: Table): void {
     return [[role ?? header[at] ?? "", value]];
   };
   const isKeePass = product?.name === "KeePassXC";
-  for (const { line, cells } of rows) {
-    // A single cell is probably the rest of an unquoted value. It must not be displayed as a title.
-    if (cells.length === 1) throw new UnreadableFile("needs quotes", `line ${line}`);
+  rejectContinuation(rows);
+  for (const { cells } of rows) {
     const [title = "", group = ""] = (["title", "folder"] as const).map(
       (role) => cells[columnOf.get(role) ?? -1],
     );
@@ -108,6 +129,7 @@ function addPairs(found: FoundItems, { rows }: Table, title: string): void {
 /** The first column cannot name the secrets, as in the access key file of AWS. A later one may. */
 function addRecords(found: FoundItems, { header = [], rows }: Table, title: string): void {
   const nameAt = header.findIndex((column, at) => at > 0 && isTitleColumn(column));
+  rejectContinuation(rows);
   for (const { cells } of rows) {
     const values = cells.map((value, at): Pair => [header[at] ?? `column ${at + 1}`, value]);
     found.add({ folder: "", title: cells[nameAt] || title, values });

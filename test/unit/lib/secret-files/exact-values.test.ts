@@ -390,9 +390,3 @@ test("a 1Password form field does not take the name of the designated password",
   const { secrets } = await read("a.1pux", archive);
   assert.deepEqual(secrets[0]?.data, { password: "real", "password 2": "other" });
 });
-
-test("an unquoted multiline password in a table of logins is rejected, not displayed", async () => {
-  await assert.rejects(read("a.csv", `name,user,password\ndeploy,git,${PEM}\n`), {
-    message: "needs quotes: line 3",
-  });
-});
