@@ -253,3 +253,28 @@ test("import warns about Bitwarden custom fields that it split, and names the ex
   });
   assert.match(stderr, /Warning: .*JSON export.*: db$/m);
 });
+
+for (const [source, isMetadataDenied] of [
+  ["metadata", false],
+  ["secret", true],
+] as const)
+  test(`import -replace satisfies cas_required with the version in the ${source}`, async () => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), "coffer-import-"));
+    const file = join(folder.path, "app.env");
+    await writeFile(file, "A=1\n");
+    await using vault = await FakeVault.start(
+      withMounts(({ method, url, body }) => {
+        if (url.includes("/metadata/"))
+          return isMetadataDenied
+            ? { status: 403, json: { errors: ["permission denied"] } }
+            : { json: { data: { current_version: METADATA.version } } };
+        if (method === "GET") return { json: { data: { metadata: METADATA } } };
+        return JSON.parse(body).options.cas === METADATA.version
+          ? { json: { data: METADATA } }
+          : { status: 400, json: { errors: ["check-and-set parameter required for this call"] } };
+      }),
+    );
+    const environment = environmentOf(vault);
+    const { stdout } = await runCommand(`kv import -yes -replace ${file} secret/team`, { environment });
+    assert.match(stdout, /Imported 1 of 1 secrets/);
+  });

@@ -94,6 +94,7 @@ test("passwords of a browser come into a folder, and replace nothing unasked", {
   const mail = (await root.get("/v1/secret/data/copies/mail.example")).expect(200).json.data;
   assert.deepEqual(mail.data, { username: "ann", password: "pw" });
   await chooseFile("Choose a file", { name: "Chrome Passwords.csv", text });
+  (await root.put("/v1/secret/metadata/copies/shop.example", { cas_required: true })).expect(204);
   await importing.getByLabel("Replace secrets that exist already: 2").check();
   await press("Import 2", importing);
   await shown(/^Imported: 2/, importing);

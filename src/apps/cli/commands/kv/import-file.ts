@@ -3,8 +3,9 @@ import { stat } from "node:fs/promises";
 import { basename } from "node:path";
 import { type FlagSet, maybeFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
-import type { JsonObject } from "#lib/client/json-text.ts";
+import { type JsonObject, objectOf } from "#lib/client/json-text.ts";
 import { ApiError, reasonInOneLine } from "#lib/client/response.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import { checkFileSize, readSecretFile } from "#lib/secret-files/read-secret-file.ts";
 import {
   AmbiguousFile,
@@ -89,11 +90,7 @@ export const importFile = defineCommand({
     if (!yes && !(await isConfirmed(call, `Import these secrets under ${folder}/?`))) return 1;
     let written = 0;
     for (const { path, data } of secrets) {
-      const fault = await write(call, target, {
-        path: `${folder}/${path}`,
-        data: data as JsonObject,
-        replace,
-      });
+      const fault = await write(call, target, { name: path, data: data as JsonObject, replace });
       if (fault === undefined) written++;
       else call.warn(`Not written: ${path}: ${fault}`);
     }
@@ -146,7 +143,8 @@ async function readGiven(call: Call<FlagSet>, file: string, options: ReadOptions
 }
 
 interface NewSecret {
-  readonly path: string;
+  /** Relative to the target folder. */
+  readonly name: string;
   readonly data: JsonObject;
   readonly replace: boolean;
 }
@@ -154,21 +152,44 @@ interface NewSecret {
 /** @returns why it was not written. Failures that affect all secrets abort the command. */
 async function write(
   call: Call<FlagSet>,
-  { isVersioned }: SecretPath,
-  { path, data, replace }: NewSecret,
+  target: SecretPath,
+  secret: NewSecret,
 ): Promise<string | undefined> {
-  const body = isVersioned ? { data, options: replace ? {} : { cas: 0 } } : data;
+  const { name, data, replace } = secret;
+  const path = `${target.apiPath("data")}/${name}`;
   return await call.request(`Error writing ${path}`, async (client) => {
     // Version 1 has no check-and-set, so this reads first.
-    if (!isVersioned && !replace && (await client.read(path)) !== undefined) return THERE;
+    if (!target.isVersioned && !replace && (await client.read(path)) !== undefined) return THERE;
     try {
-      await client.write(path, body);
+      if (!target.isVersioned) await client.write(path, data);
+      else if (replace) await writeNewVersion(client, target, secret);
+      else await client.write(path, { data, options: { cas: 0 } });
       return undefined;
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
-      return error.errors.some((one) => one.startsWith("check-and-set")) ? THERE : reasonInOneLine(error);
+      return !replace && isCasError(error) ? THERE : reasonInOneLine(error);
     }
   });
+}
+
+/** Reads the current version only with `cas_required`, so that a write-only token works elsewhere. */
+async function writeNewVersion(client: VaultClient, target: SecretPath, secret: NewSecret): Promise<void> {
+  const { name, data } = secret;
+  const path = `${target.apiPath("data")}/${name}`;
+  try {
+    await client.write(path, { data, options: {} });
+  } catch (error) {
+    if (!isCasError(error)) throw error;
+    const version = await client.read(`${target.apiPath("metadata")}/${name}`).then(
+      (metadata) => metadata?.data?.current_version,
+      async () => objectOf((await client.read(path))?.data?.metadata).version,
+    );
+    await client.write(path, { data, options: { cas: version ?? 0 } });
+  }
+}
+
+function isCasError(error: unknown): boolean {
+  return error instanceof ApiError && error.errors.some((one) => one.startsWith("check-and-set"));
 }
 
 const THERE = "it already exists; -replace writes a new version";

@@ -123,6 +123,16 @@ export async function createSecret(mount: Mount, path: string, data: JsonObject)
   }
 }
 
+/** Reads the current version only with `cas_required`, so that a write-only token works elsewhere. */
+export async function replaceSecret(mount: Mount, path: string, data: JsonObject): Promise<void> {
+  try {
+    await writeSecret(mount, path, data);
+  } catch (error) {
+    if (!hasStatus(error, 400) || !error.message.startsWith("check-and-set parameter required")) throw error;
+    await writeSecret(mount, path, data, await newestVersion(mount, path));
+  }
+}
+
 async function isStored(
   mount: Mount,
   path: string,

@@ -14,6 +14,7 @@ import {
   readMetadata,
   readSecret,
   removeSecret,
+  replaceSecret,
   type Secret,
   writeSecret,
 } from "./kv.ts";
@@ -182,7 +183,7 @@ export async function importInto(
   options: ImportOptions,
 ): Promise<readonly Rejected[]> {
   const rejected: Rejected[] = [];
-  const write = options.replaces ? writeSecret : createSecret;
+  const write = options.replaces ? replaceSecret : createSecret;
   await forEachWithProgress(secrets, options, ({ path, data }) =>
     write(mount, folder + path, data).catch((error: unknown) => rejected.push({ path, error })),
   );
