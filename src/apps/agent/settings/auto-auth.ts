@@ -21,7 +21,7 @@ export interface AutoAuthSettings {
 
 export interface LoginSettings {
   readonly type: string;
-  /** Without leading or trailing slashes: `auth/kubernetes`. */
+  /** Without leading or trailing slashes: `auth/kubernetes`. It may start with a namespace. */
   readonly mountPath: string;
   readonly namespace: string | undefined;
   readonly minBackoffMs: number;
@@ -72,7 +72,9 @@ export const AUTH_METHOD = {
   description: "The auth method to log in with.",
   keys: {
     type: used("Alternative to the `method` label."),
-    mount_path: used("Mount path of the auth method.", { defaultValue: '"auth/TYPE"' }),
+    mount_path: used("Mount path of the auth method. It may start with a namespace.", {
+      defaultValue: '"auth/TYPE"',
+    }),
     namespace: used("Namespace of the auth method."),
     min_backoff: used("Initial delay after a failed login.", { defaultValue: '"1s"' }),
     max_backoff: used("Maximum delay.", { defaultValue: '"5m"' }),
@@ -159,8 +161,8 @@ function readMethod({ labels }: HclBlock) {
       return undefined;
     }
     const credentials = readMethodConfig(stanza, known, block);
-    const mountPath =
-      mount === undefined ? `auth/${type}` : withoutSlashes(mount).replace(/^(?!auth\/)/, "auth/");
+    const given = withoutSlashes(mount ?? type);
+    const mountPath = `/${given}`.includes("/auth/") ? given : `auth/${given}`;
     return { type, mountPath, ...credentials, ...rest };
   };
 }

@@ -233,3 +233,13 @@ test("headers that cannot be sent are refused without their values", () => {
   assert.doesNotMatch(errorsFor('{"X-Proxy": "hidden"'), /hidden/);
   assert.match(errorsFor('{"X-Vault-Token": "hidden"}'), /contains X-Vault-Token: Vault headers have/);
 });
+
+for (const [given, mountPath] of [
+  ["oauth/machines", "auth/oauth/machines"],
+  ["/auth/machines/", "auth/machines"],
+  ["team/auth/machines", "team/auth/machines"],
+])
+  test(`mount_path ${given} logs in at ${mountPath}`, () => {
+    const { settings } = load(LOGIN.replace("{ config { role", `{ mount_path = "${given}" config { role`));
+    assert.equal(settings?.autoAuth?.method.mountPath, mountPath);
+  });
