@@ -1,6 +1,7 @@
 // The record of a managed key: where it is, and what may be done with it.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -50,6 +51,7 @@ export const MANAGED_KEY = {
       "Allow all mounts in the namespace to use the key, not only those that list it in allowed_managed_keys.",
     ),
   ),
+  usages: textList("Must include both operations of the mechanism: Coffer cannot restrict a key further."),
   force_rw_session: setting("forcesWriting", boolean("Has no effect: all sessions are read-write.")),
   allow_replace_key: setting("mayBeReplaced", boolean("Has no effect: Coffer never replaces a key.")),
   allow_store_key: setting(
@@ -85,6 +87,13 @@ export function requireWhole(record: ManagedKeyRecord): void {
   const missing = { library, "slot or token_label": slot || tokenLabel, pin, mechanism };
   for (const [name, value] of Object.entries({ ...missing, "key_label or key_id": keyLabel || keyId }))
     if (value === "") throwInvalid(`${name} is required`);
+}
+
+/** Only the mechanism limits what a key does. @throws VaultError invalid_request for a narrower list */
+export function requireUsages(record: Pick<ManagedKeyRecord, "mechanism">, usages: readonly string[]): void {
+  const needed = schemeOf(record) === "oaep" ? ["encrypt", "decrypt"] : ["sign", "verify"];
+  if (usages.length > 0 && !needed.every((usage) => usages.includes(usage)))
+    throwInvalid(`usages must include ${needed.join(" and ")} for this mechanism: use a policy to deny one`);
 }
 
 /** The parameters that select a key and its use. */

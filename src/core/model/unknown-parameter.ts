@@ -8,6 +8,8 @@ const MAX_SHOWN = 64;
 /** Words that occur in the names of restricting parameters in Vault, OpenBao and Coffer. */
 const BOUNDING =
   /(^|_)(allow|allowed|deny|denied|disallow|disallowed|forbid|forbidden|permitted|excluded|only|bound|bind|max|min|limit|limits|require|required|enforce|restrict|restricted|constraints|cidr|cidrs|disable|disabled|expiration|control_group|mfa_methods)(_|$)/;
+/** Ignoring these would weaken a key or a connection. */
+const PROTECTING = /^(managed_key_(name|id)|tls_cipher_suites)$/;
 
 export function mayRestrict(name: string): boolean {
   return BOUNDING.test(name);
@@ -16,7 +18,7 @@ export function mayRestrict(name: string): boolean {
 export function rejectBound(name: string, known: readonly string[]): void {
   if (name.length > MAX_SHOWN) return;
   const near = misspelled(name, known);
-  if (near === undefined && !BOUNDING.test(name)) return;
+  if (near === undefined && !BOUNDING.test(name) && !PROTECTING.test(name)) return;
   const advice = near === undefined ? "Coffer does not support it" : `did you mean ${near}?`;
   throwInvalid(
     `unknown parameter ${JSON.stringify(name)}: nothing was written, since it may be a restriction; ${advice}`,

@@ -51,6 +51,7 @@ const defaultFields = { default: text("ID or name of the issuer that becomes the
 
 const caPath = definePath<SshMount>()(newIssuerFields, {
   pattern: "config/ca",
+  takesBounds: true,
   summary: "The default issuer.",
   operations: {
     read: reads(showDefault, { summary: "Show the default issuer's public key." }),
@@ -62,6 +63,7 @@ const caPath = definePath<SshMount>()(newIssuerFields, {
 const importPaths = ["issuers/import", "issuers/import/:issuer_name"].map((pattern) =>
   definePath<SshMount>()(importFields, {
     pattern,
+    takesBounds: true,
     summary: "Import or generate an issuer.",
     operations: {
       update: writes((mount, call) => addIssuer(mount, call, call.fields.set_default === true)),

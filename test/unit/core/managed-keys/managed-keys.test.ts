@@ -1,7 +1,7 @@
 // What a managed key asks of its token; the answers come from keys in this process.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { managedKeySettings } from "#core/managed-keys/managed-key-record.ts";
+import { managedKeySettings, requireUsages } from "#core/managed-keys/managed-key-record.ts";
 import { type CallHsm, ManagedKeys } from "#core/managed-keys/managed-keys.ts";
 import type { KeyUse, OperationName } from "#integrations/pkcs11/token-work.ts";
 import { utf8 } from "#lib/base/bytes.ts";
@@ -96,3 +96,11 @@ for (const firstUse of ["publicJwk", "sign"] as const)
     await labeled("next").publicJwk();
     assert.deepEqual(generated, ["next"]);
   });
+
+test("usages may not deny what the mechanism does", () => {
+  const [ecdsa, oaep] = [{ mechanism: "0x1041" }, { mechanism: "0x0009" }];
+  requireUsages(ecdsa, []);
+  requireUsages(ecdsa, ["verify", "sign", "mac"]);
+  assert.throws(() => requireUsages(ecdsa, ["verify"]), /usages must include sign and verify/);
+  assert.throws(() => requireUsages(oaep, ["sign", "verify"]), /usages must include encrypt and decrypt/);
+});

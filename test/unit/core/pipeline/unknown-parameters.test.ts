@@ -38,7 +38,13 @@ test("a negative duration is refused in Vault's words, which clients look for", 
 
 test("so is a bound of another version", async () => {
   const core = await withUsers();
-  for (const name of ["allowed_countries", "max_logins", "control_group", "source_cidr_list"]) {
+  for (const name of [
+    "allowed_countries",
+    "max_logins",
+    "control_group",
+    "source_cidr_list",
+    "tls_cipher_suites",
+  ]) {
     const { status, errors } = await core.post("auth/userpass/users/bob", { password: "pw", [name]: 1 });
     assert.deepEqual([status, /Coffer does not support it/.test(`${errors}`)], [400, true], name);
   }

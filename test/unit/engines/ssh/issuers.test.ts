@@ -122,3 +122,11 @@ test("a public key of another private key is refused", async () => {
   const { errors } = await core.post("ssh/config/ca", { private_key: ISSUER_SECRET, public_key: USER_KEY });
   assert.deepEqual(errors, ["public_key does not belong to private_key"]);
 });
+
+test("a request for a managed key does not generate a software key", async () => {
+  const core = await withSsh();
+  for (const path of ["ssh/config/ca", "ssh/issuers/import"]) {
+    const { errors } = await core.post(path, { managed_key_name: "hsm" });
+    assert.match(`${errors}`, /"managed_key_name": nothing was written/);
+  }
+});
