@@ -62,6 +62,10 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
   readonly #usedLabels = new Set<string | undefined>();
   /** IDs of the keys that this seal has used, by label. Another server may have replaced a lost key. */
   readonly #usedIds = new Map<string | undefined, Set<string>>();
+  /** By label, the ID that was configured or that first opened stored data. A replacement must not displace it. */
+  readonly #preferredIds = new Map<string | undefined, string>();
+  /** Opening these proves nothing about the key of the stored data. */
+  readonly #ownResults = new WeakSet<WrappedDataKey>();
   #settings: Pkcs11Settings;
   /** Looked up once, and again after a failure. */
   #current: Promise<CurrentKeys> | undefined;
@@ -82,7 +86,9 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
       this.#current ??= this.#findKeys();
       const keys = await this.#current;
       const sealed = await this.#seal(keys, plaintext);
-      return { keyId: keyIdOf(keys.key), ciphertext: writeSealed(sealed) };
+      const wrapped = { keyId: keyIdOf(keys.key), ciphertext: writeSealed(sealed) };
+      this.#ownResults.add(wrapped);
+      return wrapped;
     } catch (error) {
       this.#current = undefined;
       throw error;
@@ -91,7 +97,9 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
 
   async decrypt(wrapped: WrappedDataKey): Promise<Uint8Array> {
     try {
-      return await this.#open(wrapped);
+      const plaintext = await this.#open(wrapped);
+      if (!this.#ownResults.has(wrapped)) this.#preferKeysOf(wrapped);
+      return plaintext;
     } catch (error) {
       throw (await this.#isForeign(error)) ? new ForeignCiphertextError(error) : error;
     }
@@ -103,6 +111,16 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
 
   async close(): Promise<void> {
     this.#current = undefined;
+  }
+
+  #preferKeysOf({ keyId, ciphertext }: WrappedDataKey): void {
+    const { hmac } = readSealed(ciphertext);
+    for (const key of [addressOf(keyId), hmac && addressOf(hmac.keyId)]) {
+      if (key?.id === undefined || this.#preferredIds.has(key.label)) continue;
+      this.#preferredIds.set(key.label, key.id);
+      // A health check may have picked another key before.
+      this.#current = undefined;
+    }
   }
 
   /** Tokens report a wrong key like any failure, so an error from a working token is permanent. */
@@ -174,7 +192,7 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
     return { mechanism: usual, key: found.address, hmacKey: ofHmac?.address, publicHalf: undefined };
   }
 
-  /** All nodes pick the same key among those with one label: two nodes may generate one concurrently. */
+  /** Several keys may have one label: two nodes may generate one concurrently, or one replaced a lost key. */
   async #findKey(
     wanted: KeyAddress,
     types: readonly NewKey["type"][],
@@ -184,7 +202,12 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
     const find = async () => {
       const found = await this.#call("find", wanted);
       if (wanted.id === undefined) this.#rejectReplacement(label, found);
-      return found.find(({ type }) => types.includes(type));
+      const usable = found.filter(({ type }) => types.includes(type));
+      return (
+        usable.find(({ id }) => id === this.#preferredIds.get(label)) ??
+        usable.find(({ id }) => this.#usedIds.get(label)?.has(id)) ??
+        usable[0]
+      );
     };
     let key = await find();
     if (!key && label !== undefined && wanted.id === undefined && this.#settings.makesKeys) {
@@ -200,6 +223,7 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
     const name = JSON.stringify(label ?? wanted.id);
     if (!key) throw new TokenError("no such key", `the token has no ${types.join(" or ")} key ${name}`);
     this.#recordUse(label, key.id);
+    if (wanted.id !== undefined) this.#preferredIds.set(label, key.id);
     return { address: { label, id: key.id === "" ? undefined : key.id }, type: key.type };
   }
 

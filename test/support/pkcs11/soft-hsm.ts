@@ -35,6 +35,15 @@ export class SoftHsm implements Disposable {
     }
   }
 
+  importAesKey(token: string, { label, id }: { readonly label: string; readonly id: string }): void {
+    const file = join(this.folder, "key");
+    writeFileSync(file, crypto.getRandomValues(new Uint8Array(32)));
+    const names = ["--token", token, "--label", label, "--id", id];
+    execFileSync("softhsm2-util", ["--import", file, "--aes", ...names, "--pin", PIN], {
+      env: { ...process.env, ...this.environment },
+    });
+  }
+
   modules(options: Partial<TokenModuleOptions> = {}): TokenModules {
     return new TokenModules({
       program: new URL("../../../src/apps/server/threads/token-process.ts", import.meta.url),

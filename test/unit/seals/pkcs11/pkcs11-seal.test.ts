@@ -21,7 +21,7 @@ function testWithTokens(): void {
   });
   let isAway = false;
 
-  const open = (changes: Partial<Pkcs11Settings> = {}): EnvelopeSeal<Pkcs11Settings> => {
+  const open = (changes: Partial<Pkcs11Settings> = {}, through = modules): EnvelopeSeal<Pkcs11Settings> => {
     const settings = {
       library: hsm.library,
       token: { label: "one" },
@@ -36,7 +36,7 @@ function testWithTokens(): void {
     } as const;
     return openPkcs11Seal(settings, {
       ask: (library, question) =>
-        modules.ask(
+        through.ask(
           library,
           isAway ? { ...question, access: { ...question.access, token: { slot: 1 } } } : question,
         ),
@@ -102,6 +102,23 @@ function testWithTokens(): void {
     assert.match(JSON.stringify(await seal.checkHealth()), /a different key with that label/);
     token.label = "one";
     assert.equal((await seal.checkHealth()).healthy, true);
+  });
+
+  test("a restored key is preferred to its replacement, whichever ID sorts first", async () => {
+    const key = { label: "restored" };
+    hsm.importAesKey("one", { ...key, id: "ff" });
+    const running = open({ key });
+    const wrapped = await running.wrap(Secret.ofText("the root key"), "root-key");
+    assert.ok(wrapped.kind === "wrapped");
+    hsm.importAesKey("one", { ...key, id: "00" });
+    // Another process, whose health check runs before it unseals.
+    using restarted = new DisposableStack();
+    const fresh = restarted.adopt(hsm.modules(), (one) => one.close());
+    const seal = open({ key }, fresh);
+    await seal.checkHealth();
+    await seal.unwrap(wrapped.blob, "root-key");
+    await seal.checkHealth();
+    assert.equal(seal.needsRewrap(wrapped.blob), false);
   });
 
   test("an OAEP hash that the token rejects is named", async () => {
