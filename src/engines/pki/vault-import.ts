@@ -1,8 +1,16 @@
 // Imports Vault's issuers and keys with their IDs, roles, certificates, revocations and ACME settings.
-import { decodeBase64, EMPTY_BYTES, encodeBase64Url, sameBytes, utf8Text } from "#lib/base/bytes.ts";
+import {
+  decodeBase64,
+  EMPTY_BYTES,
+  encodeBase64Url,
+  encodeHex,
+  sameBytes,
+  utf8Text,
+} from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { pemBlocks } from "#lib/base/pem.ts";
 import type { Jwk } from "#lib/crypto/jws.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import type { StorageView } from "#sdk/logical/storage-view.ts";
 import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
@@ -72,7 +80,7 @@ async function fillAuthorities(mount: ImportedMount): Promise<void> {
     data.json("config/issuers") ?? {};
   const { default: defaultKey = "" } = data.json("config/keys") ?? {};
   const bundle = data.json("config/ca_bundle");
-  if (defaultIssuer === "" && bundle) await fillBundle(mount, bundle);
+  if (defaultIssuer === "" && bundle && !isConverted(mount, bundle)) await fillBundle(mount, bundle);
   else {
     // A mount without a default issuer stays without one.
     await mount.change(({ cachedStorage }) => {
@@ -96,6 +104,12 @@ function forgetReplaced(cachedStorage: StorageView): void {
   const keys = catalogue.keys.filter(({ id }) => keyById(cachedStorage, id));
   if (issuers.length + keys.length < catalogue.issuers.length + catalogue.keys.length)
     writeCatalogue(cachedStorage, { ...catalogue, issuers, keys });
+}
+
+/** The old server converts the bundle to an issuer, and keeps the bundle even after that issuer is deleted. */
+function isConverted({ data }: ImportedMount, { certificate = "", ca_chain }: VaultRecord): boolean {
+  const hash = encodeHex(sha256([certificate, ...listOf(ca_chain)].join("")));
+  return data.json("config/legacyMigrationBundleLog")?.hash === hash;
 }
 
 /** Mounts from before Vault 1.11 have one CA. */

@@ -27,7 +27,7 @@ const ONLY_GRANTING: Readonly<Record<string, RegExp>> = {
   "secret/openldap": /^config$/,
   "secret/pki": /^config\/(?:acme|auto-tidy|ca|cluster)$/,
   "secret/rabbitmq": /^config\/connection$/,
-  "secret/ssh": /^(?:config\/ca|issuers\/import)/,
+  "secret/ssh": /^config\/(?:ca|zeroaddress)$/,
   "secret/totp": /^keys\//,
   "secret/transit": /^(?:restore\/|cache-config$)/,
 };

@@ -19,6 +19,7 @@ import {
   type Issuer,
   issuerById,
   issuerOf,
+  issuerWithSameKey,
   listIssuers,
   requireFreeName,
   requireIssuer,
@@ -172,7 +173,7 @@ async function addIssuer(
   const made = issuerOf(await keyFor(mount, fields), fields.issuer_name ?? "");
   // As it was given, with its comment: Terraform compares it.
   const issuer = fields.public_key ? { ...made, publicKey: fields.public_key } : made;
-  const existing = issuerById(cachedStorage, issuer.id);
+  const existing = await issuerWithSameKey(cachedStorage, issuer);
   if (existing) {
     warn("An issuer with this key already exists: it is returned with its name unchanged");
   } else {
@@ -180,7 +181,7 @@ async function addIssuer(
     writeIssuer(cachedStorage, issuer);
   }
   if (becomesDefault || defaultIssuerId(cachedStorage) === undefined)
-    setDefaultIssuer(cachedStorage, issuer.id);
+    setDefaultIssuer(cachedStorage, (existing ?? issuer).id);
   return shown(existing ?? issuer);
 }
 

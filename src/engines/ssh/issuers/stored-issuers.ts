@@ -97,6 +97,17 @@ export function issuerOf(key: AsymmetricKey, name: string): Issuer {
   return { id: idOf(blob), name, publicKey: publicLine(blob), secret: encodeBase64(key.toBytes().secret) };
 }
 
+/** An issuer from OpenBao keeps its ID, so the derived ID does not find it. */
+export async function issuerWithSameKey(
+  cachedStorage: ReadStorageView,
+  { id, secret }: Issuer,
+): Promise<Issuer | undefined> {
+  const derived = issuerById(cachedStorage, id);
+  if (derived) return derived;
+  const all = (await listIssuers(cachedStorage)).map((one) => issuerById(cachedStorage, one));
+  return all.find((one) => one?.secret === secret);
+}
+
 /** A UUID of version 8 (RFC 9562 §5.8). */
 function idOf(blob: Uint8Array): string {
   const bytes = sha256(blob).slice(0, 16);

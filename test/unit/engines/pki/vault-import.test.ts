@@ -1,5 +1,6 @@
 // The CA of a Vault, with the records that it stores.
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
 import { test } from "node:test";
 import { pkiEngine } from "#engines/pki/pki-engine.ts";
 import { findRevocation } from "#engines/pki/revocation/revoked.ts";
@@ -102,4 +103,15 @@ test("an unknown leaf_not_after_behavior stops the import", async () => {
   const { own } = await TestAuthority.root();
   const records = { "config/issuer/i": { certificate: own.pem, usage: 1, not_after_behavior: 4 } };
   await assert.rejects(imported(pkiEngine, records));
+});
+
+test("a legacy CA bundle is imported only if the old server has not converted it", async () => {
+  const old = await withPki();
+  const { private_key, certificate } = await done(old.post("pki/root/generate/exported", ROOT));
+  const legacy = { "config/ca_bundle": { private_key, certificate } };
+  const log = { hash: createHash("sha256").update(certificate).digest("hex") };
+  const statuses = [];
+  for (const records of [legacy, { ...legacy, "config/legacyMigrationBundleLog": log }])
+    statuses.push((await (await imported(pkiEngine, records)).core.get("old/issuer/default")).status < 300);
+  assert.deepEqual(statuses, [true, false]);
 });

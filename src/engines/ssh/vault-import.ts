@@ -1,0 +1,97 @@
+// Imports Vault's CA or OpenBao's issuers, the roles, and the leases of one-time passwords.
+import { encodeHex } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
+import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
+import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
+import { type Issuer, issuerOf, setDefaultIssuer, writeIssuer } from "./issuers/stored-issuers.ts";
+import { parsePrivateKey } from "./keys/private-key.ts";
+import { importedPassword } from "./passwords/password-paths.ts";
+import { storedRoles } from "./roles/role.ts";
+
+const OTHER_NAMES: Readonly<Record<string, string>> = {
+  allowed_user_key_types_lengths: "allowed_user_key_lengths",
+};
+/** Fields of stored roles that are not settings. */
+const OWN = new Set(["version", "role_version", "key"]);
+const WILDCARDS = "allow_wildcards_in_identity_templates";
+
+export const vaultImport: VaultImport = {
+  async fill(mount) {
+    await fillIssuers(mount);
+    await fillSingleCa(mount);
+    for await (const [name, record] of mount.data.records("roles/")) {
+      await mount.write(`roles/${name}`, roleParameters(record));
+      mount.came("SSH roles");
+    }
+    await fillZeroAddress(mount);
+    let passwords = 0;
+    for await (const _ of mount.data.names("otp/")) passwords++;
+    if (passwords > 0) mount.left(`unused one-time passwords: ${passwords}`, "request new ones");
+  },
+  lease: (type, { otp }) =>
+    type === "secret_otp_type" && typeof otp === "string"
+      ? { secret: "otp", internal: importedPassword(otp) }
+      : undefined,
+};
+
+async function fillSingleCa(mount: ImportedMount): Promise<void> {
+  const { data } = mount;
+  const privateKey = data.json("config/ca_private_key")?.key;
+  const publicKey = data.json("config/ca_public_key")?.key ?? "";
+  if (!privateKey) return;
+  // OpenBao converts this key to an issuer, and keeps the record even after that issuer is deleted.
+  if (data.json("config/migrationLog")?.hash === encodeHex(sha256(publicKey + privateKey))) return;
+  await mount.write("config/ca", {
+    private_key: privateKey,
+    public_key: publicKey,
+    generate_signing_key: false,
+  });
+  mount.came("SSH CAs");
+}
+
+/** Not through the API, which assigns new IDs and makes the first issuer the default. */
+async function fillIssuers(mount: ImportedMount): Promise<void> {
+  const defaultId = mount.data.json("config/issuers")?.default;
+  for await (const [id, record] of mount.data.records("config/issuer/")) {
+    let issuer: Issuer;
+    try {
+      const converted = issuerOf(parsePrivateKey(record.private_key), record.name ?? "");
+      issuer = { ...converted, id, publicKey: record.public_key || converted.publicKey };
+    } catch (error) {
+      if (!(error instanceof VaultError)) throw error;
+      mount.left(`the issuer ${record.name || id}`, error.message);
+      continue;
+    }
+    await mount.change(({ cachedStorage }) => {
+      writeIssuer(cachedStorage, issuer);
+      if (id === defaultId) setDefaultIssuer(cachedStorage, id);
+    }, `issuer/${id}`);
+    mount.came("SSH CAs");
+  }
+}
+
+async function fillZeroAddress(mount: ImportedMount): Promise<void> {
+  const names = listOf(mount.data.json("config/zeroaddress")?.roles);
+  if (names.length === 0) return;
+  // One skipped role would fail the write for all others.
+  const roles = await mount.change(({ cachedStorage }) =>
+    names.filter((name) => storedRoles.has(cachedStorage, name)),
+  );
+  if (roles.length > 0) await mount.write("config/zeroaddress", { roles });
+}
+
+function roleParameters(record: VaultRecord): JsonObject {
+  // A wildcard from a template is literal here, and only host principals match as patterns. The write
+  // rejects a role that depends on OpenBao's restriction.
+  const isNeeded = record[WILDCARDS] === false && record.allowed_domains_template === true;
+  const named = Object.entries(record)
+    .filter(([name]) => name !== WILDCARDS || isNeeded)
+    .filter(([name, value]) => !OWN.has(name) && value !== null && value !== "")
+    .map(([name, value]) => [
+      OTHER_NAMES[name] ?? name,
+      name === "not_before_duration" ? secondsOf(value) : value,
+    ]);
+  return Object.fromEntries(named);
+}

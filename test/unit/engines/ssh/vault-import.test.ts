@@ -1,0 +1,55 @@
+// An SSH mount with the records that OpenBao stores.
+import assert from "node:assert/strict";
+import { createHash, generateKeyPairSync } from "node:crypto";
+import { test } from "node:test";
+import { sshEngine } from "#engines/ssh/ssh-engine.ts";
+import { imported } from "#test/imported-mount.ts";
+
+const ID = "0eac03f9-420b-fe09-5a2d-e786efebe41d";
+
+function aKey(): string {
+  return String(generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }));
+}
+
+const ISSUER = { name: "prod", private_key: aKey() };
+const WITHOUT_DEFAULT = { [`config/issuer/${ID}`]: ISSUER };
+const WITH_DEFAULT = { ...WITHOUT_DEFAULT, "config/issuers": { default: ID } };
+
+test("a converted legacy key does not replace the issuers", async () => {
+  const key = aKey();
+  const { core } = await imported(sshEngine, {
+    ...WITH_DEFAULT,
+    "config/ca_private_key": { key },
+    "config/migrationLog": { hash: createHash("sha256").update(key).digest("hex") },
+  });
+  assert.deepEqual((await core.list("old/issuers")).data.keys, [ID]);
+});
+
+test("the default issuer keeps its ID", async () => {
+  const { core } = await imported(sshEngine, WITH_DEFAULT);
+  assert.equal((await core.get("old/config/ca")).data.issuer_id, ID);
+});
+
+test("a mount without a default issuer gets none", async () => {
+  const { core } = await imported(sshEngine, WITHOUT_DEFAULT);
+  assert.match((await core.get("old/config/issuers")).errors.join(), /no default issuer/);
+});
+
+test("importing an issuer's key again finds that issuer", async () => {
+  const { core } = await imported(sshEngine, WITH_DEFAULT);
+  const { data } = await core.post("old/issuers/import", { private_key: ISSUER.private_key });
+  assert.equal(data.issuer_id, ID);
+});
+
+test("an issuer with an unsupported key is listed", async () => {
+  const { left } = await imported(sshEngine, { [`config/issuer/${ID}`]: { ...ISSUER, private_key: "?" } });
+  assert.deepEqual(left, ["the issuer prod"]);
+});
+
+test("the imported roles among those for any address keep that right", async () => {
+  const { core } = await imported(sshEngine, {
+    "roles/any": { key_type: "otp", default_user: "ada" },
+    "config/zeroaddress": { roles: ["any", "skipped"] },
+  });
+  assert.deepEqual((await core.get("old/config/zeroaddress")).data.roles, ["any"]);
+});
