@@ -30,6 +30,7 @@ import { checkLoginRestrictions } from "./content/login-restrictions.ts";
 import { checkMovedMounts } from "./content/moved-mounts.ts";
 import { checkPolicyNames, ownPolicies } from "./content/policy-names.ts";
 import { checkPolicyPaths, type ImportedNamespace } from "./content/policy-paths.ts";
+import { checkPolicyTemplates } from "./content/policy-templates.ts";
 import { checkSharedCredentials } from "./content/shared-credentials.ts";
 import { EVERY_MOUNT, type ImportChoice } from "./import-choice.ts";
 
@@ -107,6 +108,7 @@ async function importCallers(part: ImportPart, copied: readonly CopiedMount[]): 
     await importIdentityTokens(common, identity.prefix);
     await importApplications(common, identity.prefix);
     await removeIdentityKeys(common, identity.prefix);
+    await checkPolicyTemplates({ ...common, prefix: identity.prefix }, copied);
   }
   const cubbyhole = builtIn("cubbyhole");
   const cubbyholes = cubbyhole && { prefix: cubbyhole.prefix, uuid: cubbyhole.entry.uuid };

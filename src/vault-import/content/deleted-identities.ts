@@ -45,6 +45,11 @@ export class GroupGraph {
       .map((enforcement) => enforcement.id);
   }
 
+  /** The entity's groups, including inherited ones. */
+  groupsOf(entityId: string): Group[] {
+    return [...this.#above(entityId)].flatMap((id) => this.#byId.get(id)?.group ?? []);
+  }
+
   #above(id: string): Set<string> {
     const above = new Set(this.#byId.get(id)?.group.parentGroupIds ?? this.#groupsOf.get(id));
     for (const one of above)
