@@ -58,19 +58,20 @@ export class PolicySet {
     return ([] as Rule[]).concat(...this.#policies.map(({ rules }) => rules));
   }
 
-  /** Looks up the names of the policies that have a rule for a path. The index is built on first use. */
+  /** Looks up the names of the policies that have a rule for a path. Each index is built on first use. */
   policiesByPath(templates: TemplateContext | undefined): PoliciesWith {
-    let index: ReadonlyMap<string, readonly string[]> | undefined;
+    const indexes: Partial<Record<RuleOrigin | "any", ReadonlyMap<string, readonly string[]>>> = {};
     return (path, origin) => {
-      index ??= this.#index(templates);
-      return index.get(keyOf(path, origin)) ?? [];
+      const kind = origin ?? "any";
+      indexes[kind] ??= this.#index(templates, origin);
+      return indexes[kind].get(keyOf(path)) ?? [];
     };
   }
 
-  #index(templates: TemplateContext | undefined): Map<string, string[]> {
+  #index(templates: TemplateContext | undefined, origin?: RuleOrigin): Map<string, string[]> {
     const index = new Map<string, string[]>();
     for (const { name, rules } of this.#policies) {
-      for (const key of rules.flatMap((rule) => keysOf(rule, templates))) {
+      for (const key of rules.flatMap((rule) => keyOfRule(rule, templates, origin) ?? [])) {
         const names = index.get(key);
         if (!names) index.set(key, [name]);
         else if (names.at(-1) !== name) names.push(name);
@@ -80,13 +81,19 @@ export class PolicySet {
   }
 }
 
-function keysOf({ pattern, capabilities }: Rule, templates: TemplateContext | undefined): string[] {
+/** `undefined`: the rule does not have this origin, or has no effect. */
+function keyOfRule(
+  { pattern, capabilities }: Rule,
+  templates: TemplateContext | undefined,
+  origin: RuleOrigin | undefined,
+): string | undefined {
   const text = renderTemplate(pattern.parts, templates, pattern.allowsSlashes);
-  if (text === undefined) return capabilities === DENY ? [keyOf(ANY_PATH, "unresolved-deny")] : [];
-  const path = { text, isPrefix: pattern.isPrefix };
-  return pattern.isTemplate ? [keyOf(path), keyOf(path, "template")] : [keyOf(path)];
+  if (text === undefined)
+    return origin === "unresolved-deny" && capabilities === DENY ? keyOf(ANY_PATH) : undefined;
+  const isSelected = origin === undefined || origin === (pattern.isTemplate ? "template" : "literal");
+  return isSelected ? keyOf({ text, isPrefix: pattern.isPrefix }) : undefined;
 }
 
-function keyOf({ text, isPrefix }: RulePath, origin?: RuleOrigin): string {
-  return (origin ?? "") + (isPrefix ? "*" : "=") + text;
+function keyOf({ text, isPrefix }: RulePath): string {
+  return (isPrefix ? "*" : "=") + text;
 }

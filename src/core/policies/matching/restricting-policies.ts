@@ -9,8 +9,8 @@ const READ = bitOfOperation("read");
 /** Characters of rule paths to compare. Past that, a rule is assumed to override the others. */
 const MAX_COMPARED = 2_000_000;
 
-/** Selects only templated rules. Deny rules whose template has no value all have the path `*`. */
-export type RuleOrigin = "template" | "unresolved-deny";
+/** Selects rules by the kind of their path. Deny rules whose template has no value all have the path `*`. */
+export type RuleOrigin = "literal" | "template" | "unresolved-deny";
 export const ANY_PATH = { text: "", isPrefix: true } as const;
 
 interface Rules {
@@ -55,7 +55,7 @@ export function restrictingPolicies(
     .flatMap((rule) => {
       const owners = policiesWith(rule, "template");
       if (owners.length === 0) return [];
-      const isMerged = policiesWith(rule).some((name) => isInSubset(name) && !owners.includes(name));
+      const isMerged = policiesWith(rule, "literal").some(isInSubset);
       return (isMerged && allowsRead(rule.grant)) || overridesReading(rule) ? owners : [];
     });
   return [...new Set([...omitted, ...dropped])];

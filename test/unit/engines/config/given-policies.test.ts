@@ -94,6 +94,7 @@ for (const [path, rule, status] of [
   ["secret/{{identity.entity.id}}", 'capabilities = ["read"]\nmin_wrapping_ttl = "1m"', 403],
   ["secret/{{identity.entity.id}}/*", 'capabilities = ["deny"]', 204],
   ["kv/{{identity.entity.id}}/*", 'capabilities = ["read"]\nmin_wrapping_ttl = "1m"', 204],
+  ["kv/{{identity.entity.metadata.team}}", 'capabilities = ["read"]\nmin_wrapping_ttl = "1m"', 403],
 ] as const)
   test(`assigning the templated rule ${path} ${JSON.stringify(rule)} returns ${status}`, async () => {
     const core = await aShop({
@@ -103,11 +104,17 @@ for (const [path, rule, status] of [
         { path: "identity/", type: "identity" },
         { path: "auth/staff/", type: "userpass" },
       ],
-      policyTexts: { ...asHcl(POLICIES), other: `path "${path}" {\n${rule}\n}`, default: "" },
+      policyTexts: {
+        ...asHcl(POLICIES),
+        other: `path "${path}" {\n${rule}\n}\npath "kv/shop" { capabilities = ["read"] }`,
+        default: "",
+      },
     });
     const password = "correct-horse";
     await core.post("auth/staff/users/ed", { password, token_policies: "writer,bankers,other" });
-    const writer = (await core.post("auth/staff/login/ed", { password }, null)).auth.client_token;
+    const { auth } = await core.post("auth/staff/login/ed", { password }, null);
+    const writer = auth.client_token;
+    await core.post(`identity/entity/id/${auth.entity_id}`, { metadata: { team: "shop" } });
     const assigned = await core.post("config/apps/shop", { anonymous_policies: "bankers,other" }, writer);
     assert.equal(assigned.status, status);
   });
