@@ -23,6 +23,7 @@ const POLICIES = {
   "read-mine": { "config/data/shop/+/mine": ["read"] },
   "key-writer": { "config/access-keys/shop/*": ["create", "update"], "config/apps/shop": ["update"] },
   editor: { "config/namespaces/shop/*": ["create", "update"], [`${OPEN_API}/apps/*`]: ["create", "update"] },
+  creator: { [`${OPEN_API}/apps/*`]: ["update"] },
   script: {
     [`${OPEN_API}/envs/+/apps/shop/*`]: ["read"],
     [`${OPEN_API}/envs/+/apps/shop/clusters/default/namespaces/private*`]: ["deny"],
@@ -166,6 +167,22 @@ test("enabling merge_clusters requires read on the default cluster, but keeping 
   assert.deepEqual([await merge("no-default"), await merge("prod")], [403, 403]);
   assert.deepEqual([await merge("base"), await merge("prod")], [204, 204]);
 });
+
+for (const [policy, sent, status, isPublic, description] of [
+  ["creator", {}, 200, true, "shared"],
+  ["creator", { isPublic: true, comment: "shared" }, 200, true, "shared"],
+  ["creator", { isPublic: false }, 403, true, "shared"],
+  ["creator", { comment: "mine" }, 403, true, "shared"],
+  ["editor", { isPublic: false }, 200, false, "shared"],
+] as const)
+  test(`${policy} gets ${status} for creating an existing namespace with ${JSON.stringify(sent)}`, async () => {
+    const core = await aShopWithProd();
+    await succeed(core, "namespaces/shop/db", { public: true, description: "shared" });
+    const token = await tokenFor(core, policy);
+    const created = await core.post(`${OPEN_API}/apps/shop/appnamespaces`, { name: "db", ...sent }, token);
+    const { data } = await core.get("config/namespaces/shop/db");
+    assert.deepEqual([created.status, data.public, data.description], [status, isPublic, description]);
+  });
 
 test("creating a public namespace requires no read", async () => {
   const core = await aShopWithProd();

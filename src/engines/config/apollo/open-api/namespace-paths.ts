@@ -1,9 +1,10 @@
-import { throwInvalid } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
-import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
+import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { requireApplication } from "../../applications/application.ts";
 import { readDraft } from "../../drafts/draft.ts";
-import { listClusters, listDefinitions, noteCluster } from "../../namespaces/definition.ts";
+import { findDefinition, listClusters, listDefinitions, noteCluster } from "../../namespaces/definition.ts";
 import { formatOf } from "../../namespaces/format.ts";
 import { changeNamespace } from "../../namespaces/namespace-paths.ts";
 import { type ConfigMount, requireName } from "../../place.ts";
@@ -86,34 +87,34 @@ export const openNamespacePaths = [
     pattern: `${ROOT}/apps/:application/appnamespaces`,
     summary: "Create a namespace (Apollo Open API).",
     operations: {
-      update: writes(async (mount, call) => {
-        const {
-          application = "",
-          name = "",
-          format = "properties",
-          isPublic = false,
-          comment = "",
-        } = call.fields;
-        if (name === "") throwInvalid("name is missing");
-        const isNamed = format === "properties" || name.endsWith(`.${format}`);
-        const namespace = isNamed ? name : `${name}.${format}`;
-        const { cachedStorage, storage, nowMs, emitEvent, request } = call;
-        const subRequests = () => call.subRequests();
-        const fields = { application, namespace, public: isPublic, description: comment };
-        await changeNamespace(mount, {
-          request,
-          subRequests,
-          cachedStorage,
-          storage,
-          nowMs,
-          emitEvent,
-          fields,
-        });
-        return plain({ appId: application, name: namespace, format, isPublic, comment });
-      }),
+      update: writes(createNamespace),
     },
   }),
 ];
+
+async function createNamespace(mount: ConfigMount, call: WriteCall<typeof newFields>): Promise<Response> {
+  const { application = "", name = "", format = "properties" } = call.fields;
+  if (name === "") throwInvalid("name is missing");
+  const isNamed = format === "properties" || name.endsWith(`.${format}`);
+  const namespace = isNamed ? name : `${name}.${format}`;
+  const { cachedStorage, storage, nowMs, emitEvent, request } = call;
+  const stored = findDefinition(cachedStorage, { application, name: namespace });
+  const { isPublic = stored?.isPublic ?? false, comment = stored?.description ?? "" } = call.fields;
+  const changes = new Map<string, string>();
+  if (stored && isPublic !== stored.isPublic) changes.set("public", String(isPublic));
+  if (stored && comment !== stored.description) changes.set("description", comment);
+  // Permission to create namespaces does not include changing existing ones.
+  const path = `${mount.path}namespaces/${application}/${namespace}`;
+  if (changes.size > 0 && !call.subRequests().may("update", path, changes))
+    throw new VaultError(
+      "permission_denied",
+      `permission denied: the namespace exists, and changing it requires update on ${path}`,
+    );
+  const subRequests = () => call.subRequests();
+  const fields = { application, namespace, public: isPublic, description: comment };
+  await changeNamespace(mount, { request, subRequests, cachedStorage, storage, nowMs, emitEvent, fields });
+  return plain({ appId: application, name: namespace, format, isPublic, comment });
+}
 
 function namespaceOf(call: Call, namespace: string) {
   const place = placeOf(call, namespace);
