@@ -65,6 +65,10 @@ class AclOfOtherNamespace implements Acl {
     return own !== undefined && this.#acl.denies?.(own, allowed && this.#pathInOwn(allowed)) === true;
   }
 
+  perGrant(): readonly Acl[] {
+    return this.#acl.perGrant?.().map((one) => aclIn(one, this.#own, this.#requested)) ?? [this];
+  }
+
   /** @returns undefined for a path outside of the token's namespace */
   #pathInOwn(path: string): string | undefined {
     const full = this.#requested + path;

@@ -46,6 +46,8 @@ export interface Acl {
    * @param suffices whether the request is allowed with only one of the grants
    */
   withGrantDenials?(suffices: (withOne: Acl) => boolean): Acl;
+  /** This ACL with the deny rules of only one grant, for each grant that a request uses. Absent: only this. */
+  perGrant?(): readonly Acl[];
   /** Variants of the path that have a rule and differ only in the case of the last segment. Absent: none. */
   otherCases?(path: string): readonly string[];
   /** The policies whose restrictions on reads a client with `subset` and no entity lacks. Absent: none. */
@@ -91,6 +93,16 @@ export function requireNoneDenied(
   { acl, request }: { readonly acl: Acl | undefined; readonly request: Request },
   paths: readonly string[],
 ): void {
-  const denied = paths.find((path) => acl?.denies?.(path, request.path));
+  const denied = acl && firstDenied(acl, (one) => paths.find((path) => one.denies?.(path, request.path)));
   if (denied !== undefined) throw deniedByPolicy(`${denied} is denied`);
+}
+
+/**
+ * For a request that reaches several paths. One grant must pass them all, or two grants would cancel each
+ * other's deny rules.
+ * @param find returns a path that the given ACL denies
+ */
+export function firstDenied(acl: Acl, find: (one: Acl) => string | undefined): string | undefined {
+  const found = (acl.perGrant?.() ?? [acl]).map(find);
+  return found.includes(undefined) ? undefined : found[0];
 }

@@ -69,8 +69,10 @@ export function nameOf({ namespacePath }: NamespaceRef): string {
 export function requireNotDeniedIn(call: ReachingCall, { namespacePath = "" }: NamespaceRef): void {
   const { request } = call;
   const below = namespacePath.slice(request.namespacePath?.length ?? 0);
+  const paths: string[] = [];
   for (let end = below.indexOf("/") + 1; end > 0; end = below.indexOf("/", end) + 1)
-    requireNoneDenied(call, [below.slice(0, end) + request.path]);
+    paths.push(below.slice(0, end) + request.path);
+  requireNoneDenied(call, paths);
 }
 
 /** For a handler that acts in a descendant namespace: its deny rules and lock apply. @throws VaultError */

@@ -16,6 +16,7 @@ import type {
   SubRequests,
 } from "#sdk/logical/sub-requests.ts";
 import type { TokenCreator } from "#sdk/logical/token-origin.ts";
+import { type Acl, firstDenied } from "../model/acl.ts";
 import type { CoreResponse } from "../model/core-response.ts";
 import type { Delegation } from "../model/delegation.ts";
 import type { Dispatcher, Requester, Requests, Target } from "../model/dispatcher.ts";
@@ -114,8 +115,18 @@ export class SubRequestDispatcher implements Requests, SubRequests {
   }
 
   denies(path: string, allowed?: string): boolean {
+    return this.#deniedBy(this.#principal.acl, path, allowed);
+  }
+
+  firstDenied(find: (denies: SubRequests["denies"]) => string | undefined): string | undefined {
+    return firstDenied(this.#principal.acl, (acl) =>
+      find((path, allowed) => this.#deniedBy(acl, path, allowed)),
+    );
+  }
+
+  #deniedBy(acl: Acl, path: string, allowed: string | undefined): boolean {
     const moved = this.#movedTo({ namespace: this.#parent.request.namespace, path });
-    return [path, ...moved].some((one) => this.#principal.acl.denies?.(one, allowed) === true);
+    return [path, ...moved].some((one) => acl.denies?.(one, allowed) === true);
   }
 
   /** Current policies name a snapshot's object by the path that its mount has now. */

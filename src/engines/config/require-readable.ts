@@ -6,6 +6,7 @@ import type { Layer } from "./effective/layers.ts";
 import type { PlaceNames } from "./place.ts";
 
 type Call = Pick<ReadCall, "request" | "subRequests">;
+export type IncludedLayer = PlaceNames & Pick<Layer, "definition">;
 
 /** @param field the parameter that exposes the settings @throws VaultError permission_denied */
 export function requireReadable(
@@ -24,14 +25,22 @@ export function requireReadable(
 }
 
 /** A deny rule applies to every release that a read includes. @throws VaultError permission_denied */
-export function requireNotDenied(call: Call, layer: PlaceNames & Pick<Layer, "definition">): void {
+export function requireNotDenied(call: Call, layers: readonly IncludedLayer[]): void {
+  if (layers.length === 0) return;
   const others = call.subRequests();
-  const path = dataPathOf(call, others, layer);
-  if (!others.denies(path, call.request.path)) return;
-  // Any application may inherit a public namespace, so a rule for its whole application does not count.
-  const anyOfApplication = dataPathOf(call, others, { ...layer, cluster: "+", namespace: "+" });
-  if (layer.definition.isPublic && !others.denies(path, anyOfApplication)) return;
-  throw new VaultError("permission_denied", `permission denied: the inherited ${path} is denied`);
+  const isDenied = (denies: SubRequests["denies"], layer: IncludedLayer): boolean => {
+    const path = dataPathOf(call, others, layer);
+    if (!denies(path, call.request.path)) return false;
+    // Any application may inherit a public namespace, so a rule for its whole application does not count.
+    const anyOfApplication = dataPathOf(call, others, { ...layer, cluster: "+", namespace: "+" });
+    return !layer.definition.isPublic || denies(path, anyOfApplication);
+  };
+  const denied = others.firstDenied((denies) => {
+    const layer = layers.find((one) => isDenied(denies, one));
+    return layer && dataPathOf(call, others, layer);
+  });
+  if (denied !== undefined)
+    throw new VaultError("permission_denied", `permission denied: the inherited ${denied} is denied`);
 }
 
 function dataPathOf(

@@ -56,6 +56,11 @@ export interface SubRequests {
    */
   denies(path: string, allowed?: string): boolean;
   /**
+   * For a request that fails if any of several paths is denied: one grant must pass them all.
+   * @param find returns a denied path. It runs once for each grant that allows the request.
+   */
+  firstDenied(find: (denies: SubRequests["denies"]) => string | undefined): string | undefined;
+  /**
    * Reads a stored secret. Rejects a read that would create one, such as an account.
    * @throws VaultError as the same request from the caller would
    */

@@ -67,6 +67,11 @@ export class AclWithGrants implements Acl {
     return used.length > 0 ? new AclWithGrants(this.own, this.granted, used) : this.own;
   }
 
+  perGrant(): readonly Acl[] {
+    if (this.#used.length <= 1) return [this];
+    return this.#used.map((one) => new AclWithGrants(this.own, this.granted, [one]));
+  }
+
   get #all(): readonly Acl[] {
     return [this.own, ...this.granted.map(({ acl }) => acl)];
   }

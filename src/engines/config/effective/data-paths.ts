@@ -87,7 +87,8 @@ async function readData(_mount: ConfigMount, call: Call): Promise<Response | und
   // Apollo clients always send their data center, so it needs permission only if it contributes settings.
   const fallback = layers.find(({ cluster }) => cluster !== place.cluster && cluster !== DEFAULT_CLUSTER);
   if (fallback) requireReadable(call, "data_center", { ...place, cluster: fallback.cluster });
-  for (const layer of layers) if (pathOf(layer) !== pathOf(place)) requireNotDenied(call, layer);
+  const included = layers.filter((layer) => pathOf(layer) !== pathOf(place));
+  requireNotDenied(call, included);
   const paths = given.resolve === false ? undefined : () => call.subRequests();
   const effective = await effectiveOf(storage, layers, paths);
   return {

@@ -7,7 +7,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import { requireApplication } from "../applications/application.ts";
 import { type ConfigMount, requireComment, requireName } from "../place.ts";
 import { deleteHeads, emitChange, nextNotification } from "../releases/stored-release.ts";
-import { requireNotDenied, requireReadable } from "../require-readable.ts";
+import { type IncludedLayer, requireNotDenied, requireReadable } from "../require-readable.ts";
 import {
   DEFAULT_CLUSTER,
   type Definition,
@@ -182,12 +182,14 @@ async function requireExposable(
   // The wildcard stands for the clusters that are created later.
   for (const cluster of [DEFAULT_CLUSTER, ...(await listClusters(cachedStorage, application)), "+"])
     requireReadable(call, field, { application, cluster, namespace });
+  const inherited: IncludedLayer[] = [];
   for (const definition of lineageOf(cachedStorage, exposed).slice(1)) {
     if (definition.isPublic) continue;
     const { application: owner, name } = definition;
     for (const cluster of [DEFAULT_CLUSTER, ...(await listClusters(cachedStorage, owner)), "+"])
-      requireNotDenied(call, { application: owner, cluster, namespace: name, definition });
+      inherited.push({ application: owner, cluster, namespace: name, definition });
   }
+  requireNotDenied(call, inherited);
 }
 
 /** Also checks descendants: a read would omit their last levels. */

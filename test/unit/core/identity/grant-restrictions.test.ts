@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { REQUEST_FOLDER } from "#core/identity/access/access-request.ts";
+import { configEngine } from "#engines/config/config-engine.ts";
 import { aCompany, type Company, commit, done } from "./stage/delegating-company.ts";
 
 const rule = (path: string, ...capabilities: string[]) =>
@@ -59,6 +60,50 @@ test("the deny rules of an unrelated grant do not restrict another grant", async
   await done(company.decide(company.core.rootToken, id));
   const use = { token, address: "127.0.0.1", host: "pay.example.com", method: "GET", path: "/" };
   assert.equal((await company.core.post("broker/proxy/fetch/pay", use)).status, 200);
+});
+
+/** Each grantor may use the path, but is denied one of `denied`. The last one has no deny rule. */
+async function statusAfterEachGrant(
+  company: Company,
+  { path, capability, denied }: { path: string; capability: string; denied: readonly string[] },
+  send: (token: string) => Promise<{ status: number }>,
+): Promise<number[]> {
+  const eve = await company.user("eve", "default");
+  const statuses: number[] = [];
+  for (const [at, deny] of [...denied.map((one) => rule(one, "deny")), ""].entries()) {
+    await company.setPolicy(`p${at}`, rule(path, capability) + deny);
+    const id = await company.ask({ paths: path, capabilities: capability }, eve);
+    await done(company.decide(await company.user(`grantor${at}`, `gives,p${at}`), id));
+    statuses.push((await send(eve)).status);
+  }
+  return statuses;
+}
+
+test("two grants do not cancel each other's deny rules for inherited config namespaces", async () => {
+  const company = await aCompany({ engines: [configEngine], mounts: [{ path: "config/", type: "config" }] });
+  const { core } = company;
+  await done(core.post("config/apps/shop", {}));
+  for (const [name, inherits] of Object.entries({ base: "", middle: "base", web: "middle" })) {
+    await done(core.post(`config/namespaces/shop/${name}`, { inherits }));
+    await done(core.post(`config/items/shop/default/${name}/${name}`, { value: "1" }));
+    await done(core.post(`config/releases/shop/default/${name}`, {}));
+  }
+  const path = "config/data/shop/default/web";
+  const denied = ["config/data/shop/+/base", "config/data/shop/+/middle"];
+  const read = (token: string) => core.get(path, token);
+  const statuses = await statusAfterEachGrant(company, { path, capability: "read", denied }, read);
+  assert.deepEqual(statuses, [403, 403, 200]);
+});
+
+test("two grants do not cancel each other's deny rules for nested namespaces", async () => {
+  const company = await aCompany({ namespaces: ["team/kid/"] });
+  const { core } = company;
+  const token = (await done(core.post("team/kid/auth/token/create", { ttl: "1h" }))).auth.client_token;
+  const path = "auth/token/lookup";
+  const denied = [`team/${path}`, `team/kid/${path}`];
+  const lookUp = (caller: string) => core.post(path, { token }, caller);
+  const statuses = await statusAfterEachGrant(company, { path, capability: "update", denied }, lookUp);
+  assert.deepEqual(statuses, [403, 403, 200]);
 });
 
 test("sudo from a grant keeps the parameter constraints of that grant", async () => {

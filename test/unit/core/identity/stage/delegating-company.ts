@@ -40,7 +40,7 @@ type CoreOptions = NonNullable<Parameters<typeof aCore>[0]>;
 export type Company = Awaited<ReturnType<typeof aCompany>>;
 
 /** @param more a further auth method */
-export async function aCompany(more: Pick<CoreOptions, "engines" | "mounts" | "egress"> = {}) {
+export async function aCompany(more: Pick<CoreOptions, "engines" | "mounts" | "egress" | "namespaces"> = {}) {
   const core = await aCore({
     ...more,
     engines: [userpassEngine, approleEngine, kvEngine, brokerEngine, ...(more.engines ?? [])],
@@ -53,7 +53,7 @@ export async function aCompany(more: Pick<CoreOptions, "engines" | "mounts" | "e
       { path: "broker/", type: "broker" },
     ],
     policyTexts: POLICIES,
-    namespaces: ["team/", "other/"],
+    namespaces: ["team/", "other/", ...(more.namespaces ?? [])],
   });
   await done(core.post(SECRET, { key: "a-credential-of-sufficient-length" }));
   const tokenOf = async (asking: Promise<TestResponse>): Promise<string> =>
