@@ -1,4 +1,5 @@
 // The environment that makes a child process use the proxy, trust its certificates, and send placeholders.
+import { variableProblem } from "#lib/base/placeholder-variable.ts";
 
 export interface UsableService {
   readonly hosts: readonly string[];
@@ -74,7 +75,9 @@ function variablesOf({
   // npm has no variable for its token, but takes any of its settings from one.
   const isRegistry = variables.includes("NPM_TOKEN");
   const settings = isRegistry ? hosts.map((host) => `npm_config_//${host}/:_authToken`) : [];
-  return [...variables, ...settings].map((name) => [name, placeholder]);
+  // The server checks this too, but earlier releases did not.
+  const safe = variables.filter((name) => variableProblem(name, placeholder) === undefined);
+  return [...safe, ...settings].map((name) => [name, placeholder]);
 }
 
 /** Makes git send the placeholder without a prompt or credential helper, and use HTTPS instead of SSH. */

@@ -1,4 +1,5 @@
 // broker/services/:name and the service templates.
+import { variableProblem } from "#lib/base/placeholder-variable.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
@@ -82,12 +83,22 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
       `The credential is shorter than ${SHORT_CREDENTIAL} characters: the proxy also redacts unrelated text that matches it`,
     );
   if (service.place === "path" && !service.placeFormat.startsWith("/")) call.warn(ANYWHERE_IN_PATH);
+  if (sent.place_format && service.place !== "header" && service.place !== "path")
+    call.warn(`place_format has no effect with place=${service.place}`);
   const start = TEMPLATES[service.template]?.form;
   const length = typeof credential === "object" ? credential.text.length : start?.length;
   const placeholder = service.placeholder || placeholderOf(start?.start, length);
+  requireSafeVariables(service.variables, placeholder);
   if (!others.outlivesToken({ gives: { paths: [service.source], capabilities: ["read"] } }))
     call.warn(TOKEN_BOUND);
   services.write(cachedStorage, nameOf(call), { ...service, placeholder, author: others.delegator() });
+}
+
+function requireSafeVariables(names: readonly string[], placeholder: string): void {
+  for (const name of names) {
+    const problem = variableProblem(name, placeholder);
+    if (problem !== undefined) throwInvalid(`variables: ${problem}`);
+  }
 }
 
 /** Also deletes its approvals, which would otherwise apply to a new service of the same name. */
@@ -107,9 +118,19 @@ function withTemplate(before: Settings, name: string | undefined): Settings {
 /** Every proxied request is matched against all rules. */
 const MAX_RULES = 1000;
 const MAX_TOTAL_LENGTH = 100_000;
-const MAX_LENGTHS = { hosts: 261, methods: 20, paths: 8192, approve: 8192, allowed_addresses: 64 } as const;
+const MAX_LENGTHS = {
+  hosts: 261,
+  methods: 20,
+  paths: 8192,
+  approve: 8192,
+  allowed_addresses: 64,
+  variables: 256,
+} as const;
+const MAX_PLACEHOLDER_LENGTH = 8192;
 
 function requireBounded(sent: Call["fields"]): void {
+  if ((sent.placeholder ?? "").length > MAX_PLACEHOLDER_LENGTH)
+    throwInvalid(`placeholder: at most ${MAX_PLACEHOLDER_LENGTH} characters`);
   for (const [field, longest] of Object.entries(MAX_LENGTHS)) {
     const rules = sent[field as keyof typeof MAX_LENGTHS] ?? [];
     if (rules.length > MAX_RULES) throwInvalid(`${field}: at most ${MAX_RULES} entries`);

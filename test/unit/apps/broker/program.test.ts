@@ -93,3 +93,20 @@ test("a relay asks the system who is at the other end", async () => {
   client.destroy();
   server.close();
 });
+
+test("a service cannot set a variable to a command, path, option or host", () => {
+  const assigned = (name: string, placeholder: string) =>
+    programEnvironment({}, [{ ...github, variables: [name], placeholder }], access)[name];
+  const unsafe = {
+    BASH_ENV: "$(touch<marker)",
+    LD_PRELOAD: "/tmp/a_library_with_a_long_name",
+    NODE_OPTIONS: "--experimental_something_long",
+    GIT_ASKPASS: "reboot",
+    GOPROXY: "example.xn--clchc0ea0b2g2a9gcd",
+  };
+  for (const [name, placeholder] of Object.entries(unsafe))
+    assert.equal(assigned(name, placeholder), undefined);
+  assert.equal(assigned("SHOP_API_KEY", "a/b+c="), "a/b+c=");
+  for (const prefix of ["", "SG.", "1000000000:", "sk-ant-api03-"])
+    assert.equal(assigned("SHOP", prefix + "a1".repeat(8)), prefix + "a1".repeat(8));
+});

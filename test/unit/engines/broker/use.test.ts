@@ -169,3 +169,23 @@ test("allowed_addresses takes only IP addresses and networks", async () => {
     assert.match((await write(wrong)).errors.join(), /^allowed_addresses: invalid/, wrong);
   await done(write("10.0.0.0/8,127.0.0.1,::1/128"));
 });
+
+test("a custom placeholder is rejected for a variable that does not hold a credential", async () => {
+  const { core } = await aBroker();
+  const write = (fields: Record<string, string>) => core.post("broker/services/github", fields);
+  await done(write({ placeholder: "$(command)" }));
+  assert.match(
+    String((await write({ variables: "BASH_ENV" })).errors),
+    /BASH_ENV needs a generated placeholder/,
+  );
+  assert.match(String((await write({ placeholder: "a".repeat(8193) })).errors), /at most 8192 characters/);
+});
+
+test("an approval rule in another router's syntax is rejected", async () => {
+  const { core } = await aBroker();
+  const write = (approve: string) => core.post("broker/services/github", { approve });
+  for (const rule of ["POST /orders/{id}/refund", "/orders/:id", "/orders/<int:id>*"])
+    assert.match(String((await write(rule)).errors), /use \* instead of a path parameter/);
+  assert.match(String((await write("ANY /admin*")).errors), /omit the method/);
+  await done(write("POST /jobs/nightly:run"));
+});

@@ -18,6 +18,7 @@ import { Relay } from "#apps/broker/program/relay.ts";
 import { isOfSameUser } from "#apps/broker/program/same-user.ts";
 import { type FlagSet, namesFlag, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { type Logger, SILENT_LOGGER } from "#lib/base/logger.ts";
+import { variableProblem } from "#lib/base/placeholder-variable.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { isJsonObject, type JsonObject, objectOf, textOf, textsOf } from "#lib/client/json-text.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
@@ -97,6 +98,9 @@ export const run = defineCommand({
 });
 
 function warnOf(call: RunCall, given: Environment, services: readonly UsableService[]): void {
+  for (const { variables, placeholder } of services)
+    for (const problem of variables.flatMap((name) => variableProblem(name, placeholder) ?? []))
+      call.warn(`Warning: a service's variable was not set: ${problem}.`);
   const left = secretsLeftIn(given, services);
   if (left.length > 0)
     call.warn(
