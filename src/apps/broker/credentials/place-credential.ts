@@ -23,7 +23,7 @@ export function holdsPlaceholder(head: RequestHead, service: Service): boolean {
 /** @returns the request with `credential` instead of the placeholder; the same parts where there is none */
 export function withCredential(head: RequestHead, service: Service, credential: string): Filled {
   const { target, headers } = head;
-  const { place, placeName } = service;
+  const { place } = service;
   const [path = "", query] = splitOnce(target, "?");
   const inUrl = inUrlOf(credential);
   if (place === "path") {
@@ -33,12 +33,12 @@ export function withCredential(head: RequestHead, service: Service, credential: 
   if (place === "query") {
     const named = (query ?? "")
       .split("&")
-      .map((part) => (isParameterOf(service, part) ? `${placeName}=${inUrl}` : part));
+      .map((part) => (isParameterOf(service, part) ? `${splitOnce(part, "=")[0]}=${inUrl}` : part));
     return { target: query === undefined ? target : `${path}?${named.join("&")}`, headers };
   }
   const changed = headersOf(service).flatMap((name) => {
     const sent = headers[name] ?? "";
-    const filled = inHeader(sent, service, credential);
+    const filled = (name === "cookie" ? inCookies : inHeader)(sent, service, credential);
     return filled === sent ? [] : [[name, filled] as const];
   });
   return { target, headers: changed.length === 0 ? headers : { ...headers, ...Object.fromEntries(changed) } };
@@ -87,6 +87,7 @@ export function placeOfOtherCredential(head: RequestHead, services: readonly Ser
 }
 
 function hasOtherCredential(name: string, sent: string, owners: readonly Service[]): boolean {
+  if (owners.some((one) => isInFormat(sent, one))) return false;
   const [, password = ""] = splitOnce(basicOf(sent)?.pair ?? "", ":");
   if (password.length > MAX_FILLER_LENGTH) return !owners.some((one) => one.placeholder === password);
   if (owners.every((one) => inHeader(sent, one, `${one.placeholder}.`) === sent)) return true;
@@ -116,7 +117,17 @@ function parameterWithOtherValue({ target }: RequestHead, services: readonly Ser
 }
 
 function isParameterOf({ placeName, placeholder }: Service, part: string): boolean {
-  return [placeholder, encodeURIComponent(placeholder)].some((held) => part === `${placeName}=${held}`);
+  const isSpelling = (sent: string | undefined, text: string) =>
+    sent === text || sent === encodeURIComponent(text);
+  const [name, value] = splitOnce(part, "=");
+  return isSpelling(name, placeName) && isSpelling(value, placeholder);
+}
+
+/** With `Basic {credential}`, the credential is already encoded, so the placeholder is not base64. */
+function isInFormat(sent: string, { place, placeFormat, placeholder }: Service): boolean {
+  return (
+    place === "header" && placeFormat !== "" && sent === placeFormat.replace(CREDENTIAL, () => placeholder)
+  );
 }
 
 function basicOf(header: string): { readonly scheme: string; readonly pair: string } | undefined {
@@ -132,7 +143,7 @@ function inUrlOf(credential: string): string {
 function inHeader(sent: string, service: Service, credential: string): string {
   const { placeholder, placeFormat, place } = service;
   const basic = basicOf(sent);
-  if (basic) {
+  if (basic && !isInFormat(sent, service)) {
     const { scheme, pair } = basic;
     const filled = inPair(pair, service, credential);
     return filled === pair ? sent : scheme + Buffer.from(filled).toString("base64");
@@ -140,6 +151,16 @@ function inHeader(sent: string, service: Service, credential: string): string {
   if (place === "basic") return sent;
   if (sent === placeholder && placeFormat !== "") return placeFormat.replace(CREDENTIAL, () => credential);
   return sent.replaceAll(placeholder, () => credential);
+}
+
+/** The API could store or display the value of a cookie other than the one that the format names. */
+function inCookies(sent: string, service: Service, credential: string): string {
+  const named = service.placeFormat.split(";").find((cookie) => cookie.includes(CREDENTIAL));
+  const [start = ""] = /^[^={]+=/.exec(named?.trim() ?? "") ?? [];
+  if (sent === service.placeholder) return inHeader(sent, service, credential);
+  const fill = (cookie: string): string =>
+    cookie.trimStart().startsWith(start) ? cookie.replaceAll(service.placeholder, () => credential) : cookie;
+  return sent.split(";").map(fill).join(";");
 }
 
 /** `user:password`: some APIs take their key as the user. */

@@ -21,6 +21,24 @@ interface Case {
 
 const cases: readonly Case[] = [
   {
+    what: "an encoded Basic credential",
+    service: { placeFormat: "Basic {credential}" },
+    sent: { authorization: `Basic ${HELD}` },
+    becomes: { authorization: `Basic ${SECRET}` },
+  },
+  {
+    what: "a query parameter with an encoded name",
+    service: { place: "query", placeName: "auth[token]" },
+    sent: { target: `/?auth%5Btoken%5D=${HELD}` },
+    becomes: { target: `/?auth%5Btoken%5D=${encodeURIComponent(SECRET).replaceAll("%3A", ":")}` },
+  },
+  {
+    what: "only the cookie that the format names",
+    service: { placeName: "Cookie", placeFormat: "session={credential}" },
+    sent: { cookie: `lang=${HELD}; session=${HELD}` },
+    becomes: { cookie: `lang=${HELD}; session=${SECRET}` },
+  },
+  {
     what: "any scheme",
     sent: { authorization: `token ${HELD}` },
     becomes: { authorization: `token ${SECRET}` },
