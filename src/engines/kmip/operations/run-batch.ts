@@ -109,12 +109,27 @@ export async function runBatch(
   return { results, isKept: true };
 }
 
+/** These never set the ID placeholder. Unsupported operations, such as Derive Key, might. */
+const KEEP_ID_PLACEHOLDER: readonly OperationName[] = [
+  ...([
+    "get",
+    "getAttributes",
+    "getAttributeList",
+    "addAttribute",
+    "modifyAttribute",
+    "deleteAttribute",
+  ] as const),
+  ...(["activate", "revoke", "destroy", "encrypt", "decrypt", "query", "discoverVersions"] as const),
+];
+
 async function resultOf(operation: Operation, batch: Batch, role: Role): Promise<Result> {
   try {
     return { content: await run(operation, batch, role) };
   } catch (error) {
-    if (error instanceof KmipRejection) return { rejection: error };
-    throw error;
+    if (!(error instanceof KmipRejection)) throw error;
+    // If the batch continues, later operations must not use the object of an earlier Locate or Create.
+    if (!KEEP_ID_PLACEHOLDER.some((name) => OPERATION[name] === operation.number)) batch.id = undefined;
+    return { rejection: error };
   }
 }
 

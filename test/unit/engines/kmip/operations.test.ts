@@ -188,3 +188,24 @@ test("only the server can set what it vouches for", async () => {
   const names = findAll(await ask(client, "getAttributeList", [id(key)]), "attributeName").map(textIn);
   assert.ok(names.includes("State"));
 });
+
+test("a failed operation clears the ID placeholder only if it would have set it", async () => {
+  const client = await aClient();
+  await aKey(client);
+  const [locate, get] = [
+    [OPERATION.locate, []],
+    [OPERATION.get, []],
+  ] as const;
+  const after = (failing: number) =>
+    statuses(client, 1, [locate, [failing, [item.integer("tagLength", 1)]], get]);
+  const DERIVE_KEY = 5;
+  for (const operation of [
+    OPERATION.locate,
+    OPERATION.create,
+    OPERATION.register,
+    OPERATION.rekey,
+    DERIVE_KEY,
+  ])
+    assert.deepEqual(await after(operation), [0, 1, 1]);
+  assert.deepEqual(await after(OPERATION.activate), [0, 1, 0]);
+});
