@@ -87,8 +87,11 @@ export class Stanza<in Key extends string> {
     return this.#read(key, toWords);
   }
 
+  /** @returns `undefined` also for an empty string, as in Vault */
   wordOf<Word extends string>(key: Key, words: readonly Word[]): Word | undefined {
-    return this.#read(key, (value) => toWordOf(value, words));
+    return this.#read(key, (value) =>
+      value.kind === "string" && value.value === "" ? undefined : toWordOf(value, words),
+    );
   }
 
   /** @param convert throws HclError for an unsuitable value */
@@ -190,7 +193,7 @@ export class Stanza<in Key extends string> {
     if (isPlain && rule.secret !== true) this.#record(key, value.value, value.position);
   }
 
-  #read<T extends SettingValue>(key: Key, convert: (value: HclValue) => T): T | undefined {
+  #read<T extends SettingValue>(key: Key, convert: (value: HclValue) => T | undefined): T | undefined {
     this.#readKeys.add(key);
     const value = this.#given(key);
     if (value === undefined) return undefined;

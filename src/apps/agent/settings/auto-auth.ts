@@ -107,15 +107,23 @@ export const FILE_SINK_CONFIG = {
   keys: {
     path: used("File path."),
     mode: used("File mode; 0 keeps the current mode.", { defaultValue: "0640" }),
-    uid: used("Owner UID; -1 for the agent's."),
-    gid: used("Owner GID; -1 for the agent's."),
+    owner: used("Owner UID; -1 for the agent's."),
+    group: used("Owner GID; -1 for the agent's."),
+    uid: used("OpenBao's name for `owner`."),
+    gid: used("OpenBao's name for `group`."),
   },
 } satisfies StanzaShape;
 
 const SESSION_NAME = "coffer-agent";
 export const NEW_TOKEN_MODE = 0o640;
 
-const ownerOf = (id = -1): string => (id < 0 ? "" : String(id));
+/** @returns a numeric ID, or "" for the agent's own */
+function readOwner<Key extends string>(file: Stanza<Key>, key: Key, alias: Key): string {
+  const [given, ofAlias] = [key, alias].map((name) => file.integer(name, { min: -1 }));
+  const id = given ?? ofAlias ?? -1;
+  if (ofAlias !== undefined && ofAlias !== id) file.error(alias, `conflicts with ${key}`);
+  return id < 0 ? "" : String(id);
+}
 
 export function readAutoAuth(root: Stanza<"auto_auth">): AutoAuthSettings | undefined {
   return readOne(root, "auto_auth", AUTO_AUTH, (stanza) => {
@@ -238,10 +246,7 @@ function readSink(autoAuth: Stanza<"sink">, sink: HclBlock, index: number): File
     return stanza.child(FILE_SINK_CONFIG, { block, name: "config", field: "config" }, (file) => {
       const path = file.word("path");
       const mode = (file.value("mode", toFileMode) ?? NEW_TOKEN_MODE) || undefined;
-      const [user, group] = [
-        ownerOf(file.integer("uid", { min: -1 })),
-        ownerOf(file.integer("gid", { min: -1 })),
-      ];
+      const [user, group] = [readOwner(file, "owner", "uid"), readOwner(file, "group", "gid")];
       if (path === undefined && !file.isWrong("path")) file.error("path", "is missing");
       return path === undefined ? undefined : { path, mode, user, group, wrapMs, encryption };
     });

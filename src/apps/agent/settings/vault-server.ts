@@ -97,7 +97,7 @@ const ABSENT = {
 export function readVaultServer(root: Stanza<"vault">): VaultServerSettings {
   const block = root.block("vault") ?? ABSENT;
   return root.child(VAULT, { block, name: "vault", field: "vault" }, (stanza) => ({
-    address: stanza.value("address", toAddress) ?? defaultAddress(root, stanza),
+    address: stanza.value("address", toAddress) || defaultAddress(root, stanza),
     namespace: stanza.word("namespace"),
     tls: {
       caFile: stanza.word("ca_cert"),
@@ -144,7 +144,7 @@ function toHeaders(value: HclValue): string {
 function toAddress(value: HclValue): string {
   const text = toText(value).trim();
   try {
-    parseServerAddress(text);
+    if (text !== "") parseServerAddress(text);
   } catch (error) {
     throw unfit(value, `cannot be used: ${(error as Error).message}`);
   }

@@ -243,3 +243,16 @@ for (const [given, mountPath] of [
     const { settings } = load(LOGIN.replace("{ config { role", `{ mount_path = "${given}" config { role`));
     assert.equal(settings?.autoAuth?.method.mountPath, mountPath);
   });
+
+test("a file sink takes Vault's owner and group", () => {
+  const withSink = (keys: string) => load(LOGIN.replace('"/tmp/t"', `"/tmp/t" ${keys}`));
+  const [sink] = withSink("owner = 1000 group = 2000").settings?.autoAuth?.sinks ?? [];
+  assert.deepEqual([sink?.user, sink?.group], ["1000", "2000"]);
+  assert.match(withSink("owner = 1000 uid = 0").errors.join(), /uid: conflicts with owner/);
+});
+
+test("an empty address or choice means the default", () => {
+  const { settings, errors } = load(`${LOGIN}\nlog_format = ""\nvault { address = "" }`);
+  assert.deepEqual(errors, []);
+  assert.equal(settings?.vault.address, "https://127.0.0.1:8200");
+});
