@@ -25,6 +25,8 @@ export const COMMENT_OR_EMPTY = /^\s*(?:[#;]|$)/;
 const EXPORT = /^\s*export\s+[\w.-]/;
 /** In an unquoted value, a shell removes these or ends the value there. Dotenv libraries keep them. */
 const SHELL_SYNTAX = /[\s;\\'"]/;
+/** On a line that is skipped, this starts a value whose next lines could be taken for assignments. */
+const OPEN_QUOTE = /^[^=]*=\s*(?:"[^"]*|'[^']*)$/;
 const QUOTES = ['"', "'"] as const;
 const BRACKETS = [
   ["{", "}"],
@@ -53,7 +55,7 @@ export function scanEnv(source: string): EnvFile {
       if (value.isCommented) commented.push(line);
       end = value.end;
     } else if (!COMMENT_OR_EMPTY.test(content)) {
-      ignored.push(line);
+      (OPEN_QUOTE.test(content) ? unclear : ignored).push(line);
       end = pemAt(text, at)?.end ?? end;
     }
     line += text.slice(at, end).split("\n").length;

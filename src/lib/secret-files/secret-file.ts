@@ -60,6 +60,8 @@ export interface ReadOptions {
   readonly header?: boolean | undefined;
   /** Whether the first column of a table names the rows, or must not be displayed. */
   readonly firstColumn?: FirstColumn | undefined;
+  /** Whether rows with missing cells are separate rows, and not the rest of an unquoted value. */
+  readonly shortRows?: boolean | undefined;
 }
 
 /** Never quotes the content, which is secret. */
@@ -78,11 +80,11 @@ export class UnreadableFile extends Error {
 
 /** The file can be read in several ways, and an option must decide. */
 export class AmbiguousFile extends UnreadableFile {
-  readonly option: "format" | "delimiter" | "header" | "firstColumn";
+  readonly option: "format" | "delimiter" | "header" | "firstColumn" | "shortRows";
   readonly choices: readonly (string | boolean)[];
 
-  constructor(option: AmbiguousFile["option"], choices: AmbiguousFile["choices"]) {
-    super("ambiguous", option === "firstColumn" ? "first column" : option);
+  constructor(option: AmbiguousFile["option"], choices: AmbiguousFile["choices"], place?: string) {
+    super("ambiguous", place ?? (option === "firstColumn" ? "first column" : option));
     this.option = option;
     this.choices = choices;
   }

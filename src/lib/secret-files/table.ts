@@ -26,8 +26,7 @@ const CONTINUED = /(?:-----BEGIN [^-]{1,40}-----|[\w+/-]{40})$/;
 
 /** @param title names the secret if the table does not */
 export function readTable(text: string, title: string, options: ReadOptions): SecretFile {
-  const table = withoutComments(parseTable(text, options));
-  rejectContinuation(table.rows, (previous) => CONTINUED.test(previous));
+  const table = tableOf(text, options);
   const { header = [], width } = table;
   const roles = header.map(roleOf);
   const hasLogins = roles.includes("password") && (roles.includes("title") || roles.includes("url"));
@@ -43,21 +42,28 @@ export function readTable(text: string, title: string, options: ReadOptions): Se
   return found.file;
 }
 
-function withoutComments(table: Table): Table {
-  const isComment = ({ cells }: Row): boolean => cells.length === 1 && /^#+ /.test(cells[0] ?? "");
-  const preamble = [...table.preamble, ...table.rows.filter(isComment)];
-  return { ...table, preamble, rows: table.rows.filter((row) => !isComment(row)) };
+/** Leaves out comments and single cells, which may be part of a value and so must not be displayed. */
+function tableOf(text: string, options: ReadOptions): Table {
+  const table = parseTable(text, options);
+  const isComment = ({ cells }: Row): boolean => cells.length < table.width && /^#+ /.test(cells[0] ?? "");
+  const uncommented = table.rows.filter((row) => !isComment(row));
+  rejectContinuations(uncommented, table.width, options);
+  const isData = (row: Row): boolean => row.cells.length > 1 && !isComment(row);
+  const preamble = [...table.preamble, ...table.rows.filter((row) => !isData(row))];
+  return { ...table, preamble, rows: table.rows.filter(isData) };
 }
 
-/**
- * A row with a single cell may be the rest of an unquoted multiline value, which would be stored incomplete.
- * @param mayContinue gets the end of the previous row. By default, every such row is rejected
- */
-function rejectContinuation(rows: readonly Row[], mayContinue = (_previous: string): boolean => true): void {
-  const found = rows.find(
-    ({ cells }, at) => cells.length === 1 && mayContinue(rows[at - 1]?.cells.at(-1)?.slice(-80) ?? ""),
-  );
-  if (found) throw new UnreadableFile("needs quotes", `line ${found.line}`);
+/** A short row may be the rest of an unquoted multiline value, which would be stored incomplete. */
+function rejectContinuations(rows: readonly Row[], width: number, { shortRows }: ReadOptions): void {
+  for (const [at, { line, cells }] of rows.entries()) {
+    const previous = rows[at - 1]?.cells;
+    if (!previous) continue;
+    if (cells.length === 1 && CONTINUED.test(previous.at(-1)?.trimEnd().slice(-80) ?? ""))
+      throw new UnreadableFile("needs quotes", `line ${line}`);
+    // Exports may omit empty cells at the end of a row, but not half of them.
+    const mayContinue = previous.length + cells.length - 1 <= width || cells.length * 2 <= width;
+    if (mayContinue && !shortRows) throw new AmbiguousFile("shortRows", [true], `line ${line}`);
+  }
 }
 
 function inferredFirstColumn({ header, rows }: Table): FirstColumn | undefined {
@@ -85,7 +91,6 @@ function addLogins(found: FoundItems, { header = [], rows }: Table): void {
     return [[role ?? header[at] ?? "", value]];
   };
   const isKeePass = product?.name === "KeePassXC";
-  rejectContinuation(rows);
   for (const { cells } of rows) {
     const [title = "", group = ""] = (["title", "folder"] as const).map(
       (role) => cells[columnOf.get(role) ?? -1],
@@ -117,19 +122,13 @@ function customFields(text: string): readonly Pair[] {
 
 /** Each row is a name with its value. */
 function addPairs(found: FoundItems, { rows }: Table, title: string): void {
-  const pairs: Pair[] = [];
-  for (const { line, cells } of rows) {
-    const [name = "", value] = cells;
-    if (value === undefined) found.leaveOut(`line ${line}`, "no name and value");
-    else pairs.push([name, value]);
-  }
+  const pairs = rows.map(({ cells: [name = "", value = ""] }): Pair => [name, value]);
   if (pairs.length > 0) found.addSecret(title, valuesByName(pairs));
 }
 
 /** The first column cannot name the secrets, as in the access key file of AWS. A later one may. */
 function addRecords(found: FoundItems, { header = [], rows }: Table, title: string): void {
   const nameAt = header.findIndex((column, at) => at > 0 && isTitleColumn(column));
-  rejectContinuation(rows);
   for (const { cells } of rows) {
     const values = cells.map((value, at): Pair => [header[at] ?? `column ${at + 1}`, value]);
     found.add({ folder: "", title: cells[nameAt] || title, values });
@@ -138,12 +137,10 @@ function addRecords(found: FoundItems, { header = [], rows }: Table, title: stri
 
 /** The first column names the secrets. */
 function addNamedRows(found: FoundItems, { header, rows }: Table): void {
-  for (const { line, cells } of rows) {
+  for (const { cells } of rows) {
     const [path = "", ...values] = cells;
     const at = path.lastIndexOf("/") + 1;
     const pairs = values.map((value, index): Pair => [header?.[index + 1] ?? `column ${index + 2}`, value]);
-    // A single cell may be the rest of an unquoted value, so it is not displayed.
-    if (values.length === 0) found.leaveOut(`line ${line}`, "no name and value");
-    else found.add({ folder: path.slice(0, at), title: path.slice(at), values: pairs });
+    found.add({ folder: path.slice(0, at), title: path.slice(at), values: pairs });
   }
 }

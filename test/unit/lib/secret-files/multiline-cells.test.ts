@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readSecretFile } from "#lib/secret-files/read-secret-file.ts";
 
-const read = (text: string) => readSecretFile({ name: "a.csv", bytes: new TextEncoder().encode(text) });
+const read = (text: string, shortRows = false) =>
+  readSecretFile({ name: "a.csv", shortRows, bytes: new TextEncoder().encode(text) });
 
 const PEM = "-----BEGIN KEY-----\nAAAA\nbbb=\n-----END KEY-----";
 const WRAPPED = `${"Ab3+".repeat(16)}\nbbb=`;
@@ -16,7 +17,7 @@ const TABLES = {
 
 for (const [kind, start] of Object.entries(TABLES)) {
   test(`a table of ${kind} rejects an unquoted key`, async () => {
-    for (const value of [PEM, WRAPPED])
+    for (const value of [PEM, PEM.replaceAll("\n", " \n"), WRAPPED])
       await assert.rejects(read(`${start}${value}\n`), { message: "needs quotes: line 3" });
   });
 
@@ -27,7 +28,29 @@ for (const [kind, start] of Object.entries(TABLES)) {
   });
 }
 
-test("a single cell never becomes a login or a record", async () => {
-  for (const start of [TABLES.logins, TABLES.records])
-    await assert.rejects(read(`${start}first\nsecond\n`), { message: "needs quotes: line 3" });
+test("a single cell is ambiguous, and is skipped by its line if the option decides", async () => {
+  for (const start of Object.values(TABLES)) {
+    const text = `${start}first\nsecond\n`;
+    await assert.rejects(read(text), { option: "shortRows", message: "ambiguous: line 3" });
+    assert.deepEqual((await read(text, true)).leftOut, [{ name: "line 3", why: "no name and value" }]);
+  }
+});
+
+test("a short row that may continue a value is ambiguous", async () => {
+  const inMiddleColumn = "name,password,url\ndeploy,first\nsecond,https://x\n";
+  const withDelimiter = "name,url,username,password,note\na,https://a,u,p,codes:\n1111,2222\n";
+  for (const text of [inMiddleColumn, withDelimiter]) {
+    await assert.rejects(read(text), { option: "shortRows", message: "ambiguous: line 3" });
+    assert.equal((await read(text, true)).secrets.length, 2);
+  }
+});
+
+test("rows may omit their last cell", async () => {
+  const { secrets } = await read("name,url,username,password,note\na,https://a,u,p\nb,https://b,u,p\n");
+  assert.equal(secrets.length, 2);
+});
+
+test("the rest of a skipped .env value does not become a key", async () => {
+  const bytes = new TextEncoder().encode('A=1\ndeclare -x B="first\nsecond=x"\n');
+  await assert.rejects(readSecretFile({ name: "a.env", bytes }), { message: "needs quotes: line 2" });
 });

@@ -47,6 +47,7 @@ const FLAG_OF_OPTION: Readonly<Record<AmbiguousFile["option"], keyof typeof flag
   firstColumn: "first-column",
   format: "file-format",
   header: "header",
+  shortRows: "short-rows",
 };
 
 const flags = {
@@ -60,6 +61,9 @@ const flags = {
   header: maybeFlag("Whether the first row of a CSV file names the columns. By default it is detected."),
   plan: switchFlag("Show what would be imported, without writing anything."),
   replace: switchFlag("Write a new version of secrets that already exist. By default they are skipped."),
+  "short-rows": switchFlag(
+    "Read CSV rows with missing cells as separate rows, not as the rest of a multiline value.",
+  ),
   yes: switchFlag("Import without asking for confirmation."),
 };
 
@@ -100,7 +104,7 @@ export const importFile = defineCommand({
 });
 
 function optionsOf(given: Call<typeof flags>["flags"]): ReadOptions {
-  const { delimiter, header, "file-format": name, "first-column": content } = given;
+  const { delimiter, header, "file-format": name, "first-column": content, "short-rows": shortRows } = given;
   const format = TEXT_FORMATS.find((one) => one === name);
   if (format !== name) throw new CliError(`-file-format must be one of: ${TEXT_FORMATS.join(", ")}`);
   const firstColumn = FIRST_COLUMNS.find((one) => one === content);
@@ -110,14 +114,17 @@ function optionsOf(given: Call<typeof flags>["flags"]): ReadOptions {
     throw new CliError(
       '-delimiter must be "tab" or one punctuation character, optionally followed by a space',
     );
-  return { format, header, firstColumn, delimiter: delimiter === "tab" ? "\t" : delimiter };
+  return { format, header, firstColumn, shortRows, delimiter: delimiter === "tab" ? "\t" : delimiter };
 }
 
 function adviceOn(error: UnreadableFile): string | undefined {
   if (!(error instanceof AmbiguousFile)) return ADVICE[error.fault];
   const flag = FLAG_OF_OPTION[error.option];
   const choices = error.choices.map((one) => `-${flag}=${shellWord(one === "\t" ? "tab" : String(one))}`);
-  return `specify ${choices.join(" or ")}`;
+  const advice = `specify ${choices.join(" or ")}`;
+  return error.option === "shortRows"
+    ? `if this row continues a value, put the whole value in double quotes; otherwise ${advice}`
+    : advice;
 }
 
 /** @throws CliError that says what to do */
@@ -158,9 +165,9 @@ async function write(
   const { name, data, replace } = secret;
   const path = `${target.apiPath("data")}/${name}`;
   return await call.request(`Error writing ${path}`, async (client) => {
-    // Version 1 has no check-and-set, so this reads first.
-    if (!target.isVersioned && !replace && (await client.read(path)) !== undefined) return THERE;
     try {
+      // Version 1 has no check-and-set, so this reads first.
+      if (!target.isVersioned && !replace && (await client.read(path)) !== undefined) return THERE;
       if (!target.isVersioned) await client.write(path, data);
       else if (replace) await writeNewVersion(client, target, secret);
       else await client.write(path, { data, options: { cas: 0 } });

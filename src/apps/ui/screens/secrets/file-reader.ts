@@ -48,7 +48,8 @@ export async function readFile(file: File, options: ReadOptions): Promise<Secret
   } catch (error) {
     if (!(error instanceof UnreadableFile)) throw error;
     const { fault, place } = error;
-    const text = fill(FAULTS[fault], { place: place && ` (${place})` });
+    const isShortRow = "option" in error && error.option === "shortRows";
+    const text = fill(isShortRow ? t.fileNeedsQuotes : FAULTS[fault], { place: place && ` (${place})` });
     if (fault === "ambiguous") throw new AmbiguousFileError(text, { cause: error });
     throw fault === "needs a password" ? new LockedFileError(text) : new Error(text);
   }

@@ -81,6 +81,7 @@ export function ImportPanel({ mount, folder, onImported, onClose }: ImportPanelP
 
 function Choices({ of, onChoice }: { of: AmbiguousFile; onChoice(choice: ReadOptions): void }) {
   const labelOf = (choice: string | boolean): string => {
+    if (of.option === "shortRows") return t.fileShortRows;
     if (typeof choice === "boolean") return choice ? t.fileWithHeader : t.fileWithoutHeader;
     if (of.option === "firstColumn") return choice === "names" ? t.fileFirstNames : t.fileFirstValues;
     if (of.option === "format") return `.${choice}`;
