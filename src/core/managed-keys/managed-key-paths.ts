@@ -113,7 +113,7 @@ function saveKey(call: SystemWriteCall<typeof MANAGED_KEY>): undefined {
   const before = stored ?? { ...managedKeySettings.first, id: deleted?.id ?? randomUuid(), name };
   const record = managedKeySettings.after(before, fields);
   requireWhole(record);
-  requireUsages(record, fields.usages ?? []);
+  requireUsages(record);
   const changed = stored && changedTarget(stored, record);
   if (changed !== undefined && fields.pin === undefined) throwInvalid(`pin is required to change ${changed}`);
   if (deleted) transaction.delete(deletedKey);

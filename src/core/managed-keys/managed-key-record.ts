@@ -51,7 +51,10 @@ export const MANAGED_KEY = {
       "Allow all mounts in the namespace to use the key, not only those that list it in allowed_managed_keys.",
     ),
   ),
-  usages: textList("Must include both operations of the mechanism: Coffer cannot restrict a key further."),
+  usages: setting(
+    "usages",
+    textList("Must include both operations of the mechanism: Coffer cannot restrict a key further."),
+  ),
   force_rw_session: setting("forcesWriting", boolean("Has no effect: all sessions are read-write.")),
   allow_replace_key: setting("mayBeReplaced", boolean("Has no effect: Coffer never replaces a key.")),
   allow_store_key: setting(
@@ -90,7 +93,8 @@ export function requireWhole(record: ManagedKeyRecord): void {
 }
 
 /** Only the mechanism limits what a key does. @throws VaultError invalid_request for a narrower list */
-export function requireUsages(record: Pick<ManagedKeyRecord, "mechanism">, usages: readonly string[]): void {
+export function requireUsages(record: Pick<ManagedKeyRecord, "mechanism" | "usages">): void {
+  const { usages } = record;
   const needed = schemeOf(record) === "oaep" ? ["encrypt", "decrypt"] : ["sign", "verify"];
   if (usages.length > 0 && !needed.every((usage) => usages.includes(usage)))
     throwInvalid(`usages must include ${needed.join(" and ")} for this mechanism: use a policy to deny one`);

@@ -114,6 +114,11 @@ test("keys in hardware", { skip: withoutSoftHsm }, async (t) => {
       200,
     ).data;
     assert.equal(made.key_type, "rsa");
+    const other = await root.put("/v1/below/keys/generate/kms", {
+      managed_key_name: "below",
+      key_type: "ec",
+    });
+    assert.match(other.expect(400).text, /the managed key has key_type rsa/);
   });
 
   await t.test("transit signs with such a key, and exports nothing of it", async () => {

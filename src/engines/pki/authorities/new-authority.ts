@@ -26,7 +26,7 @@ import { validityFor } from "../certificates/validity.ts";
 import { hasUrls, NO_URLS, NO_URLS_WARNING, type UrlSettings, urlsFor } from "../issuers/authority-urls.ts";
 import { catalogueOf, NEXT_REFERENCE, resolve } from "../issuers/catalog.ts";
 import { addIssuer } from "../issuers/stored-issuers.ts";
-import { newKeyShape, signatureChoice } from "../keys/key-shape.ts";
+import { newKeyShape, requireShape, signatureChoice } from "../keys/key-shape.ts";
 import { addKey, loadKeys, openKey, requireKey } from "../keys/stored-keys.ts";
 import { requestedNames } from "../names/requested-names.ts";
 import type { PkiMount } from "../pki-mount.ts";
@@ -207,7 +207,10 @@ async function caKeyFor(
         throwInvalid("key_type and key_bits cannot be combined with an existing key");
       return { key: openKey(requireKey(cachedStorage, reference || "default")), isExported: false };
     case "kms":
-      return { key: await mount.managedPair(managedKeyIn(fields)), isExported: false };
+      return {
+        key: requireShape(await mount.managedPair(managedKeyIn(fields)), type, bits),
+        isExported: false,
+      };
     default:
       return throwInvalid("the last part of the path must be internal, exported, existing or kms");
   }

@@ -14,7 +14,7 @@ import { catalogueOf, pageOfEntries, requireFreeName, writeCatalogue } from "../
 import { bundleBlocks, connectKeys, importKey } from "../issuers/import-paths.ts";
 import { allIssuers } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";
-import { newKeyShape } from "./key-shape.ts";
+import { newKeyShape, requireShape } from "./key-shape.ts";
 import {
   addKey,
   deleteKey,
@@ -126,7 +126,7 @@ async function generate(
   if (exported !== "kms") requireNoManagedKey(managedKeyIn(fields), "a path that ends in generate/kms");
   const key =
     exported === "kms"
-      ? await mount.managedPair(managedKeyIn(fields))
+      ? requireShape(await mount.managedPair(managedKeyIn(fields)), type, bits)
       : await mount.makeKey(newKeyShape(type, bits), request);
   await loadKeys(cachedStorage);
   const { id } = addKey(cachedStorage, key, name);

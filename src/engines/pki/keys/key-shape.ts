@@ -26,6 +26,14 @@ export function newKeyShape(type: string, bits: number): KeyShape {
   );
 }
 
+/** A managed key has its own type and size. @param type "" for any @param bits 0 for any @returns `key` */
+export function requireShape(key: AsymmetricKey, type: string, bits: number): AsymmetricKey {
+  const shape = shapeOf(key);
+  if (shape && ((type || shape.type) !== shape.type || (bits || shape.bits) !== shape.bits))
+    throwInvalid(`the managed key has key_type ${shape.type} and key_bits ${shape.bits}`);
+  return key;
+}
+
 function isKeyType(type: string): type is KeyType {
   return Object.hasOwn(SIZES, type);
 }

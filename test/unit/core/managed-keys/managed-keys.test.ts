@@ -99,8 +99,17 @@ for (const firstUse of ["publicJwk", "sign"] as const)
 
 test("usages may not deny what the mechanism does", () => {
   const [ecdsa, oaep] = [{ mechanism: "0x1041" }, { mechanism: "0x0009" }];
-  requireUsages(ecdsa, []);
-  requireUsages(ecdsa, ["verify", "sign", "mac"]);
-  assert.throws(() => requireUsages(ecdsa, ["verify"]), /usages must include sign and verify/);
-  assert.throws(() => requireUsages(oaep, ["sign", "verify"]), /usages must include encrypt and decrypt/);
+  requireUsages({ ...ecdsa, usages: [] });
+  requireUsages({ ...ecdsa, usages: ["verify", "sign", "mac"] });
+  assert.throws(() => requireUsages({ ...ecdsa, usages: ["verify"] }), /usages must include sign and verify/);
+  assert.throws(
+    () => requireUsages({ ...oaep, usages: ["sign", "verify"] }),
+    /usages must include encrypt and decrypt/,
+  );
+});
+
+test("usages still apply after the mechanism changes", () => {
+  const { first, after } = managedKeySettings;
+  const signing = after(first, { mechanism: "0x0001", usages: ["sign", "verify"] });
+  assert.throws(() => requireUsages(after(signing, { mechanism: "0x0009" })), /usages must include encrypt/);
 });
