@@ -42,7 +42,7 @@ describe("the Helm chart's seals and self-initialization", { skip }, () => {
   }
 
   test("the audit device comes first, and the values' requests last, with their data unchanged", () => {
-    const text = 'a "{{b}}" <\\>\né';
+    const text = 'a "{{b}}" <\\>\né ${';
     const requests = [{ path: "secret/a", data: { text, large: 20261223 } }];
     const declared = configWith({ ...PEER, initialize: { ...PEER.initialize, requests } }).selfInit?.requests;
     assert.equal(declared?.[0]?.name, "chart.audit");
@@ -53,6 +53,19 @@ describe("the Helm chart's seals and self-initialization", { skip }, () => {
         ["text", { kind: "literal", value: text }],
       ],
     });
+  });
+
+  test("inserting a request renames no other, so that none runs twice", () => {
+    const namesWith = (paths: string[]) =>
+      configWith({
+        seal: { transit },
+        initialize: { enabled: true, requests: paths.map((path) => ({ path })) },
+      })
+        .selfInit?.requests.map(({ name }) => name)
+        .filter((name) => name.startsWith("values."));
+    const paths = ["sys/mounts/pki", "a/rotate", "a/rotate", "/1", `kv/${"x".repeat(70)}`];
+    assert.equal(namesWith(paths)?.length, paths.length);
+    assert.deepEqual(namesWith(["sys/mounts/transit", ...paths])?.slice(1), namesWith(paths));
   });
 
   test("changing the requests restarts no pod", () => {
@@ -70,6 +83,8 @@ describe("the Helm chart's seals and self-initialization", { skip }, () => {
         { initialize: { enabled: true }, ha: { raft: { config: 'storage "raft" {}' } } },
         /requires a retry_join/,
       ],
+      [{ ...PEER, initialize: { enabled: true, recovery: { unseals: true } } }, /require pgpKeys/],
+      [{ ...PEER, initialize: { enabled: true, recovery: { threshold: 2 } } }, /require pgpKeys/],
       [{ initialize: { unsealPeer: true } }, /require server\.initialize\.enabled/],
       [{ seal: { transit: { address: transit.address } } }, /transit\.secretName is required/],
       [{ seal: { transit }, ha: { raft: { config: "ui = true" } } }, /replaces the configuration/],

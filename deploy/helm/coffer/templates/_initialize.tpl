@@ -11,12 +11,18 @@
 {{- else if kindIs "invalid" . -}}
 {{- fail "server.initialize.requests contains a null value" -}}
 {{- else -}}
-{{ toRawJson . }}
+{{- /* In HCL, "${" begins an expression that must be closed. */ -}}
+{{ toRawJson . | replace "${" `\u0024{` }}
 {{- end -}}
 {{- end }}
 
-{{/* Takes a list of a stanza's name and its requests. */}}
+{{/*
+Takes a list of a stanza's name and its requests. The server records by name which requests have run, so a default
+name comes from the path: it must not change when an operator inserts a missing request.
+*/}}
 {{- define "coffer.initializeStanza" -}}
+{{- $counts := dict -}}
+{{- range last . }}{{ with .name }}{{ $_ := set $counts (toString .) 1 }}{{ end }}{{ end -}}
 initialize {{ first . | quote }} {
 {{- range $at, $request := last . }}
   {{- range keys $request }}
@@ -25,7 +31,16 @@ initialize {{ first . | quote }} {
   {{- end }}
   {{- end }}
   {{- if not $request.path }}{{ fail (printf "server.initialize.requests[%d].path is required" $at) }}{{ end }}
-  request {{ $request.name | default (printf "request-%d" $at) | quote }} {
+  {{- $name := $request.name }}
+  {{- if not $name }}
+  {{- $path := toString $request.path }}
+  {{- $name = regexReplaceAll "^[^A-Za-z]+" (regexReplaceAll "[^A-Za-z0-9]+" $path "_") "" }}
+  {{- if or (not $name) (gt (len $name) 56) }}{{ $name = printf "%s_%s" (trunc 47 $name) (sha256sum $path | trunc 8) }}{{ end }}
+  {{- $count := add1 (get $counts $name | default 0) }}
+  {{- $_ := set $counts $name $count }}
+  {{- if gt $count 1 }}{{ $name = printf "%s-%d" $name $count }}{{ end }}
+  {{- end }}
+  request {{ $name | quote }} {
     operation = {{ $request.operation | default "update" | quote }}
     {{- range $field, $value := omit $request "name" "operation" }}
     {{ $field }} = {{ include "coffer.hcl" $value }}

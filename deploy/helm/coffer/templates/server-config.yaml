@@ -12,6 +12,9 @@
 {{- if and (not $initialize.enabled) (or $initialize.unsealPeer $initialize.requests $initialize.recovery.pgpKeys) }}
 {{- fail "server.initialize.unsealPeer, requests and recovery require server.initialize.enabled" }}
 {{- end }}
+{{- if and (not $initialize.recovery.pgpKeys) (or $initialize.recovery.threshold $initialize.recovery.unseals) }}
+{{- fail "server.initialize.recovery.threshold and unseals require pgpKeys: without them, the cluster has no recovery keys" }}
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
