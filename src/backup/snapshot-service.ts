@@ -102,9 +102,17 @@ export class SnapshotService implements SnapshotPort {
     await staging.putInPlace();
     thread.logger.warn("restored a snapshot: all data was replaced", { forced: isForced });
     if (thread.barrier.isSealed) return;
-    await proveRestoredMembers(thread, owner);
-    if (idBefore !== undefined && idBefore === owner.dataId())
-      await thread.transactor.run((transaction) => owner.noteOwnSnapshot(transaction));
+    try {
+      await proveRestoredMembers(thread, owner);
+      if (idBefore !== undefined && idBefore === owner.dataId())
+        await thread.transactor.run((transaction) => owner.noteOwnSnapshot(transaction));
+    } catch (error) {
+      // A new root key often causes an election. The data is replaced, so the client must not be told to retry.
+      if (!(error instanceof VaultError)) throw error;
+      thread.logger.warn("the leader will complete the restore: check sys/leases/release for a hold", {
+        error: error.message,
+      });
+    }
   }
 
   /** Once the switch is logged, every node needs the new state. Assumes disks of similar size. */

@@ -1,6 +1,11 @@
 import assert from "node:assert/strict";
+import { tmpdir } from "node:os";
 import { test } from "node:test";
+import { ArchiveStaging } from "#backup/archive-staging.ts";
 import { SnapshotService } from "#backup/snapshot-service.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+import { inChunks } from "#test/snapshot-archive.ts";
+import { archive as validArchive } from "#test/snapshot-schedules.ts";
 
 test("nothing is restored while a member could not apply it: it would end, or keep other data than the others", async () => {
   const snapshots = new SnapshotService({
@@ -16,4 +21,24 @@ test("nothing is restored while a member could not apply it: it would end, or ke
     yield await Promise.reject<Uint8Array>(new Error("the archive was read"));
   })();
   await assert.rejects(snapshots.restore(archive, { isForced: true }), /upgrade node2, node3 first/);
+});
+
+test("a restore succeeds if the leader changes after the data was replaced", async (t) => {
+  const putInPlace = t.mock.fn(async () => {});
+  t.mock.method(ArchiveStaging, "begin", async () => ({
+    add: async () => {},
+    flush: async () => {},
+    putInPlace,
+  }));
+  const run = t.mock.fn(() => Promise.reject(new VaultError("not_executed", "the leader changed")));
+  const snapshots = new SnapshotService({
+    data: { dataDirectory: tmpdir() } as never,
+    thread: { barrier: { isSealed: false }, transactor: { run }, logger: { warn: () => {} } } as never,
+    effectsOwner: () => ({ originalDataId: () => undefined }) as never,
+    peers: {} as never,
+    verifier: { forgeries: 0 },
+    membership: { withoutImports: () => [] },
+  });
+  await snapshots.restore(inChunks(validArchive), { isForced: true });
+  assert.deepEqual([putInPlace.mock.callCount(), run.mock.callCount()], [1, 1]);
 });
