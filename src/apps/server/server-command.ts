@@ -3,6 +3,7 @@ import { type LoadedConfig, loadConfigHere } from "#config/load-config.ts";
 import { sanitizedConfig } from "#config/sanitized.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import { SEAL_CONFIG_KEY } from "#core/sealing/seal-records.ts";
+import { isSelfInitPending } from "#core/sealing/self-init-record.ts";
 import { ServiceManager } from "#integrations/systemd/service-manager.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { VAULT_VERSION } from "#lib/base/version.ts";
@@ -150,11 +151,12 @@ function beginRegistrations(server: RunningServer, config: ServerConfig, logger:
 }
 
 function podState({ status, cluster }: RunningServer): PodState {
-  const isSealed = status.get("unsealed") === 0;
+  const isPending = isSelfInitPending(cluster.store);
+  const isSealed = status.get("unsealed") === 0 || isPending;
   return {
     isSealed,
     isActive: !isSealed && status.isOpenLeader,
-    isInitialized: cluster.store.get(SEAL_CONFIG_KEY) !== undefined,
+    isInitialized: cluster.store.get(SEAL_CONFIG_KEY) !== undefined && !isPending,
   };
 }
 

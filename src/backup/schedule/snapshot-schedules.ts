@@ -3,6 +3,7 @@ import type { SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
 import type { AuditLog } from "#core/model/audit-log.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { oldestVersion } from "#core/sealing/seal-records.ts";
+import { isSelfInitPending } from "#core/sealing/self-init-record.ts";
 import { PeriodicLeaderTask } from "#core/state/leader-task.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { Logger } from "#lib/base/logger.ts";
@@ -119,6 +120,8 @@ export class SnapshotSchedules {
 
   /** Runs schedules sequentially, since each reads the whole state. */
   async takeDue(signal: AbortSignal): Promise<void> {
+    // The snapshot would contain a half-configured cluster and its root token.
+    if (isSelfInitPending(this.#options.thread.store)) return;
     for (const { name } of await this.#all()) {
       // Read again: it may have changed while the previous schedule ran.
       const one = (await this.#all()).find((found) => found.name === name);

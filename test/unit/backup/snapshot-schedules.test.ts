@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { seriesOf, snapshotName } from "#backup/schedule/plan.ts";
 import { SnapshotBucket, SnapshotFolder } from "#backup/schedule/snapshot-storage.ts";
+import { SELF_INIT_KEY, selfInitRecord } from "#core/sealing/self-init-record.ts";
 import { GcsBucket } from "#physical/objects/gcs-bucket.ts";
 import { readArchive } from "#storage/snapshot/read-archive.ts";
 import { cloudContext } from "#test/cloud-context.ts";
@@ -271,4 +272,18 @@ test("buckets of Google Cloud get whole files", async () => {
     maxConnections: 2,
   });
   await roundTrip(new SnapshotBucket({ ...BUCKET_FOLDER, calls, address }));
+});
+
+test("the first snapshot waits until self-initialization has finished", async () => {
+  const core = await scheduling();
+  const { transactor } = core.thread;
+  await core.post(`${CONFIG}/hourly`, inFolder("self-init"));
+  const progress = { rootToken: "root", finished: [] };
+  await core.node.turns.during(transactor.run((one) => one.write(selfInitRecord, SELF_INIT_KEY, progress)));
+  const { look } = leading(core);
+  await look();
+  assert.ok(!(await core.get(`${STATUS}/hourly`)).data.last_snapshot_url);
+  await core.node.turns.during(transactor.run((one) => one.delete(SELF_INIT_KEY)));
+  await look();
+  assert.equal(filesIn("self-init").length, 1);
 });

@@ -8,6 +8,7 @@ import type { DeviceRequest } from "#core/audit/device-record.ts";
 import { KeyMemory } from "#core/barrier/key-memory.ts";
 import { LoginFailures } from "#core/lockout/login-failures.ts";
 import type { SealedProposal } from "#core/sealing/seal-watch.ts";
+import { isSelfInitPending } from "#core/sealing/self-init-record.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { COFFER_COMMIT } from "#lib/base/version.ts";
 import { removeStaleSocket } from "#lib/http/unix-socket.ts";
@@ -17,7 +18,10 @@ import { logTimeNow } from "#storage/shared/log-time.ts";
 import { NodeStatus } from "#storage/shared/node-status.ts";
 import { DiskWatch } from "../disk/disk-watch.ts";
 import { MeteredSealManager } from "../observability/metrics/seal.ts";
-import { MainObservability } from "../observability/threads/main-observability.ts";
+import {
+  MainObservability,
+  type MainObservabilityOptions,
+} from "../observability/threads/main-observability.ts";
 import { sizeReader } from "../registration/stateful-set.ts";
 import { SelfInitializer } from "../self-init/self-initializer.ts";
 import { systemClock } from "../system-clock.ts";
@@ -59,11 +63,15 @@ export async function startServer(options: StartOptions): Promise<RunningServer>
   const { declared: auditDevices } = auditSettings(config);
   await prepareCertificates(config, dataDirectory, logger);
   const loginFailures = new LoginFailures(() => systemClock.monotonicMs());
-  const observability = createObservability(options, identity.record.nodeId, loginFailures);
+  let store: OpenedState["store"] | undefined;
+  const observability = createObservability(options, identity.record.nodeId, {
+    lockedUsers: () => loginFailures.locked().reduce((sum, { names }) => sum + names.length, 0),
+    isSelfInitPending: () => store !== undefined && isSelfInitPending(store),
+  });
   const fail = (reason: string): void => options.fail(reason, () => threads.abandon());
   const threads = new NodeThreads({ ...options, identity, observability, fail });
   try {
-    const store = await threads.openState(() => openStateStore(dataDirectory));
+    store = await threads.openState(() => openStateStore(dataDirectory));
     const opened = { identity, status, seals, auditDevices, threads, store, observability, fail };
     const created = createParts(options, opened);
     const selfInit = createSelfInit(options, opened, { ...created, targets });
@@ -202,7 +210,7 @@ function watchDisk({ config, settings, logger }: StartOptions, status: NodeStatu
 function createObservability(
   { config, settings, memory, logger }: StartOptions,
   nodeId: string,
-  loginFailures: LoginFailures,
+  readings: Pick<MainObservabilityOptions, "lockedUsers" | "isSelfInitPending">,
 ): MainObservability {
   const { cofferVersion, vaultVersion } = settings.facts;
   return new MainObservability({
@@ -213,7 +221,7 @@ function createObservability(
     nodeId,
     versions: { coffer: cofferVersion, commit: COFFER_COMMIT, vault: vaultVersion },
     maxMounts: config.telemetry.maximumGaugeCardinality,
-    lockedUsers: () => loginFailures.locked().reduce((sum, { names }) => sum + names.length, 0),
+    ...readings,
   });
 }
 

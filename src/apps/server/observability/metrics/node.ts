@@ -7,12 +7,19 @@ export interface NodeGaugesOptions {
   /** The name of this node that operators see. */
   nodeId: string;
   lockedUsers(): number;
+  isSelfInitPending(): boolean;
 }
 
 const ROLES: readonly Role[] = ["follower", "candidate", "leader"];
 
-export function nodeGauges({ status, nodeId, lockedUsers }: NodeGaugesOptions): GaugeReading[] {
-  const isUnsealed = status.get("unsealed") === 1;
+export function nodeGauges({
+  status,
+  nodeId,
+  lockedUsers,
+  isSelfInitPending,
+}: NodeGaugesOptions): GaugeReading[] {
+  // As in sys/seal-status, so that a failed self-initialization raises an alert.
+  const isUnsealed = status.get("unsealed") === 1 && !isSelfInitPending();
   const isActive = isUnsealed && status.isOpenLeader;
   return [
     gauge("core.unsealed", Number(isUnsealed)),

@@ -28,6 +28,7 @@ export interface MainObservabilityOptions {
   versions: { coffer: string; commit: string; vault: string };
   maxMounts: number;
   lockedUsers(): number;
+  isSelfInitPending(): boolean;
 }
 
 /** The calls that a request thread handles for metrics. */
