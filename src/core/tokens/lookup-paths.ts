@@ -7,6 +7,7 @@ import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { IdentityService } from "../model/caller-identity.ts";
+import type { Requests } from "../model/dispatcher.ts";
 import { secondsLeft } from "../model/lease.ts";
 import { requireReachable } from "../model/other-namespaces.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
@@ -119,6 +120,13 @@ function lookUpByAccessor(
   return show(entry, "", call.nowMs);
 }
 
+const LOOKUP_ACCESSOR = { operation: "update", path: "auth/token/lookup-accessor" } as const;
+
+/** For summaries of tokens. A policy can restrict the accessor, so each row needs its own check. */
+export function mayLookUp(requests: Requests, accessor: string): boolean {
+  return requests.check({ ...LOOKUP_ACCESSOR, parameters: new Map([["accessor", accessor]]) });
+}
+
 const FIELDS = {
   after: text("List only accessors after this one, in the order of the list."),
   limit: integer("Maximum number of accessors."),
@@ -144,7 +152,7 @@ async function list(
   finder: TokenFinder,
   { transaction, request, fields, requests }: SystemReadCall<typeof FIELDS>,
 ): Promise<Response> {
-  if (fields.detailed && !requests.check({ operation: "update", path: "auth/token/lookup-accessor" }))
+  if (fields.detailed && !requests.check(LOOKUP_ACCESSOR))
     throw new VaultError(
       "permission_denied",
       "permission denied: `detailed` requires update on auth/token/lookup-accessor",
@@ -163,7 +171,7 @@ async function list(
       if (!index) continue;
       keys.push(index.accessor);
       const entry = isDetailed && transaction.peek(tokenRecord, tokenKey(index.token));
-      if (entry && finder.isValid(entry, transaction.nowMs)) {
+      if (entry && finder.isValid(entry, transaction.nowMs) && mayLookUp(requests, index.accessor)) {
         const use = transaction.peek(lastUseRecord, lastUseKey(index.token));
         key_info[index.accessor] = describe(entry, use?.atMs);
       }

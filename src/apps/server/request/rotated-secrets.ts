@@ -7,6 +7,7 @@ import { SEAL_CONFIG_KEY, sealConfigRecord } from "#core/sealing/seal-records.ts
 import { viewsOfMount } from "#core/state/mount-view.ts";
 import { tokenRecord } from "#core/state/token-entry.ts";
 import type { Transaction } from "#core/state/transaction.ts";
+import { mayLookUp } from "#core/tokens/lookup-paths.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
@@ -54,7 +55,7 @@ export async function rotatedSecrets(
     requests.check({ operation: "list", path: "auth/token/accessors/" }) &&
     requests.check({ operation: "update", path: "auth/token/lookup-accessor" });
   const isComplete =
-    !maySeeTokens || (await addEndlessTokens(found, transaction, { namespace, namespacePath }));
+    !maySeeTokens || (await addEndlessTokens(found, { transaction, requests }, { namespace, namespacePath }));
   return { rows: found.map(shown), isComplete };
 }
 
@@ -88,14 +89,14 @@ function unsealKeys(store: Pick<KvReader, "get">): Rotated {
 /** @returns false if there are too many tokens to check them all */
 async function addEndlessTokens(
   found: Rotated[],
-  transaction: Transaction,
+  { transaction, requests }: Pick<SystemReadCall, "transaction" | "requests">,
   { namespace, namespacePath }: Pick<Request, "namespace" | "namespacePath">,
 ): Promise<boolean> {
   let seen = 0;
   for await (const page of transaction.allKeys(storageKey("token", namespace, ""))) {
     for (const key of page) {
       const entry = transaction.peek(tokenRecord, key);
-      if (entry?.expiresAtMs !== 0) continue;
+      if (entry?.expiresAtMs !== 0 || !mayLookUp(requests, entry.accessor)) continue;
       const { displayName, accessor, createdAtMs } = entry;
       const renew = commandLine("vault token revoke -accessor", { namespace: namespacePath }, accessor);
       found.push({ kind: "token", name: displayName, changedMs: createdAtMs, renew });

@@ -91,6 +91,25 @@ test("detailed lists omit the details of denied rows", async () => {
   assert.equal((await detailsAt("sys/policies/detailed/acl")).includes("all-of-ldap"), false);
 });
 
+for (const constraint of ["allowed_parameters", "denied_parameters"])
+  test(`summaries of tokens honor ${constraint} of lookup-accessor`, async () => {
+    const accessorOfRoot = async (): Promise<string> =>
+      (await put("auth/token/create", { policies: ["root"] })).json.auth.accessor;
+    const [named, other] = [await accessorOfRoot(), await accessorOfRoot()];
+    const lookUp = `path "auth/token/lookup-accessor" {
+      capabilities = ["update"]
+      ${constraint} = { accessor = ["${named}"] }
+    }`;
+    const summaries = rule("auth/token/accessors/", "list sudo") + rule("sys/internal/ui/*", "read");
+    const client = await clientWith({ auditor: summaries + lookUp });
+    const listed = (await client.get("/v1/auth/token/accessors?list=true&detailed=true")).expect(200);
+    const overview = (await client.get("/v1/sys/internal/ui/credentials")).expect(200);
+    const shownIn = (rows: unknown) => [named, other].filter((one) => JSON.stringify(rows).includes(one));
+    const allowed = [constraint === "allowed_parameters" ? named : other];
+    assert.deepEqual(shownIn(listed.json.data.key_info), allowed);
+    assert.deepEqual(shownIn(overview.json.data.credentials), allowed);
+  });
+
 test("a config writer cannot shed their deny rules, or inherit what they cannot read", async () => {
   await put("sys/mounts/config", { type: "config" });
   await put("config/apps/shop", {});
