@@ -54,7 +54,8 @@ async function scanLeases(
       if (!lease) continue;
       keys.push(name);
       const path = `sys/leases/lookup/${prefix}${name}`;
-      if (others.denies(path) || others.denies(path.slice(0, path.lastIndexOf("/") + 1))) continue;
+      const paths = [path, path.slice(0, path.lastIndexOf("/") + 1)];
+      if (others.firstDenied((denies) => paths.find((one) => denies(one))) !== undefined) continue;
       const { issuedAtMs, expiresAtMs, renewable, revokeError } = lease;
       key_info[name] = {
         ...ownerOf(lease),

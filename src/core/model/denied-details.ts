@@ -9,7 +9,7 @@ import type { Route } from "./route.ts";
 export interface ListRequest {
   readonly path: string;
   readonly route: Route;
-  readonly caller: Pick<SubRequests, "denies">;
+  readonly caller: Pick<SubRequests, "denies" | "firstDenied">;
   findRoute(path: string): Route | undefined;
 }
 
@@ -23,7 +23,11 @@ export function withoutDeniedDetails(response: Response, list: ListRequest): Res
 function isDenied({ path, route, caller, findRoute }: ListRequest, key: string, info: JsonObject): boolean {
   const declared = route.match?.path.itemPaths?.({ key, info, mount: route.mount.entry.path });
   // A broad deny rule that the rule for this list overrides says nothing about an alternative path.
-  if (declared) return declared.some((one, at) => caller.denies(one, at === 0 ? undefined : path));
+  if (declared)
+    return (
+      caller.firstDenied((denies) => declared.find((one, at) => denies(one, at === 0 ? undefined : path))) !==
+      undefined
+    );
   const own = `${withoutLastSlashes(path)}/${key}`;
   // Some items, such as token accessors, have no path below their list.
   return caller.denies(own) && findRoute(own)?.match?.path.operations.read !== undefined;

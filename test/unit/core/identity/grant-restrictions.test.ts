@@ -106,6 +106,21 @@ test("two grants do not cancel each other's deny rules for nested namespaces", a
   assert.deepEqual(statuses, [403, 403, 200]);
 });
 
+test("two grants do not cancel each other's deny rules for the details of a list", async () => {
+  const company = await aCompany();
+  const { core } = company;
+  const { id } = (await done(core.post("identity/entity", { name: "hidden" }))).data;
+  const path = "identity/entity/id/";
+  const denied = [path + id, "identity/entity/name/hidden"];
+  const shown: boolean[] = [];
+  await statusAfterEachGrant(company, { path: `${path}*`, capability: "list", denied }, async (token) => {
+    const listed = await core.list(path, token);
+    shown.push(id in listed.data.key_info);
+    return listed;
+  });
+  assert.deepEqual(shown, [false, false, true]);
+});
+
 test("sudo from a grant keeps the parameter constraints of that grant", async () => {
   const company = await aCompany();
   const constraints = 'allowed_parameters = { policies = ["uses"], "*" = [] }';
