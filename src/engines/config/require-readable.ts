@@ -15,7 +15,7 @@ export function requireReadable(
   place: PlaceNames,
 ): void {
   const others = call.subRequests();
-  const path = dataPathOf(call, others, place);
+  const path = dataPathOf(others.mountOf(call.request.path)?.path ?? "", place);
   // The other fields are stored, so they would outlast a temporary grant.
   const isAllowed = field === "data_center" ? others.may("read", path) : others.mayShare(path);
   if (!isAllowed)
@@ -28,25 +28,28 @@ export function requireReadable(
 export function requireNotDenied(call: Call, layers: readonly IncludedLayer[]): void {
   if (layers.length === 0) return;
   const others = call.subRequests();
-  const isDenied = (denies: SubRequests["denies"], layer: IncludedLayer): boolean => {
-    const path = dataPathOf(call, others, layer);
-    if (!denies(path, call.request.path)) return false;
-    // Any application may inherit a public namespace, so a rule for its whole application does not count.
-    const anyOfApplication = dataPathOf(call, others, { ...layer, cluster: "+", namespace: "+" });
-    return !layer.definition.isPublic || denies(path, anyOfApplication);
-  };
+  const read = { mountPath: others.mountOf(call.request.path)?.path ?? "", path: call.request.path };
   const denied = others.firstDenied((denies) => {
-    const layer = layers.find((one) => isDenied(denies, one));
-    return layer && dataPathOf(call, others, layer);
+    const layer = layers.find((one) => isLayerDenied(denies, read, one));
+    return layer && dataPathOf(read.mountPath, layer);
   });
   if (denied !== undefined)
     throw new VaultError("permission_denied", `permission denied: the inherited ${denied} is denied`);
 }
 
-function dataPathOf(
-  { request }: Call,
-  others: SubRequests,
-  { application, cluster, namespace }: PlaceNames,
-): string {
-  return `${others.mountOf(request.path)?.path}data/${application}/${cluster}/${namespace}`;
+/** Whether a deny rule keeps the read at `path` from including the layer. */
+export function isLayerDenied(
+  denies: SubRequests["denies"],
+  { mountPath, path }: { readonly mountPath: string; readonly path: string },
+  layer: IncludedLayer,
+): boolean {
+  const included = dataPathOf(mountPath, layer);
+  if (!denies(included, path)) return false;
+  // Any application may inherit a public namespace, so a rule for its whole application does not count.
+  const anyOfApplication = dataPathOf(mountPath, { ...layer, cluster: "+", namespace: "+" });
+  return !layer.definition.isPublic || denies(included, anyOfApplication);
+}
+
+function dataPathOf(mountPath: string, { application, cluster, namespace }: PlaceNames): string {
+  return `${mountPath}data/${application}/${cluster}/${namespace}`;
 }

@@ -11,6 +11,7 @@ import { dataPathOf } from "../effective/resolve.ts";
 import { DEFAULT_CLUSTER, type Definition, lineageOf } from "../namespaces/definition.ts";
 import type { ConfigMount } from "../place.ts";
 import { findHead, type Head } from "../releases/stored-release.ts";
+import { isLayerDenied } from "../require-readable.ts";
 import { forClient, SIGNATURE_HEADERS, storedName, withoutProperties } from "./client.ts";
 import {
   DEFERRED,
@@ -124,16 +125,35 @@ function stateOf(
   // It may be created during the poll.
   if (lineage.length === 0)
     for (const one of clusters) paths.set(`${mountPath}data/${appId}/${one}/${name}`, 0);
+  const read = { mountPath, path: `${mountPath}data/${appId}/${cluster}/${name}` };
   for (const definition of lineage) {
-    for (const one of clusters) {
+    for (const one of watchedClusters(others, read, definition, clusters)) {
       const head = findHead(cachedStorage, { definition, cluster: one });
       const last = lastOf(definition, one, head);
       paths.set(`${mountPath}data/${definition.application}/${one}/${definition.name}`, last);
       if (head) details[`${definition.application}+${one}+${definition.name}`] = last;
-      for (const secret of referencesOf(head)) paths.set(dataPathOf(others, secret), undefined);
+      for (const secret of referencesOf(head).map((path) => dataPathOf(others, path)))
+        if (paths.has(secret) || others.may("read", secret)) paths.set(secret, undefined);
     }
   }
   return { last: Math.max(-1, ...Object.values(details)), details, paths };
+}
+
+/** Omits denied clusters. The default one stays with any other, since it reports changes of the definition. */
+function watchedClusters(
+  others: SubRequests,
+  read: Parameters<typeof isLayerDenied>[1],
+  definition: Definition,
+  clusters: readonly string[],
+): readonly string[] {
+  const { application, name: namespace } = definition;
+  const denies: SubRequests["denies"] = (path, allowed) => others.denies(path, allowed);
+  const allowed = clusters.filter(
+    (cluster) => !isLayerDenied(denies, read, { application, cluster, namespace, definition }),
+  );
+  return allowed.length === 0
+    ? []
+    : clusters.filter((one) => one === DEFAULT_CLUSTER || allowed.includes(one));
 }
 
 /** A change of the namespace definition counts for the default cluster. */

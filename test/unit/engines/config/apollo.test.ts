@@ -173,7 +173,7 @@ test("a poll tells at once of what the client does not know", async () => {
 });
 
 test("a poll without news waits for all that the namespace inherits, and for its secrets", async () => {
-  const core = await aShopWithKey();
+  const core = await aShopWithKey(["shop-settings", "shop-secrets"]);
   await succeed(core, "apps/platform", {});
   await succeed(core, "namespaces/platform/database", { public: true });
   await succeed(core, "namespaces/shop/database", {});

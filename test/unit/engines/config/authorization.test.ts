@@ -24,6 +24,8 @@ const POLICIES = {
   "key-writer": { "config/access-keys/shop/*": ["create", "update"], "config/apps/shop": ["update"] },
   editor: { "config/namespaces/shop/*": ["create", "update"], [`${OPEN_API}/apps/*`]: ["create", "update"] },
   creator: { [`${OPEN_API}/apps/*`]: ["update"] },
+  viewer: { "config/namespaces/shop/*": ["read"] },
+  secrets: { "secret/*": ["read"] },
   script: {
     [`${OPEN_API}/envs/+/apps/shop/*`]: ["read"],
     [`${OPEN_API}/envs/+/apps/shop/clusters/default/namespaces/private*`]: ["deny"],
@@ -74,6 +76,39 @@ test("notifications name a dataCenter's releases only to a client that may read 
   };
   assert.deepEqual(await clustersWith("tester"), ["default"]);
   assert.deepEqual(await clustersWith("tester,prod"), ["prod", "default"]);
+});
+
+async function watchedBy(core: Awaited<ReturnType<typeof aShop>>, policies: string, namespaceName: string) {
+  await succeed(core, "apps/shop", { anonymous_policies: policies });
+  const poll = async (notificationId: number) => {
+    const notifications = JSON.stringify([{ namespaceName, notificationId }]);
+    const query = { appId: "shop", cluster: "prod", notifications };
+    const { body } = await core.request({ method: "GET", path: "config/apollo/notifications/v2", query });
+    return typeof body === "object" ? body : JSON.parse(body);
+  };
+  const [{ notificationId }] = await poll(-1);
+  return Object.keys((await poll(notificationId)).watched).sort();
+}
+
+test("a long poll watches a referenced secret only for a client that may read it", async () => {
+  const core = await aShopWithProd();
+  await release(core, "shop/prod/application", { password: `\${secret:secret/db#password}` });
+  const secretsOf = async (policies: string) =>
+    (await watchedBy(core, policies, "application")).filter((path) => path.startsWith("secret/"));
+  assert.deepEqual(await secretsOf("prod"), []);
+  assert.deepEqual(await secretsOf("prod,secrets"), ["secret/data/db"]);
+});
+
+test("a long poll does not watch a denied inherited namespace", async () => {
+  const core = await aShopWithProd();
+  await succeed(core, "namespaces/shop/mine", { inherits: "application" });
+  await release(core, "shop/prod/mine", { a: "1" });
+  const own = ["config/data/shop/default/mine", "config/data/shop/prod/mine"];
+  assert.deepEqual(await watchedBy(core, "no-application", "mine"), own);
+  assert.deepEqual(await watchedBy(core, "no-prod", "mine"), [
+    "config/data/shop/default/application",
+    ...own,
+  ]);
 });
 
 const EXPOSING = [
@@ -183,6 +218,26 @@ for (const [policy, sent, status, isPublic, description] of [
     const { data } = await core.get("config/namespaces/shop/db");
     assert.deepEqual([created.status, data.public, data.description], [status, isPublic, description]);
   });
+
+test("creating an existing namespace returns its description only with read on it", async () => {
+  const core = await aShopWithProd();
+  await succeed(core, "namespaces/shop/db", { description: "shared" });
+  const commentFor = async (...policies: string[]) => {
+    const token = await tokenFor(core, ...policies);
+    return (await core.post(`${OPEN_API}/apps/shop/appnamespaces`, { name: "db" }, token)).body.comment;
+  };
+  assert.deepEqual([await commentFor("creator"), await commentFor("creator", "viewer")], ["", "shared"]);
+});
+
+test("creating an existing namespace without changes does not rewrite it", async () => {
+  const core = await aShopWithProd();
+  const before = await core.get("config/namespaces/shop/application");
+  core.clock.advanceMs(1000);
+  const token = await tokenFor(core, "creator");
+  const created = await core.post(`${OPEN_API}/apps/shop/appnamespaces`, { name: "application" }, token);
+  assert.equal(created.status, 200);
+  assert.deepEqual((await core.get("config/namespaces/shop/application")).data, before.data);
+});
 
 test("creating a public namespace requires no read", async () => {
   const core = await aShopWithProd();

@@ -112,8 +112,10 @@ async function createNamespace(mount: ConfigMount, call: WriteCall<typeof newFie
     );
   const subRequests = () => call.subRequests();
   const fields = { application, namespace, public: isPublic, description: comment };
-  await changeNamespace(mount, { request, subRequests, cachedStorage, storage, nowMs, emitEvent, fields });
-  return plain({ appId: application, name: namespace, format, isPublic, comment });
+  if (!stored || changes.size > 0)
+    await changeNamespace(mount, { request, subRequests, cachedStorage, storage, nowMs, emitEvent, fields });
+  const shownComment = call.fields.comment ?? (subRequests().may("read", path) ? comment : "");
+  return plain({ appId: application, name: namespace, format, isPublic, comment: shownComment });
 }
 
 function namespaceOf(call: Call, namespace: string) {
