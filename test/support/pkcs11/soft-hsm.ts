@@ -37,7 +37,8 @@ export class SoftHsm implements Disposable {
 
   importAesKey(token: string, { label, id }: { readonly label: string; readonly id: string }): void {
     const file = join(this.folder, "key");
-    writeFileSync(file, crypto.getRandomValues(new Uint8Array(32)));
+    // softhsm2-util reads the key as a line of text, so a random line break or NUL would cut it.
+    writeFileSync(file, crypto.randomUUID().replaceAll("-", ""));
     const names = ["--token", token, "--label", label, "--id", id];
     execFileSync("softhsm2-util", ["--import", file, "--aes", ...names, "--pin", PIN], {
       env: { ...process.env, ...this.environment },
