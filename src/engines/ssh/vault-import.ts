@@ -5,7 +5,14 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
-import { type Issuer, issuerOf, setDefaultIssuer, writeIssuer } from "./issuers/stored-issuers.ts";
+import {
+  defaultIssuerId,
+  findIssuer,
+  type Issuer,
+  issuerOf,
+  setDefaultIssuer,
+  writeIssuer,
+} from "./issuers/stored-issuers.ts";
 import { parsePrivateKey } from "./keys/private-key.ts";
 import { importedPassword } from "./passwords/password-paths.ts";
 import { storedRoles } from "./roles/role.ts";
@@ -53,7 +60,7 @@ async function fillSingleCa(mount: ImportedMount): Promise<void> {
 
 /** Not through the API, which assigns new IDs and makes the first issuer the default. */
 async function fillIssuers(mount: ImportedMount): Promise<void> {
-  const defaultId = mount.data.json("config/issuers")?.default;
+  const defaultId = (await hasOwnDefault(mount)) ? undefined : mount.data.json("config/issuers")?.default;
   for await (const [id, record] of mount.data.records("config/issuer/")) {
     let issuer: Issuer;
     try {
@@ -64,12 +71,23 @@ async function fillIssuers(mount: ImportedMount): Promise<void> {
       mount.left(`the issuer ${record.name || id}`, error.message);
       continue;
     }
+    const namesake = await mount.change(({ cachedStorage }) => findIssuer(cachedStorage, issuer.name));
+    if (namesake && namesake.id !== id) {
+      mount.left(`the name ${issuer.name} of the issuer ${id}`, "an issuer of this cluster has that name");
+      issuer.name = "";
+    }
     await mount.change(({ cachedStorage }) => {
       writeIssuer(cachedStorage, issuer);
       if (id === defaultId) setDefaultIssuer(cachedStorage, id);
     }, `issuer/${id}`);
     mount.came("SSH CAs");
   }
+}
+
+/** If both clusters generated the mount's CA, hosts may already trust this cluster's. */
+async function hasOwnDefault({ data, change }: ImportedMount): Promise<boolean> {
+  const id = await change(({ cachedStorage }) => defaultIssuerId(cachedStorage));
+  return id !== undefined && !data.json(`config/issuer/${id}`);
 }
 
 async function fillZeroAddress(mount: ImportedMount): Promise<void> {

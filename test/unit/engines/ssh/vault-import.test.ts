@@ -53,3 +53,21 @@ test("the imported roles among those for any address keep that right", async () 
   });
   assert.deepEqual((await core.get("old/config/zeroaddress")).data.roles, ["any"]);
 });
+
+/** Both clusters generate a default issuer named `prod` after the first import. */
+async function generatedOnBothSides() {
+  const { core, again } = await imported(sshEngine, {});
+  const { data } = await core.post("old/issuers/import/prod", { private_key: aKey() });
+  await again(WITH_DEFAULT);
+  return { core, ownId: data.issuer_id };
+}
+
+test("a repeated import keeps the default issuer that this cluster generated", async () => {
+  const { core, ownId } = await generatedOnBothSides();
+  assert.equal((await core.get("old/config/ca")).data.issuer_id, ownId);
+});
+
+test("an imported issuer does not take the name of this cluster's issuer", async () => {
+  const { core } = await generatedOnBothSides();
+  assert.equal((await core.get(`old/issuer/${ID}`)).data.issuer_name, "");
+});
