@@ -11,11 +11,12 @@ import { FormerMounts } from "./content/former-mounts.ts";
 import type { ImportPart } from "./content/import-part.ts";
 import { importApplications } from "./content/imported-applications.ts";
 import { importAuditDevices } from "./content/imported-audit.ts";
+import { importAuthenticators } from "./content/imported-authenticators.ts";
 import { importIdentity } from "./content/imported-identity.ts";
 import { importLeases } from "./content/imported-leases.ts";
 import { importLockouts } from "./content/imported-lockouts.ts";
 import { importMfa } from "./content/imported-mfa.ts";
-import { vaultMounts } from "./content/imported-mounts.ts";
+import { listTaintedMounts, vaultMounts } from "./content/imported-mounts.ts";
 import { importPlugins } from "./content/imported-plugins.ts";
 import { importServerSettings } from "./content/imported-server-settings.ts";
 import { importPolicies, importRateLimits, importTokenRoles } from "./content/imported-settings.ts";
@@ -81,6 +82,7 @@ async function importMounts(
   if (isWhole) await importPolicies(part);
   if (isWhole) await importPlugins(part);
   if (isWhole) await listWorkflows(part);
+  if (isWhole) await listTaintedMounts(part);
   for (const one of copied) await fillMount(part, one, former);
   return copied;
 }
@@ -104,11 +106,12 @@ async function importCallers(part: ImportPart, copied: readonly CopiedMount[]): 
   const identity = builtIn("identity");
   if (identity) {
     await importIdentity({ ...common, prefix: identity.prefix });
+    await importAuthenticators(common, identity.prefix);
     await importMfa(common);
     await importIdentityTokens(common, identity.prefix);
     await importApplications(common, identity.prefix);
     await removeIdentityKeys(common, identity.prefix);
-    await checkPolicyTemplates({ ...common, prefix: identity.prefix }, copied);
+    await checkPolicyTemplates({ ...common, prefix: identity.prefix });
   }
   const cubbyhole = builtIn("cubbyhole");
   const cubbyholes = cubbyhole && { prefix: cubbyhole.prefix, uuid: cubbyhole.entry.uuid };

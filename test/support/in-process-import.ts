@@ -68,6 +68,13 @@ export function anEntity(id: string, accessor: string, { isDisabled = false } = 
   return { [`logical/id/packer/${id}`]: bucket("identity.Entity", entity) };
 }
 
+/** An entity that is enrolled in a TOTP method, with the given number of digits. */
+export function anEnrolledEntity(id: string, methodId: string, digits: number): Entries {
+  const totp = new BinaryWriter().tag(4, WireType.Varint).int32(digits).finish();
+  const enrollment = message([1, methodId], [2, message([2, totp])]);
+  return { [`logical/id/packer/${id}`]: bucket("identity.Entity", message([2, id], [10, enrollment])) };
+}
+
 export function aGroup(
   id: string,
   lists: Partial<Record<"policies" | "parents" | "members", string[]>>,

@@ -31,6 +31,8 @@ export interface IdentityImportOptions extends ImportPart {
   readonly mounts: ReadonlyMap<string, MountEntry>;
   /** Prefix of the identity store in the old storage. */
   readonly prefix: string;
+  /** Also return the aliases on other mounts, for checks of what the old server allows. */
+  readonly withAllAliases?: boolean;
 }
 
 const ENTITY = "identity.Entity";
@@ -214,8 +216,13 @@ export async function* storedIdentities(options: IdentityImportOptions): AsyncGe
   for await (const message of storedOf(vault.whole, `${prefix}packer/local-aliases/`, LOCAL_ALIASES))
     local.push(...message.messages(1));
   const localOf = Map.groupBy(local, (alias) => alias.text(2));
-  for await (const message of storedOf(vault.whole, `${prefix}packer/`, ENTITY))
+  for await (const message of entityMessages(vault, prefix))
     yield entityOf(options, message, localOf.get(message.text(2)) ?? []);
+}
+
+/** The entities as the old server stores them. */
+export function entityMessages(vault: StoredVault, prefix: string): AsyncGenerator<Message> {
+  return storedOf(vault.whole, `${prefix}packer/`, ENTITY);
 }
 
 /** The entities may not fit into memory, so each kind is read separately. */
@@ -237,16 +244,16 @@ function metadataOf(message: Message, number: number): Record<string, string> | 
   return message.has(number) ? message.textMap(number) : null;
 }
 
-/** `undefined`: its mount is gone. */
-function aliasOf({ mounts }: IdentityImportOptions, message: Message): Alias[] {
+/** Empty if its mount is not imported. */
+function aliasOf({ mounts, withAllAliases }: IdentityImportOptions, message: Message): Alias[] {
   const mount = mounts.get(message.text(4));
-  if (!mount) return [];
+  if (!mount && !withAllAliases) return [];
   return [
     {
       id: message.text(1),
       name: message.text(7),
-      mountAccessor: mount.accessor,
-      mountUuid: mount.uuid,
+      mountAccessor: message.text(4),
+      mountUuid: mount?.uuid ?? "",
       metadata: metadataOf(message, 6),
       customMetadata: metadataOf(message, 12),
       mergedFrom: message.texts(10),

@@ -1,6 +1,5 @@
-// MFA methods and enforcements, with the TOTP secrets of users.
+// MFA methods and enforcements.
 import { isDeepStrictEqual } from "node:util";
-import { Authenticators } from "#core/identity/mfa/authenticator.ts";
 import {
   allMethods,
   type Enforcement,
@@ -10,22 +9,19 @@ import {
   writeMfaSettings,
 } from "#core/identity/mfa/factor-settings.ts";
 import type { ServiceMethod } from "#core/identity/mfa/services/service-method.ts";
-import { decodeBase32 } from "#lib/base/base32.ts";
 import { encodeHex } from "#lib/base/bytes.ts";
+import type { CodeSettings } from "#sdk/framework/totp/one-time-code.ts";
 import { Message } from "#sdk/vault-format/message.ts";
-import { jsonOf, type StoredVault } from "#vault-import/reader/stored-vault.ts";
+import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { ImportReport } from "../import-report.ts";
 import type { ImportPart } from "./import-part.ts";
 
 const METHODS = "sys/login-mfa/method/";
 export const ENFORCEMENTS = "sys/login-mfa/enforcement/";
-const AUTHENTICATORS = "sys/mfa/totpkeys/";
 const ALGORITHMS = ["SHA1", "SHA256", "SHA512"] as const;
 
 export async function importMfa(part: ImportPart): Promise<void> {
   const { core, vault, report } = part;
-  if (!(await vault.hasChanged(METHODS, ENFORCEMENTS, AUTHENTICATORS))) return;
-  await importAuthenticators(part);
   if (!(await vault.hasChanged(METHODS, ENFORCEMENTS))) return;
   const now = await storedSettings(vault, report);
   const former = vault.before && (await storedSettings(vault.before));
@@ -117,27 +113,13 @@ export async function storedEnforcements(vault: StoredVault): Promise<Enforcemen
   return stored.map(([, value]) => enforcementOf(new Message(value)));
 }
 
-/** A user's TOTP secrets are in the user's namespace; the methods are there or in an ancestor. */
-async function importAuthenticators({ core, vault, report }: ImportPart): Promise<void> {
-  for await (const { name, value: stored, isGone } of vault.changedEntries(AUTHENTICATORS)) {
-    const [methodId = "", entityId = ""] = name.split("/");
-    if (isGone) {
-      await core.run((transaction) =>
-        new Authenticators(transaction, core.namespace).remove({ entityId, formerIds: [] }, methodId),
-      );
-      report.removed("TOTP authenticators");
-      if (core.takeOverwritten()) report.overwritten(`the TOTP authenticator of the entity ${entityId}`);
-      continue;
-    }
-    const secret = decodeBase32(jsonOf(stored).key ?? "");
-    if (!secret) continue;
-    await core.run((transaction) =>
-      new Authenticators(transaction, core.namespace).put(entityId, methodId, secret),
-    );
-    report.came("TOTP authenticators");
-    if (core.takeOverwritten(vault.before?.has(AUTHENTICATORS + name)))
-      report.overwritten(`the TOTP authenticator of the entity ${entityId}`);
-  }
+/** A method and a user's enrollment have the same field numbers. */
+export function codeSettingsOf(totp: Message): CodeSettings {
+  return {
+    periodSeconds: totp.number(2) || 30,
+    algorithm: ALGORITHMS[totp.number(3)] ?? "SHA1",
+    digits: totp.number(4) === 8 ? 8 : 6,
+  };
 }
 
 function methodOf(method: Message, totp: Message): TotpMethod {
@@ -145,9 +127,7 @@ function methodOf(method: Message, totp: Message): TotpMethod {
     id: method.text(3),
     name: method.text(2),
     issuer: totp.text(1),
-    periodSeconds: totp.number(2) || 30,
-    algorithm: ALGORITHMS[totp.number(3)] ?? "SHA1",
-    digits: totp.number(4) === 8 ? 8 : 6,
+    ...codeSettingsOf(totp),
     skew: totp.number(5) === 0 ? 0 : 1,
     keyBytes: totp.number(6) || 20,
     qrPixels: totp.number(7),

@@ -14,6 +14,7 @@ import type { Transaction } from "#core/state/transaction.ts";
 import { tokenType } from "#sdk/framework/token-settings.ts";
 import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import type { StoredJson, StoredVault } from "#vault-import/reader/stored-vault.ts";
+import type { ImportPart } from "./import-part.ts";
 import { mountedPluginOf } from "./imported-plugins.ts";
 
 export interface VaultMount {
@@ -30,23 +31,40 @@ const OF_NAMESPACES = /^ns_/;
 const MAX_TTL_SECONDS = 175_680 * 3600;
 const VISIBILITIES = ["unauth", "hidden"] as const;
 
-/** Vault stores a mount table in one record, OpenBao one record per mount. */
 export async function vaultMounts(vault: StoredVault, namespace?: NamespaceRecord): Promise<VaultMount[]> {
   const place = namespace && { namespace: namespace.id, namespacePath: namespace.path };
   const mounts: VaultMount[] = [];
+  for await (const [stored, isAuth] of storedMounts(vault)) {
+    if (stored.tainted) continue;
+    const { entry, ...others } = mountOf(stored, isAuth);
+    mounts.push({ ...others, entry: { ...place, ...entry } });
+  }
+  return mounts;
+}
+
+/** A failed move leaves a mount tainted: the old server keeps its data, but does not serve it. */
+export async function listTaintedMounts({
+  vault,
+  report,
+}: Pick<ImportPart, "vault" | "report">): Promise<void> {
+  for await (const [{ tainted, path }, isAuth] of storedMounts(vault))
+    if (tainted)
+      report.left(
+        isAuth ? `the auth method auth/${path}` : `the secrets engine ${path}`,
+        "the old server has not finished moving or disabling it: to import it, complete the move first",
+      );
+}
+
+/** Vault stores a mount table in one record, OpenBao one record per mount. */
+async function* storedMounts(vault: StoredVault): AsyncGenerator<[stored: StoredJson, isAuth: boolean]> {
   for (const table of TABLES) {
     const entries: StoredJson[] = vault.json(table)?.entries ?? [];
     for await (const name of vault.names(`${table}/`)) {
       const entry = vault.json(`${table}/${name}`);
       if (entry?.uuid) entries.push(entry);
     }
-    for (const stored of entries) {
-      if (stored.tainted) continue;
-      const { entry, ...others } = mountOf(stored, table.endsWith("auth"));
-      mounts.push({ ...others, entry: { ...place, ...entry } });
-    }
+    for (const stored of entries) yield [stored, table.endsWith("auth")];
   }
-  return mounts;
 }
 
 function mountOf(stored: StoredJson, isAuth: boolean): VaultMount {

@@ -2,7 +2,7 @@
 // time. Both facts are stored, so a leader change resets nothing (CVE-2025-6015).
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
-import { stepsOfCode, withUsed } from "#sdk/framework/totp/one-time-code.ts";
+import { type CodeSettings, stepsOfCode, withUsed } from "#sdk/framework/totp/one-time-code.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { Transaction } from "../../state/transaction.ts";
@@ -11,6 +11,8 @@ import type { TotpMethod } from "./factor-settings.ts";
 interface Authenticator {
   /** In base64. */
   readonly secret: string;
+  /** What the app was set up with; the method may have changed since. Earlier releases do not store it. */
+  readonly settings?: CodeSettings;
   readonly usedSteps: readonly number[];
   /** Wrong codes since the last correct one. */
   readonly failures: number;
@@ -42,15 +44,21 @@ export class Authenticators {
   }
 
   /** @returns the new secret */
-  enrol({ entityId }: AuthenticatorOwner, { id, keyBytes }: TotpMethod): Uint8Array {
-    const secret = randomBytes(keyBytes);
-    this.put(entityId, id, secret);
+  enrol({ entityId }: AuthenticatorOwner, method: TotpMethod): Uint8Array {
+    const secret = randomBytes(method.keyBytes);
+    this.put(entityId, method.id, secret, method);
     return secret;
   }
 
   /** Stores a secret that is already in the user's app. */
-  put(entityId: string, methodId: string, secret: Uint8Array): void {
-    const first = { secret: encodeBase64(secret), usedSteps: [], failures: 0, blockedUntilMs: 0 };
+  put(
+    entityId: string,
+    methodId: string,
+    secret: Uint8Array,
+    { algorithm, digits, periodSeconds }: CodeSettings,
+  ): void {
+    const settings = { algorithm, digits, periodSeconds };
+    const first = { secret: encodeBase64(secret), settings, usedSteps: [], failures: 0, blockedUntilMs: 0 };
     this.#transaction.write(authenticatorRecord, this.#keyOf(entityId, methodId), first);
   }
 
@@ -68,11 +76,17 @@ export class Authenticators {
     const { key, authenticator } = found;
     const { secret, usedSteps, failures, blockedUntilMs } = authenticator;
     if (blockedUntilMs > nowMs) return { waitSeconds: Math.ceil((blockedUntilMs - nowMs) / 1000) };
+    const settings = { ...method, ...authenticator.settings };
     // Digits only: the same code with a space would otherwise count as a new, unused one (CVE-2025-6014).
-    const isCode = /^[0-9]+$/.test(code) && code.length === method.digits;
-    const steps = isCode ? stepsOfCode(decodeBase64(secret) ?? new Uint8Array(), code, method, nowMs) : [];
+    const isCode = /^[0-9]+$/.test(code) && code.length === settings.digits;
+    const steps = isCode ? stepsOfCode(decodeBase64(secret) ?? new Uint8Array(), code, settings, nowMs) : [];
     if (steps.length > 0 && !steps.some((step) => usedSteps.includes(step))) {
-      const used = { secret, usedSteps: withUsed(usedSteps, steps), failures: 0, blockedUntilMs: 0 };
+      const used = {
+        ...authenticator,
+        usedSteps: withUsed(usedSteps, steps),
+        failures: 0,
+        blockedUntilMs: 0,
+      };
       this.#transaction.write(authenticatorRecord, key, used);
       return "right";
     }

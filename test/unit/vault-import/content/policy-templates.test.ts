@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { MountEntry } from "#core/state/mount-entry.ts";
 import { aGroup, anEntity, aStagedCore, aVault } from "#test/in-process-import.ts";
 import { checkPolicyTemplates } from "#vault-import/content/policy-templates.ts";
 import { ImportReport } from "#vault-import/import-report.ts";
@@ -18,7 +19,7 @@ async function planOf(entity: string, policy: object, held = ["broad", "template
     "sys/policy/templated": policy,
   });
   const core = await aStagedCore();
-  await checkPolicyTemplates({ core, vault, report, mounts: new Map(), prefix: "logical/id/" }, []);
+  await checkPolicyTemplates({ core, vault, report, mounts: new Map(), prefix: "logical/id/" });
   return report.describe();
 }
 
@@ -41,3 +42,20 @@ test("the plan lists a policy that allows wildcards", async () => {
   const plan = await planOf("ada", { Raw: READ_ONLY, AllowWildcardsInIdentityTemplates: true });
   assert.match(JSON.stringify(plan.left_behind), /allow_wildcards_in_identity_templates of the policy/);
 });
+
+for (const [title, stops, imported] of [
+  ["a skipped auth method stops", true, []],
+  ["an imported auth method does not stop", false, ["krb"]],
+] satisfies [string, boolean, string[]][])
+  test(`a narrower rule with an alias on ${title} the import`, async () => {
+    const report = new ImportReport();
+    const vault = aVault({
+      ...anEntity("ada", "krb"),
+      "core/auth": { entries: [{ path: "krb/", type: "kerberos", uuid: "k", accessor: "krb" }] },
+      "auth/k/group/staff": { policies: ["templated"] },
+      "sys/policy/templated": { Raw: `${BROAD}\n${READ_ONLY.replace("name", "aliases.krb.name")}` },
+    });
+    const mounts = new Map(imported.map((accessor) => [accessor, { accessor, uuid: "k" } as MountEntry]));
+    await checkPolicyTemplates({ core: await aStagedCore(), vault, report, mounts, prefix: "logical/id/" });
+    assert.equal(report.isBlocked, stops);
+  });
