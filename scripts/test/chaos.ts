@@ -1,5 +1,5 @@
-// `npm run chaos -- [--minutes N] [--seed S] [--only kill,pause] [--released] [--peer] [--storage etcd] [--report FILE]`: runs
-// `coffer chaos -local`. With --released, one node runs the last release. With --peer, another cluster unseals the nodes.
+// `npm run chaos -- [--minutes N] [--rate N] [--seed S] [--only kill,pause] [--released] [--peer] [--storage etcd] [--report FILE]`:
+// runs `coffer chaos -local`. With --released, one node runs the last release. With --peer, another cluster unseals the nodes.
 // With --storage, they share a backend. The peer and the backend get faults too.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,10 +20,12 @@ import { StoreOnTheWay } from "#test/shared-store/servers/store-on-the-way.ts";
 import { RELEASED } from "../../bench/beside/beside-gates.ts";
 import { checkOut } from "../../bench/beside/commit-tree.ts";
 
-const RATE = 600;
+/** A shared backend serves fewer writes, and its faults count a timeout as a defect. */
+const RATES = { raft: 600, shared: 100 };
 
 const options = readOptions({
   minutes: 3,
+  rate: 0,
   seed: Date.now() % 1_000_000,
   only: "",
   released: false,
@@ -32,6 +34,7 @@ const options = readOptions({
   report: "",
 });
 const storage = chosenStore(options.storage);
+const rate = options.rate || (storage ? RATES.shared : RATES.raft);
 const seconds = Math.ceil(options.minutes * 60);
 
 /** Nodes that start meanwhile wait for the peer. Running nodes do not need it. */
@@ -62,7 +65,7 @@ const folder = mkdtempSync(join(tmpdir(), "coffer-released-"));
 try {
   await using store = storage && (await StoreOnTheWay.start(storage));
   await using peer = options.peer ? await UnsealPeer.start() : undefined;
-  const words = ["-local", `-duration=${seconds}s`, `-rate=${RATE}`, `-seed=${options.seed}`];
+  const words = ["-local", `-duration=${seconds}s`, `-rate=${rate}`, `-seed=${options.seed}`];
   if (options.only) words.push(`-fault=${options.only}`);
   if (options.report) words.push(`-report=${options.report}`);
   if (options.released) words.push(`-previous-release=${checkOut(RELEASED, join(folder, RELEASED))}`);

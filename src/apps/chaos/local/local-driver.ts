@@ -22,6 +22,8 @@ export interface LocalPlan {
 const CALM_MS = 1000;
 /** On a busy machine, a shorter wait would miss the leader and hit a random node. */
 const LEADER_TIMEOUT_MS = 10_000;
+/** A client cannot tell a node that hangs from one that cannot keep up. */
+const OVERLOAD_HINT = " (if the machine is overloaded, lower the rate)";
 
 export function localDriver(plan: LocalPlan): FaultDriver {
   return async (context) => {
@@ -55,7 +57,7 @@ async function survives(
   }
   for (const call of history.calls.slice(firstCall))
     if (call.atMs >= fromMs && isDefect(call, round, plan.faults))
-      fail(`${placeOf(call)}: ${summaryOf(call)}`);
+      fail(`${placeOf(call)}: ${summaryOf(call)}${call.status === 0 ? OVERLOAD_HINT : ""}`);
   return true;
 }
 
