@@ -1,6 +1,6 @@
 // `-local`: starts a temporary cluster, and selects the faults that this machine allows.
 import { existsSync } from "node:fs";
-import { UsageError } from "../chaos-error.ts";
+import { ChaosError, UsageError } from "../chaos-error.ts";
 import type { SkippedFault } from "../report/report.ts";
 import type { Target } from "../target.ts";
 import { canLimitFileSize, diskFaults } from "./faults/disk-faults.ts";
@@ -49,6 +49,7 @@ export async function startLocalTarget(options: LocalOptions): Promise<Target> {
       hasSmallDisks,
     }),
   );
+  if (options.interrupted.aborted) throw new ChaosError("interrupted before the load started");
   const skipped = selected.flatMap(([name, fault]): SkippedFault[] => {
     const reason = obstacleTo(fault, cluster, options);
     return reason === undefined ? [] : [{ name, reason }];

@@ -16,6 +16,7 @@ test("a flag that is invalid or would have no effect is rejected by name, before
     "-local -fault=nap": /-fault: expected kill, .* not "nap"/,
     "-scratch=all": /-scratch: expected namespace or mount/,
     "-addresses=node1": /-addresses: "node1" is not an address/,
+    "-report=a -history=./a": /must be different files/,
     "-report=/no/such/folder/a.html": /-report: cannot write/,
   };
   const environment = { VAULT_ADDR: "unix:///no/such/socket", VAULT_TOKEN: "any" };

@@ -1,7 +1,7 @@
 // The output of `chaos`: progress on stderr, the report on stdout, and the report files.
 import { accessSync, constants, existsSync, statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
-import { dirname } from "node:path";
+import { dirname, resolve } from "node:path";
 import type { Call as RecordedCall } from "#apps/chaos/history/run-history.ts";
 import { htmlReport } from "#apps/chaos/report/html-report.ts";
 import type { Report } from "#apps/chaos/report/report.ts";
@@ -20,7 +20,7 @@ export function sayProgress({ terminal }: ChaosCall, line: string): void {
 
 /** Called before the run, so that a mistyped path does not waste it. @throws CliError */
 export function checkFiles({ flags }: ChaosCall): void {
-  if (flags.report !== undefined && flags.report === flags.history)
+  if (flags.report && flags.history && resolve(flags.report) === resolve(flags.history))
     throw new CliError("-report and -history must be different files");
   for (const name of ["report", "history"] as const) {
     const path = flags[name];
