@@ -40,6 +40,8 @@ export interface Observations {
 const MIN_LEADER_POLL_MS = 200;
 /** A longer wait for an acknowledged write is shown as it happens. */
 const SHOWN_STALL_MS = 1000;
+/** The load after an outage that outlasted the run. A new leader is most likely to serve stale data then. */
+const AFTERMATH_MS = 2000;
 
 export class ChaosRun {
   readonly #options: RunOptions;
@@ -117,7 +119,7 @@ export class ChaosRun {
     try {
       const driving = driver({ requester: this.#control, history, interrupted, begin, fail });
       await Promise.race([driving.catch((error) => this.#findings.errors.push(messageOf(error))), running]);
-      await this.#waitForWrite();
+      await this.#outlastOutage();
     } finally {
       stop.abort();
     }
@@ -130,12 +132,22 @@ export class ChaosRun {
     return endMs;
   }
 
-  /** Extends the load during an outage, so that its whole length is measured. */
-  async #waitForWrite(): Promise<void> {
+  /** Extends the load during an outage, so that its whole length is measured and the recovery is tested. */
+  async #outlastOutage(): Promise<void> {
+    const { probes } = this.#workload;
+    const deadlineMs = this.#history.nowMs + RECOVERY_MS;
+    const previousMs = probes.acknowledgedAtMs;
+    await this.#waitForWrite(deadlineMs);
+    if (probes.acknowledgedAtMs - previousMs <= SHOWN_STALL_MS) return;
+    await pause(AFTERMATH_MS, this.#options.interrupted);
+    await this.#waitForWrite(deadlineMs);
+  }
+
+  async #waitForWrite(deadlineMs: number): Promise<void> {
     const { interrupted, rate } = this.#options;
     const fromMs = this.#history.nowMs;
     while (this.#workload.probes.acknowledgedAtMs < fromMs && !interrupted.aborted) {
-      if (this.#history.nowMs > fromMs + RECOVERY_MS) return;
+      if (this.#history.nowMs > deadlineMs) return;
       await pause(probeIntervalMs(rate));
     }
   }

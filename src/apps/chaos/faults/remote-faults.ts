@@ -3,7 +3,7 @@ import { shellWord } from "#lib/base/shell-word.ts";
 import { ChaosError } from "../chaos-error.ts";
 import { leaderAddress, unhealthyEndpoint } from "../cluster-watch.ts";
 import { pause } from "../pause.ts";
-import { failure, TIMEOUT_MS } from "../requester.ts";
+import { failure, RECOVERY_MS, TIMEOUT_MS } from "../requester.ts";
 import { needsLeader, runFaultCommand, withLeader } from "./fault-command.ts";
 import type { DriverContext, FaultDriver } from "./fault-driver.ts";
 
@@ -28,10 +28,7 @@ export function remoteDriver({ durationMs, fault, intervalMs }: RemotePlan): Fau
     if (fault === undefined) return await pause(durationMs, interrupted);
     await pause(quietMs, interrupted);
     for (let count = 0; !interrupted.aborted; count++) {
-      const unhealthy = await waitUntilHealthy(context, endMs);
-      if (interrupted.aborted || (unhealthy !== undefined && count > 0)) break;
-      if (unhealthy !== undefined)
-        throw new ChaosError(`no fault was injected, because ${unhealthy} is unhealthy`);
+      if (!(await mayInject(context, endMs, count > 0))) break;
       await fault(context);
       if (intervalMs === undefined || history.nowMs + intervalMs + quietMs > endMs) break;
       await pause(intervalMs, interrupted);
@@ -40,12 +37,24 @@ export function remoteDriver({ durationMs, fault, intervalMs }: RemotePlan): Fau
   };
 }
 
-/** A second fault before the first has healed could cost the quorum. @returns an address that is still unhealthy */
-async function waitUntilHealthy(context: DriverContext, endMs: number): Promise<string | undefined> {
+/** A second fault before the first has healed could cost the quorum. @throws ChaosError */
+async function mayInject(context: DriverContext, endMs: number, isRepeat: boolean): Promise<boolean> {
+  const { history, interrupted } = context;
+  // A node gets time to recover even if the previous fault came just before the end.
+  const deadlineMs = isRepeat ? Math.max(endMs, history.nowMs + RECOVERY_MS) : endMs;
+  const unhealthy = await waitUntilHealthy(context, deadlineMs);
+  if (interrupted.aborted) return false;
+  if (unhealthy === undefined) return !isRepeat || history.nowMs < endMs;
+  const what = isRepeat ? "the fault was not repeated" : "no fault was injected";
+  throw new ChaosError(`${what}, because ${unhealthy} is unhealthy`);
+}
+
+/** @returns an address that is still unhealthy */
+async function waitUntilHealthy(context: DriverContext, deadlineMs: number): Promise<string | undefined> {
   const { requester, history, interrupted } = context;
   for (;;) {
     const unhealthy = await unhealthyEndpoint(requester);
-    if (unhealthy === undefined || interrupted.aborted || history.nowMs >= endMs) return unhealthy;
+    if (unhealthy === undefined || interrupted.aborted || history.nowMs >= deadlineMs) return unhealthy;
     await pause(HEALTH_CHECK_MS, interrupted);
   }
 }

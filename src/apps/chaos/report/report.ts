@@ -42,6 +42,8 @@ export interface Report extends RunFacts {
   readonly longestGapMs: number;
   /** Shorter gaps go unnoticed. */
   readonly outageResolutionMs: number;
+  /** Those that served none of the final reads. */
+  readonly unavailableAddresses: readonly string[];
   readonly faults: readonly FaultRecord[];
   readonly leaders: readonly LeaderChange[];
   readonly requests: Readonly<Record<Outcome, number>>;
@@ -81,6 +83,7 @@ export function buildReport(facts: RunFacts, observed: Observations): Report {
     outages,
     longestGapMs: gaps.reduce((max, { lengthMs }) => Math.max(max, lengthMs), 0),
     outageResolutionMs: outageResolutionMs(facts.rate, facts.addresses.length),
+    unavailableAddresses: unavailableAmong(calls.filter(({ atMs }) => atMs >= endMs)),
     faults,
     leaders,
     requests: {
@@ -113,7 +116,7 @@ function judge(details: Details, observed: Observations): Pick<Report, "verdict"
     doubts.push("No write was acknowledged.");
   else if (outages.some(({ hasEnded }) => !hasEnded))
     doubts.push("Writes had not resumed when the load stopped.");
-  const notes = [outageSentence(details, longestMs)];
+  const notes = [outageSentence(details, longestMs), ...caveatsOf(details)];
   if (requests.unexpected > 0)
     (details.isLocal ? failures : notes).push(`${counted(requests.unexpected, "response")} unexpected.`);
   if (failures.length > 0) return { verdict: "failed", summary: [...failures, ...doubts, ...notes] };
@@ -122,6 +125,20 @@ function judge(details: Details, observed: Observations): Pick<Report, "verdict"
     verdict: "passed",
     summary: ["No acknowledged write was lost, and no check found a violation.", ...notes],
   };
+}
+
+function unavailableAmong(calls: readonly Call[]): string[] {
+  return [...Map.groupBy(calls, ({ endpoint }) => endpoint)].flatMap(([name, sent]) =>
+    sent.some(({ outcome }) => outcome === "completed") ? [] : [name],
+  );
+}
+
+/** What the run did not test. The operator may have intended it, so the verdict stands. */
+function caveatsOf({ unavailableAddresses, faults, leaders }: Details): string[] {
+  return [
+    ...unavailableAddresses.map((name) => `${name} was unavailable at the end, so it was not verified.`),
+    ...(faults.length > 0 && leaders.length === 1 ? ["No leader change was observed."] : []),
+  ];
 }
 
 function outageSentence(details: Details, longestMs: number): string {

@@ -88,6 +88,31 @@ test("a run does not pass if writes never resumed, or if it was interrupted", ()
   );
 });
 
+test("the summary names an address that served none of the final reads", () => {
+  const during = probes(() => false);
+  const read = { ...(during[0] as Call), atMs: END_MS };
+  const calls: Call[] = [
+    ...during,
+    { ...read, endpoint: "a", outcome: "unknown" },
+    { ...read, endpoint: "b", outcome: "unknown" },
+    { ...read, endpoint: "b" },
+  ];
+  const { unavailableAddresses, summary } = reportOf(during, {}, { calls });
+  assert.deepEqual(unavailableAddresses, ["a"]);
+  assert.equal(summary.at(-1), "a was unavailable at the end, so it was not verified.");
+});
+
+test("the summary says if a fault did not change the leader", () => {
+  const calls = probes(() => false);
+  const faults = [{ name: "step-down", description: "", startMs: 1000, endMs: 1100 }];
+  const summaryWith = (...names: string[]): string => {
+    const leaders = names.map((leader, at) => ({ atMs: at * 1200, leader }));
+    return reportOf(calls, {}, { faults, leaders }).summary.join(" ");
+  };
+  assert.match(summaryWith("a"), /No leader change/);
+  assert.doesNotMatch(summaryWith("a", "b"), /No leader change/);
+});
+
 test("text from the server stays text in the HTML report", () => {
   const text = `"'><img src=x>`;
   const calls = probes((atMs) => atMs > 4000).map((call) => ({ ...call, reason: text }));

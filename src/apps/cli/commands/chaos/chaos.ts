@@ -15,6 +15,8 @@ import { type ChaosCall, FLAGS, readSettings, type Settings } from "./chaos-sett
 import { DEFAULT_DURATION_MS, remoteTarget } from "./remote-target.ts";
 
 const EXIT_CODES: Readonly<Record<Report["verdict"], number>> = { passed: 0, inconclusive: 2, failed: 3 };
+/** Verification reads back what the load wrote, which takes up to this share of the load's duration. */
+const VERIFICATION_SHARE = 0.1;
 
 export const chaos = defineCommand({
   summary: "Test a cluster's failover under load",
@@ -102,7 +104,7 @@ async function checkTokenTtl(
   { durationMs = DEFAULT_DURATION_MS }: Settings,
 ): Promise<void> {
   const { ttl } = dataOf(await requester.send(0, { method: "GET", path: "auth/token/lookup-self" }));
-  const needed = Math.ceil((durationMs + RECOVERY_MS) / 1000);
+  const needed = Math.ceil((durationMs * (1 + VERIFICATION_SHARE) + RECOVERY_MS) / 1000);
   if (typeof ttl === "number" && ttl > 0 && ttl < needed)
     throw new ChaosError(`the token expires in ${ttl} s, but the run and its cleanup need ${needed} s`);
 }
