@@ -107,7 +107,8 @@ export class SnapshotService implements SnapshotPort {
       if (idBefore !== undefined && idBefore === owner.dataId())
         await thread.transactor.run((transaction) => owner.noteOwnSnapshot(transaction));
     } catch (error) {
-      // A new root key often causes an election. The data is replaced, so the client must not be told to retry.
+      // A new root key often causes an election. The data is replaced, so the client must not be told to
+      // retry.
       if (!(error instanceof VaultError)) throw error;
       thread.logger.warn("the leader will complete the restore: check sys/leases/release for a hold", {
         error: error.message,

@@ -68,7 +68,9 @@ type Root = Stanza<"initialize" | "initialize_recovery">;
 const NAME = /^[A-Za-z_][\w-]{0,63}$/;
 const MAX_SHARES = 255;
 
-/** @param node its settings, where they are valid @returns `undefined`: an operator initializes the cluster */
+/**
+ * @param node its settings, where they are valid @returns `undefined`: an operator initializes the cluster
+ */
 export function readSelfInit(
   root: Root,
   node: { readonly storage: StorageOptions | undefined; readonly sealType: string | undefined },

@@ -46,7 +46,9 @@ export interface Acl {
    * @param suffices whether the request is allowed with only one of the grants
    */
   withGrantDenials?(suffices: (withOne: Acl) => boolean): Acl;
-  /** This ACL with the deny rules of only one grant, for each grant that a request uses. Absent: only this. */
+  /**
+   * This ACL with the deny rules of only one grant, for each grant that a request uses. Absent: only this.
+   */
   perGrant?(): readonly Acl[];
   /** Variants of the path that have a rule and differ only in the case of the last segment. Absent: none. */
   otherCases?(path: string): readonly string[];

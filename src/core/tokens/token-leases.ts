@@ -64,7 +64,8 @@ export class TokenLeases implements LeaseSource {
     const { revocationBelow, revocation, jobs } = this.#options;
     const scan = revocationBelow.begin(transaction, namespace, prefix);
     if (!prefix.startsWith("auth/")) return this.#endOf(scan);
-    // The scan leaves tokens with descendants or many leases to other jobs, which may also have begun earlier.
+    // The scan leaves tokens with descendants or many leases to other jobs, which may also have begun
+    // earlier.
     return (timeoutMs) => jobs.finished(scan, timeoutMs, { thenKind: revocation.name });
   }
 

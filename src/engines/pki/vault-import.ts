@@ -106,7 +106,9 @@ function forgetReplaced(cachedStorage: StorageView): void {
     writeCatalogue(cachedStorage, { ...catalogue, issuers, keys });
 }
 
-/** The old server converts the bundle to an issuer, and keeps the bundle even after that issuer is deleted. */
+/**
+ * The old server converts the bundle to an issuer, and keeps the bundle even after that issuer is deleted.
+ */
 function isConverted({ data }: ImportedMount, { certificate = "", ca_chain }: VaultRecord): boolean {
   const hash = encodeHex(sha256([certificate, ...listOf(ca_chain)].join("")));
   return data.json("config/legacyMigrationBundleLog")?.hash === hash;

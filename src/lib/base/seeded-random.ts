@@ -1,4 +1,5 @@
-// A reproducible random source, never for secrets: xoshiro128** (Blackman and Vigna, public domain), seeded by splitmix32.
+// A reproducible random source, never for secrets: xoshiro128** (Blackman and Vigna, public domain), seeded
+// by splitmix32.
 
 export class SeededRandom {
   readonly #state = new Uint32Array(4);

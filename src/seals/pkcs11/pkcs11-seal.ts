@@ -62,7 +62,10 @@ class TokenKey implements RemoteKey<Pkcs11Settings> {
   readonly #usedLabels = new Set<string | undefined>();
   /** IDs of the keys that this seal has used, by label. Another server may have replaced a lost key. */
   readonly #usedIds = new Map<string | undefined, Set<string>>();
-  /** By label, the ID that was configured or that first opened stored data. A replacement must not displace it. */
+  /**
+   * By label, the ID that was configured or that first opened stored data. A replacement must not displace
+   * it.
+   */
   readonly #preferredIds = new Map<string | undefined, string>();
   /** Opening these proves nothing about the key of the stored data. */
   readonly #ownResults = new WeakSet<WrappedDataKey>();

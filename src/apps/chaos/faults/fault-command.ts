@@ -1,4 +1,5 @@
-// Runs the operator's fault command without a shell. A name from the server is only ever part of one argument.
+// Runs the operator's fault command without a shell. A name from the server is only ever part of one
+// argument.
 import { spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { ChaosError, UsageError } from "../chaos-error.ts";

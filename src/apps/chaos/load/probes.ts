@@ -1,4 +1,5 @@
-// Writes of unique keys at a fixed interval. They measure outages, and a list shows exactly which were executed.
+// Writes of unique keys at a fixed interval. They measure outages, and a list shows exactly which were
+// executed.
 import { textsOf } from "#lib/client/json-text.ts";
 import { type Call, placeOf } from "../history/run-history.ts";
 import { dataOf, type Requester, summaryOf } from "../requester.ts";

@@ -6,7 +6,9 @@ export interface Register {
   readonly values: number[];
 }
 
-/** A few registers at a time, each replaced after some writes, which keeps the linearizability search short. */
+/**
+ * A few registers at a time, each replaced after some writes, which keeps the linearizability search short.
+ */
 export class Registers<R extends Register> {
   readonly all: R[] = [];
   readonly #create: (index: number) => R;

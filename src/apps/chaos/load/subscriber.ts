@@ -1,4 +1,5 @@
-// Subscribes to the events of probe writes. Each acknowledged write needs an event, unless a 410 reported a gap.
+// Subscribes to the events of probe writes. Each acknowledged write needs an event, unless a 410 reported a
+// gap.
 import { objectOf, objectsIn, textOf } from "#lib/client/json-text.ts";
 import { type Call, placeOf, type RunHistory } from "../history/run-history.ts";
 import { pause } from "../pause.ts";

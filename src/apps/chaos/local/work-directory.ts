@@ -1,4 +1,5 @@
-// The temporary directory of a local run. A lock that the operating system releases shows whether its run is alive.
+// The temporary directory of a local run. A lock that the operating system releases shows whether its run is
+// alive.
 import {
   existsSync,
   lstatSync,
@@ -69,7 +70,10 @@ async function removeIfAbandoned(path: string): Promise<void> {
   }
 }
 
-/** Nodes exit with their parent, unless a fault had paused them. The open log file proves a process's identity. */
+/**
+ * Nodes exit with their parent, unless a fault had paused them. The open log file proves a process's
+ * identity.
+ */
 function killPausedNodes(path: string): void {
   for (const name of NODE_NAMES) {
     const file = join(path, "local", name);

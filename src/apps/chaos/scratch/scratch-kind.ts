@@ -1,4 +1,5 @@
-// The two kinds of scratch space, a namespace or a pair of mounts, and the marker that proves who created one.
+// The two kinds of scratch space, a namespace or a pair of mounts, and the marker that proves who created
+// one.
 import { type JsonObject, objectOf } from "#lib/client/json-text.ts";
 import { pause } from "../pause.ts";
 import { dataOf, failure, RECOVERY_MS, type Request, type Requester } from "../requester.ts";
@@ -92,7 +93,8 @@ export async function deleteOwned(requester: Requester, table: Table, name: stri
   if (!(await listOwned(requester, table)).includes(name)) return;
   // Vault deletes a mount's data before it responds.
   await requester.require({ method: "DELETE", path: `${table.path}/${name}`, timeoutMs: RECOVERY_MS }, 404);
-  // A namespace is deleted in the background. A large one may outlast this wait, and needs no further request.
+  // A namespace is deleted in the background. A large one may outlast this wait, and needs no further
+  // request.
   const deadlineMs = performance.now() + DELETION_MS;
   while (`${name}/` in (await entriesOf(requester, table)) && performance.now() < deadlineMs)
     await pause(POLL_MS);

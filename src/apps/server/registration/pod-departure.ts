@@ -1,5 +1,5 @@
-// A pod that its StatefulSet no longer has stays until the leader has removed it. It then sets its data aside,
-// so that a later pod can join from the same volume.
+// A pod that its StatefulSet no longer has stays until the leader has removed it. It then sets its data
+// aside, so that a later pod can join from the same volume.
 import { mkdir, readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { isBeyondReplicas, type StatefulSetSize } from "#cluster/membership/autopilot/scale-down-plan.ts";

@@ -7,7 +7,9 @@ export type Probe =
   | {
       readonly address: string;
       readonly contact: NodeContact;
-      /** `name`: the address has the host of the node's `cluster_addr`. `dns`: it resolves only to that host. */
+      /**
+       * `name`: the address has the host of the node's `cluster_addr`. `dns`: it resolves only to that host.
+       */
       readonly match: "name" | "dns" | "none";
     };
 

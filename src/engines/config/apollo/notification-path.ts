@@ -139,7 +139,9 @@ function stateOf(
   return { last: Math.max(-1, ...Object.values(details)), details, paths };
 }
 
-/** Omits denied clusters. The default one stays with any other, since it reports changes of the definition. */
+/**
+ * Omits denied clusters. The default one stays with any other, since it reports changes of the definition.
+ */
 function watchedClusters(
   others: SubRequests,
   read: Parameters<typeof isLayerDenied>[1],

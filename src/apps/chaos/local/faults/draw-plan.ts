@@ -1,4 +1,5 @@
-// Draws the order of faults from a seed. Every kind occurs once, alone, before any repeats or overlaps another.
+// Draws the order of faults from a seed. Every kind occurs once, alone, before any repeats or overlaps
+// another.
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { Fault, Faults } from "./fault.ts";
 

@@ -14,7 +14,9 @@ export interface FaultContext {
   readonly wait: (ms: number) => Promise<void>;
 }
 
-/** Breaks something, and resolves when that is over. The run then restarts stopped nodes and heals all links. */
+/**
+ * Breaks something, and resolves when that is over. The run then restarts stopped nodes and heals all links.
+ */
 export interface Fault {
   /** No other fault may occur at the same time. */
   readonly isAlone?: boolean;

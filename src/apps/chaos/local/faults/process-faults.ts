@@ -79,7 +79,9 @@ async function restartInTurn({ cluster, say }: FaultContext): Promise<void> {
   }
 }
 
-/** Makes each release lead the other: the first node, which runs the previous one, takes over and is killed. */
+/**
+ * Makes each release lead the other: the first node, which runs the previous one, takes over and is killed.
+ */
 async function failOverAcrossReleases(context: FaultContext): Promise<void> {
   const { cluster, say, wait } = context;
   const old = cluster.nodes[0] as LocalServer;

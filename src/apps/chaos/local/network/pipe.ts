@@ -68,7 +68,9 @@ export class Pipe {
   }
 }
 
-/** A socket that is shutting down cannot be reset: Node 26 then never closes it, and the process never exits. */
+/**
+ * A socket that is shutting down cannot be reset: Node 26 then never closes it, and the process never exits.
+ */
 function reset(sink: Socket): void {
   if (sink.writableEnded) sink.destroy();
   else sink.resetAndDestroy();

@@ -1,5 +1,5 @@
-// `kubernetes generate-secrets`: the Helm chart's random values, generated in the cluster so that the rendered
-// manifests contain none.
+// `kubernetes generate-secrets`: the Helm chart's random values, generated in the cluster so that the
+// rendered manifests contain none.
 import { callKubernetes, kubernetesEndpoint } from "#integrations/kubernetes/call-kubernetes.ts";
 import { textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { CliError } from "../../cli-error.ts";
