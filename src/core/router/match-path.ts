@@ -17,6 +17,8 @@ interface CompiledPath<E> {
   /** Captures the remaining segments, up to `suffix`. */
   rest: Segment | undefined;
   suffix: readonly string[];
+  /** The captures of integer fields. */
+  numbers: readonly string[];
 }
 
 interface PathMatch<E> {
@@ -62,17 +64,21 @@ function matchAmong<E>(
   return undefined;
 }
 
-/** Normalizes captured names: Unicode normalization, and lower case for names that ignore case. */
+/** Normalizes captures: Unicode normalization, lower case for names that ignore case, no leading zeros. */
 function normalized<E>(
-  { path, segments: declared, rest, suffix }: CompiledPath<E>,
+  { path, segments: declared, rest, suffix, numbers }: CompiledPath<E>,
   captured: Map<string, string>,
   segments: readonly string[],
 ): PathMatch<E> {
   const { caseless = [], printable = [] } = path;
-  if (caseless.length === 0 && printable.length === 0) return { path, captured };
+  if (caseless.length === 0 && printable.length === 0 && numbers.length === 0) return { path, captured };
   for (const [name, given] of captured) {
     const composed = printable.includes(name) ? given.normalize() : given;
     captured.set(name, caseless.includes(name) ? composed.toLowerCase() : composed);
+  }
+  for (const name of numbers) {
+    const number = path.fields[name]?.parse(captured.get(name) ?? "");
+    if (number !== undefined) captured.set(name, String(number));
   }
   const words = segments.slice(0, declared.length);
   const normalizedPath = [
@@ -100,7 +106,8 @@ function compile<E>(path: AnyPath<E>): CompiledPath<E> {
     const isName = captures.includes(name) || path.printable?.includes(name);
     assert(isName, `path ${path.pattern}: the caseless field ${name} must be one segment, or printable`);
   }
-  return { path, segments, rest, suffix };
+  const numbers = captures.filter((name) => path.fields[name]?.type === "integer");
+  return { path, segments, rest, suffix, numbers };
 }
 
 function segmentOf<E>(word: string, { colons = [], printable = [] }: AnyPath<E>): Segment {
