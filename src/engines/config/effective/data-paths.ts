@@ -11,9 +11,9 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 import { applications } from "../applications/application.ts";
 import { type Item, valuesOf } from "../drafts/item.ts";
-import { DEFAULT_CLUSTER, listClusters, listDefinitions } from "../namespaces/definition.ts";
+import { DEFAULT_CLUSTER, findNamed, listClusters, listDefinitions } from "../namespaces/definition.ts";
 import { type Format, formatOf } from "../namespaces/format.ts";
-import { type ConfigMount, namesIn, pathOf, placeFields } from "../place.ts";
+import { type ConfigMount, namesIn, type PlaceNames, pathOf, placeFields } from "../place.ts";
 import { readItems } from "../releases/stored-release.ts";
 import { requireNotDenied, requireReadable } from "../require-readable.ts";
 import { type Layer, layersOf } from "./layers.ts";
@@ -73,9 +73,18 @@ function folders(names: readonly string[]): string[] {
   return names.map((name) => `${name}/`);
 }
 
+/** A public namespace is found in any case, so policies must also allow the read under its stored name. */
+function readAsStored(call: Call, place: PlaceNames): Promise<Response | undefined> {
+  const { path, parameters } = call.request;
+  const others = call.subRequests();
+  return others.read(`${others.mountOf(path)?.path}data/${pathOf(place)}`, parameters);
+}
+
 async function readData(_mount: ConfigMount, call: Call): Promise<Response | undefined> {
   const { cachedStorage, storage, fields: given, request } = call;
   const place = namesIn(given);
+  const found = findNamed(cachedStorage, { application: place.application, name: place.namespace });
+  if (found && found.name !== place.namespace) return readAsStored(call, { ...place, namespace: found.name });
   const [first, ...others] =
     layersOf(cachedStorage, place, {
       address: given.ip || request.connection.remoteAddress,

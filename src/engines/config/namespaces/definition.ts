@@ -56,10 +56,15 @@ export function findSpelling(cachedStorage: ReadStorageView, name: NamespaceName
   return cachedStorage.read(nameRecord, spellingKey(name))?.name;
 }
 
+/** The application's own namespace, or else the public one of that name. */
+export function findNamed(cachedStorage: ReadStorageView, name: NamespaceName): Definition | undefined {
+  return findDefinition(cachedStorage, name) ?? findPublic(cachedStorage, name.name);
+}
+
 /** The namespace, then its ancestors. Empty if neither it nor a public one of that name exists. */
 export function lineageOf(cachedStorage: ReadStorageView, name: NamespaceName): readonly Definition[] {
   const lineage: Definition[] = [];
-  let next = findDefinition(cachedStorage, name) ?? findPublic(cachedStorage, name.name);
+  let next = findNamed(cachedStorage, name);
   while (next && lineage.length < MAX_LEVELS) {
     lineage.push(next);
     next = next.inherits && findDefinition(cachedStorage, next.inherits);

@@ -321,3 +321,32 @@ test("a token can delegate with its last use", async () => {
   const body = { inherits: "base" };
   assert.equal((await core.request({ method: "POST", path, body, token: auth.client_token })).status, 204);
 });
+
+async function aShopWithPublicDb(reader: string) {
+  const texts = { reader: `path "config/*" { capabilities = ["read"] }\n${reader}` };
+  const core = await aShop({ policyTexts: texts });
+  await succeed(core, "apps/platform", {});
+  await succeed(core, "namespaces/platform/db", { public: true });
+  await release(core, "platform/prod/db", { host: "prod" });
+  const token = await tokenFor(core, "reader");
+  return async (path: string, query: Record<string, string> = {}) =>
+    (await core.request({ method: "GET", path: `config/${path}`, query, token })).status;
+}
+
+for (const [rule, folder, query, status] of [
+  ['path "config/data/shop/+/db" { capabilities = ["deny"] }', "shop/prod", {}, 403],
+  ['path "config/data/shop/prod/db" { capabilities = ["deny"] }', "shop/test", { data_center: "prod" }, 403],
+  ['path "config/data/platform/+/db" { capabilities = ["list"] }', "platform/prod", {}, 403],
+  ['path "config/data/shop/test/db" { capabilities = ["deny"] }', "shop/prod", {}, 200],
+] as const)
+  test(`a public namespace in ${folder} gets ${status} in any case with ${rule}`, async () => {
+    const statusOf = await aShopWithPublicDb(rule);
+    for (const name of ["db", "DB"])
+      assert.equal(await statusOf(`data/${folder}/${name}`, query), status, name);
+  });
+
+test("a denied release is denied with leading zeros", async () => {
+  const statusOf = await aShopWithPublicDb('path "config/releases/+/+/db/1" { capabilities = ["deny"] }');
+  for (const number of ["1", "01", "001/"])
+    assert.equal(await statusOf(`releases/platform/prod/db/${number}`), 403, number);
+});
