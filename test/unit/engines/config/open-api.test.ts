@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { TestRequest } from "#test/core-harness/test-request.ts";
-import { aShop, read } from "./config-stage.ts";
+import { aShop, asHcl, read, succeed, tokenFor } from "./config-stage.ts";
 
 const NAMESPACES = "envs/DEV/apps/shop/clusters/default/namespaces";
 const APPLICATION = `${NAMESPACES}/application`;
@@ -49,4 +49,46 @@ test("a script makes clusters and namespaces, and reads them with their items", 
   const { body } = await ask("GET", NAMESPACES);
   const names = body.map(({ namespaceName }: { namespaceName: string }) => namespaceName);
   assert.deepEqual(names, ["application", "routes.yaml"]);
+});
+
+const ROOT = "config/apollo/openapi/v1";
+
+async function aShopWithDeniedItems() {
+  const script = {
+    [`${ROOT}/envs/DEV/*`]: ["read", "update"],
+    [`${ROOT}/${APPLICATION}/items/db.*`]: ["deny"],
+  } as const;
+  const narrow = { "config/*": ["deny"], [`${ROOT}/${APPLICATION}/items`]: ["read"] } as const;
+  const core = await aShop({ policyTexts: asHcl({ script, narrow }) });
+  await succeed(core, "draft/shop/default/application", { items: { "db.url": "x", timeout: "1" } });
+  return core;
+}
+
+const keysOf = (items: readonly { key: string }[]) => items.map(({ key }) => key);
+
+test("items and namespaces omit denied items", async () => {
+  const core = await aShopWithDeniedItems();
+  const token = await tokenFor(core, "script");
+  const bodyAt = async (path: string) => (await core.get(`${ROOT}/${path}`, token)).body;
+  for (const items of [
+    await bodyAt(`${APPLICATION}/items`),
+    await bodyAt(`${NAMESPACES}/Application.properties/items`),
+    (await bodyAt(APPLICATION)).items,
+    (await bodyAt(NAMESPACES))[0].items,
+  ])
+    assert.deepEqual(keysOf(items), ["timeout"]);
+});
+
+test("a broad deny rule that the list's own rule overrides hides no item", async () => {
+  const core = await aShopWithDeniedItems();
+  const { body } = await core.get(`${ROOT}/${APPLICATION}/items`, await tokenFor(core, "narrow"));
+  assert.deepEqual(keysOf(body), ["db.url", "timeout"]);
+});
+
+test("a denied item cannot be created", async () => {
+  const core = await aShopWithDeniedItems();
+  const token = await tokenFor(core, "script");
+  const create = async (key: string) =>
+    (await core.post(`${ROOT}/${APPLICATION}/items`, { key, value: "1" }, token)).status;
+  assert.deepEqual([await create("db.user"), await create("size")], [403, 200]);
 });

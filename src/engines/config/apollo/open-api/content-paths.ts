@@ -44,10 +44,7 @@ export const openItemPaths = [
     pattern: `${NAMESPACE}/items`,
     summary: "Draft items (Apollo Open API).",
     operations: {
-      read: reads((_mount, call) => {
-        const draft = readDraft(call.storage, placeOf(call));
-        return plain(draft.items.map((item) => itemOf(item, draft)));
-      }),
+      read: reads((_mount, call) => plain(shownItems(call, placeOf(call)))),
       update: writes((_mount, call) => writeItem(call, "create"), {
         summary: "Create an item.",
       }),
@@ -78,7 +75,9 @@ async function writeItem(call: WriteCall<Fields>, kind: "create" | "update" | "e
   const { key = "", value, comment } = call.fields;
   if (key === "" || value === undefined) throwInvalid(key === "" ? "key is missing" : "value is missing");
   const item: Item = { key, value, ...(comment && { comment }) };
-  const draft = await changeDraft(call, placeOf(call), {
+  const place = placeOf(call);
+  if (kind === "create" && deniedItems(call, place)(key)) throw permissionDenied("a policy denies the item");
+  const draft = await changeDraft(call, place, {
     items(before) {
       const at = before.findIndex((known) => known.key === key);
       if (at >= 0 && kind === "create") throwInvalid("key: this item already exists");
@@ -178,12 +177,26 @@ export function namespacePathOf(call: Given, namespace: string): string {
   return `${mount}${ROOT}/envs/${env}/apps/${application}/clusters/${cluster}/namespaces/${namespace}`;
 }
 
+/** Tests whether a deny rule covers an item's own path. A rule that the request overrides does not count. */
+function deniedItems(call: Given, { namespace }: Place): (key: string) => boolean {
+  const others = call.subRequests();
+  const folder = `${namespacePathOf(call, namespace)}/items/`;
+  return (key) => others.denies(folder + key, call.request.path);
+}
+
+/** The items of the draft, without denied ones. */
+export function shownItems(call: ReadCall<typeof openFields>, place: Place) {
+  const draft = readDraft(call.storage, place);
+  const isDenied = deniedItems(call, place);
+  return draft.items.filter(({ key }) => !isDenied(key)).map((item) => itemOf(item, draft));
+}
+
 /** JSON without Vault's envelope. */
 export function plain(value: unknown): Response {
   return { raw: { contentType: "application/json;charset=UTF-8", body: utf8(JSON.stringify(value)) } };
 }
 
-export function itemOf({ key, value, comment = "" }: Item, { changedBy, changedMs }: Draft) {
+function itemOf({ key, value, comment = "" }: Item, { changedBy, changedMs }: Draft) {
   return {
     key,
     value,

@@ -3,14 +3,12 @@ import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { requireApplication } from "../../applications/application.ts";
-import { readDraft } from "../../drafts/draft.ts";
 import { findDefinition, listClusters, listDefinitions, noteCluster } from "../../namespaces/definition.ts";
 import { formatOf } from "../../namespaces/format.ts";
 import { changeNamespace } from "../../namespaces/namespace-paths.ts";
 import { type ConfigMount, requireName } from "../../place.ts";
 import {
   CLUSTERS,
-  itemOf,
   NAMESPACE,
   NAMESPACES,
   namespacePathOf,
@@ -19,6 +17,7 @@ import {
   placeOf,
   plain,
   ROOT,
+  shownItems,
 } from "./content-paths.ts";
 
 type Call = ReadCall<typeof openFields>;
@@ -120,7 +119,6 @@ async function createNamespace(mount: ConfigMount, call: WriteCall<typeof newFie
 
 function namespaceOf(call: Call, namespace: string) {
   const place = placeOf(call, namespace);
-  const draft = readDraft(call.storage, place);
   return {
     appId: place.application,
     clusterName: place.cluster,
@@ -128,6 +126,6 @@ function namespaceOf(call: Call, namespace: string) {
     comment: place.definition.description,
     format: formatOf(place.namespace),
     isPublic: place.definition.isPublic,
-    items: draft.items.map((item) => itemOf(item, draft)),
+    items: shownItems(call, place),
   };
 }
