@@ -1,9 +1,11 @@
 // Runs the operator's fault command without a shell. A name from the server is only ever part of one
 // argument.
-import { spawn } from "node:child_process";
+import { type ChildProcess, type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Socket } from "node:net";
+import type { Readable } from "node:stream";
 import { ChaosError, UsageError } from "../chaos-error.ts";
 import { nodeNameOf } from "../cluster-watch.ts";
+import { pause } from "../pause.ts";
 
 const PLACEHOLDER = /\{leader[a-z_]*\}/g;
 const PLACEHOLDERS = ["{leader}", "{leader_port}"];
@@ -11,7 +13,7 @@ const PLACEHOLDERS = ["{leader}", "{leader_port}"];
 const PART = /'([^']*)'|"((?:[^"\\]|\\[\s\S])*)"|\\([\s\S])|([^\s'"\\|&;<>()$`]+)|([ \t]+)|([\s\S])/g;
 /** Cannot be mistaken for an option, nor for syntax if the command passes it to a shell or to ssh. */
 const SAFE_NAME = /^[A-Za-z0-9:][A-Za-z0-9._:-]{0,252}$/;
-const TIMEOUT_MS = 300_000;
+const LIMITS = { timeoutMs: 300_000, graceMs: 30_000 };
 const KEPT_OUTPUT = 500;
 
 /** Splits the command into words with a shell's quoting rules. @throws UsageError */
@@ -53,32 +55,54 @@ export function withLeader(words: readonly string[], address: string): string[] 
   return words.map((word) => word.replace(PLACEHOLDER, (found) => (found === "{leader}" ? name : port)));
 }
 
-/** @throws ChaosError unless it exits with 0 */
-export function runFaultCommand(
+/** @throws ChaosError unless it exits with 0 or the run was interrupted */
+export async function runFaultCommand(
   [program = "", ...args]: readonly string[],
-  signal: AbortSignal,
+  interrupted: AbortSignal,
+  limits = LIMITS,
 ): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(program, args, {
-      stdio: ["ignore", "ignore", "pipe"],
-      signal,
-      timeout: TIMEOUT_MS,
-      killSignal: "SIGKILL",
-    });
+  if (interrupted.aborted) return;
+  const child = spawn(program, args, { stdio: ["ignore", "ignore", "pipe"] });
+  const exited = new AbortController();
+  void stopWhenOverdue(child, limits, { interrupted, exited: exited.signal });
+  const problem = await problemOf(child);
+  exited.abort();
+  if (interrupted.aborted) return;
+  if (child.killed)
+    throw new ChaosError(`the fault command did not finish within ${limits.timeoutMs / 1000} s`);
+  if (problem !== undefined) throw new ChaosError(`the fault command ${problem}`);
+}
+
+/** Leaves the command time to undo its fault, such as a firewall rule that a script removes in a trap. */
+async function stopWhenOverdue(
+  child: ChildProcess,
+  { timeoutMs, graceMs }: typeof LIMITS,
+  { interrupted, exited }: Readonly<Record<"interrupted" | "exited", AbortSignal>>,
+): Promise<void> {
+  await pause(timeoutMs, AbortSignal.any([interrupted, exited]));
+  // Ctrl-C also reaches the command, and a second signal would abort its cleanup.
+  if (interrupted.aborted) await pause(graceMs, exited);
+  for (const signal of ["SIGTERM", "SIGKILL"] as const) {
+    if (exited.aborted) return;
+    child.kill(signal);
+    await pause(graceMs, exited);
+  }
+}
+
+/** Resolves when the command exits. @returns why it failed, if it did */
+function problemOf(child: ChildProcessByStdio<null, null, Readable>): Promise<string | undefined> {
+  return new Promise((resolve) => {
     let output = "";
     child.stderr.setEncoding("utf8").on("data", (text: string) => {
       output = (output + text).slice(-KEPT_OUTPUT);
     });
-    const fail = (why: string): void =>
-      signal.aborted ? resolve() : reject(new ChaosError(`the fault command ${why}`));
-    child.once("error", ({ message }) => fail(`could not start: ${message}`));
+    child.on("error", ({ message }) => resolve(`could not start: ${message}`));
     // Not "close": a server that the command restarts in the background keeps the pipe open.
     child.once("exit", (code, killedBy) =>
       setImmediate(() => {
         (child.stderr as Socket).unref();
-        if (code === 0) resolve();
-        else if (child.killed) fail(`did not finish within ${TIMEOUT_MS / 1000} s`);
-        else fail(`exited with ${code ?? killedBy}: ${output.trim() || "no error output"}`);
+        if (code === 0) resolve(undefined);
+        else resolve(`exited with ${code ?? killedBy}: ${output.trim() || "no error output"}`);
       }),
     );
   });

@@ -1,4 +1,7 @@
 import assert from "node:assert/strict";
+import { existsSync, mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { parseFaultCommand, runFaultCommand, withLeader } from "#apps/chaos/faults/fault-command.ts";
 
@@ -39,4 +42,20 @@ test("a command that fails or is missing is an error", async () => {
   const { signal } = new AbortController();
   await assert.rejects(runFaultCommand(["sh", "-c", "exit 4"], signal), /exited with 4/);
   await assert.rejects(runFaultCommand(["/no/such/program"], signal), /could not start/);
+});
+
+test("an interrupted command can finish undoing its fault", async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-fault-command-"));
+  const healed = join(folder.path, "healed");
+  const interruption = new AbortController();
+  const running = runFaultCommand(["sh", "-c", 'cat /dev/null && touch "$0"', healed], interruption.signal);
+  interruption.abort();
+  await running;
+  assert.ok(existsSync(healed));
+});
+
+test("a command that exceeds the time limit is stopped, even if it ignores SIGTERM", async () => {
+  const command = ["sh", "-c", "trap '' TERM; exec tail -f /dev/null"];
+  const running = runFaultCommand(command, new AbortController().signal, { timeoutMs: 50, graceMs: 10 });
+  await assert.rejects(running, /did not finish within 0.05 s/);
 });
