@@ -27,26 +27,31 @@ export function remoteDriver({ durationMs, fault, intervalMs }: RemotePlan): Fau
     const endMs = history.nowMs + durationMs;
     if (fault === undefined) return await pause(durationMs, interrupted);
     await pause(quietMs, interrupted);
-    for (let count = 0; !interrupted.aborted; count++) {
-      if (!(await mayInject(context, endMs, count > 0))) break;
+    if (interrupted.aborted) return;
+    const unhealthy = await waitUntilHealthy(context, endMs);
+    if (interrupted.aborted) return;
+    if (unhealthy !== undefined)
+      throw new ChaosError(`no fault was injected, because ${unhealthy} is unhealthy`);
+    do {
       await fault(context);
-      if (intervalMs === undefined || history.nowMs + intervalMs + quietMs > endMs) break;
-      await pause(intervalMs, interrupted);
-    }
+      if (intervalMs === undefined) break;
+      const isLast = history.nowMs + intervalMs + quietMs > endMs;
+      await pause(isLast ? Math.max(quietMs, endMs - history.nowMs) : intervalMs, interrupted);
+      // A second fault before the first has healed could cost the quorum.
+      await requireRecovery(context, endMs);
+      if (isLast) return;
+    } while (history.nowMs < endMs && !interrupted.aborted);
     await pause(Math.max(quietMs, endMs - history.nowMs), interrupted);
   };
 }
 
-/** A second fault before the first has healed could cost the quorum. @throws ChaosError */
-async function mayInject(context: DriverContext, endMs: number, isRepeat: boolean): Promise<boolean> {
+/** A node gets time to recover even if the fault came just before the end. @throws ChaosError */
+async function requireRecovery(context: DriverContext, endMs: number): Promise<void> {
   const { history, interrupted } = context;
-  // A node gets time to recover even if the previous fault came just before the end.
-  const deadlineMs = isRepeat ? Math.max(endMs, history.nowMs + RECOVERY_MS) : endMs;
-  const unhealthy = await waitUntilHealthy(context, deadlineMs);
-  if (interrupted.aborted) return false;
-  if (unhealthy === undefined) return !isRepeat || history.nowMs < endMs;
-  const what = isRepeat ? "the fault was not repeated" : "no fault was injected";
-  throw new ChaosError(`${what}, because ${unhealthy} is unhealthy`);
+  if (interrupted.aborted) return;
+  const unhealthy = await waitUntilHealthy(context, Math.max(endMs, history.nowMs + RECOVERY_MS));
+  if (unhealthy !== undefined && !interrupted.aborted)
+    throw new ChaosError(`${unhealthy} did not recover from the fault`);
 }
 
 /** @returns an address that is still unhealthy */

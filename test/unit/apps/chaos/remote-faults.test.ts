@@ -6,7 +6,7 @@ import { remoteDriver } from "#apps/chaos/faults/remote-faults.ts";
 const DURATION_MS = 4;
 
 /** Repeats a fault after which the next health check takes `checkMs` and returns `status`. @returns the faults */
-async function repeatFault(status: number, checkMs: number): Promise<number> {
+async function repeatFault(status: number, checkMs: number, intervalMs = 0): Promise<number> {
   const history = { nowMs: 0 };
   let faults = 0;
   const send = async (): Promise<{ status: number }> => {
@@ -16,12 +16,16 @@ async function repeatFault(status: number, checkMs: number): Promise<number> {
   const requester = { endpoints: [{ name: "node1" }], send };
   const context = { history, requester, interrupted: new AbortController().signal };
   const fault = async (): Promise<void> => void faults++;
-  await remoteDriver({ durationMs: DURATION_MS, intervalMs: 0, fault })(context as unknown as DriverContext);
+  await remoteDriver({ durationMs: DURATION_MS, intervalMs, fault })(context as unknown as DriverContext);
   return faults;
 }
 
 test("a node that does not recover from a repeated fault is an error", async () => {
-  await assert.rejects(repeatFault(503, 60_000), /the fault was not repeated, because node1 is unhealthy/);
+  await assert.rejects(repeatFault(503, 60_000), /node1 did not recover/);
+});
+
+test("a node that does not recover from the last fault is an error", async () => {
+  await assert.rejects(repeatFault(503, 60_000, DURATION_MS), /node1 did not recover/);
 });
 
 test("a node that recovers after the run's end gets no further fault", async () => {
