@@ -300,8 +300,8 @@ export class Attempt {
    * commit may reject the request, as for a wrong MFA code, and has no content to wrap otherwise.
    */
   #isWrapped({ response, afterCommit }: CoreResponse): boolean {
-    if (this.request.wrapTtlSeconds === undefined && response?.wrap === undefined) return false;
-    if (afterCommit) return false;
+    const isRequested = this.request.wrapTtlSeconds !== undefined && this.request.parentId === undefined;
+    if (afterCommit || !(isRequested || response?.wrap)) return false;
     const { path, operation } = this.#authorization;
     return path.whenSealed !== "serve" && operation !== "help";
   }

@@ -102,8 +102,11 @@ export class SubRequestDispatcher implements Requests, SubRequests {
   check(target: Target): boolean {
     const request = this.#request(target);
     if (!target.parameters && !isReadOperation(target.operation)) request.isWithoutBody = true;
+    return this.#isAuthorized(request, placed(this.#principal, target));
+  }
+
+  #isAuthorized(request: Request, principal: Principal): boolean {
     const { dispatcher } = this.#parent;
-    const principal = placed(this.#principal, target);
     return (
       dispatcher.check(request, principal) &&
       this.#movedTo(request).every((path) => dispatcher.check({ ...request, path }, principal))
@@ -150,6 +153,20 @@ export class SubRequestDispatcher implements Requests, SubRequests {
     const request = this.#request({ operation: "read", path, parameters });
     const restrictions = { beforeHandler: requireStoredValue };
     return (await this.#parent.dispatcher.dispatch(request, this.#requester, restrictions)).response;
+  }
+
+  mayRepeatAt(path: string): boolean {
+    return this.#isAuthorized(this.#repeatedAt(path), this.#principal);
+  }
+
+  async repeatAt(path: string): Promise<Response | undefined> {
+    return (await this.#parent.dispatcher.dispatch(this.#repeatedAt(path), this.#requester)).response;
+  }
+
+  #repeatedAt(path: string): Request {
+    const { operation, parameters, wrapTtlSeconds } = this.#parent.request;
+    const request = this.#request({ operation, path, parameters });
+    return wrapTtlSeconds === undefined ? request : { ...request, wrapTtlSeconds };
   }
 
   async obtain(path: string): Promise<Obtained> {

@@ -53,7 +53,7 @@ export interface Request {
   headers: RequestHeaders;
   /** A body that is not JSON (snapshot upload, OCSP). */
   rawBody?: AsyncIterable<Uint8Array>;
-  /** Requests response wrapping. */
+  /** Requests response wrapping. In a sub-request, only policies use it: the parent wraps. */
   wrapTtlSeconds?: number;
   /** Set on the sub-requests of a recovery. Policies must allow `recover` in place of their operation. */
   recovery?: { readonly source?: RecoverySource };

@@ -75,9 +75,8 @@ function folders(names: readonly string[]): string[] {
 
 /** A public namespace is found in any case, so policies must also allow the read under its stored name. */
 function readAsStored(call: Call, place: PlaceNames): Promise<Response | undefined> {
-  const { path, parameters } = call.request;
   const others = call.subRequests();
-  return others.read(`${others.mountOf(path)?.path}data/${pathOf(place)}`, parameters);
+  return others.repeatAt(`${others.mountOf(call.request.path)?.path}data/${pathOf(place)}`);
 }
 
 async function readData(_mount: ConfigMount, call: Call): Promise<Response | undefined> {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
 import { configEngine } from "#engines/config/config-engine.ts";
+import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
 import { aShop, asHcl, CONFIG_MOUNT, release, succeed, tokenFor } from "./config-stage.ts";
 
 const OPEN_API = "config/apollo/openapi/v1";
@@ -343,6 +344,30 @@ for (const [rule, folder, query, status] of [
     const statusOf = await aShopWithPublicDb(rule);
     for (const name of ["db", "DB"])
       assert.equal(await statusOf(`data/${folder}/${name}`, query), status, name);
+  });
+
+for (const [folder, suffix] of [
+  ["data/shop/default", ""],
+  ["apollo/openapi/v1/envs/DEV/apps/platform/clusters/default/namespaces", "/items"],
+])
+  test(`a wrapped read of ${folder} in another case must satisfy the stored name's wrapping rule`, async () => {
+    const reader = `path "config/*" { capabilities = ["read"] }
+      path "config/${folder}/db${suffix}" { capabilities = ["read"], min_wrapping_ttl = "60s" }`;
+    const core = await aShop({
+      engines: [configEngine, cubbyholeEngine],
+      mounts: [CONFIG_MOUNT, { path: "cubbyhole/", type: "cubbyhole" }],
+      policyTexts: { reader },
+    });
+    await succeed(core, "apps/platform", {});
+    await succeed(core, "namespaces/platform/db", { public: true });
+    await release(core, "platform/default/db", { host: "db.example" });
+    const token = await tokenFor(core, "reader");
+    const read = { method: "GET", path: `config/${folder}/DB${suffix}`, token } as const;
+    assert.equal((await core.request(read)).status, 403);
+    assert.equal((await core.request({ ...read, wrapTtlSeconds: 59 })).status, 403);
+    const { status, body } = await core.request({ ...read, wrapTtlSeconds: 60 });
+    assert.equal(status, 200);
+    assert.equal(body.wrap_info.creation_path, read.path);
   });
 
 test("a denied release is denied with leading zeros", async () => {

@@ -164,10 +164,9 @@ export function placeOf(call: Given, given = call.fields.namespace ?? ""): Place
 
 /** Policies must allow the request under the stored name too, or another spelling would bypass its rules. */
 function requireStoredName(call: Given, given: string, namespace: string): void {
-  const { operation, path, parameters } = call.request;
+  const { operation, path } = call.request;
   const stored = namespacePathOf(call, namespace) + path.slice(namespacePathOf(call, given).length);
-  if (!call.subRequests().may(operation, stored, parameters))
-    throw permissionDenied(`no ${operation} on ${stored}`);
+  if (!call.subRequests().mayRepeatAt(stored)) throw permissionDenied(`no ${operation} on ${stored}`);
 }
 
 /** The policy path of a namespace in the cluster of the request. */
