@@ -117,3 +117,13 @@ test("where nobody chose so, recovery keys unseal nothing, and say why", async (
   const rejected = await anybody.put("/v1/sys/unseal", { key: made.recovery_keys_base64[0], recovery: true });
   assert.match(rejected.expect(400).errors[0] ?? "", /it was initialized without recovery_unseals/);
 });
+
+test("the rotation overview lists no recovery keys if the cluster has none", async () => {
+  await using server = await ServerProcess.start({ tls: false, config: STATIC });
+  const client = clientOf(server);
+  const none = { recovery_shares: 0, recovery_threshold: 0 };
+  const { root_token: token } = (await client.put("/v1/sys/init", none)).expect(200).json;
+  await until("it serves", async () => (await client.get("/v1/sys/health")).status === 200, 20_000);
+  const { data } = (await client.with({ token }).get("/v1/sys/internal/ui/credentials")).expect(200);
+  assert.deepEqual(JSON.stringify(data).match(/"kind":"(barrier|recovery)"/g), ['"kind":"barrier"']);
+});

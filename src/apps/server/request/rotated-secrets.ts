@@ -39,7 +39,7 @@ export async function rotatedSecrets(
   const found: Rotated[] = [];
   const mayRead = (path: string): boolean => requests.check({ operation: "read", path });
   if (namespace === ROOT_NAMESPACE && mayRead("sys/key-status"))
-    found.push(barrierKey(transaction), unsealKeys(store));
+    found.push(barrierKey(transaction), ...unsealKeys(store));
   for (const entry of await mounts.all(transaction, namespace)) {
     const rotatedKeys = mounts.engineOfMount(entry)?.rotatedKeys;
     if (!rotatedKeys || !requests.reaches(entry.path)) continue;
@@ -74,16 +74,20 @@ function barrierKey(transaction: Transaction): Rotated {
   };
 }
 
-function unsealKeys(store: Pick<KvReader, "get">): Rotated {
+function unsealKeys(store: Pick<KvReader, "get">): Rotated[] {
   const stored = store.get(SEAL_CONFIG_KEY);
   const config = stored && sealConfigRecord.decode(stored.value);
-  const isOfPeople = config?.type === "shamir";
-  return {
-    kind: isOfPeople ? "unseal" : "recovery",
-    name: "",
-    changedMs: config?.keysMadeAtMs ?? config?.initialisedAtMs ?? 0,
-    renew: `vault operator rekey -init${isOfPeople ? "" : " -target=recovery"}`,
-  };
+  // A cluster can be initialized without recovery keys.
+  if (config?.threshold === 0) return [];
+  const isShamir = config?.type === "shamir";
+  return [
+    {
+      kind: isShamir ? "unseal" : "recovery",
+      name: "",
+      changedMs: config?.keysMadeAtMs ?? config?.initialisedAtMs ?? 0,
+      renew: `vault operator rekey -init${isShamir ? "" : " -target=recovery"}`,
+    },
+  ];
 }
 
 /** @returns false if there are too many tokens to check them all */
