@@ -11,7 +11,7 @@ initialize "compose" {
     path      = "sys/policies/acl/admin"
     data = {
       policy = <<POLICY
-path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "recover", "sudo"] }
+path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "scan", "recover", "sudo"] }
 POLICY
     }
   }

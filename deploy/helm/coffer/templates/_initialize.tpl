@@ -74,7 +74,7 @@ initialize {{ first . | quote }} {
   path: sys/policies/acl/admin
   data:
     policy: |
-      path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "recover", "sudo"] }
+      path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "scan", "recover", "sudo"] }
 - name: admin-role
   path: auth/kubernetes/role/admin
   data:
