@@ -55,6 +55,8 @@ const MAX_REASON_LENGTH = 300;
 /** Rejections are results too: a check-and-set mismatch, a missing key, a revoked token, an old cursor. */
 const COMPLETED: ReadonlySet<number> = new Set([200, 204, 400, 403, 404, 410]);
 const NO_LEADER = "active cluster node not found";
+/** Vault and OpenBao return this with status 400 for a moment after a KV v2 mount is enabled. */
+const KV_NOT_READY = "from non-versioned to versioned data";
 
 export class Requester {
   readonly endpoints: readonly Endpoint[];
@@ -135,7 +137,7 @@ export class Requester {
 
   /** Like `retry`, but the status must be 200, 204 or one of `allowed`. @throws ChaosError */
   async require(request: Request, ...allowed: readonly number[]): Promise<Result> {
-    const result = await this.retry(request);
+    const result = await this.retry(request, ({ reason }) => !reason.includes(KV_NOT_READY));
     if (result.status < 300 || allowed.includes(result.status)) return result;
     throw failure(request, result);
   }

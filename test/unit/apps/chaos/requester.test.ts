@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { resultOf } from "#apps/chaos/requester.ts";
+import { Requester, resultOf } from "#apps/chaos/requester.ts";
 
 const ERROR = '{"errors":["no"]}';
 
@@ -28,4 +28,12 @@ test("a 500 is unexpected from Coffer, and unknown from other servers", () => {
     [true, false].map((isCoffer) => resultOf(500, ERROR, isCoffer).outcome),
     ["unexpected", "unknown"],
   );
+});
+
+test("setup waits for a new KV mount of Vault or OpenBao", async () => {
+  const notReady = '{"errors":["Waiting for the primary to upgrade from non-versioned to versioned data."]}';
+  const results = [resultOf(400, notReady, false), resultOf(204, "", false)];
+  const requester = new Requester({ endpoints: [], namespace: "", isCoffer: false, perSecond: 100 });
+  requester.send = async () => results.shift() ?? assert.fail("too many requests");
+  assert.equal((await requester.require({ method: "POST", path: "kv/config" })).status, 204);
 });
