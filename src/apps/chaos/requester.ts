@@ -55,8 +55,8 @@ const MAX_REASON_LENGTH = 300;
 /** Rejections are results too: a check-and-set mismatch, a missing key, a revoked token, an old cursor. */
 const COMPLETED: ReadonlySet<number> = new Set([200, 204, 400, 403, 404, 410]);
 const NO_LEADER = "active cluster node not found";
-/** Vault and OpenBao return this with status 400 for a moment after a KV v2 mount is enabled. */
-const KV_NOT_READY = "from non-versioned to versioned data";
+/** Vault and OpenBao reject requests to a new mount for a moment, while it upgrades or reaches a standby. */
+const SETTLE_MS = 3000;
 
 export class Requester {
   readonly endpoints: readonly Endpoint[];
@@ -137,8 +137,13 @@ export class Requester {
 
   /** Like `retry`, but the status must be 200, 204 or one of `allowed`. @throws ChaosError */
   async require(request: Request, ...allowed: readonly number[]): Promise<Result> {
-    const result = await this.retry(request, ({ reason }) => !reason.includes(KV_NOT_READY));
-    if (result.status < 300 || allowed.includes(result.status)) return result;
+    const isAccepted = ({ status }: Result): boolean => status < 300 || allowed.includes(status);
+    const settledAtMs = performance.now() + (this.isCoffer ? 0 : SETTLE_MS);
+    const result = await this.retry(
+      request,
+      (found) => isAccepted(found) || performance.now() >= settledAtMs,
+    );
+    if (isAccepted(result)) return result;
     throw failure(request, result);
   }
 }

@@ -32,7 +32,11 @@ test("a 500 is unexpected from Coffer, and unknown from other servers", () => {
 
 test("setup waits for a new KV mount of Vault or OpenBao", async () => {
   const notReady = '{"errors":["Waiting for the primary to upgrade from non-versioned to versioned data."]}';
-  const results = [resultOf(400, notReady, false), resultOf(204, "", false)];
+  const results = [
+    resultOf(404, '{"errors":["no handler"]}', false),
+    resultOf(400, notReady, false),
+    resultOf(204, "", false),
+  ];
   const requester = new Requester({ endpoints: [], namespace: "", isCoffer: false, perSecond: 100 });
   requester.send = async () => results.shift() ?? assert.fail("too many requests");
   assert.equal((await requester.require({ method: "POST", path: "kv/config" })).status, 204);
