@@ -89,6 +89,6 @@ export function requireReadableInSnapshot(route: Route, request: Pick<Request, "
   const isStored = isCoreMount(kind, type)
     ? STORED_BY_CORE.test(request.path) && (access === "token" || access === "sudo")
     : type !== "cubbyhole" && !plugin && access !== "node";
-  if (isStored && declared?.writes === false) return;
+  if (isStored && declared?.writes === false && !declared.usesKey) return;
   throwInvalid(`${request.path} is not a stored value that a snapshot can show`);
 }

@@ -96,7 +96,7 @@ const codePath = definePath<TotpMount>()(codeFields, {
   pattern: "code/:name",
   summary: "Codes of a key.",
   operations: {
-    read: reads(showCode, { summary: "Generate the current code." }),
+    read: reads(showCode, { summary: "Generate the current code.", usesKey: true }),
     update: writes(validateCode, { summary: "Validate a code, which is accepted once." }),
   },
 });

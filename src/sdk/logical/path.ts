@@ -132,6 +132,8 @@ interface OperationOptions {
   freesSpace?: true;
   /** It only writes where the existence check finds nothing: otherwise it is served like a read. */
   writesOnlyNew?: true;
+  /** A read that signs or computes something current with a key, which a snapshot's old data must not do. */
+  usesKey?: true;
 }
 
 export type OperationDeclaration<E, F extends Fields> =

@@ -35,6 +35,9 @@ await write("sys/mounts/cfg", { type: "config" });
 for (const path of ["apps/shop", "namespaces/shop/application"]) await write(`cfg/${path}`, {});
 await write("cfg/draft/shop/prod/application", { items: { host: "prod" } });
 await write("cfg/releases/shop/prod/application", {});
+for (const type of ["pki", "totp"]) await write(`sys/mounts/${type}`, { type });
+await write("pki/root/generate/internal", { common_name: "Root", key_type: "ec" });
+await write("totp/keys/k", { key: "JBSWY3DPEHPK3PXP" });
 for (const action of ["save", "load"])
   await succeeds(`operator raft snapshot ${action} ${join(folder, "a.snap")}`);
 for (const line of ["secrets move staff hr", "secrets move cfg settings", "kv enable-versioning legacy"])
@@ -59,4 +62,17 @@ test("a handler's own checks also use the current path", async () => {
   const path = `/v1/cfg/data/shop/test/application?data_center=prod&read_snapshot_id=${id}`;
   (await root.get(path)).expect(200);
   (await root.with({ token }).get(path)).expect(403);
+});
+
+test("a snapshot's keys produce no current CRL, OCSP response or TOTP code", async () => {
+  const read = (path: string) => root.get(`/v1/${path}?read_snapshot_id=${id}`);
+  (await read("pki/cert/ca")).expect(200);
+  for (const path of [
+    "pki/crl/pem",
+    "pki/cert/crl",
+    "pki/issuer/default/crl",
+    "pki/ocsp/AAAA",
+    "totp/code/k",
+  ])
+    assert.match((await read(path)).expect(400).text, /is not a stored value/, path);
 });

@@ -51,7 +51,7 @@ const readPaths = [
       supportsHead: true,
       ...CONDITIONAL_HEADERS,
       summary: about(kind),
-      operations: { read: reads((mount, call) => showList(mount, call, { kind, form })) },
+      operations: { read: reads((mount, call) => showList(mount, call, { kind, form }), { usesKey: true }) },
     }),
   ),
   ...ofIssuer.map(([pattern, kind, form]) =>
@@ -62,7 +62,7 @@ const readPaths = [
       ...CONDITIONAL_HEADERS,
       summary: about(kind),
       operations: {
-        read: reads((mount, call) => showList(mount, call, { kind, form })),
+        read: reads((mount, call) => showList(mount, call, { kind, form }), { usesKey: true }),
       },
     }),
   ),

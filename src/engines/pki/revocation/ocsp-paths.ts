@@ -42,7 +42,7 @@ const getPath = definePath<PkiMount>()(requestField, {
   restIsBase64: true,
   access: "none",
   summary: "Check whether a certificate is revoked, with a response that can be cached.",
-  operations: { read: reads(respond) },
+  operations: { read: reads(respond, { usesKey: true }) },
 });
 
 export const ocspPaths = [postPath, getPath];
