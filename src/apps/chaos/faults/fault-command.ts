@@ -1,8 +1,6 @@
 // Runs the operator's fault command without a shell. A name from the server is only ever part of one
 // argument.
-import { type ChildProcess, type ChildProcessByStdio, spawn } from "node:child_process";
-import type { Socket } from "node:net";
-import type { Readable } from "node:stream";
+import { type ChildProcess, spawn } from "node:child_process";
 import { ChaosError, UsageError } from "../chaos-error.ts";
 import { nodeNameOf } from "../cluster-watch.ts";
 import { pause } from "../pause.ts";
@@ -14,7 +12,6 @@ const PART = /'([^']*)'|"((?:[^"\\]|\\[\s\S])*)"|\\([\s\S])|([^\s'"\\|&;<>()$`]+
 /** Cannot be mistaken for an option, nor for syntax if the command passes it to a shell or to ssh. */
 const SAFE_NAME = /^[A-Za-z0-9:][A-Za-z0-9._:-]{0,252}$/;
 const LIMITS = { timeoutMs: 300_000, graceMs: 30_000 };
-const KEPT_OUTPUT = 500;
 
 /** Splits the command into words with a shell's quoting rules. @throws UsageError */
 export function parseFaultCommand(text: string): string[] {
@@ -62,7 +59,8 @@ export async function runFaultCommand(
   limits = LIMITS,
 ): Promise<void> {
   if (interrupted.aborted) return;
-  const child = spawn(program, args, { stdio: ["ignore", "ignore", "pipe"] });
+  // Not a pipe: a server that the command restarts would die of SIGPIPE after this process exits.
+  const child = spawn(program, args, { stdio: ["ignore", "ignore", "inherit"] });
   const exited = new AbortController();
   void stopWhenOverdue(child, limits, { interrupted, exited: exited.signal });
   const problem = await problemOf(child);
@@ -90,20 +88,9 @@ async function stopWhenOverdue(
 }
 
 /** Resolves when the command exits. @returns why it failed, if it did */
-function problemOf(child: ChildProcessByStdio<null, null, Readable>): Promise<string | undefined> {
+function problemOf(child: ChildProcess): Promise<string | undefined> {
   return new Promise((resolve) => {
-    let output = "";
-    child.stderr.setEncoding("utf8").on("data", (text: string) => {
-      output = (output + text).slice(-KEPT_OUTPUT);
-    });
     child.on("error", ({ message }) => resolve(`could not start: ${message}`));
-    // Not "close": a server that the command restarts in the background keeps the pipe open.
-    child.once("exit", (code, killedBy) =>
-      setImmediate(() => {
-        (child.stderr as Socket).unref();
-        if (code === 0) resolve(undefined);
-        else resolve(`exited with ${code ?? killedBy}: ${output.trim() || "no error output"}`);
-      }),
-    );
+    child.once("exit", (code, signal) => resolve(code === 0 ? undefined : `exited with ${code ?? signal}`));
   });
 }

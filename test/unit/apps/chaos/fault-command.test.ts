@@ -44,6 +44,13 @@ test("a command that fails or is missing is an error", async () => {
   await assert.rejects(runFaultCommand(["/no/such/program"], signal), /could not start/);
 });
 
+test("a command gets this process's stderr, not a pipe that closes after the run", {
+  skip: process.platform !== "linux",
+}, async () => {
+  const command = ["sh", "-c", 'test /proc/$$/fd/2 -ef "/proc/$0/fd/2"', String(process.pid)];
+  await assert.doesNotReject(runFaultCommand(command, new AbortController().signal));
+});
+
 test("an interrupted command can finish undoing its fault", async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-fault-command-"));
   const healed = join(folder.path, "healed");
