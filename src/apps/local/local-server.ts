@@ -11,6 +11,8 @@ const LAUNCHER = join(programDirectory(), "bin/coffer");
 /** On a busy machine a start can take a minute. A node that exits is detected immediately. */
 const START_MS = 120_000;
 const CHECK_INTERVAL_MS = 50;
+/** These override the generated configuration, and could give a node a real server's data or identity. */
+const SERVER_VARIABLE = /^(VAULT|BAO)_(RAFT_.*|SEAL_TYPE|(API|REDIRECT|ADVERTISE|CLUSTER)_ADDR)$/;
 
 interface NodeHealth {
   initialized: boolean;
@@ -128,7 +130,9 @@ function spawnNode(
   const log = openSync(node.logPath, "a", 0o600);
   // The node exits when this channel closes (apps/server/server-command.ts). Nothing is sent on it.
   const stdio: ("ignore" | "ipc" | number)[] = ["ignore", log, log, "ipc"];
-  const child = spawn(launcher, ["server", `-config=${node.configPath}`], { stdio, detached: ignoresCtrlC });
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !SERVER_VARIABLE.test(name)));
+  const options = { stdio, env, detached: ignoresCtrlC };
+  const child = spawn(launcher, ["server", `-config=${node.configPath}`], options);
   // A program that cannot be executed then appears as a node that exited, with the reason in its log.
   child.once("error", ({ message }) => appendFileSync(node.logPath, `${message}\n`));
   closeSync(log);

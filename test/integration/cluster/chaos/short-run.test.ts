@@ -31,6 +31,8 @@ test("three local nodes lose nothing under faults", { skip: process.platform !==
   } else t.diagnostic(`this clone lacks the release ${RELEASED}`);
   const { status, stdout, stderr } = spawnSync(COFFER, ["chaos", "-local", `-fault=${faults}`, ...flags], {
     encoding: "utf8",
+    // The nodes must ignore the settings of a real server on this machine.
+    env: { ...process.env, VAULT_RAFT_PATH: join(folder.path, "real"), BAO_RAFT_NODE_ID: "real" },
   });
   t.diagnostic(stderr);
   assert.equal(status, 0, stdout + stderr);
