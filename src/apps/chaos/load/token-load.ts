@@ -1,6 +1,6 @@
 // Creates, uses and revokes tokens. Once its revocation is acknowledged, a token must be denied everywhere.
 import type { SeededRandom } from "#lib/base/seeded-random.ts";
-import { objectOf, textsOf } from "#lib/client/json-text.ts";
+import { objectOf, textOf, textsOf } from "#lib/client/json-text.ts";
 import { dataOf, type Requester } from "../requester.ts";
 import { inBatches } from "./in-batches.ts";
 import type { LoginRole } from "./login-role.ts";
@@ -29,9 +29,11 @@ interface Token {
 /** Only the latest tokens are used. */
 const IN_USE = 30;
 const FINAL_READS = 5;
+/** A standby of Vault or OpenBao may not have a new token yet. */
+const MAX_DENIALS = 4;
 
 export class TokenLoad implements Load {
-  readonly weight = 18;
+  weight = 18;
   readonly #context: LoadContext;
   readonly #role: LoginRole;
   readonly #tokens: Token[] = [];
@@ -48,6 +50,20 @@ export class TokenLoad implements Load {
 
   async prepare(requester: Requester): Promise<void> {
     await this.#role.create(requester);
+    if (this.#ownsTokenStore || !(await this.#isLookupDenied(requester))) return;
+    this.weight = 0;
+    this.#context.findings.skip("revocation", "the default policy denies auth/token/lookup-self");
+  }
+
+  /** Outside a scratch namespace, the default policy is the operator's. Its denial would look like a loss. */
+  async #isLookupDenied(requester: Requester): Promise<boolean> {
+    const { body } = await requester.require(this.#role.login());
+    const token = textOf(objectOf(body.auth).client_token);
+    if (token === "") return false;
+    const request = { method: "GET", path: "auth/token/lookup-self", token };
+    let denials = 0;
+    const result = await requester.retry(request, ({ status }) => status !== 403 || ++denials >= MAX_DENIALS);
+    return result.status === 403 && !result.reason.includes("invalid token");
   }
 
   next(_client: number, random: SeededRandom): Step {

@@ -103,6 +103,15 @@ test("the policy for scratch mounts cannot assign policies or enable other engin
   await assert.rejects(operator.post(`sys/mounts/${LOOKALIKE}`, { type: "database" }), denied);
 });
 
+test("a default policy without lookup-self skips the revocation check instead of failing the run", async () => {
+  const token = await operatorIn("hardened", "-scratch=mount");
+  const input = 'path "auth/token/renew-self" { capabilities = ["update"] }';
+  await cli("policy write -namespace=hardened default -", server.rootToken, { input });
+  const line = "chaos -namespace=hardened -scratch=mount -duration=1s -rate=300 -format=json";
+  const checks: { name: string; status: string }[] = JSON.parse(await cli(line, token)).checks;
+  assert.equal(checks.find(({ name }) => name === "revocation")?.status, "skipped");
+});
+
 test("a token without the policy gets the missing path and a hint", async () => {
   const token = await cli("token create -policy=default -field=token");
   const { code, stderr } = await runCommand("chaos", {
