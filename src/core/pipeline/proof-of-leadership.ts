@@ -8,12 +8,17 @@ import type { Operation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { CoreResponse } from "../model/core-response.ts";
 import { isEnginePath } from "../state/mount-entry.ts";
+import type { CoreResources } from "./core-resources.ts";
 
 /** This node's knowledge of its own leadership. */
 export interface Leadership {
   /** The term in which this node leads, once it has applied all earlier commits; `undefined`: it does not. */
   readonly openTerm: () => number | undefined;
   readonly readGate: () => MaybePromise<boolean>;
+}
+
+export function leadershipOf({ status, consensus }: Pick<CoreResources, "status" | "consensus">): Leadership {
+  return { openTerm: () => status.openLeaderTerm, readGate: () => consensus.readGate() };
 }
 
 const WRITES: ReadonlySet<Operation> = new Set(["create", "update", "patch", "delete"]);

@@ -1,4 +1,4 @@
-// Clients on one side of a DR failover. What they were told there must be linearizable by itself.
+// Clients on one side of a DR failover. Each side's history must be linearizable.
 import { Findings } from "#apps/chaos/history/findings.ts";
 import { checkLinearizability } from "#apps/chaos/history/linearizability-check.ts";
 import { placeOf, RunHistory } from "#apps/chaos/history/run-history.ts";

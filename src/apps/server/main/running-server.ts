@@ -39,7 +39,7 @@ export interface ServerParts {
   readonly quorum: QuorumOperations;
   readonly joining: NodeJoining;
   readonly firstRecords: FirstRecords;
-  /** `undefined`: this node never initializes a cluster by itself. */
+  /** `undefined`: this node takes no part in self-initialization. */
   readonly selfInit: SelfInitializer | undefined;
 }
 

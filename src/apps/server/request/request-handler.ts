@@ -12,7 +12,11 @@ import { archiveResponse, SNAPSHOT, type SnapshotPort } from "#cluster/membershi
 import { isEventSubscription } from "#core/events/subscribe-path.ts";
 import { type CoreResponse, systemResponse } from "#core/model/core-response.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
-import { type Leadership, serveWithProofOfLeadership } from "#core/pipeline/proof-of-leadership.ts";
+import {
+  type Leadership,
+  leadershipOf,
+  serveWithProofOfLeadership,
+} from "#core/pipeline/proof-of-leadership.ts";
 import { isSelfInitPending, SELF_INIT_PENDING } from "#core/sealing/self-init-record.ts";
 import type { Outcome } from "#http-api/write-response.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
@@ -59,10 +63,10 @@ export class RequestHandler {
   constructor(options: RequestHandlerOptions) {
     const { data, thread, parts, forwarding } = options;
     const { pipeline, paths } = parts;
-    const { status, consensus, clock, pause, barrier } = thread;
+    const { status, clock, pause, barrier } = thread;
     this.#options = options;
     this.#handle = (request) => pipeline.handle(request);
-    this.#leadership = { openTerm: () => status.openLeaderTerm, readGate: () => consensus.readGate() };
+    this.#leadership = leadershipOf(thread);
     this.#warmUp = new StandbyWarmUp({ clock, warmUp: (request) => pipeline.warmUp(request) });
     const standbyReads = this.#makeStandbyReads();
     this.#cluster = new ServeOrForward({

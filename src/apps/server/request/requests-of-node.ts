@@ -28,13 +28,18 @@ export interface RequestOfNode {
 /** @returns the response's data. @throws VaultError */
 export type NodeRequester = (asked: RequestOfNode) => Promise<JsonObject>;
 
+/** The client address that the audit log shows for a request of this node. */
+export function ownConnection({ clusterAddr }: Pick<ClusterAddresses, "clusterAddr">): Connection {
+  return { remoteAddress: parseMemberAddress(clusterAddr)?.host ?? "", remotePort: 0 };
+}
+
 /** @param node where its address is for the audit log */
 export function requestsOfNode(
   life: Pick<RequestHandler, "serveOwn">,
   { monotonicMs }: Pick<CoreResources, "monotonicMs">,
   node: Pick<ClusterAddresses, "clusterAddr">,
 ): NodeRequester {
-  const own = { remoteAddress: parseMemberAddress(node.clusterAddr)?.host ?? "", remotePort: 0 };
+  const own = ownConnection(node);
   return async ({ operation, path, parameters, connection = own }) => {
     const untilMs = monotonicMs() + TIMEOUT_MS;
     const outcome = await life.serveOwn({

@@ -2,11 +2,10 @@
 import type { ClusterAddresses } from "#cluster/membership/network/addresses.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { Pipeline } from "#core/pipeline/pipeline.ts";
-import { serveWithProofOfLeadership } from "#core/pipeline/proof-of-leadership.ts";
+import { leadershipOf, serveWithProofOfLeadership } from "#core/pipeline/proof-of-leadership.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { parseBody } from "#http-api/parameters.ts";
 import { writeOutcome } from "#http-api/write-response.ts";
-import { parseMemberAddress } from "#lib/address/host-port.ts";
 import { DEFAULT_JSON_LIMITS } from "#lib/base/json/json-limits.ts";
 import { encodeJson } from "#lib/base/json/json-text.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -17,6 +16,7 @@ import { randomUuid } from "#lib/crypto/random-text.ts";
 import { canonicalPath } from "#lib/http/request-target.ts";
 import { isListOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import { ownConnection } from "../request/requests-of-node.ts";
 import type { EvaluatedRequest } from "./evaluate-request.ts";
 
 type SentRequest = Pick<EvaluatedRequest, "operation" | "path" | "data"> & { readonly token: string };
@@ -35,11 +35,12 @@ const TIMEOUT_MS = 90_000;
 
 export function requestSender(
   pipeline: Pick<Pipeline, "place" | "dispatch">,
-  { status, consensus, monotonicMs }: Pick<CoreResources, "status" | "consensus" | "monotonicMs">,
-  { clusterAddr }: Pick<ClusterAddresses, "clusterAddr">,
+  thread: Pick<CoreResources, "status" | "consensus" | "monotonicMs">,
+  node: Pick<ClusterAddresses, "clusterAddr">,
 ): SendRequest {
-  const leadership = { openTerm: () => status.openLeaderTerm, readGate: () => consensus.readGate() };
-  const connection = { remoteAddress: parseMemberAddress(clusterAddr)?.host ?? "", remotePort: 0 };
+  const leadership = leadershipOf(thread);
+  const connection = ownConnection(node);
+  const { monotonicMs } = thread;
   return async (sent, addWrites) => {
     const untilMs = monotonicMs() + TIMEOUT_MS;
     const request = { ...requestOf(sent), connection, remainingMs: () => untilMs - monotonicMs() };
