@@ -1,7 +1,9 @@
 // Entities and groups as one transaction sees them, found by id, name, alias or membership.
 import { storageKey } from "#storage/key-areas.ts";
+import { jobRecord } from "../state/job-record.ts";
+import { mountRemovalKey } from "../state/mount-removal-job.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { type Entity, entityKey, entityRecord, mergedKey } from "./entity.ts";
+import { type Entity, entityKey, entityRecord, mergedKey, withEnabledAliases } from "./entity.ts";
 import { type Group, type GroupsOfEntity, groupKey, groupRecord, groupsAbove, memberKey } from "./group.ts";
 import { IndexedRecords } from "./indexed-records.ts";
 
@@ -65,7 +67,12 @@ export class IdentityRecords {
 
   /** Direct and inherited groups. */
   groupsOf(entity: Entity): GroupsOfEntity {
-    return groupsAbove(entity, (id) => this.groups.byId(id));
+    return groupsAbove(this.withEnabledAliases(entity), (id) => this.groups.byId(id));
+  }
+
+  /** Adds no check: the job's record changes with each of its steps. */
+  withEnabledAliases(entity: Entity): Entity {
+    return withEnabledAliases(entity, (uuid) => !!this.transaction.peek(jobRecord, mountRemovalKey(uuid)));
   }
 
   /** Ids of some direct members in applied state. */

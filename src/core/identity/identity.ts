@@ -14,7 +14,9 @@ import type {
   TokenIdentity,
 } from "../model/caller-identity.ts";
 import type { CoreThread } from "../state/core-thread.ts";
+import { jobRecord } from "../state/job-record.ts";
 import { type MountEntry, storedAt } from "../state/mount-entry.ts";
+import { mountRemovalKey } from "../state/mount-removal-job.ts";
 import type { StateCache } from "../state/state-cache.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -27,6 +29,7 @@ import {
   newAlias,
   newEntity,
   seenAt,
+  withEnabledAliases,
 } from "./entity.ts";
 import { groupKey, groupRecord, groupsAbove, groupsHolding, isHeldBy, unitedPolicies } from "./group.ts";
 import { IdentityRecords } from "./identity-records.ts";
@@ -50,6 +53,9 @@ class KnownIdentities {
   constructor(cache: StateCache) {
     this.#cache = cache;
     cache.onChange("identity", (key) => this.#changed(key));
+    cache.onChange("job", (key) => {
+      if (key?.startsWith(mountRemovalKey(""))) this.#known.clear();
+    });
   }
 
   /** `undefined`: the entity is gone. @throws VaultError sealed */
@@ -59,12 +65,18 @@ class KnownIdentities {
   }
 
   #read(key: string, namespace: string, entityId: string): CallerIdentity | undefined {
-    const { value: entity, version } = this.#cache.read(entityRecord, key);
-    if (!entity) {
+    const { value: stored, version } = this.#cache.read(entityRecord, key);
+    if (!stored) {
       const merged = this.#cache.read(idRecord, mergedKey(namespace, entityId)).value;
       return merged && this.find(namespace, merged.id);
     }
     const authPreconditions = [{ key, version }];
+    const entity = withEnabledAliases(stored, (mountUuid) => {
+      const removal = mountRemovalKey(mountUuid);
+      if (this.#cache.read(jobRecord, removal).value) return true;
+      authPreconditions.push({ key: removal, version: 0 });
+      return false;
+    });
     const groups = groupsAbove(entity, (id) => {
       const groupAt = groupKey(namespace, id);
       const record = this.#cache.read(groupRecord, groupAt);
@@ -157,7 +169,7 @@ export class Identity implements IdentityService {
     const entity = currentEntity(records, entityId);
     if (!entity) return undefined;
     const { direct, inherited } = records.groupsOf(entity);
-    return new IdentityTemplates(entity, [...direct, ...inherited]);
+    return new IdentityTemplates(records.withEnabledAliases(entity), [...direct, ...inherited]);
   }
 
   logIn(transaction: Transaction, login: LoginIdentity): TokenIdentity | undefined {

@@ -8,6 +8,7 @@ import type { MountDependents, MountLeases } from "../model/lease.ts";
 import type { JobService } from "../model/services.ts";
 import { type JobEntry, type JobKind, JobPostponed, jobKey, jobRecord } from "../state/job-record.ts";
 import { type MountEntry, mountKey, mountRecord } from "../state/mount-entry.ts";
+import { MOUNT_REMOVAL, mountRemovalId, mountRemovalKey } from "../state/mount-removal-job.ts";
 import { markRevoked } from "../state/revoked-paths.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { Mounts } from "./mounts.ts";
@@ -47,7 +48,7 @@ export interface MountRemovalOptions {
 }
 
 export class MountRemoval implements JobKind<Removal> {
-  readonly name = "mount-removal";
+  readonly name = MOUNT_REMOVAL;
   readonly #options: MountRemovalOptions;
 
   constructor(options: MountRemovalOptions) {
@@ -66,7 +67,7 @@ export class MountRemoval implements JobKind<Removal> {
 
   #begin(transaction: Transaction, namespace: string, entry: MountEntry, hasLeases: boolean): string {
     const { mounts, jobs } = this.#options;
-    const id = this.#idOf(entry);
+    const id = mountRemovalId(entry.uuid);
     const { uuid, path, accessor } = entry;
     const state = { namespace, uuid, path, accessor };
     if (entry.kind === "auth" || hasLeases) markRevoked(transaction, namespace, path);
@@ -83,11 +84,7 @@ export class MountRemoval implements JobKind<Removal> {
 
   /** Whether the data of a disabled mount is still being deleted or recovered. */
   isPending(transaction: Transaction, entry: MountEntry): boolean {
-    return transaction.has(jobKey(this.#idOf(entry)));
-  }
-
-  #idOf({ uuid }: Pick<MountEntry, "uuid">): string {
-    return `${this.name}-${uuid}`;
+    return transaction.has(mountRemovalKey(entry.uuid));
   }
 
   /**
@@ -100,7 +97,7 @@ export class MountRemoval implements JobKind<Removal> {
     await mounts.requireGone(transaction, namespace, entry);
     const { uuid, path, accessor } = entry;
     const state = { namespace, uuid, path, accessor, returningIn: leaderTerm() ?? 0 };
-    const id = this.#idOf(entry);
+    const id = mountRemovalId(entry.uuid);
     if (!jobs.begin<Removal>(transaction, { id, kind: this.name, state }))
       throw new VaultError("not_executed", "this mount's data is being deleted or recovered: try again soon");
     return jobKey(id);
@@ -108,7 +105,7 @@ export class MountRemoval implements JobKind<Removal> {
 
   /** @throws VaultError when the recovered records are being deleted, because the leader has changed */
   requireReturning(transaction: Transaction, entry: MountEntry): void {
-    const key = jobKey(this.#idOf(entry));
+    const key = mountRemovalKey(entry.uuid);
     if (transaction.read(jobRecord, key)?.state.returningIn !== this.#options.leaderTerm())
       throw new VaultError("not_executed", "interrupted by a change of the leader: try again");
   }
@@ -116,13 +113,13 @@ export class MountRemoval implements JobKind<Removal> {
   /** Completes the recovery, once all records are written. @throws as `requireReturning` */
   async finishRecovery(transaction: Transaction, namespace: string, entry: MountEntry): Promise<void> {
     this.requireReturning(transaction, entry);
-    transaction.delete(jobKey(this.#idOf(entry)));
+    transaction.delete(mountRemovalKey(entry.uuid));
     await this.#options.mounts.putBack(transaction, namespace, entry);
   }
 
   /** Cancels the recovery. The job deletes what was written so far. */
   giveUpReturn(transaction: Transaction, entry: MountEntry): void {
-    const key = jobKey(this.#idOf(entry));
+    const key = mountRemovalKey(entry.uuid);
     const job = transaction.read(jobRecord, key);
     if (job?.state.returningIn !== undefined)
       transaction.write(jobRecord, key, { ...job, state: withoutReturn(job.state as Removal) });

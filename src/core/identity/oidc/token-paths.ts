@@ -148,8 +148,9 @@ async function issue(options: OidcOptions, call: SystemReadCall<typeof TOKEN_FIE
     );
   }
   const records = options.identity.records(transaction, request.namespace);
-  const entity = caller?.entityId ? records.entities.byId(caller.entityId) : undefined;
-  if (!entity) throwInvalid("no entity associated with the request's token");
+  const stored = caller?.entityId ? records.entities.byId(caller.entityId) : undefined;
+  if (!stored) throwInvalid("no entity associated with the request's token");
+  const entity = records.withEnabledAliases(stored);
   const { direct, inherited } = records.groupsOf(entity);
   const issuedAt = Math.floor(nowMs / 1000);
   const ttl = Math.min(role.ttlSeconds, key.verificationSeconds);

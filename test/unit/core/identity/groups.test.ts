@@ -204,3 +204,22 @@ test("a membership change that exceeds max_entry_size says how to split it", asy
   assert.match(errors.join(), /adds or removes 1 members, whose entities do not fit/);
   assert.equal(propose.mock.calls[0]?.arguments[0].extraBytes, 2048);
 });
+
+test("an external group's policies lapse with the commit that disables its auth method", async () => {
+  const core = await identityCore({ ada: { groups: ["ops"] }, ann: {} }, { policies: POLICIES });
+  const canonical_id = await makeGroup(core, { name: "operators", type: "external", policies: "reader" });
+  await core.post("identity/group-alias", { name: "ops", mount_accessor: accessorOf(core), canonical_id });
+  const { entity_id } = (await login(core, "ada")).auth;
+  const alias = { name: "ann", mount_accessor: accessorOf(core, "guests"), canonical_id: entity_id };
+  await core.post("identity/entity-alias", alias);
+  const token = (await login(core, "ann", "guests")).auth.client_token;
+  const threads = [core, core.anotherThread()];
+  const read = () =>
+    Promise.all(threads.map(async (one) => (await one.get("identity/group/name/operators", token)).status));
+  assert.deepEqual(await read(), [200, 200]);
+  const { mounts, removal, transactor } = core.thread;
+  const staff = mounts.at("root", "auth/staff/") ?? assert.fail("not mounted");
+  await core.node.turns.during(transactor.run((transaction) => removal.begin(transaction, "root", staff)));
+  assert.deepEqual(await read(), [403, 403]);
+  assert.equal((await login(core, "ann", "guests")).auth.identity_policies, undefined);
+});

@@ -1,11 +1,14 @@
 // Services of the server for the plugins of its mounts.
-import { entityKey, entityRecord } from "#core/identity/entity.ts";
+
+import { type Entity, entityKey, entityRecord, withEnabledAliases } from "#core/identity/entity.ts";
 import { groupKey, groupRecord, groupsAbove } from "#core/identity/group.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { PasswordPolicies } from "#core/policies/passwords/password-policies.ts";
 import { eventNamespace } from "#core/state/event-record.ts";
+import { jobRecord } from "#core/state/job-record.ts";
 import { type MountEntry, mountKey, storedAt } from "#core/state/mount-entry.ts";
+import { mountRemovalKey } from "#core/state/mount-removal-job.ts";
 import { viewsOfMount } from "#core/state/mount-view.ts";
 import type { StateCache } from "#core/state/state-cache.ts";
 import { Transaction } from "#core/state/transaction.ts";
@@ -100,7 +103,12 @@ function pluginIdentities(
   cache: StateCache,
   namespace: string,
 ): Pick<MountServices, "entityOf" | "groupsOf"> {
-  const find = (id: string) => cache.read(entityRecord, entityKey(namespace, id)).value;
+  const find = (id: string): Entity | undefined => {
+    const entity = cache.read(entityRecord, entityKey(namespace, id)).value;
+    return (
+      entity && withEnabledAliases(entity, (uuid) => !!cache.read(jobRecord, mountRemovalKey(uuid)).value)
+    );
+  };
   return {
     entityOf(id) {
       const entity = find(id);

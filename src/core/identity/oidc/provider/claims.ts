@@ -13,8 +13,10 @@ export function userOf(
 ): ClaimsSubject | undefined {
   const entity = identity.currentEntity(transaction, request.namespace, entityId);
   if (!entity || entity.isDisabled) return undefined;
-  const { direct, inherited } = identity.records(transaction, request.namespace).groupsOf(entity);
-  return { entity, groups: [...direct, ...inherited], nowMs: identity.wallMs() };
+  const records = identity.records(transaction, request.namespace);
+  const { direct, inherited } = records.groupsOf(entity);
+  const groups = [...direct, ...inherited];
+  return { entity: records.withEnabledAliases(entity), groups, nowMs: identity.wallMs() };
 }
 
 /** Whether one of the client's assignments names the user or one of their groups. */
