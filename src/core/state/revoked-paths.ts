@@ -10,6 +10,10 @@ import type { Transaction } from "./transaction.ts";
 const AUTH = "auth/";
 const LOGIN = "/login/";
 const FOLDER = "revoked-path/";
+/** For other paths, whose only tokens are wrapping tokens. These outlive their mount, so it has other marks. */
+const WRAPPING_FOLDER = "revoked-wrapping/";
+/** Bounds the reads for one wrapping token. Only the job revokes those below a deeper prefix. */
+const MAX_WRAPPING_DEPTH = 32;
 const revokedPathRecord = jsonRecord<{ readonly revokedAtMs: number }>("revoked-path", 1);
 
 export interface RecordReader {
@@ -23,9 +27,17 @@ export function revokePath(transaction: Transaction, namespace: string, prefix: 
   if (prefix.startsWith(AUTH)) markRevoked(transaction, namespace, prefix);
 }
 
+/** Like `revokePath`, and outside `auth/` it invalidates the wrapping tokens of requests below `prefix`. */
+export function revokePrefix(transaction: Transaction, namespace: string, prefix: string): void {
+  mark(transaction, prefix.startsWith(AUTH) ? keyOf(namespace, prefix) : wrappingKeyOf(namespace, prefix));
+}
+
 /** Records that everything issued below `prefix` so far is revoked, or is being revoked. */
 export function markRevoked(transaction: Transaction, namespace: string, prefix: string): void {
-  const key = keyOf(namespace, prefix);
+  mark(transaction, keyOf(namespace, prefix));
+}
+
+function mark(transaction: Transaction, key: string): void {
   const before = transaction.read(revokedPathRecord, key)?.revokedAtMs ?? 0;
   transaction.write(revokedPathRecord, key, { revokedAtMs: Math.max(transaction.nowMs, before + 1) });
 }
@@ -69,15 +81,16 @@ export function foldLoginName(path: string): string {
 }
 
 export function isRevokedPathKey(key: string): boolean {
-  return key.includes(`/${FOLDER}`);
+  return key.includes(`/${FOLDER}`) || key.includes(`/${WRAPPING_FOLDER}`);
 }
 
 function revocationTimes(reader: RecordReader, { namespace, path }: TokenPath): number[] {
   const times: number[] = [];
-  if (!path.startsWith(AUTH)) return times;
-  const whole = `${path}/`;
-  for (let end = AUTH.length; end > 0; end = whole.indexOf("/", end) + 1) {
-    const atMs = revokedAtMs(reader, namespace, whole.slice(0, end));
+  const isAuth = path.startsWith(AUTH);
+  const whole = `${isAuth ? path : path.split("/", MAX_WRAPPING_DEPTH).join("/")}/`;
+  for (let end = whole.indexOf("/") + 1; end > 0; end = whole.indexOf("/", end) + 1) {
+    const key = (isAuth ? keyOf : wrappingKeyOf)(namespace, whole.slice(0, end));
+    const atMs = reader.read(revokedPathRecord, key)?.revokedAtMs;
     if (atMs !== undefined) times.push(atMs);
   }
   return times;
@@ -85,4 +98,8 @@ function revocationTimes(reader: RecordReader, { namespace, path }: TokenPath): 
 
 function keyOf(namespace: string, prefix: string): string {
   return storageKey("guard", namespace, FOLDER + foldLoginName(prefix));
+}
+
+function wrappingKeyOf(namespace: string, prefix: string): string {
+  return storageKey("guard", namespace, WRAPPING_FOLDER + prefix);
 }

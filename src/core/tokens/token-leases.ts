@@ -5,7 +5,7 @@ import type { Lease, LeaseSource, RevokedRange, Wait } from "../model/lease.ts";
 import type { JobService } from "../model/services.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
 import type { JobEntry, JobKind } from "../state/job-record.ts";
-import { foldLoginName, revokePath } from "../state/revoked-paths.ts";
+import { foldLoginName, revokePrefix } from "../state/revoked-paths.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { newAccessor } from "./token-ids.ts";
@@ -111,7 +111,7 @@ export class TokenRevocationBelow implements JobKind<RevocationBelowState> {
 
   /** @returns the id of the job to wait for */
   begin(transaction: Transaction, namespace: string, prefix: string): string {
-    revokePath(transaction, namespace, prefix);
+    revokePrefix(transaction, namespace, prefix);
     // A separate job for each request: it also covers tokens that an earlier job has already passed.
     const id = `${this.name}-${newAccessor()}`;
     const state = { namespace, prefix, askedAtMs: transaction.nowMs, after: "" };

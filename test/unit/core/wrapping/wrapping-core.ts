@@ -1,3 +1,4 @@
+import { leasePaths } from "#core/leases/lease-paths.ts";
 import type { AuditLog } from "#core/model/audit-log.ts";
 import { wrappingPaths } from "#core/wrapping/wrapping-paths.ts";
 import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
@@ -7,7 +8,7 @@ import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { loginEngine } from "../tokens/stage/login-engine.ts";
 
-/** With `sys/wrapping/*`, the secret `kv/a`, and a login for ada at `auth/staff/`. */
+/** With `sys/wrapping/*`, `sys/leases/*`, the secret `kv/a`, and a login for ada at `auth/staff/`. */
 export async function wrappingCore(audit?: AuditLog): Promise<TestCore> {
   // The paths need services of the core, and are first read by a request.
   const paths: AnyPath<unknown>[] = [];
@@ -29,6 +30,7 @@ export async function wrappingCore(audit?: AuditLog): Promise<TestCore> {
   });
   const { tokens, wrapping, wrappingJwt: jwt } = core.thread;
   paths.push(...wrappingPaths({ wrapping, tokens: tokens.forWrapping, jwt }));
+  paths.push(...leasePaths([tokens.leases]));
   await core.post("kv/a", { pass: "s3cret" });
   return core;
 }
