@@ -13,3 +13,8 @@ export interface PolicySubject {
   /** Temporary access grants. */
   readonly grants?: readonly LiveGrant[] | undefined;
 }
+
+export interface EntitySubject extends PolicySubject {
+  /** After any merges. */
+  readonly entityId: string;
+}

@@ -11,7 +11,7 @@ import { type IdentityService, withIdentityPolicies } from "../model/caller-iden
 import type { MintedToken } from "../model/core-response.ts";
 import type { LeaseSource, MountDependents, TokenLeaseRevoker } from "../model/lease.ts";
 import { LoginRecords } from "../model/login-records.ts";
-import type { PolicySubject } from "../model/policy-subject.ts";
+import type { EntitySubject, PolicySubject } from "../model/policy-subject.ts";
 import type { Principal } from "../model/principal.ts";
 import type {
   IssuedLogin,
@@ -221,11 +221,12 @@ export class Tokens implements TokenService {
     { namespace, namespacePath }: Pick<PolicySubject, "namespace" | "namespacePath">,
     entityId: string,
     own: readonly string[],
-  ): PolicySubject | undefined {
+  ): EntitySubject | undefined {
     const identity = this.#options.identities.find(namespace, entityId);
     if (!identity || identity.isDisabled) return undefined;
     const policies = withIdentityPolicies(own, identity.policies);
-    const holder = { namespace, namespacePath, policies, templates: identity.templates };
+    const { templates } = identity;
+    const holder = { namespace, namespacePath, policies, templates, entityId: identity.entityId };
     if (!identity.grants) return holder;
     const acl = this.#options.policies.aclOf(holder);
     return { ...holder, grants: this.#delegations.grantsOf(identity, { ...holder, acl }) };

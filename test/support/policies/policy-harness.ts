@@ -130,7 +130,10 @@ export class PolicyHarness {
       byId: (token) => holder(this.tokens.get(new TextDecoder().decode(token.reveal()))),
       byAccessor: async (_namespace, accessor) => holder(this.tokens.get(accessor)),
       // Named like the token whose policies it has.
-      ofEntity: (_place, id, own) => holder([...own, ...(this.tokens.get(id) ?? [])]),
+      ofEntity: (_place, entityId, own) => {
+        const found = holder([...own, ...(this.tokens.get(entityId) ?? [])]);
+        return found && { ...found, entityId };
+      },
     };
   }
 

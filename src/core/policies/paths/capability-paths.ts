@@ -14,7 +14,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import type { Acl } from "../../model/acl.ts";
 import { aclIn } from "../../model/acl-of-other-namespace.ts";
 import { requireReachable } from "../../model/other-namespaces.ts";
-import type { PolicySubject } from "../../model/policy-subject.ts";
+import type { EntitySubject, PolicySubject } from "../../model/policy-subject.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../../model/system-path.ts";
 import type { Transaction } from "../../state/transaction.ts";
 import type { Policies } from "../policies.ts";
@@ -79,7 +79,9 @@ export function capabilityPaths(policies: Policies, tokens: TokenLookup): AnyPat
           if (fields.entity_id) {
             requireReadable(call, [`identity/entity/id/${fields.entity_id}`]);
             const holder = tokens.ofEntity(request, fields.entity_id, given);
-            requireReadable(call, holder ? policySourcesOf(holder) : []);
+            // The ID may be that of an entity that was merged into this one.
+            if (holder)
+              requireReadable(call, [`identity/entity/id/${holder.entityId}`, ...policySourcesOf(holder)]);
             return ofHolder(holder, call, "invalid entity_id");
           }
           if (given.length > 0) return ofHolder({ ...inNamespaceOf(request), policies: given }, call, "");
@@ -228,7 +230,7 @@ export interface TokenLookup {
     place: Pick<Request, "namespace" | "namespacePath">,
     entityId: string,
     policies: readonly string[],
-  ): PolicySubject | undefined;
+  ): EntitySubject | undefined;
 }
 
 function inNamespaceOf({

@@ -175,3 +175,18 @@ test("holders omits a user whose policies come from a group that the caller cann
   const { data } = (await client.get("/v1/sys/internal/ui/holders?path=payroll/a")).expect(200).json;
   assert.deepEqual(data, { holders: [], is_complete: false });
 });
+
+test("capabilities of a merged entity's ID require read on the entity that it was merged into", async () => {
+  const [old, kept] = [await put("identity/entity", {}), await put("identity/entity", {})].map(
+    ({ json }) => json.data.id,
+  );
+  await put("identity/entity/merge", { to_entity_id: kept, from_entity_ids: [old] });
+  const statusWith = async (readable: string) => {
+    const client = await clientWith({
+      merged: `path "sys/capabilities" { capabilities = ["update"] }
+        path "identity/entity/id/${readable}" { capabilities = ["read"] }`,
+    });
+    return (await client.put("/v1/sys/capabilities", { paths: ["a"], entity_id: old })).status;
+  };
+  assert.deepEqual([await statusWith(old), await statusWith("*")], [403, 200]);
+});
