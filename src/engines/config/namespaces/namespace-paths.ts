@@ -213,26 +213,29 @@ function shortName(definition: Definition | undefined): NamespaceName | undefine
 }
 
 async function requirePublicity(
-  { cachedStorage }: ChangeCall,
+  call: ChangeCall,
   before: Definition,
   { isPublic, name, id }: Definition,
 ): Promise<void> {
-  if (before.isPublic && !isPublic) await requireNoChild(cachedStorage, before);
-  const other = isPublic ? findPublic(cachedStorage, name) : undefined;
+  if (before.isPublic && !isPublic) await requireNoChild(call, before);
+  const other = isPublic ? findPublic(call.cachedStorage, name) : undefined;
   if (other && other.id !== id)
     throwInvalid(`public: ${other.application} has a public namespace of that name`);
 }
 
-async function requireNoChild(cachedStorage: ReadCall["cachedStorage"], name: NamespaceName): Promise<void> {
-  const heir = await findChild(cachedStorage, name);
-  if (heir !== undefined) throwInvalid(`${heir} inherits this namespace: change that first`);
+async function requireNoChild(call: ChangeCall, name: NamespaceName): Promise<void> {
+  const child = await findChild(call.cachedStorage, name);
+  if (child === undefined) return;
+  const others = call.subRequests();
+  const isReadable = others.may("read", `${others.mountOf(call.request.path)?.path}namespaces/${child}`);
+  throwInvalid(`${isReadable ? child : "another namespace"} inherits this namespace: change that first`);
 }
 
 async function removeNamespace(_mount: ConfigMount, call: WriteCall<Fields>): Promise<undefined> {
   const { cachedStorage, storage } = call;
   const found = findDefinition(cachedStorage, nameOf(call));
   if (!found) return;
-  await requireNoChild(cachedStorage, found);
+  await requireNoChild(call, found);
   deleteDefinition(cachedStorage, found);
   await deleteHeads(cachedStorage, found.id);
   removeContent(storage, found.id);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { aShop, read, release, succeed } from "./config-stage.ts";
+import { aShop, read, release, succeed, tokenFor } from "./config-stage.ts";
 
 test("a read puts three levels together item by item, and tells where each value comes from", async () => {
   const core = await aShop();
@@ -84,4 +84,13 @@ test("two applications cannot have a public namespace of one name", async () => 
   await succeed(core, "namespaces/platform/company", { public: true });
   const { errors } = await core.post("config/namespaces/shop/Company", { public: true });
   assert.deepEqual(errors, ["public: platform has a public namespace of that name"]);
+});
+
+test("an error names an inheriting namespace only to a caller who may read it", async () => {
+  const core = await aShop({ policies: { owner: { "config/namespaces/platform/*": ["read", "delete"] } } });
+  await succeed(core, "apps/platform", {});
+  await succeed(core, "namespaces/platform/company", { public: true });
+  await succeed(core, "namespaces/shop/company", {});
+  const { errors } = await core.delete("config/namespaces/platform/company", await tokenFor(core, "owner"));
+  assert.deepEqual(errors, ["another namespace inherits this namespace: change that first"]);
 });
