@@ -20,7 +20,7 @@ import { eventOfMount } from "../mounts/mount-info.ts";
 import { eventOfRequest } from "../state/event-record.ts";
 import { isCoreMount, type MountEntry } from "../state/mount-entry.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
-import { subRequest } from "./sub-requests.ts";
+import { subRequest, wrappedLike } from "./sub-requests.ts";
 
 interface RecoverRequest {
   readonly request: Request;
@@ -89,7 +89,7 @@ async function recover(recovery: Recovery): Promise<Response | undefined> {
   const { storage } = viewsOfMount(snapshot.transaction(), { ...source.mount.entry, ...request });
   const name = source.match.captured.get("path") ?? "";
   const write: Request = {
-    ...subRequest(request, { operation: "recover", path: request.path }),
+    ...wrappedLike(request, subRequest(request, { operation: "recover", path: request.path })),
     recovery: { source: { name, storage, isCopy } },
   };
   const { dispatcher, requester, principal } = recovery;
@@ -123,7 +123,7 @@ function requireSamePlace({ request, snapshot }: Recovery): void {
 async function readSource(recovery: Recovery, path: string, isCopy: boolean): Promise<Response | undefined> {
   const { request, requester, dispatcher, snapshot } = recovery;
   const read = subRequest(request, { operation: "read", path, snapshotId: snapshot.id });
-  const own: Request = { ...read, recovery: {}, isWithoutBody: true };
+  const own: Request = { ...wrappedLike(request, read), recovery: {}, isWithoutBody: true };
   if (!isCopy && !snapshot.findRoute(request.namespace, path))
     throwInvalid(`the snapshot has no mount at ${path}`);
   return (await dispatcher.dispatch(isCopy ? read : own, requester)).response;
@@ -147,7 +147,10 @@ async function rewrite(
     throwInvalid(`${request.path} is not a stored value that can be recovered`);
   const parameters = writableParameters(route.match, found);
   if (parameters.size === 0) throwInvalid("no data in the snapshot");
-  const write = subRequest(request, { operation: "update", path: request.path, parameters });
+  const write = wrappedLike(
+    request,
+    subRequest(request, { operation: "update", path: request.path, parameters }),
+  );
   const mounts = { request, live: route.mount.entry, old: source.mount.entry, snapshot };
   const restrictions: RequestRestrictions = path.recoversAsNewVersion
     ? {}

@@ -155,8 +155,10 @@ export class SubRequestDispatcher implements Requests, SubRequests {
     return (await this.#parent.dispatcher.dispatch(request, this.#requester, restrictions)).response;
   }
 
-  mayRepeatAt(path: string): boolean {
-    return this.#isAuthorized(this.#repeatedAt(path), this.#principal);
+  mayRepeatAt(path: string, without?: string): boolean {
+    const request = this.#repeatedAt(path);
+    const parameters = new Map([...request.parameters].filter(([name]) => name !== without));
+    return this.#isAuthorized({ ...request, parameters }, this.#principal);
   }
 
   async repeatAt(path: string): Promise<Response | undefined> {
@@ -164,9 +166,8 @@ export class SubRequestDispatcher implements Requests, SubRequests {
   }
 
   #repeatedAt(path: string): Request {
-    const { operation, parameters, wrapTtlSeconds } = this.#parent.request;
-    const request = this.#request({ operation, path, parameters });
-    return wrapTtlSeconds === undefined ? request : { ...request, wrapTtlSeconds };
+    const { operation, parameters } = this.#parent.request;
+    return wrappedLike(this.#parent.request, this.#request({ operation, path, parameters }));
   }
 
   async obtain(path: string): Promise<Obtained> {
@@ -255,6 +256,11 @@ export function subRequest(parent: Request, target: Target): Request {
     depth: depth + 1,
     ...(remainingMs && { remainingMs }),
   };
+}
+
+/** For a sub-request whose result the caller gets only through the parent's response, so wrapped like it. */
+export function wrappedLike({ wrapTtlSeconds }: Request, request: Request): Request {
+  return wrapTtlSeconds === undefined ? request : { ...request, wrapTtlSeconds };
 }
 
 /** Credentials and delegations in a snapshot may have been revoked since, so they authorize nothing. */

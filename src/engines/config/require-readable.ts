@@ -17,7 +17,10 @@ export function requireReadable(
   const others = call.subRequests();
   const path = dataPathOf(others.mountOf(call.request.path)?.path ?? "", place);
   // The other fields are stored, so they would outlast a temporary grant.
-  const isAllowed = field === "data_center" ? others.may("read", path) : others.mayShare(path);
+  const isAllowed =
+    field === "data_center"
+      ? others.mayRepeatAt(path) || others.mayRepeatAt(path, field)
+      : others.mayShare(path);
   if (!isAllowed)
     throw new VaultError("permission_denied", `permission denied: ${field} requires read on ${path}`);
   // They also outlast the token, so its login must still have its policies.

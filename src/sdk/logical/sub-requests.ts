@@ -48,8 +48,11 @@ export interface SubRequests {
   outlivesToken(delegation: { readonly gives: Scope; readonly within?: string }): boolean;
   /** Whether policies allow a plain read there, or a write with these (default: any) parameters. */
   may(operation: Operation, path: string, parameters?: ReadonlyMap<string, Parameter>): boolean;
-  /** Whether policies allow this request, with its parameters and wrapping, under another spelling. */
-  mayRepeatAt(path: string): boolean;
+  /**
+   * Whether policies allow this request, with its parameters and wrapping, at another path.
+   * @param without a parameter to omit
+   */
+  mayRepeatAt(path: string, without?: string): boolean;
   /** Runs this request under that name. The response is not wrapped yet. @throws VaultError */
   repeatAt(path: string): Promise<Response | undefined>;
   /** Whether the caller's own policies allow a plain read there. Granted access cannot be passed on. */

@@ -48,3 +48,21 @@ for (const [constraint, status] of [
     const token = (await core.post("auth/token/create", { policies: ["dev"] })).auth.client_token;
     assert.equal((await core.request({ method: "RECOVER", path: "kv/app", query, token })).status, status);
   });
+
+for (const [wrapTtlSeconds, status] of [
+  [60, 204],
+  [59, 403],
+] as const)
+  test(`recovering with a wrapping TTL of ${wrapTtlSeconds} s under a minimum of 60 s returns ${status}`, async () => {
+    const dev = 'path "kv/app" {\n capabilities = ["recover"]\n min_wrapping_ttl = "60s"\n}';
+    const core = await aCore({
+      engines: [kvV1],
+      mounts: [{ path: "kv/", type: "kv" }],
+      policyTexts: { dev },
+    });
+    await core.post("kv/app", { color: "red" });
+    const query = { recover_snapshot_id: await core.loadSnapshot() };
+    const token = (await core.post("auth/token/create", { policies: ["dev"] })).auth.client_token;
+    const request = { method: "RECOVER", path: "kv/app", query, token, wrapTtlSeconds } as const;
+    assert.equal((await core.request(request)).status, status);
+  });

@@ -70,7 +70,7 @@ export const openNamespacePaths = [
       read: reads(async (_mount, call) => {
         const names = await listDefinitions(call.cachedStorage, call.fields.application ?? "");
         const others = call.subRequests();
-        const shown = names.filter((name) => others.may("read", namespacePathOf(call, name)));
+        const shown = names.filter((name) => others.mayRepeatAt(namespacePathOf(call, name)));
         return plain(shown.map((namespace) => namespaceOf(call, namespace)));
       }),
     },
