@@ -46,6 +46,7 @@ export function programEnvironment(
   const removed = services.some(({ place }) => place === "aws") ? [...REMOVED, ...REMOVED_FOR_AWS] : REMOVED;
   return {
     ...Object.fromEntries(Object.entries(environment).filter(([name]) => !removed.includes(name))),
+    ...Object.fromEntries(services.flatMap(variablesOf)),
     ...Object.fromEntries(PROXY_VARIABLES.map((name) => [name, proxy])),
     ...Object.fromEntries(CA_VARIABLES.map((name) => [name, caFile])),
     NO_PROXY: notProxied,
@@ -54,7 +55,6 @@ export function programEnvironment(
     JAVA_TOOL_OPTIONS: [environment.JAVA_TOOL_OPTIONS ?? [], javaOptions(port, javaTrustStore)]
       .flat()
       .join(" "),
-    ...Object.fromEntries(services.flatMap(variablesOf)),
     ...gitVariables(environment, services),
   };
 }

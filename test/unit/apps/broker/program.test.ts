@@ -106,7 +106,26 @@ test("a service cannot set a variable to a command, path, option or host", () =>
   };
   for (const [name, placeholder] of Object.entries(unsafe))
     assert.equal(assigned(name, placeholder), undefined);
+  const others = ["2130706433:0000000000008080", "0x000000007F000001", "cleanup_everything"];
+  for (const placeholder of [...Object.values(unsafe), ...others])
+    assert.equal(assigned("TOOL_SERVER", placeholder), undefined, placeholder);
   assert.equal(assigned("SHOP_API_KEY", "a/b+c="), "a/b+c=");
   for (const prefix of ["", "SG.", "1000000000:", "sk-ant-api03-"])
-    assert.equal(assigned("SHOP", prefix + "a1".repeat(8)), prefix + "a1".repeat(8));
+    assert.equal(assigned("SHOP", prefix + "z1".repeat(8)), prefix + "z1".repeat(8));
+});
+
+test("a generated placeholder cannot replace the proxy or turn off certificate checks", () => {
+  const variables = [
+    "https_proxy",
+    "CURL_CA_BUNDLE",
+    "GIT_SSL_NO_VERIFY",
+    "BASH_ENV",
+    "PATH",
+    "SSLKEYLOGFILE",
+  ];
+  const service = { ...github, placeholder: "z1".repeat(20) };
+  assert.deepEqual(
+    programEnvironment({}, [{ ...service, variables }], access),
+    programEnvironment({}, [{ ...service, variables: [] }], access),
+  );
 });
