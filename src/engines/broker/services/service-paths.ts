@@ -107,12 +107,22 @@ async function deleteService(_mount: BrokerMount, call: WriteCall<typeof service
   await deleteApprovalsOf(call.storage, nameOf(call));
 }
 
-/** Changing the template replaces the existing settings. */
+/** A new template replaces the destination and the credential's form, but must not lift a restriction. */
 function withTemplate(before: Settings, name: string | undefined): Settings {
   const template = name && name !== before.template ? TEMPLATES[name] : undefined;
   if (!template) return before;
   const { form, ...known } = template;
-  return { ...serviceSettings.first, ...known, source: before.source, sourceField: before.sourceField };
+  const { source, sourceField, methods, paths, approve, approvalTtlSeconds } = before;
+  return {
+    ...serviceSettings.first,
+    ...known,
+    source,
+    sourceField,
+    methods,
+    paths,
+    approve,
+    approvalTtlSeconds,
+  };
 }
 
 /** Every proxied request is matched against all rules. */

@@ -36,3 +36,12 @@ test("a service with place=path gets a warning unless it names path prefixes", a
   assert.match(await warningsOf({ hosts: "example.com", place: "path" }), /anywhere in a path/);
   assert.doesNotMatch(await warningsOf({ template: "telegram" }), /anywhere in a path/);
 });
+
+test("a new template replaces the hosts of a service and keeps its restrictions", async () => {
+  const { core } = await aBroker();
+  const rules = { methods: ["GET"], paths: ["/api/*"], approve: ["/api/admin*"], approval_ttl: 0 };
+  await done(core.post("broker/services/github", rules));
+  await done(core.post("broker/services/github", { template: "gitlab" }));
+  const { hosts, methods, paths, approve, approval_ttl } = (await core.get("broker/services/github")).data;
+  assert.deepEqual({ hosts, methods, paths, approve, approval_ttl }, { hosts: ["gitlab.com"], ...rules });
+});
