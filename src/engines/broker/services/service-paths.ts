@@ -136,11 +136,12 @@ const MAX_LENGTHS = {
   allowed_addresses: 64,
   variables: 256,
 } as const;
-const MAX_PLACEHOLDER_LENGTH = 8192;
+const MAX_TEXT_LENGTH = 8192;
 
 function requireBounded(sent: Call["fields"]): void {
-  if ((sent.placeholder ?? "").length > MAX_PLACEHOLDER_LENGTH)
-    throwInvalid(`placeholder: at most ${MAX_PLACEHOLDER_LENGTH} characters`);
+  for (const field of ["placeholder", "place_name", "place_format", "username"] as const)
+    if ((sent[field] ?? "").length > MAX_TEXT_LENGTH)
+      throwInvalid(`${field}: at most ${MAX_TEXT_LENGTH} characters`);
   for (const [field, longest] of Object.entries(MAX_LENGTHS)) {
     const rules = sent[field as keyof typeof MAX_LENGTHS] ?? [];
     if (rules.length > MAX_RULES) throwInvalid(`${field}: at most ${MAX_RULES} entries`);

@@ -187,3 +187,12 @@ test("an approval rule in another router's syntax is rejected", async () => {
   assert.match(String((await write("ANY /admin*")).errors), /omit the method/);
   await done(write("POST /jobs/nightly:run"));
 });
+
+test("the total size of a token's services is limited, and other tokens keep working", async () => {
+  const { core, program } = await aBroker();
+  const rules = Array.from({ length: 12 }, (_, at) => `/${at}/${"a".repeat(8000)}`);
+  const large = { hosts: "example.com", source: "secret/data/github", paths: rules, approve: rules };
+  for (let at = 0; at < 45; at++) await done(core.post(`broker/services/large-${at}`, large));
+  assert.match(String((await core.get("broker/usable")).errors), /exceed 8 MiB/);
+  assert.deepEqual(Object.keys((await done(core.get("broker/usable", program))).data.services), ["github"]);
+});
