@@ -164,8 +164,10 @@ function requireApprovalRule(rule: string): string {
   const [, path] = /^(?:(?:\*|[\w-]+) +)?(\/\S*)$/.exec(rule) ?? [];
   if (path === undefined) throwInvalid("approve: expected one method and a path, such as POST /merges");
   if (/^(?:ANY|ALL) /i.test(rule)) throwInvalid("approve: omit the method to match all methods");
-  if (/\/(?:\{[^/]*\}|<[^/]*>|:\w+)(?=[/*]|$)/.test(path))
+  if (/\/(?:\{[^/]*\}|<[^/]*>|:\w+)(?=[/*.:]|$)/.test(path))
     throwInvalid("approve: use * instead of a path parameter such as {id} or :id");
+  if (/[[\\]|\/\.[*+]|\|[^/|]*\)|\$$/.test(path))
+    throwInvalid("approve: use * instead of a regular expression, and percent-encode literal characters");
   const segments = path.replace(/\*$/, "").split("/");
   if (segments.some((segment) => segment !== "*" && segment.includes("*")) || path.endsWith("**"))
     throwInvalid("approve: * must be a whole path segment, or the last character");

@@ -182,10 +182,13 @@ test("a custom placeholder is rejected for a variable that does not hold a crede
 test("an approval rule in another router's syntax is rejected", async () => {
   const { core } = await aBroker();
   const write = (approve: string) => core.post("broker/services/github", { approve });
-  for (const rule of ["POST /orders/{id}/refund", "/orders/:id", "/orders/<int:id>*"])
+  for (const rule of ["POST /orders/{id}/refund", "/orders/:id", "/orders/<int:id>*", "/orders/{id}:cancel"])
     assert.match(String((await write(rule)).errors), /use \* instead of a path parameter/);
   assert.match(String((await write("ANY /admin*")).errors), /omit the method/);
-  await done(write("POST /jobs/nightly:run"));
+  for (const rule of ["/orders/.*", "/orders/[0-9]+", "/orders/\\d+", "/(refund|cancel)", "/refund$"])
+    assert.match(String((await write(rule)).errors), /instead of a regular expression/, rule);
+  for (const rule of ["POST /jobs/nightly:run", "/export.*", "/Orders(1)/$ref", "/users/idp|7", "/a%5B0%5D"])
+    await done(write(rule));
 });
 
 test("the total size of a token's services is limited, and other tokens keep working", async () => {
