@@ -125,6 +125,8 @@ export class ObjectStore {
   }
 
   put({ id, attributes, body }: Omit<ManagedObject, "aheadSeconds">): ManagedObject {
+    // `find` could not return such an object.
+    if (id.length > MAX_ID) rejectKmip("invalidField", `Unique Identifier has at most ${MAX_ID} characters`);
     const { nowSeconds } = this;
     const changed = {
       id,

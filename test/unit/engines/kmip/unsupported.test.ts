@@ -177,3 +177,11 @@ test("Encrypt honors or rejects each IV and counter parameter", async () => {
   await assert.rejects(encrypt([GCM, item.integer("initialCounterValue", 7)]), /Initial Counter Value/);
   await assert.rejects(encrypt([GCM, item.integer("fixedFieldLength", 32)]), /Fixed Field Length/);
 });
+
+test("Import accepts only identifiers that Get can find", async () => {
+  const client = await aClient();
+  const [longest, tooLong] = [id("a".repeat(256)), id("a".repeat(257))];
+  await ask(client, "import", [longest, keyWith()]);
+  assert.ok(find(await ask(client, "get", [longest]), "symmetricKey"));
+  await assert.rejects(ask(client, "import", [tooLong, keyWith()]), /at most 256 characters/);
+});
