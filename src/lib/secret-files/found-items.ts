@@ -30,7 +30,8 @@ export class FoundItems {
     const filled = [...values].filter(([, value]) => value !== undefined && value !== null && value !== "");
     const isReference = (value: unknown): boolean => KEEPASS_REFERENCE.test(textOf(value));
     const data = valuesByName(filled.filter(([, value]) => !isReference(value)));
-    const name = segment(title) || segment(hostOf(data.url)) || segment(textOf(data.username)) || "secret";
+    const names = [withoutPassword(title), hostOf(data.url), textOf(data.username)];
+    const name = names.map(segment).find(Boolean) ?? "secret";
     for (const [key, value] of filled)
       if (isReference(value)) this.leaveOut(`${name}: ${key}`, "not supported");
     if (Object.keys(data).length === 0) {
@@ -51,7 +52,7 @@ export class FoundItems {
   }
 
   leaveOut(name: string, why: LeftOut["why"]): void {
-    this.#leftOut.push({ name, why });
+    this.#leftOut.push({ name: withoutPassword(name), why });
   }
 
   get file(): SecretFile {
@@ -104,10 +105,18 @@ function segment(name: string): string {
   return /^\.{1,2}$/.test(plain) ? "" : plain;
 }
 
-/** Without the credentials that a URL may contain. */
+/** Password managers use an entry's URL as its default title. */
+function withoutPassword(title: string): string {
+  return title.replace(/:\/\/[^/:@\s]*:[^/\s]+@/g, "://");
+}
+
+/** Without the credentials that a URL or connection string may contain. */
 function hostOf(url: unknown): string {
-  const rest = textOf(url).replace(/^[\w+.:-]+:\/\//, "");
+  const [rest = ""] = textOf(url)
+    .replace(/^[\w+.:-]+:\/\//, "")
+    .split(/[;?][\w .-]+=/, 1);
   const [authority = ""] = rest.split("/", 1);
   const start = (authority.includes(":") ? rest : authority).lastIndexOf("@") + 1;
-  return /^[^/:?#\s]+/.exec(rest.slice(start))?.[0] ?? "";
+  const [host = ""] = /^[^/:?#\s]+/.exec(rest.slice(start)) ?? [];
+  return host.includes("=") ? "" : host;
 }
