@@ -39,7 +39,8 @@ export const MANAGED_KEY = {
       bits === 0 || SIZES.includes(bits) ? bits : throwInvalid("key_bits must be 2048, 3072 or 4096"),
   }),
   curve: setting("curve", text("Curve of a generated ECDSA key: P256, P384 or P521."), {
-    take: (name) => (name === "" || name in CURVES ? name : throwInvalid("curve must be P256, P384 or P521")),
+    take: (name) =>
+      name === "" || Object.hasOwn(CURVES, name) ? name : throwInvalid("curve must be P256, P384 or P521"),
   }),
   allow_generate_key: setting(
     "mayBeMade",
@@ -142,5 +143,7 @@ function idOf(text: string): string {
 
 function mechanismOf(text: string): string {
   const name = /^(0x[0-9a-f]+|\d+)$/i.test(text) ? `0x${Number(text).toString(16).padStart(4, "0")}` : text;
-  return name in SCHEMES ? name : throwInvalid(`mechanism must be one of ${Object.keys(SCHEMES).join(", ")}`);
+  return Object.hasOwn(SCHEMES, name)
+    ? name
+    : throwInvalid(`mechanism must be one of ${Object.keys(SCHEMES).join(", ")}`);
 }

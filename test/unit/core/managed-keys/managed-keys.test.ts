@@ -46,6 +46,8 @@ test("settings that no token understands are refused", () => {
     [{ mechanism: "0x1087" }, /mechanism must be one of 0x0001, 0x0009, 0x000d, 0x1041/],
     [{ key_bits: 1024 }, /key_bits must be/],
     [{ curve: "P224" }, /curve must be/],
+    [{ curve: "constructor" }, /curve must be/],
+    [{ mechanism: "toString" }, /mechanism must be/],
     [{ slot: "first" }, /slot must be a number/],
     [{ key_id: "0xabc" }, /key_id must be hexadecimal/],
   ] as const)
