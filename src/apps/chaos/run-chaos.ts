@@ -1,4 +1,5 @@
 // One run: create the scratch space, apply load while faults occur, verify, and clean up.
+import { addAbortListener } from "node:events";
 import { ChaosError } from "./chaos-error.ts";
 import { type LeaderChange, watchLeader } from "./cluster-watch.ts";
 import type { FaultDriver, FaultRecord } from "./faults/fault-driver.ts";
@@ -83,6 +84,9 @@ export class ChaosRun {
   async run(): Promise<Observations> {
     const { interrupted, say, scratch } = this.#options;
     const findings = this.#findings;
+    using _notice = addAbortListener(interrupted, () =>
+      say("Interrupted: verifying and cleaning up (Ctrl-C again to exit now)"),
+    );
     try {
       say(`Creating the scratch ${scratch} ${this.#scratch.name}`);
       await this.#scratch.create();
@@ -125,9 +129,7 @@ export class ChaosRun {
     }
     const endMs = history.nowMs;
     this.#phase = "Verifying";
-    this.#note(
-      interrupted.aborted ? "interrupted: verifying and cleaning up (Ctrl-C again to exit now)" : "verifying",
-    );
+    this.#note("verifying");
     await running;
     return endMs;
   }

@@ -12,6 +12,7 @@ const PART = /'([^']*)'|"((?:[^"\\]|\\[\s\S])*)"|\\([\s\S])|([^\s'"\\|&;<>()$`]+
 /** Cannot be mistaken for an option, nor for syntax if the command passes it to a shell or to ssh. */
 const SAFE_NAME = /^[A-Za-z0-9:][A-Za-z0-9._:-]{0,252}$/;
 const LIMITS = { timeoutMs: 300_000, graceMs: 30_000 };
+const FORWARDED_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT"] as const;
 
 /** Splits the command into words with a shell's quoting rules. @throws UsageError */
 export function parseFaultCommand(text: string): string[] {
@@ -59,32 +60,60 @@ export async function runFaultCommand(
   limits = LIMITS,
 ): Promise<void> {
   if (interrupted.aborted) return;
-  // Not a pipe: a server that the command restarts would die of SIGPIPE after this process exits.
-  const child = spawn(program, args, { stdio: ["ignore", "ignore", "inherit"] });
+  using _forwarding = forwardSignals((signal) => signalGroup(child, signal));
+  // A server that the command restarts must outlive the run. It would die of SIGPIPE if stderr were a pipe,
+  // and of a later Ctrl-C if it were in this process group.
+  const child = spawn(program, args, { stdio: ["ignore", "ignore", "inherit"], detached: true });
   const exited = new AbortController();
-  void stopWhenOverdue(child, limits, { interrupted, exited: exited.signal });
+  const wasStopped = stopWhenOverdue(child, limits, { interrupted, exited: exited.signal });
   const problem = await problemOf(child);
   exited.abort();
   if (interrupted.aborted) return;
-  if (child.killed)
+  if (await wasStopped)
     throw new ChaosError(`the fault command did not finish within ${limits.timeoutMs / 1000} s`);
   if (problem !== undefined) throw new ChaosError(`the fault command ${problem}`);
 }
 
-/** Leaves the command time to undo its fault, such as a firewall rule that a script removes in a trap. */
+/** Includes the command's children, because a shell runs its trap only after the current one exits. */
+function signalGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
+  try {
+    if (pid !== undefined) process.kill(-pid, signal);
+  } catch {
+    // The group has exited, or belongs to another user.
+  }
+}
+
+/** Passes signals on to the command, without changing their effect on this process. */
+function forwardSignals(send: (signal: NodeJS.Signals) => void): Disposable {
+  const listeners = new DisposableStack();
+  for (const signal of FORWARDED_SIGNALS) {
+    const forward = (): void => {
+      send(signal);
+      if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
+    };
+    process.prependOnceListener(signal, forward);
+    listeners.defer(() => process.off(signal, forward));
+  }
+  return listeners;
+}
+
+/**
+ * Leaves the command time to undo its fault, such as a firewall rule that a script removes in a trap.
+ * @returns whether it had to be stopped
+ */
 async function stopWhenOverdue(
   child: ChildProcess,
   { timeoutMs, graceMs }: typeof LIMITS,
   { interrupted, exited }: Readonly<Record<"interrupted" | "exited", AbortSignal>>,
-): Promise<void> {
+): Promise<boolean> {
   await pause(timeoutMs, AbortSignal.any([interrupted, exited]));
-  // Ctrl-C also reaches the command, and a second signal would abort its cleanup.
+  // The interrupting signal was forwarded, and a second one would abort the command's cleanup.
   if (interrupted.aborted) await pause(graceMs, exited);
-  for (const signal of ["SIGTERM", "SIGKILL"] as const) {
-    if (exited.aborted) return;
-    child.kill(signal);
-    await pause(graceMs, exited);
-  }
+  if (exited.aborted) return false;
+  signalGroup(child, "SIGTERM");
+  await pause(graceMs, exited);
+  if (!exited.aborted) signalGroup(child, "SIGKILL");
+  return true;
 }
 
 /** Resolves when the command exits. @returns why it failed, if it did */

@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { parseFaultCommand, runFaultCommand, withLeader } from "#apps/chaos/faults/fault-command.ts";
 
@@ -49,6 +52,39 @@ test("a command gets this process's stderr, not a pipe that closes after the run
 }, async () => {
   const command = ["sh", "-c", 'test /proc/$$/fd/2 -ef "/proc/$0/fd/2"', String(process.pid)];
   await assert.doesNotReject(runFaultCommand(command, new AbortController().signal));
+});
+
+test("a command has its own process group, so a later Ctrl-C spares the servers that it starts", async () => {
+  await assert.doesNotReject(runFaultCommand(["sh", "-c", "kill -0 -$$"], new AbortController().signal));
+});
+
+/**
+ * Signals a process while it runs a script that prints "healed" only if its child gets the signal too.
+ * @returns the script's later output, and the signal that terminated the process
+ */
+async function signalDuringScript(signal: NodeJS.Signals): Promise<[string, string | null]> {
+  const script = `trap : TERM HUP; sh -c 'echo started >&2; exec sleep 30' || echo healed >&2`;
+  const program = `
+    const { runFaultCommand } = await import(${JSON.stringify(import.meta.resolve("#apps/chaos/faults/fault-command.ts"))});
+    const interruption = new AbortController();
+    process.once("SIGTERM", () => interruption.abort());
+    await runFaultCommand(["sh", "-c", ${JSON.stringify(script)}], interruption.signal, { timeoutMs: 60000, graceMs: 60000 });`;
+  const runner = spawn(process.execPath, ["--no-warnings", "--input-type=module", "--eval", program]);
+  const exit = once(runner, "exit");
+  await once(runner.stderr, "readable");
+  runner.kill(signal);
+  const output = await text(runner.stderr);
+  return [output, (await exit)[1]];
+}
+
+test("SIGTERM reaches a running script and its children, and the run continues to its cleanup", async () => {
+  const [output, terminatedBy] = await signalDuringScript("SIGTERM");
+  assert.deepEqual([output.includes("healed"), terminatedBy], [true, null]);
+});
+
+test("SIGHUP reaches a running script, and still terminates the run", async () => {
+  const [output, terminatedBy] = await signalDuringScript("SIGHUP");
+  assert.deepEqual([output.includes("healed"), terminatedBy], [true, "SIGHUP"]);
 });
 
 test("an interrupted command can finish undoing its fault", async () => {
