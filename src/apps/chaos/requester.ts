@@ -53,7 +53,7 @@ const RETRY_MS = 250;
 const MAX_RESPONSE_BYTES = 32 << 20;
 const MAX_REASON_LENGTH = 300;
 /** Rejections are results too: a check-and-set mismatch, a missing key, a revoked token, an old cursor. */
-const COMPLETED: ReadonlySet<number> = new Set([200, 204, 400, 403, 404, 410]);
+const REJECTIONS: ReadonlySet<number> = new Set([400, 403, 404, 410]);
 const NO_LEADER = "active cluster node not found";
 /** Vault and OpenBao reject requests to a new mount for a moment, while it upgrades or reaches a standby. */
 const SETTLE_MS = 3000;
@@ -163,14 +163,18 @@ export function summaryOf({ status, reason }: Pick<Result, "status" | "reason">)
 
 export function resultOf(status: number, text: string, isCoffer: boolean): Result {
   const body = jsonIn(text);
-  const isFromServer = Array.isArray(body?.errors);
+  const isFromServer = Array.isArray(body?.errors) && body.errors.every((error) => typeof error === "string");
   const reason = status < 300 ? "" : shortened(isFromServer ? textsOf(body?.errors).join("; ") : text);
   const result = (outcome: Outcome): Result => ({ outcome, status, body: body ?? {}, reason });
-  // An error page of a load balancer says nothing about what the node behind it did.
-  if (body === undefined && status !== 204 && status !== 307) return result("unknown");
-  if (COMPLETED.has(status)) return result("completed");
-  if (status === 307 ? isCoffer : status === 429 && isFromServer) return result("not executed");
-  if (!isCoffer || !isFromServer || status === 409) return result("unknown");
+  if (status === 204 || (status === 200 && body !== undefined)) return result("completed");
+  if (status === 307) return result(isCoffer ? "not executed" : "unknown");
+  // A 404 with data or warnings has the usual envelope instead of errors.
+  if (status === 404 && body?.lease_id !== undefined) return result("completed");
+  // An error of a load balancer or gateway, even in JSON, says nothing about what the node behind it did.
+  if (!isFromServer) return result("unknown");
+  if (REJECTIONS.has(status)) return result("completed");
+  if (status === 429) return result("not executed");
+  if (!isCoffer || status === 409) return result("unknown");
   const isRejected = status === 503 || status === DISK_FULL || (status === 500 && reason.includes(NO_LEADER));
   return result(isRejected ? "not executed" : "unexpected");
 }

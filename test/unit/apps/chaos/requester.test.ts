@@ -23,6 +23,17 @@ test("an error page of a load balancer is no denial", () => {
   assert.equal(resultOf(403, ERROR, true).outcome, "completed");
 });
 
+test("a JSON error of a gateway is neither a missing key, a denial nor a rejected write", () => {
+  for (const body of ['{"message":"no route"}', '{"errors":[{"title":"no route"}]}', '"no route"'])
+    for (const status of [400, 403, 404, 410, 429, 503])
+      assert.equal(resultOf(status, body, true).outcome, "unknown", `${status} ${body}`);
+});
+
+test("a server's 404 is a result, with an empty error list or with a response envelope", () => {
+  for (const body of ['{"errors":[]}', '{"request_id":"1","lease_id":"","data":null,"warnings":["none"]}'])
+    assert.equal(resultOf(404, body, false).outcome, "completed", body);
+});
+
 test("a 500 is unexpected from Coffer, and unknown from other servers", () => {
   assert.deepEqual(
     [true, false].map((isCoffer) => resultOf(500, ERROR, isCoffer).outcome),
