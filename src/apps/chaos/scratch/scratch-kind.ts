@@ -60,8 +60,19 @@ export function spaceOf(kind: ScratchKindName, parent: string, name: string): Sp
   return { namespace: parent === "" ? name : `${parent}/${name}`, mount: "chaos", isIsolated: true };
 }
 
-async function entriesOf(requester: Requester, { path, query, entries }: Table): Promise<JsonObject> {
-  return entries(dataOf(await requester.require({ method: "GET", path, query }, 404)));
+async function entriesOf(requester: Requester, table: Table, namespace?: string): Promise<JsonObject> {
+  const { path, query, entries } = table;
+  const request = { method: "GET", path, query, namespace: namespace ?? requester.namespace };
+  return entries(dataOf(await requester.require(request, 404)));
+}
+
+/** Whether neither of the space's two mounts was disabled. */
+export async function hasMounts(requester: Requester, { mount, namespace }: Space): Promise<boolean> {
+  for (const table of [MOUNTS, AUTH_METHODS]) {
+    const entry = (await entriesOf(requester, table, namespace))[`${mount}/`];
+    if (entry === undefined || objectOf(entry).tainted === true) return false;
+  }
+  return true;
 }
 
 /** The entries whose name and marker both prove that a run created them. */

@@ -9,6 +9,7 @@ import {
   AUTH_METHODS,
   createEntry,
   deleteOwned,
+  hasMounts,
   listOwned,
   MOUNTS,
   NAMESPACES,
@@ -79,9 +80,11 @@ export class Scratch {
     await requester.require({ method: "POST", path: `sys/auth/${mount}/tune`, json, namespace });
   }
 
-  /** False if it was deleted during the run. */
+  /** False if it, or one of its mounts, was deleted during the run. */
   async exists(): Promise<boolean> {
-    return (await listOwned(this.#options.requester, this.#tables[0])).includes(this.name);
+    const { requester } = this.#options;
+    const isListed = (await listOwned(requester, this.#tables[0])).includes(this.name);
+    return isListed && (await hasMounts(requester, this.space));
   }
 
   /** Call before `remove`, since it needs this run's heartbeat. @throws ChaosError */

@@ -67,6 +67,19 @@ for (const kind of ["namespace", "mount"] as const) {
       assert.doesNotMatch(left, /coffer-chaos/);
     });
 
+    test("the space counts as lost once its KV mount is disabled", async () => {
+      const requester = await requesterIn(`lost-${kind}`);
+      const scratch = scratchOf(requester);
+      const { mount, namespace } = scratch.space;
+      try {
+        await scratch.create();
+        await requester.require({ method: "DELETE", path: `sys/mounts/${mount}`, namespace });
+        assert.equal(await scratch.exists(), false);
+      } finally {
+        await scratch.remove();
+      }
+    });
+
     test("cleanup deletes a crashed run's space, but neither a running run's nor a user's", async () => {
       const requester = await requesterIn(`cleanup-${kind}`);
       const { namespace } = requester;
@@ -110,6 +123,14 @@ test("a default policy without lookup-self skips the revocation check instead of
   const line = "chaos -namespace=hardened -scratch=mount -duration=1s -rate=300 -format=json";
   const checks: { name: string; status: string }[] = JSON.parse(await cli(line, token)).checks;
   assert.equal(checks.find(({ name }) => name === "revocation")?.status, "skipped");
+});
+
+test("the printed policy does not name the root namespace in its paths", async () => {
+  const policyIn = (namespace: string): Promise<string> =>
+    cli(`chaos -namespace=${namespace} -fault=step-down -output-policy`);
+  assert.equal(await policyIn("root"), await policyIn("/"));
+  assert.equal(await policyIn("root/team"), await policyIn("team"));
+  assert.match(await policyIn("rooted"), /path "rooted\/sys/);
 });
 
 test("a token without the policy gets the missing path and a hint", async () => {

@@ -19,9 +19,11 @@ export async function remoteTarget(call: ChaosCall, settings: Settings): Promise
   const command = flags["fault-command"];
   const builtIn = flags.fault.length > 0 ? stepDown : undefined;
   const fault = command === undefined ? builtIn : commandFault(parseFaultCommand(command));
+  const namespace = withoutSlashes(shared.namespace ?? setting(terminal.environment, "NAMESPACE") ?? "");
   return {
     endpoints: endpointsOf(await call.preflightClient(), flags.addresses),
-    namespace: withoutSlashes(shared.namespace ?? setting(terminal.environment, "NAMESPACE") ?? ""),
+    // Requests accept "root" for the root namespace, but policy paths do not.
+    namespace: namespace.replace(/^root(\/|$)/, ""),
     driver: remoteDriver({ durationMs, intervalMs, fault }),
     labelOf,
     [Symbol.asyncDispose]: async () => undefined,
