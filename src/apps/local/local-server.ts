@@ -12,7 +12,8 @@ const LAUNCHER = join(programDirectory(), "bin/coffer");
 const START_MS = 120_000;
 const CHECK_INTERVAL_MS = 50;
 /** These override the generated configuration, and could give a node a real server's data or identity. */
-const SERVER_VARIABLE = /^(VAULT|BAO)_(RAFT_.*|SEAL_TYPE|(API|REDIRECT|ADVERTISE|CLUSTER)_ADDR)$/;
+const SERVER_VARIABLE =
+  /^(VAULT|BAO)_((RAFT|STATIC_SEAL)_.*|SEAL_TYPE|(API|REDIRECT|ADVERTISE|CLUSTER)_ADDR)$/;
 
 interface NodeHealth {
   initialized: boolean;

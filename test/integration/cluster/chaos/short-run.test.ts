@@ -32,7 +32,12 @@ test("three local nodes lose nothing under faults", { skip: process.platform !==
   const { status, stdout, stderr } = spawnSync(COFFER, ["chaos", "-local", `-fault=${faults}`, ...flags], {
     encoding: "utf8",
     // The nodes must ignore the settings of a real server on this machine.
-    env: { ...process.env, VAULT_RAFT_PATH: join(folder.path, "real"), BAO_RAFT_NODE_ID: "real" },
+    env: {
+      ...process.env,
+      VAULT_RAFT_PATH: join(folder.path, "real"),
+      BAO_RAFT_NODE_ID: "real",
+      VAULT_STATIC_SEAL_CURRENT_KEY: "real",
+    },
   });
   t.diagnostic(stderr);
   assert.equal(status, 0, stdout + stderr);
