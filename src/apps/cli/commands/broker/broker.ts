@@ -17,7 +17,7 @@ import { run } from "./run.ts";
 const flags = {
   mount: textFlag("Mount path of the broker secrets engine. The default is broker."),
   template: textFlag(
-    'Service template to use; "vault list broker/templates" lists them. The default is NAME.',
+    'Service template to use; "vault list broker/templates" lists them. The default for a new service is NAME.',
   ),
 };
 type AddCall = Call<typeof flags>;
@@ -44,11 +44,13 @@ const add = defineCommand({
     const given = await readDataArguments(call.terminal, call.args.slice(1));
     const policies = await missingPolicies(call, mount, name);
     await enable(call, mount, { type: "broker" });
-    const template = call.flags.template ?? (await knownTemplate(call, mount, name));
-    const place = given.place ?? (template === "aws" ? "aws" : undefined);
-    const service = { mount, name, settings: { ...(template !== undefined && { template }), ...given } };
+    const before = (await call.read("", `${mount}/services/${name}`).catch(ignoreFailure))?.data;
+    // A template would replace the hosts of an existing service that only shares its name.
+    const template = call.flags.template ?? (before ? undefined : await knownTemplate(call, mount, name));
+    const settings: JsonObject = { ...(template !== undefined && { template }), ...given };
+    const service = { mount, name, settings, before: before ?? {} };
     if (given.source === undefined) {
-      const credential = await askCredential(call, name, place === "aws");
+      const credential = await askCredential(call, name, isForAws(service));
       await enable(call, CREDENTIALS, { type: "kv", options: { version: "2" } });
       await writeWithCredential(call, service, credential);
     } else await writeService(call, service);
@@ -106,6 +108,14 @@ interface NewService {
   readonly mount: string;
   readonly name: string;
   readonly settings: JsonObject;
+  /** The stored settings; empty for a new service. */
+  readonly before: JsonObject;
+}
+
+function isForAws({ settings, before }: NewService): boolean {
+  const { place, template } = settings;
+  if (place !== undefined) return place === "aws";
+  return template && template !== before.template ? template === "aws" : before.place === "aws";
 }
 
 async function writeService(call: Call<FlagSet>, { mount, name, settings }: NewService): Promise<void> {
@@ -122,12 +132,11 @@ async function writeWithCredential(
   service: NewService,
   credential: JsonObject,
 ): Promise<void> {
-  const { mount, name, settings } = service;
+  const { mount, name, settings, before } = service;
   const usual = `${CREDENTIALS}/data/${mount === DEFAULT_MOUNT ? "" : `${mount}/`}${name}`;
   const field = "credential" in credential ? { source_field: "credential" } : {};
   const pointTo = (source: string) =>
     writeService(call, { ...service, settings: { source, ...field, ...settings } });
-  const before = (await call.read("", `${mount}/services/${name}`).catch(ignoreFailure))?.data ?? {};
   const current = textOf(before.source);
   if ([current, current.replace(/@\d+$/, "")].includes(usual) && keepsDestination(before, settings)) {
     await pointTo(current);

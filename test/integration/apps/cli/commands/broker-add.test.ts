@@ -130,3 +130,11 @@ test("a service whose name differs only in case does not get another's policy", 
     "shop",
   ]);
 });
+
+test("a new credential does not apply the template that has the service's name", async () => {
+  await using server = await aServer();
+  await server.add("-template= github hosts=git.example methods=GET", "old");
+  await server.add("github", "new");
+  const { hosts, methods } = (await server.core.get("broker/services/github")).data;
+  assert.deepEqual({ hosts, methods }, { hosts: ["git.example"], methods: ["GET"] });
+});
