@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { type Alias, type Entity, entityKey } from "#core/identity/entity.ts";
 import { type Group, groupKey } from "#core/identity/group.ts";
 import type { IdentityRecords } from "#core/identity/identity-records.ts";
@@ -19,6 +20,7 @@ import { ENFORCEMENTS, storedEnforcements } from "./imported-mfa.ts";
 import {
   disableWithSuccessors,
   dropChangedIdentities,
+  editableOf,
   type IdentityKind,
   protectOwnIdentities,
   relinkOwnGroups,
@@ -117,6 +119,7 @@ async function ownIdentities(
     async *imported() {
       for (const source of sources) yield* storedIdentities(source);
     },
+    isEdited: await editCheck(options),
   };
   // Without the last import's data, its records cannot be told from this cluster's.
   const restores = vault.before
@@ -137,6 +140,20 @@ async function ownIdentities(
     groups: await dropChangedIdentities(options, groups),
     entities: await dropChangedIdentities(options, entities),
   };
+}
+
+/** @returns whether an entity differs from the last import by more than the records of its logins */
+async function editCheck(options: IdentityImportOptions): Promise<(present: Entity) => boolean> {
+  const { core, vault } = options;
+  const former = new Map<string, unknown>();
+  if (vault.before) {
+    const before = { ...options, vault: vault.before };
+    const groupsOf = idsBy(await storedGroups(before), ({ members }) => members);
+    for await (const entity of storedIdentities(before))
+      if (core.isChangedHere(entityKey(core.namespace, entity.id)))
+        former.set(entity.id, editableOf({ ...entity, groupIds: groupsOf.get(entity.id) ?? [] }));
+  }
+  return (present) => !isDeepStrictEqual(editableOf(present), former.get(present.id));
 }
 
 /** @param groupsOf IDs of groups by the IDs of their entities @param own this cluster's entities */

@@ -22,6 +22,8 @@ export interface IdentityKind<T extends Named> {
   readonly recordsIn: (transaction: Transaction) => IndexedRecords<T>;
   /** Those that the old server has, or had at the last import. */
   readonly imported: () => AsyncIterable<Named>;
+  /** Whether overwriting this changed record loses an edit. Default: always. */
+  readonly isEdited?: (present: T) => boolean;
 }
 
 /**
@@ -59,7 +61,7 @@ export async function protectOwnIdentities<T extends Named>(
 /** Call once the unchanged records of the earlier import are hidden. @returns IDs of this cluster's own */
 export async function dropChangedIdentities<T extends Named>(
   { core, report }: ImportPart,
-  { title, recordsIn, imported }: IdentityKind<T>,
+  { title, recordsIn, imported, isEdited = () => true }: IdentityKind<T>,
 ): Promise<ReadonlySet<string>> {
   const own = new Set<string>();
   const changed: string[] = [];
@@ -72,15 +74,23 @@ export async function dropChangedIdentities<T extends Named>(
   });
   if (own.size > 0) for await (const { id } of imported()) if (own.delete(id)) changed.push(id);
   for (const id of changed) {
-    const { result: name } = await core.run((transaction) => {
+    const { result: dropped } = await core.run((transaction) => {
       const records = recordsIn(transaction);
       const present = records.byId(id);
       records.save(present, undefined);
-      return present?.name;
+      return present;
     });
-    if (core.takeOverwritten()) report.overwritten(`the ${title} ${name}`);
+    if (core.takeOverwritten() && dropped && isEdited(dropped))
+      report.overwritten(`the ${title} ${dropped.name}`);
   }
   return own;
+}
+
+/** What an operator can edit. The rest changes with a login. */
+export function editableOf(entity: Entity): unknown[] {
+  const { name, metadata, policies, isDisabled, mergedIds, groupIds, grants = [] } = entity;
+  const aliases = entity.aliases.map((one) => [one.id, one.name, one.mountUuid, one.customMetadata]);
+  return [name, metadata, policies, isDisabled, mergedIds, groupIds.toSorted(), grants, aliases];
 }
 
 /** The user's first login happened on both servers, so this cluster's entity gives up the alias. */

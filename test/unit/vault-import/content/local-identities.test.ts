@@ -1,0 +1,30 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { type Entity, seenAt } from "#core/identity/entity.ts";
+import type { MountEntry } from "#core/state/mount-entry.ts";
+import { aGroup, anEntity, aStagedCore, aVault } from "#test/in-process-import.ts";
+import { importIdentity } from "#vault-import/content/imported-identity.ts";
+import { ImportReport } from "#vault-import/import-report.ts";
+
+const FIRST = { ...anEntity("ada", "a"), ...aGroup("team", { members: ["ada"] }) };
+
+for (const [title, isListed, change] of [
+  ["a login", false, (entity) => seenAt(entity, "a", ["staff"], 1000)],
+  ["a new policy", true, (entity) => ({ ...entity, policies: ["limits"] })],
+  ["a changed membership", true, (entity) => ({ ...entity, groupIds: [] })],
+] satisfies [string, boolean, (entity: Entity) => Entity][])
+  test(`-since ${isListed ? "lists" : "does not list"} an entity as overwritten after ${title}`, async () => {
+    const [core, report] = [await aStagedCore(), new ImportReport()];
+    const mounts = new Map([["a", { accessor: "a", uuid: "a" } as MountEntry]]);
+    const common = { core, mounts, prefix: "logical/id/", report };
+    await importIdentity({ ...common, vault: aVault(FIRST) });
+    await core.run((transaction) => {
+      const { entities } = core.parts.identity.records(transaction, core.namespace);
+      const ada = entities.byId("ada");
+      entities.save(ada, ada && change(ada));
+    });
+    // The old server has deleted the entity, so only its removal can be listed.
+    core.takeOverwritten = () => true;
+    await importIdentity({ ...common, vault: aVault(anEntity("bob", "a"), FIRST) });
+    assert.equal(String(report.describe().overwritten).includes("the entity ada"), isListed);
+  });
