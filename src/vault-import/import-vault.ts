@@ -5,6 +5,7 @@ import { TokenIdHasher } from "#core/tokens/token-id-hasher.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import { type CopiedMount, copyMounts } from "./content/copy-mounts.ts";
 import { copyNamespaces, folderOf } from "./content/copy-namespaces.ts";
+import { checkExternalGroups } from "./content/external-groups.ts";
 import { fillMount } from "./content/fill-mount.ts";
 import { checkForeignMembers } from "./content/foreign-members.ts";
 import { FormerMounts } from "./content/former-mounts.ts";
@@ -111,6 +112,7 @@ async function importCallers(part: ImportPart, copied: readonly CopiedMount[]): 
     await importIdentityTokens(common, identity.prefix);
     await importApplications(common, identity.prefix);
     await removeIdentityKeys(common, identity.prefix);
+    await checkExternalGroups({ ...common, prefix: identity.prefix });
     await checkPolicyTemplates({ ...common, prefix: identity.prefix });
   }
   const cubbyhole = builtIn("cubbyhole");

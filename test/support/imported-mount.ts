@@ -15,7 +15,13 @@ type Records = Readonly<Record<string, VaultRecord>>;
 export async function imported(
   engine: AnyEngine,
   records: Records,
-): Promise<{ core: TestCore; left: string[]; mount: ImportedMount; again(now: Records): Promise<void> }> {
+): Promise<{
+  core: TestCore;
+  left: string[];
+  stopped: string[];
+  mount: ImportedMount;
+  again(now: Records): Promise<void>;
+}> {
   const folder = engine.kind === "auth" ? "auth/old/" : "old/";
   let change: ((views: ImportViews) => unknown) | undefined;
   const changePath = definePath<unknown>()({
@@ -30,6 +36,7 @@ export async function imported(
     egress: () => connectOnlyTo([]),
   });
   const left: string[] = [];
+  const stopped: string[] = [];
   const mount = {
     data: dataOf(records),
     async write(path: string, parameters: Record<string, unknown>) {
@@ -49,6 +56,7 @@ export async function imported(
     came: () => {},
     removed: () => {},
     left: (what: string) => void left.push(what),
+    stop: (path: string) => void stopped.push(path),
   } as unknown as ImportedMount;
   await engine.vaultImport?.fill(mount);
   let last = records;
@@ -57,7 +65,7 @@ export async function imported(
     await engine.vaultImport?.fill({ ...mount, data: dataOf(now, last) });
     last = now;
   };
-  return { core, left, mount, again };
+  return { core, left, stopped, mount, again };
 }
 
 function dataOf(records: Records, former: Records = {}): VaultMountData {

@@ -75,14 +75,21 @@ export function anEnrolledEntity(id: string, methodId: string, digits: number): 
   return { [`logical/id/packer/${id}`]: bucket("identity.Entity", message([2, id], [10, enrollment])) };
 }
 
-export function aGroup(
-  id: string,
-  lists: Partial<Record<"policies" | "parents" | "members", string[]>>,
-): Entries {
+type GroupLists = Partial<Record<"policies" | "parents" | "members", string[]>>;
+
+export function aGroup(id: string, lists: GroupLists, otherFields = message()): Entries {
   const fields = [lists.policies, lists.parents, lists.members].flatMap((list = [], at) =>
     list.map((one) => [3 + at, one] as const),
   );
-  return { [`logical/id/packer/${id}`]: bucket("identity.Group", message([1, id], [2, id], ...fields)) };
+  const group = concatBytes(message([1, id], [2, id], ...fields), otherFields);
+  return { [`logical/id/packer/${id}`]: bucket("identity.Group", group) };
+}
+
+/** @param accessor of its alias; `undefined`: it has none */
+export function anExternalGroup(id: string, accessor: string | undefined, lists: GroupLists): Entries {
+  const alias =
+    accessor === undefined ? [] : [[11, message([1, `alias-${id}`], [4, accessor], [7, id])] as const];
+  return aGroup(id, lists, message([12, "external"], ...alias));
 }
 
 export function aTotpMethod(id: string): Entries {

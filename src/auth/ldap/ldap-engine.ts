@@ -119,20 +119,33 @@ async function renewLogin(ldap: Ldap, internal: JsonObject, call: ReadCall): Pro
   return grant;
 }
 
+const EMPTY_GROUP_FILTER =
+  "an empty groupfilter means the default filter on some servers and no groups on others; set groupfilter, or clear groupdn";
+
 const vaultImport: VaultImport = {
   async fill(mount) {
     const config = mount.data.json("config");
+    const directory = directoryParameters(config ?? {});
     if (config) {
-      const rotation = rotationOfVault(config);
-      await mount.write("config", {
-        ...directoryParameters(config),
-        ...rotation,
-        ...tokenParameters(config),
-      });
+      await mount.write("config", { ...directory, ...rotationOfVault(config), ...tokenParameters(config) });
+      // Groups can grant and deny, so neither meaning is a safe guess.
+      if (config.groupfilter === "" && config.groupdn && !config.use_token_groups)
+        mount.stop("config", EMPTY_GROUP_FILTER);
     }
+    /** Such a record remains from before case_sensitive_names was turned off. */
+    const isUnused = (kind: string, name: string): boolean => {
+      if (directory.case_sensitive_names !== false || name === name.toLowerCase()) return false;
+      mount.left(
+        `the ${kind} ${name}`,
+        "without case_sensitive_names, the old server uses only lowercase names",
+      );
+      return true;
+    };
     for await (const [name, record] of mount.data.records("group/"))
-      await mount.write(`groups/${name}`, { policies: listOf(record.Policies) });
+      if (!isUnused("group", name))
+        await mount.write(`groups/${name}`, { policies: listOf(record.Policies) });
     for await (const [name, record] of mount.data.records("user/")) {
+      if (isUnused("user", name)) continue;
       const groups = listOf(record.Groups);
       await mount.write(`users/${name}`, { groups, policies: listOf(record.Policies) });
       mount.came("LDAP users");

@@ -55,11 +55,17 @@ const vaultImport: VaultImport = {
         ...tokenParameters(config),
       });
     }
+    const written = new Set<string>();
+    const write = async (path: string, parameters: JsonObject): Promise<void> => {
+      if (written.has(path.toLowerCase())) mount.stop(path, "another entry's name differs only in case");
+      written.add(path.toLowerCase());
+      await mount.write(path, parameters);
+    };
     for await (const [name, record] of mount.data.records("group/"))
-      await mount.write(`groups/${name}`, { policies: listOf(record.Policies) });
+      await write(`groups/${name}`, { policies: listOf(record.Policies) });
     for await (const [name, record] of mount.data.records("user/")) {
       const groups = listOf(record.Groups);
-      await mount.write(`users/${name}`, { groups, policies: listOf(record.Policies) });
+      await write(`users/${name}`, { groups, policies: listOf(record.Policies) });
       mount.came("Okta users");
     }
   },

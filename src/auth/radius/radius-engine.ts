@@ -55,6 +55,9 @@ const vaultImport: VaultImport = {
       });
     }
     for await (const [name, record] of mount.data.records("user/")) {
+      // The old server ignores this entry, or applies it only to logins with the same spelling.
+      if (name !== name.toLowerCase())
+        mount.stop(`users/${name}`, "Coffer would apply it to every spelling of the name; use lowercase");
       await mount.write(`users/${name}`, { policies: listOf(record.Policies) });
       mount.came("RADIUS users");
     }

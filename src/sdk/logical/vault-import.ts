@@ -56,6 +56,8 @@ export interface ImportedMount {
   canName(path: string): boolean;
   /** Reports a skipped item. @param what its kind and name, never a value */
   left(what: string, reason: string): void;
+  /** Stops the import, because both converting and skipping this item could widen access. */
+  stop(path: string, reason: string): void;
 }
 
 /** A lease as this engine would have issued it. */

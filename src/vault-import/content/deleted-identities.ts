@@ -1,7 +1,7 @@
 // Decides which entities and groups of the last import stay deleted in this cluster. Their policies may
 // restrict a user, so one stays deleted only if that cannot give the user more access than the deletion did.
 import { type Entity, mergedKey } from "#core/identity/entity.ts";
-import type { Group } from "#core/identity/group.ts";
+import { type Group, groupsAbove } from "#core/identity/group.ts";
 import type { IdentityRecords } from "#core/identity/identity-records.ts";
 import type { Enforcement } from "#core/identity/mfa/factor-settings.ts";
 
@@ -48,6 +48,13 @@ export class GroupGraph {
   /** The entity's groups, including inherited ones. */
   groupsOf(entityId: string): Group[] {
     return [...this.#above(entityId)].flatMap((id) => this.#byId.get(id)?.group ?? []);
+  }
+
+  /** Those that apply in Coffer, where membership in an external group depends on aliases. */
+  importedGroupsOf({ id, aliases }: Entity): Group[] {
+    const groupIds = this.#groupsOf.get(id) ?? [];
+    const { direct, inherited } = groupsAbove({ groupIds, aliases }, (one) => this.#byId.get(one)?.group);
+    return [...direct, ...inherited];
   }
 
   #above(id: string): Set<string> {

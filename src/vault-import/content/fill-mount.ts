@@ -135,6 +135,7 @@ function importedMount(
       return !fault;
     },
     left: (what, reason) => report.left(`${what} in ${entry.path}`, reason),
+    stop: (path, reason) => report.restrictionLost(entry.path + path, reason),
   };
 }
 

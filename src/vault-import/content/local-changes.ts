@@ -102,6 +102,7 @@ export class LocalChanges {
       came: ignore,
       removed: ignore,
       left: ignore,
+      stop: ignore,
     };
   }
 

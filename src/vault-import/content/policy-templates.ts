@@ -1,19 +1,16 @@
 // Coffer drops a templated rule if the caller's value has a wildcard or a disallowed slash, or is from an
-// alias that is not imported. The old server may apply that rule or deny the caller, so the import stops if
-// the rule restricts an entity with such a value.
-import type { Entity } from "#core/identity/entity.ts";
+// alias or group membership that is not imported. The old server may apply that rule or deny the caller, so
+// the import stops if the rule restricts an entity with such a value.
 import { IdentityTemplates } from "#core/identity/identity-templates.ts";
 import type { TemplateContext } from "#core/model/caller-identity.ts";
 import { DEFAULT_POLICY_TEXT } from "#core/policies/built-in-policies.ts";
 import { DENY } from "#core/policies/capability-set.ts";
 import { renderTemplate } from "#core/policies/document/path-template.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
-import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
 import { GroupGraph } from "./deleted-identities.ts";
+import { EntityPolicies } from "./entity-policies.ts";
 import { type IdentityImportOptions, storedGroups, storedIdentities } from "./imported-identity.ts";
-import { vaultMounts } from "./imported-mounts.ts";
 import { POLICIES } from "./imported-settings.ts";
-import { policiesOfMethods } from "./login-restrictions.ts";
 import { rulesOf } from "./policy-paths.ts";
 import { isExplicitRestriction, isSameRule, mayOverride } from "./policy-reach.ts";
 
@@ -29,10 +26,7 @@ export async function checkPolicyTemplates(options: IdentityImportOptions): Prom
   const templated = await templatedRules(options);
   if (templated.length === 0) return;
   const graph = new GroupGraph(await storedGroups(options), []);
-  const policiesOfLogins = await loginPolicies(options);
-  const parsed = new Map<string, readonly Rule[]>();
-  const rulesIn = (policy: string) =>
-    parsed.getOrInsertComputed(policy, () => rulesOf(vault.json(POLICIES.folder + policy)?.Raw));
+  const policies = await EntityPolicies.of(vault);
   // One entity per policy keeps the plan short.
   const reported = new Set<string>();
   for await (const entity of storedIdentities({ ...options, withAllAliases: true })) {
@@ -40,19 +34,18 @@ export async function checkPolicyTemplates(options: IdentityImportOptions): Prom
     const aliases = entity.aliases.filter(({ mountAccessor }) => mounts.has(mountAccessor));
     const values = {
       old: new IdentityTemplates(entity, groups),
-      imported: new IdentityTemplates({ ...entity, aliases }, groups),
+      imported: new IdentityTemplates({ ...entity, aliases }, graph.importedGroupsOf(entity)),
     };
     const dropped = templated.filter((one) => isDropped(one, values));
     if (dropped.length === 0) continue;
-    const own = [entity, ...groups].flatMap(({ policies }) => policies.map((name) => name.toLowerCase()));
-    const held = new Set([DEFAULT_POLICY, ...own, ...(await policiesOfLogins(entity))]);
-    const reachable = [...held].flatMap(rulesIn);
+    const held = await policies.possibleFor(entity, groups);
+    const reachable = policies.rulesIn(held);
     for (const { policy, rule } of dropped) {
       if (!held.has(policy) || reported.has(policy)) continue;
       if (!isExplicitRestriction(rule) && !mayOverride(rule, reachable)) continue;
       reported.add(policy);
       report.obstacle(
-        `line ${rule.line} of the policy ${core.namespacePath}${policy} might not restrict the entity ${entity.name}, because Coffer does not use its value for the template, such as one with *, + or /, or from a skipped auth method: change the value or the rule on the old server, then import again`,
+        `line ${rule.line} of the policy ${core.namespacePath}${policy} might not restrict the entity ${entity.name}, because Coffer does not use its value for the template, such as one with *, + or /, or from a skipped auth method or group membership: change the value or the rule on the old server, then import again`,
       );
     }
   }
@@ -88,23 +81,4 @@ function isDropped(
   // The old server also drops a rule whose value is missing.
   const hasValues = parts.every((part) => typeof part === "string" || old.valueOf(part));
   return hasValues && renderTemplate(parts, imported, allowsSlashes) === undefined;
-}
-
-/** The policies that an entity may get from the auth methods of its aliases, or from a token role. */
-async function loginPolicies({ vault }: IdentityImportOptions) {
-  // Includes skipped auth methods, because their tokens are imported.
-  const all = await vaultMounts(vault);
-  const byAccessor = new Map<string, Promise<ReadonlySet<string>>>();
-  const ofMethod = (accessor: string) => {
-    const mounts = all.filter(({ entry }) => entry.accessor === accessor);
-    const stored = mounts.map((old) => ({
-      entry: old.entry,
-      old: old.entry.type.endsWith("token") ? { ...old, prefix: "sys/token/roles/" } : old,
-    }));
-    return policiesOfMethods(vault, stored);
-  };
-  return async ({ aliases }: Entity): Promise<string[]> => {
-    const lists = aliases.map(({ mountAccessor }) => byAccessor.getOrInsertComputed(mountAccessor, ofMethod));
-    return (await Promise.all(lists)).flatMap((names) => [...names]);
-  };
 }

@@ -1,0 +1,29 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { ldapEngine } from "#auth/ldap/ldap-engine.ts";
+import { imported } from "#test/imported-mount.ts";
+
+const CONFIG = { url: "ldap://127.0.0.1:1", groupdn: "dc=example", CaseSensitiveNames: false };
+
+for (const [title, stopsAt, config] of [
+  ["stops", ["config"], CONFIG],
+  ["without a groupdn does not stop", [], { ...CONFIG, groupdn: "" }],
+] satisfies [string, string[], object][])
+  test(`an empty groupfilter ${title} the import`, async () => {
+    const { stopped } = await imported(ldapEngine, { config: { ...config, groupfilter: "" } });
+    assert.deepEqual(stopped, stopsAt);
+  });
+
+for (const [isCaseSensitive, status] of [
+  [false, 404],
+  [true, 200],
+] as const)
+  test(`uppercase names are ${isCaseSensitive ? "imported with" : "skipped without"} case_sensitive_names`, async () => {
+    const { core } = await imported(ldapEngine, {
+      config: { ...CONFIG, CaseSensitiveNames: isCaseSensitive },
+      "group/Admins": { Policies: ["admin"] },
+      "user/Ada": { Policies: ["admin"] },
+    });
+    for (const path of ["groups/Admins", "users/Ada"])
+      assert.equal((await core.get(`auth/old/${path}`)).status, status, path);
+  });

@@ -1,0 +1,14 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { oktaEngine } from "#auth/okta/okta-engine.ts";
+import { imported } from "#test/imported-mount.ts";
+
+test("entries whose names differ only in case stop the import", async () => {
+  const entry = { Policies: ["admin"] };
+  const { stopped } = await imported(oktaEngine, {
+    "group/Ops": entry,
+    "group/ops": entry,
+    "user/Ops": entry,
+  });
+  assert.deepEqual(stopped, ["groups/ops"]);
+});
