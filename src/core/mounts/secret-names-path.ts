@@ -152,7 +152,7 @@ function addName(found: Found, name: string, mount: SearchedMount, { areOnlyName
 }
 
 /** A name is shown only to callers who could also list or scan its folder. */
-class FolderAccess {
+export class FolderAccess {
   readonly #requests: Requests;
   readonly #mount: string;
   readonly #names: SearchedNames;

@@ -23,4 +23,6 @@ export interface SecretMetadata {
   readonly changedMs: number;
   /** The author, as the engine's responses show it; `undefined`: unknown. */
   changedBy(): JsonObject | RawJson | undefined;
+  /** Its number, and whether it is deleted or destroyed, as the engine's responses show them. */
+  currentVersion(): JsonObject;
 }

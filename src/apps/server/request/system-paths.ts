@@ -1,4 +1,5 @@
 // The paths of `sys/`, each declared by the part of the core that it belongs to.
+
 import { storedSchedules } from "#backup/schedule/schedule-record.ts";
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
 import { failoverPaths } from "#cluster/membership/paths/failover-paths.ts";
@@ -22,6 +23,7 @@ import { irrevocablePaths, releasePath } from "#core/leases/irrevocable-paths.ts
 import { leasePaths } from "#core/leases/lease-paths.ts";
 import { lockoutPaths } from "#core/lockout/lockout-paths.ts";
 import { managedKeyPaths } from "#core/managed-keys/managed-key-paths.ts";
+import { folderSummaryPath } from "#core/mounts/folder-summary-path.ts";
 import { inspectPaths } from "#core/mounts/inspect-paths.ts";
 import { mountPaths } from "#core/mounts/mount-paths.ts";
 import { locate, placeBelow } from "#core/mounts/namespaces/locate.ts";
@@ -161,6 +163,7 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
     validatePath(parts.identity, tokens),
     ...pagePaths(),
     secretNamesPath(mounts, thread.barrier),
+    folderSummaryPath(mounts),
     bookmarksPath,
     ...holderPaths(policies, new AccessLookup(parts)),
     activityPath(activitySources(options, parts)),

@@ -4,7 +4,7 @@ import type { SecretMetadata } from "#sdk/logical/searched-names.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { keySettings } from "./metadata-change.ts";
 import { deletersOf, deletionTime, type SecretKey } from "./secret-key.ts";
-import { allInfos, readKey } from "./stored-keys.ts";
+import { allInfos, infoOf, readKey } from "./stored-keys.ts";
 
 export function describeKey(storage: ReadStorageView, key: SecretKey): JsonObject {
   const { settings } = key;
@@ -59,6 +59,16 @@ export function metadataOf(storage: ReadStorageView, path: string): SecretMetada
       custom: key.settings.customMetadata,
       changedMs: key.updatedMs,
       changedBy: () => authorOfLastChange(storage, key),
+      currentVersion: () => describeCurrentVersion(storage, key),
     }
   );
+}
+
+function describeCurrentVersion(storage: ReadStorageView, key: SecretKey): JsonObject {
+  const info = infoOf(storage, key, key.currentVersion);
+  return {
+    current_version: key.currentVersion,
+    deletion_time: info ? deletionTime(info) : "",
+    destroyed: info?.isDestroyed === true,
+  };
 }

@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { AuditSubject } from "#core/model/audit-log.ts";
+import { folderSummaryPath } from "#core/mounts/folder-summary-path.ts";
 import { secretNamesPath } from "#core/mounts/secret-names-path.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { transitEngine } from "#engines/transit/transit-engine.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
+import type { TestCore } from "#test/core-harness/test-core.ts";
 
 const MOUNTS = 12;
 
@@ -39,7 +41,7 @@ async function manyMounts(options: CoreOptions = {}) {
     policyTexts: POLICIES,
     ...options,
   });
-  paths.push(secretNamesPath(core.thread.mounts, core.thread.barrier));
+  paths.push(secretNamesPath(core.thread.mounts, core.thread.barrier), folderSummaryPath(core.thread.mounts));
   for (const name of ["top", "app/db", "app/web"]) {
     await core.post(`plain/${name}`, { a: "1" });
     for (const team of teams) await core.post(`${team}data/${name}`, { data: { a: "1" } });
@@ -177,4 +179,34 @@ test("the audit log names who asked, and each search consumes a use of the token
     [PATH, undefined],
     [PATH, undefined],
   ]);
+});
+
+async function folderSummary(core: TestCore, query: Record<string, string>, policy = "root") {
+  const { auth } = await core.post("auth/token/create", { policies: [policy] });
+  return core.request({ method: "GET", path: "sys/internal/ui/folder", query, token: auth.client_token });
+}
+
+test("a folder summary has the current version of each secret, and whether it is deleted", async () => {
+  const core = await manyMounts();
+  await core.post("team-1/data/app/db", { data: { a: "2" } });
+  await core.post("team-1/delete/app/web", { versions: [1] });
+  const { db, web } = (await folderSummary(core, { path: "team-1/app/" })).data.secrets;
+  assert.deepEqual([db.current_version, db.deletion_time, db.custom_metadata], [2, "", { owner: "team-1" }]);
+  assert.equal(web.deletion_time, web.updated_time);
+});
+
+test("a folder summary starts after the given name", async () => {
+  const { data } = await folderSummary(await manyMounts(), { path: "team-1/app/", after: "db" });
+  assert.deepEqual(Object.keys(data.secrets), ["web"]);
+});
+
+test("a folder summary has only secrets that the caller may both list and read the metadata of", async () => {
+  const unlisted = 'path "team-1/metadata/app/db" { capabilities = ["read"] }';
+  const core = await manyMounts({ policyTexts: { ...POLICIES, unlisted } });
+  const names = async (path: string, policy: string) =>
+    Object.keys((await folderSummary(core, { path }, policy)).data.secrets);
+  assert.deepEqual(await names("team-1/app/", "reader"), ["db"]);
+  assert.deepEqual(await names("team-2/app/", "reader"), []);
+  assert.deepEqual(await names("team-1/app/", "unlisted"), []);
+  assert.deepEqual(await names("team-1/app/", "none"), []);
 });
