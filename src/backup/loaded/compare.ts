@@ -172,7 +172,7 @@ class Comparison {
 
   /** The snapshot target, then the live one. */
   #targets(operation: "read" | "list", path: string): Target[] {
-    const live = { operation, path, namespace: this.#options.place };
+    const live = { operation, path, namespace: this.#options.place, isComparison: true } as const;
     return [{ ...live, snapshotId: this.#options.snapshot.id }, live];
   }
 

@@ -2,8 +2,8 @@
 // values, tokens and accessors stay in the log, even with `log_raw`.
 import { isKvType } from "#sdk/logical/kv-type.ts";
 
-/** `login` includes failed logins. */
-type Deed = "read" | "write" | "delete" | "login";
+/** `login` includes failed logins. `compare`: read for a comparison with a snapshot, which returns no value. */
+type Deed = "read" | "write" | "delete" | "login" | "compare";
 
 /** The fields by which similar requests are grouped. */
 export interface ActivityEvent {
@@ -55,7 +55,7 @@ export function readEvent(line: string): FoundEvent | undefined {
   if (Number.isNaN(timeMs) || path === "" || !isLastEntry(textOf(entry.type), path)) return undefined;
   const errorCode = errorCodeOf(entry) || (foundNoSecret(request, response) ? "not_found" : "");
   const event: ActivityEvent = {
-    deed: isLogin(request, response, errorCode) ? "login" : (DEEDS[textOf(request.operation)] ?? "read"),
+    deed: isLogin(request, response, errorCode) ? "login" : deedOf(request),
     path: withoutSecrets(path),
     namespacePath: textOf(membersOf(request.namespace).path),
     mountType: textOf(request.mount_type),
@@ -75,6 +75,10 @@ export function readEvent(line: string): FoundEvent | undefined {
     accessor: textOf(auth.accessor),
     ...(roleName !== "" && { roleName }),
   };
+}
+
+function deedOf({ operation, comparison }: Members): Deed {
+  return comparison === true ? "compare" : (DEEDS[textOf(operation)] ?? "read");
 }
 
 /** Clients may send a token with a login, which is ignored: only an authenticated one has an accessor. */

@@ -53,7 +53,8 @@ const REJECTIONS: ReadonlySet<string> = new Set(["permission_denied", "invalid_c
  * Routine requests that clients and the web UI send about themselves, including this search. They appear only
  * when the query names their path.
  */
-const OWN_AFFAIRS = /^(?:sys\/(?:internal|capabilities)|auth\/token\/(?:lookup|renew)-self$)/;
+const OWN_AFFAIRS =
+  /^(?:sys\/(?:internal|capabilities)|auth\/token\/(?:lookup|renew)-self$|identity\/access\/own\/$)/;
 
 /** @param accessors `people`, hashed as the device hashes accessors */
 export function isAsked(found: FoundEvent, query: ActivityQuery, accessors: readonly string[]): boolean {

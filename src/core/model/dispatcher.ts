@@ -17,6 +17,8 @@ export interface Target {
   readonly parameters?: ReadonlyMap<string, Parameter>;
   /** Read from this loaded snapshot. Default: the data source of the parent request. */
   readonly snapshotId?: string;
+  /** The value is only compared, and never reaches the caller. The audit log says so. */
+  readonly isComparison?: true;
   /** Default: the namespace of the parent request. */
   readonly namespace?: Required<NamespaceRef>;
 }

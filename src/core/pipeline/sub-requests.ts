@@ -255,6 +255,7 @@ export function subRequest(parent: Request, target: Target): Request {
     headers: NO_HEADERS,
     depth: depth + 1,
     ...(remainingMs && { remainingMs }),
+    ...(target.isComparison && { isComparison: true }),
   };
 }
 

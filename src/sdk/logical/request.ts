@@ -61,6 +61,8 @@ export interface Request {
   isWithoutBody?: true;
   /** For a sub-request: the ID of the request that issued it. */
   parentId?: string;
+  /** For a sub-request whose value is only compared, and never reaches the caller. */
+  isComparison?: true;
   /** For a sub-request: its nesting depth. */
   depth?: number;
   /** Milliseconds that the client still waits. 0: it has disconnected, or was told of a timeout. */
