@@ -4,7 +4,7 @@ import { KEYRING_KEY } from "#core/barrier/keyring.ts";
 import { ROOT_KEY_UPGRADE_KEY } from "#core/barrier/root-key-upgrade.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { writeSecondState } from "#storage/level/second-state.ts";
-import { requireOwnMeta } from "#storage/snapshot/archive-format.ts";
+import { createdMsOf, requireOwnMeta } from "#storage/snapshot/archive-format.ts";
 import type { ContentRecord } from "#storage/snapshot/content-reader.ts";
 import { writeRecords } from "#storage/snapshot/write-records.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
@@ -28,19 +28,26 @@ export function isLiveKey(key: string): boolean {
   return LIVE_KEYS.includes(key);
 }
 
-/** Leaves nothing behind on failure. @throws ArchiveError, VaultError disk_full, or a disk error */
+/**
+ * Leaves nothing behind on failure.
+ * @returns when the snapshot was taken @throws ArchiveError, VaultError disk_full, or a disk error
+ */
 export async function buildCopy(
   archive: AsyncIterable<Uint8Array>,
   { directory, freeBytes, barrier }: BuildOptions,
-): Promise<void> {
+): Promise<number | undefined> {
+  let takenMs: number | undefined;
+  const meta = (text: string): void => {
+    requireOwnMeta(text);
+    takenMs = createdMsOf(text);
+  };
   const select = (records: readonly ContentRecord[], bytes: number): readonly ContentRecord[] => {
     if (bytes + RESERVED_BYTES > freeBytes) throw withoutRoom(freeBytes);
     for (const record of records) requireOwnKey(barrier, record);
     return records.filter(({ key }) => !isLiveKey(key));
   };
-  await writeSecondState(directory, (target) =>
-    writeRecords(archive, target, { meta: requireOwnMeta, select }),
-  );
+  await writeSecondState(directory, (target) => writeRecords(archive, target, { meta, select }));
+  return takenMs;
 }
 
 function withoutRoom(freeBytes: number): VaultError {

@@ -18,27 +18,29 @@ const SCHEDULED = {
 };
 const COMPARISON = { ...BY_ID, path: text("A secret, a prefix or a whole mount.") };
 
+export interface ScheduledSnapshots {
+  /** The newest snapshots in the storage of a schedule, newest first. */
+  list(call: SystemReadCall, name: string): Promise<readonly { url: string; takenMs: number }[]>;
+  open(call: SystemReadCall, name: string, url: string): Promise<AsyncIterable<Uint8Array>>;
+}
+
 export interface LoadedPathOptions {
   readonly loaded: LoadedSnapshots;
   readonly clusterId: () => string | undefined;
-  /** Opens a snapshot in the storage of a schedule. @throws VaultError */
-  readonly openScheduled: (
-    call: SystemReadCall,
-    name: string,
-    url: string,
-  ) => Promise<AsyncIterable<Uint8Array>>;
+  readonly scheduled: ScheduledSnapshots;
 }
 
-export function loadedPaths({ loaded, clusterId, openScheduled }: LoadedPathOptions): AnyPath<unknown>[] {
+export function loadedPaths({ loaded, clusterId, scheduled }: LoadedPathOptions): AnyPath<unknown>[] {
   const show = (snapshot: LoadedSnapshot): Response => {
     const error = loaded.problemOf(snapshot);
-    const { source } = snapshot;
+    const { source, takenMs } = snapshot;
     return {
       data: {
         snapshot_id: snapshot.id,
         cluster_id: clusterId() ?? "",
         status: error === "" ? "ready" : "error",
         ...(error !== "" && { error }),
+        ...(takenMs !== undefined && { taken_at: formatRfc3339(takenMs) }),
         created_at: formatRfc3339(snapshot.createdMs),
         expires_at: formatRfc3339(snapshot.expiresMs),
         ...(source && { auto_config_name: source.schedule, url: source.url }),
@@ -74,16 +76,28 @@ export function loadedPaths({ loaded, clusterId, openScheduled }: LoadedPathOpti
     comparePath(loaded),
     systemPath(SCHEDULED, {
       pattern: "storage/raft/snapshot-auto/snapshot-load/:name",
-      summary: "Load a scheduled snapshot.",
+      summary: "List a schedule's snapshots, or load one.",
       operations: {
+        read: systemReads((call) => listScheduled(scheduled, call, call.fields.name ?? "")),
         update: systemReads(async (call) => {
           const { name: schedule = "", url = "" } = call.fields;
-          const archive = await openScheduled(call, schedule, url);
+          const archive = await scheduled.open(call, schedule, url);
           return show(await loaded.load(archive, { schedule, url }, call.transaction.note?.origin));
         }),
       },
     }),
   ];
+}
+
+async function listScheduled(
+  scheduled: ScheduledSnapshots,
+  call: SystemReadCall,
+  name: string,
+): Promise<Response> {
+  const found = await scheduled.list(call, name);
+  return {
+    data: { snapshots: found.map(({ url, takenMs }) => ({ url, taken_at: formatRfc3339(takenMs) })) },
+  };
 }
 
 function comparePath(loaded: LoadedSnapshots): AnyPath<unknown> {

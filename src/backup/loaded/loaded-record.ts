@@ -9,6 +9,8 @@ export interface LoadedSnapshot {
   /** Wall-clock time, so that a starting node can tell without the log whether the copy has expired. */
   readonly createdMs: number;
   readonly expiresMs: number;
+  /** When the snapshot was taken. Absent in records of 0.1.0. */
+  readonly takenMs?: number | undefined;
   /** The schedule and storage location that it came from. */
   readonly source?: { readonly schedule: string; readonly url: string } | undefined;
 }

@@ -49,7 +49,7 @@ export class LoadedSnapshots {
     requireUpgraded(this.#options.outdatedMembers());
     this.#isLoading = true;
     const createdMs = thread.clock.wallMs();
-    const loaded = {
+    const planned = {
       id: randomUuid(),
       node: record.nodeId,
       createdMs,
@@ -57,10 +57,11 @@ export class LoadedSnapshots {
       source,
     };
     // Until it is complete, a restart deletes it.
-    const unfinished = copyDirectory(dataDirectory, { ...loaded, expiresMs: 0 });
+    const unfinished = copyDirectory(dataDirectory, { ...planned, expiresMs: 0 });
     try {
       const freeBytes = await freeBytesAt(dataDirectory);
-      await buildCopy(archive, { directory: unfinished, freeBytes, barrier: thread.barrier });
+      const takenMs = await buildCopy(archive, { directory: unfinished, freeBytes, barrier: thread.barrier });
+      const loaded = { ...planned, takenMs };
       // Write the record first: copies that it does not name are deleted.
       await thread.transactor.run(
         (transaction) => transaction.write(loadedRecord, LOADED_KEY, loaded),

@@ -1,4 +1,5 @@
 // Opens the storage that a schedule names, with the given credentials or as the server itself.
+
 import type { SystemReadCall } from "#core/model/system-path.ts";
 import { azureProofs } from "#integrations/clouds/azure/blob-service.ts";
 import type { CredentialSource, Granted } from "#integrations/clouds/cloud-account.ts";
@@ -12,8 +13,10 @@ import type { StoreAccount } from "#physical/cloud-access.ts";
 import { blobService } from "#physical/objects/azure-settings.ts";
 import type { ObjectCalls } from "#physical/objects/object-store.ts";
 import type { OwnCloudIdentity } from "#sdk/logical/own-cloud-identity.ts";
+import type { ScheduledSnapshots } from "../loaded/loaded-paths.ts";
 import { type BucketDestination, bucketOf } from "./destination.ts";
 import { timeInName } from "./plan.ts";
+import { messageOf } from "./retention.ts";
 import {
   type Schedule,
   type StorageType,
@@ -51,20 +54,36 @@ export async function openStorage(
   return new SnapshotBucket({ calls, address, workFolder, schedule });
 }
 
-/** @returns a function that opens a stored snapshot by the URL in its status. @throws VaultError */
-export function openScheduled(workFolder: string, cloud: ServerCloudAccess) {
-  return async (
-    { transaction }: SystemReadCall,
-    name: string,
-    url: string,
-  ): Promise<AsyncIterable<Uint8Array>> => {
+/** More than a user would choose from. Older ones can still be loaded by their URL. */
+const MAX_LISTED = 100;
+
+/** The stored snapshots of the schedules. Both functions throw a VaultError for an unknown schedule. */
+export function scheduledSnapshots(workFolder: string, cloud: ServerCloudAccess): ScheduledSnapshots {
+  const openSchedule = async ({ transaction }: SystemReadCall, name: string) => {
     const schedule = transaction.read(scheduleRecord, scheduleKey(name));
     if (!schedule) throwInvalid(`schedule ${name} not found`);
-    const storage = await openStorage(schedule, workFolder, cloud);
-    const file = url.slice(url.lastIndexOf("/") + 1);
-    if (timeInName(schedule.file_prefix, file) === undefined || storage.urlOf(file) !== url)
-      throwInvalid(`url: not a snapshot of the schedule ${name}`);
-    return readAndClosed(storage, file);
+    return { prefix: schedule.file_prefix, storage: await openStorage(schedule, workFolder, cloud) };
+  };
+  return {
+    async list(call, name) {
+      const { prefix, storage } = await openSchedule(call, name);
+      const files = await storage
+        .names()
+        .catch((error: unknown) => throwInvalid(`cannot list the snapshots of ${name}: ${messageOf(error)}`))
+        .finally(() => storage.close());
+      const found = files.flatMap((file) => {
+        const takenMs = timeInName(prefix, file);
+        return takenMs === undefined ? [] : [{ url: storage.urlOf(file), takenMs }];
+      });
+      return found.sort((a, b) => b.takenMs - a.takenMs).slice(0, MAX_LISTED);
+    },
+    async open(call, name, url) {
+      const { prefix, storage } = await openSchedule(call, name);
+      const file = url.slice(url.lastIndexOf("/") + 1);
+      if (timeInName(prefix, file) === undefined || storage.urlOf(file) !== url)
+        throwInvalid(`url: not a snapshot of the schedule ${name}`);
+      return readAndClosed(storage, file);
+    },
   };
 }
 

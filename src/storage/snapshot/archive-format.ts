@@ -33,6 +33,11 @@ export function requireOwnMeta(text: string): void {
   throw new ArchiveError("this is a Vault or OpenBao snapshot: migrate its data with `coffer import`");
 }
 
+/** When the snapshot was taken; `undefined` if its metadata has no valid time. */
+export function createdMsOf(text: string): number | undefined {
+  return Date.parse(String(parsed(text).Created)) || undefined;
+}
+
 function parsed(text: string): Record<string, unknown> {
   try {
     const meta: unknown = JSON.parse(text);

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { loadedPaths } from "#backup/loaded/loaded-paths.ts";
 import { LoadedSnapshots } from "#backup/loaded/loaded-snapshots.ts";
-import { openScheduled } from "#backup/schedule/open-storage.ts";
+import { scheduledSnapshots } from "#backup/schedule/open-storage.ts";
 import { schedulePaths } from "#backup/schedule/schedule-paths.ts";
 import { SnapshotService } from "#backup/snapshot-service.ts";
 import { Failover } from "#cluster/membership/lineage/failover.ts";
@@ -190,7 +190,7 @@ function withArchives(
   const archivePaths = [
     ...snapshotPaths(snapshots),
     ...schedulePaths(dataDirectory),
-    ...loadedPaths({ loaded, clusterId, openScheduled: openScheduled(dataDirectory, serverCloudAccess()) }),
+    ...loadedPaths({ loaded, clusterId, scheduled: scheduledSnapshots(dataDirectory, serverCloudAccess()) }),
     ...importPaths(imports),
   ];
   const parts: ServerServices = assemble({ ...options, archivePaths, loadedSnapshots: loaded });
