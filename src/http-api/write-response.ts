@@ -163,6 +163,7 @@ function envelope(result: CoreResponse): Uint8Array {
     .literal(',"auth":')
     .value(auth && authOf(auth))
     .literal(`,"mount_type":${quoted(result.mountType)}`);
+  if (response?.secretsSet?.length) text.literal(',"secrets_set":').value(response.secretsSet);
   if (data && result.dataAtTop) text.furtherMembers(data);
   return jsonBody(text.literal("}\n"));
 }

@@ -16,7 +16,7 @@ import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, ignored, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Response } from "#sdk/logical/response.ts";
+import { namesSet, type Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { AwsLogin } from "./role.ts";
 
@@ -97,6 +97,7 @@ function showClient(_aws: AwsLogin, { storage, credentials }: ReadCall<ConfigFie
   if (!config) return undefined;
   const { endpoint, use_sts_region_from_client, max_retries, ...own } = clientSettings.describe(config);
   return {
+    secretsSet: namesSet({ secret_key: config.secretKey }),
     data: {
       access_key: ringOf(credentials.find(ROOT, ROOT)?.current).current?.id ?? config.accessKey,
       ...own,

@@ -1,4 +1,5 @@
 // auth/<mount>/config: the accepted tokens, and the application that looks up machines.
+
 import {
   NO_AUTOMATIC_ROTATION,
   ROOT,
@@ -24,6 +25,7 @@ import { ignored, integer, seconds, secretText, text } from "#sdk/logical/fields
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
+import { namesSet } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 interface Retries {
@@ -101,6 +103,7 @@ export const configPath = definePath<AzureLogin>()(fields, {
         const own = { tenant_id: tenantId, resource, environment, client_id: clientId };
         const tokens = describeIdentity(identity);
         return {
+          secretsSet: namesSet({ client_secret: config.clientSecret }),
           data: {
             ...own,
             ...tokens,

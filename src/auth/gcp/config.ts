@@ -33,7 +33,7 @@ import { ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Response } from "#sdk/logical/response.ts";
+import { namesSet, type Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 const OF_ACCOUNT = ["project_id", "role", "service_account_id", "service_account_email"];
@@ -176,6 +176,7 @@ function showConfig(_gcp: GcpLogin, call: ReadCall<ConfigFields>): Response {
   const config = readConfig(call.cachedStorage);
   const keyFile = keyFileOf(call);
   return {
+    secretsSet: namesSet({ credentials: keyFile }),
     data: {
       ...(keyFile !== "" && accountKeyFacts("credentials", keyFile)),
       ...configSettings.describe(config),

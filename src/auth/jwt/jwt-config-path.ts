@@ -1,13 +1,15 @@
 // auth/<mount>/config: the trusted provider. A write replaces all of it, as in Vault.
+
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { type KeySetPlace, requirePublicKeys, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
+import { keepFlag, keptOnRequest } from "#sdk/framework/stored-secret.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
 import { object, objects, pemList, textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Response } from "#sdk/logical/response.ts";
+import { namesSet, type Response } from "#sdk/logical/response.ts";
 import {
   CONFIG_KEY,
   configRecord,
@@ -25,10 +27,11 @@ const configFields = {
   jwks_pairs: objects(
     "Several providers: a list of objects with jwks_url, and jwks_ca_pem for a CA that the system does not know.",
   ),
-  oidc_discovery_url: text("Address of the provider, without /.well-known/openid-configuration."),
+  oidc_discovery_url: text("Issuer URL of the provider, without /.well-known/openid-configuration."),
   oidc_discovery_ca_pem: text("PEM of the provider's CA. Default: the CAs of the system."),
   oidc_client_id: text("OAuth client ID, for OIDC logins."),
   oidc_client_secret: secretText("Client secret. Never returned."),
+  oidc_client_secret_set: keepFlag("oidc_client_secret"),
   oidc_response_mode: text('OAuth response mode: "query" or "form_post".'),
   oidc_response_types: textList('OAuth response type: "code", or "id_token" with form_post.'),
   jwt_supported_algs: textList("Allowed signature algorithms. Default: all asymmetric ones."),
@@ -59,6 +62,7 @@ async function showConfig(jwt: Jwt, { storage }: ReadCall): Promise<Response | u
   const config = readConfig(storage);
   return (
     config && {
+      secretsSet: namesSet({ oidc_client_secret: config.clientSecret }),
       data: {
         status: (await faultOfProvider(jwt, config)) === undefined ? "valid" : "invalid",
         jwt_validation_pubkeys: config.publicKeys,
@@ -98,7 +102,7 @@ async function saveConfig(
     discoveryUrl: fields.oidc_discovery_url ?? "",
     discoveryCaPem: fields.oidc_discovery_ca_pem ?? "",
     clientId: fields.oidc_client_id ?? "",
-    clientSecret: fields.oidc_client_secret ?? "",
+    clientSecret: clientSecretOf(fields, before),
     ...responseOf(fields),
     isNamespaceInState: fields.namespace_in_state ?? before?.isNamespaceInState ?? true,
     ...(fields.provider_config?.provider === "azure" && { providerName: "azure" }),
@@ -116,6 +120,14 @@ async function saveConfig(
     throwInvalid(`${fault}: see the server's log for the reason`);
   if (fault !== undefined) warn(fault);
   storage.write(configRecord, CONFIG_KEY, config);
+}
+
+function clientSecretOf(fields: Given, before: JwtConfig | undefined): string {
+  const { oidc_discovery_url: url = "", oidc_discovery_ca_pem: caPem = "", oidc_client_id: id = "" } = fields;
+  const isSamePlace =
+    before?.discoveryUrl === url && before.discoveryCaPem === caPem && before.clientId === id;
+  const stored = { value: before?.clientSecret, isSamePlace };
+  return keptOnRequest(fields, "oidc_client_secret", stored) ?? fields.oidc_client_secret ?? "";
 }
 
 function rejectWhatIsMissing({

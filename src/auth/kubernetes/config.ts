@@ -6,12 +6,13 @@ import { requirePublicKeys } from "#sdk/framework/jwt/key-set.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { keepFlag, keptOnRequest } from "#sdk/framework/stored-secret.ts";
 import type { Egress } from "#sdk/logical/egress.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Response } from "#sdk/logical/response.ts";
+import { namesSet, type Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { RejectionLog } from "./rejection-log.ts";
 
@@ -32,6 +33,7 @@ const configFields = {
     ),
     { take: (token) => token.trim(), show: () => undefined },
   ),
+  token_reviewer_jwt_set: keepFlag("token_reviewer_jwt"),
   pem_keys: setting(
     "pemKeys",
     pemList("PEM public keys or certificates for also verifying token signatures locally."),
@@ -77,14 +79,24 @@ function showConfig(_kubernetes: Kubernetes, { storage }: ReadCall): Response | 
   if (!config) return undefined;
   const { use_annotations_as_alias_metadata, ...others } = configSettings.describe(config);
   const token_reviewer_jwt_set = config.reviewerJwt !== "";
-  return { data: { ...others, token_reviewer_jwt_set, use_annotations_as_alias_metadata } };
+  return {
+    data: { ...others, token_reviewer_jwt_set, use_annotations_as_alias_metadata },
+    secretsSet: namesSet({ token_reviewer_jwt: config.reviewerJwt }),
+  };
 }
 
 function saveConfig(
   _kubernetes: Kubernetes,
   { storage, fields, warn }: WriteCall<typeof configFields>,
 ): undefined {
-  const config = configSettings.after(configSettings.first, fields);
+  const given = configSettings.after(configSettings.first, fields);
+  const before = readConfig(storage);
+  const isSamePlace = before?.host === given.host && before.caCert === given.caCert;
+  const stored = { value: before?.reviewerJwt, isSamePlace };
+  const config = {
+    ...given,
+    reviewerJwt: keptOnRequest(fields, "token_reviewer_jwt", stored) ?? given.reviewerJwt,
+  };
   const { host, caCert, pemKeys, reviewerJwt } = config;
   if (host === "") throwInvalid("no host provided: kubernetes_host is the address of the cluster's API");
   if (apiAddress(host) === undefined)

@@ -6,6 +6,7 @@ import {
   DIRECTORY_FIELDS,
   type DirectorySettings,
   describeDirectory,
+  directorySecretsSet,
   withDirectoryFields,
 } from "#sdk/framework/directory/settings.ts";
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
@@ -89,6 +90,7 @@ function showConfig(_ldap: Ldap, { cachedStorage }: ReadCall): Response {
   // Lowercase, as in Vault: Terraform compares it with the lowercase value.
   const userattr = directory.userattr.toLowerCase();
   return {
+    secretsSet: directorySecretsSet(directory),
     data: {
       ...describeDirectory(directory),
       userattr,

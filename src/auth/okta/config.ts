@@ -18,7 +18,7 @@ import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Response } from "#sdk/logical/response.ts";
+import { namesSet, type Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 const fields = {
@@ -67,7 +67,10 @@ export const configPath = definePath<Okta>()(fields, {
         const config = readConfig(cachedStorage);
         if (!config) return undefined;
         if (config.bypassesMfa) warn(BYPASSED);
-        return { data: { ...configSettings.describe(config), ...describeTokens(config.tokens) } };
+        return {
+          secretsSet: namesSet({ api_token: config.apiToken }),
+          data: { ...configSettings.describe(config), ...describeTokens(config.tokens) },
+        };
       },
       { summary: "Read the settings, without the token." },
     ),

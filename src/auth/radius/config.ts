@@ -1,4 +1,5 @@
 // auth/<mount>/config: the RADIUS server, and the settings of tokens.
+
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
@@ -17,6 +18,7 @@ import { boolean, integer, seconds, secretText, text } from "#sdk/logical/fields
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
 import { grantablePolicies } from "#sdk/logical/policy-names.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
+import { namesSet } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 const MAX_PORT = 65_535;
@@ -76,7 +78,12 @@ export const configPath = definePath<Radius>()(fields, {
     read: reads(
       (_radius, { cachedStorage }) => {
         const config = readConfig(cachedStorage);
-        return config && { data: { ...configSettings.describe(config), ...describeTokens(config.tokens) } };
+        return (
+          config && {
+            secretsSet: namesSet({ secret: config.secret }),
+            data: { ...configSettings.describe(config), ...describeTokens(config.tokens) },
+          }
+        );
       },
       { summary: "Read the settings, without the secret." },
     ),

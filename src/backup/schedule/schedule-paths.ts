@@ -1,10 +1,12 @@
 // sys/storage/raft/snapshot-auto: snapshots at an interval, with the fields of Vault Enterprise.
+
 import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "#core/model/system-path.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { accountKeyFacts } from "#integrations/clouds/gcp/account-key.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { keepFlag, keptOnRequest } from "#sdk/framework/stored-secret.ts";
 import type { Fields, FieldValues } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -32,7 +34,10 @@ import {
 
 const NAME = { name: text("Name of the schedule.") };
 const ALL_STORAGES: Fields = Object.assign({}, ...Object.values(STORAGE_FIELDS));
-const FIELDS = { ...NAME, ...COMMON_FIELDS, ...ALL_STORAGES } as typeof NAME & typeof COMMON_FIELDS;
+const SECRETS = Object.keys(ALL_STORAGES).filter((name) => ALL_STORAGES[name]?.sensitive);
+const KEEP_FLAGS: Fields = Object.fromEntries(SECRETS.map((name) => [`${name}_set`, keepFlag(name)]));
+const FIELDS = { ...NAME, ...COMMON_FIELDS, ...ALL_STORAGES, ...KEEP_FLAGS } as typeof NAME &
+  typeof COMMON_FIELDS;
 type WriteCall = SystemWriteCall<typeof FIELDS>;
 
 const LEAST_SECONDS = 60;
@@ -127,7 +132,10 @@ function show(schedule: Schedule | undefined): Response | undefined {
   const { storage, ...common } = schedule;
   const fields: Fields = STORAGE_FIELDS[schedule.storage_type];
   const shown = Object.entries(storage).filter(([name]) => fields[name]?.sensitive !== true);
-  return { data: { ...common, ...Object.fromEntries(shown) } };
+  return {
+    data: { ...common, ...Object.fromEntries(shown) },
+    secretsSet: SECRETS.filter((name) => storage[name]),
+  };
 }
 
 async function save({ fields, transaction }: WriteCall, dataDirectory: string): Promise<undefined> {
@@ -139,13 +147,29 @@ async function save({ fields, transaction }: WriteCall, dataDirectory: string): 
   const loading = stored.find(({ schedule }) => schedule.autoload_enabled)?.name;
   if (fields.autoload_enabled && (loading ?? name) !== name)
     throwInvalid(`autoload_enabled: already enabled for the schedule ${loading}`);
-  const schedule = scheduleOf(fields);
+  const schedule = scheduleOf(withKeptSecrets(fields, transaction.read(scheduleRecord, scheduleKey(name))));
   if (schedule.storage_type === "local") await requireOutsideData(schedule.path_prefix, dataDirectory);
   else bucketOf(schedule);
   await requireOwnLocation({ name, schedule }, stored);
   transaction.write(scheduleRecord, scheduleKey(name), schedule);
   const status = transaction.read(statusRecord, statusKey(name)) ?? NO_STATUS;
   transaction.write(statusRecord, statusKey(name), { ...status, dueMs: 0 });
+}
+
+/** Settings that decide where a secret is sent, or whose it is. */
+const DESTINATION = /endpoint|disable_tls|environment|account_name|access_key_id/;
+
+function withKeptSecrets(fields: WriteCall["fields"], before: Schedule | undefined): WriteCall["fields"] {
+  const sent: Readonly<Record<string, unknown>> = fields;
+  const isSame = (name: string): boolean => (sent[name] || "") === (before?.storage[name] || "");
+  const isSamePlace = Object.keys(ALL_STORAGES).every((name) => !DESTINATION.test(name) || isSame(name));
+  // The secrets of the previous storage type have no use.
+  if (before && before.storage_type !== fields.storage_type) return fields;
+  const kept = SECRETS.flatMap((name) => {
+    const value = keptOnRequest(sent, name, { value: before?.storage[name]?.toString(), isSamePlace });
+    return value === undefined ? [] : [[name, value]];
+  });
+  return { ...fields, ...Object.fromEntries(kept) };
 }
 
 /** Schedules that already share a location, as 0.1.0 allowed, can still be updated. */

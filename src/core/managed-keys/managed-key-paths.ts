@@ -7,7 +7,7 @@ import { randomUuid } from "#lib/crypto/random-text.ts";
 import { verifyRsa } from "#lib/crypto/rsa/signature.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Response } from "#sdk/logical/response.ts";
+import { namesSet, type Response } from "#sdk/logical/response.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -98,6 +98,7 @@ function showKey(call: NameCall): Response | undefined {
   const record = storedKey(call);
   return (
     record && {
+      secretsSet: namesSet({ pin: record.pin }),
       data: { UUID: record.id, type: "pkcs11", name: record.name, ...managedKeySettings.describe(record) },
     }
   );

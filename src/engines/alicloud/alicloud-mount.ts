@@ -26,7 +26,7 @@ import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Response } from "#sdk/logical/response.ts";
+import { namesSet, type Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 interface Views {
@@ -199,6 +199,7 @@ function showConfig(
   const config = readConfig(cachedStorage);
   if (!config) return undefined;
   return {
+    secretsSet: namesSet({ secret_key: credentials.find(ROOT, ROOT) }),
     data: {
       access_key: ringOf(credentials.find(ROOT, ROOT)?.current).current?.id ?? "",
       ...configSettings.describe(config),

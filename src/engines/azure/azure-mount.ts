@@ -1,4 +1,5 @@
 // azure/config, and the Microsoft Graph and Azure Resource Manager clients.
+
 import { ROOT, rootKeyCredential } from "#integrations/clouds/access-keys/credentials.ts";
 import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import { type AzureClient, type AzurePart, azureClient } from "#integrations/clouds/azure/azure-client.ts";
@@ -27,7 +28,7 @@ import { boolean, ignored, seconds, secretText, text } from "#sdk/logical/fields
 import type { IdentityTokenRequest, MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Response } from "#sdk/logical/response.ts";
+import { namesSet, type Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 /** Egress queue name. */
@@ -143,10 +144,11 @@ export const configPath = definePath<AzureMount>()(configFields, {
 });
 
 /** Returns empty fields if unconfigured, as Vault does. */
-function showConfig(_mount: AzureMount, { cachedStorage }: ReadCall<ConfigFields>): Response {
+function showConfig(_mount: AzureMount, { cachedStorage, credentials }: ReadCall<ConfigFields>): Response {
   const config = readConfig(cachedStorage) ?? { ...NEW_CONFIG, secretLifeSeconds: 0 };
   const { disable_automated_rotation, ...own } = configSettings.describe(config);
   return {
+    secretsSet: namesSet({ client_secret: credentials.find(ROOT, ROOT) }),
     data: {
       ...own,
       ...describeIdentity(config.identity),

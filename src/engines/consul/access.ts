@@ -2,6 +2,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import {
   ACCESS_FIELDS,
+  accessSecretsSet,
   type ServerAccess,
   serverOf,
   withAccessFields,
@@ -46,8 +47,9 @@ export const accessPath = definePath<ConsulMount>()(fields, {
 });
 
 function showAccess(_mount: ConsulMount, { cachedStorage }: ReadCall<AccessFields>): Response {
-  const { protocol, host } = new URL(requireAccess(cachedStorage).url);
-  return { data: { address: host, scheme: protocol.slice(0, -1) } };
+  const access = requireAccess(cachedStorage);
+  const { protocol, host } = new URL(access.url);
+  return { data: { address: host, scheme: protocol.slice(0, -1) }, secretsSet: accessSecretsSet(access) };
 }
 
 function saveAccess(

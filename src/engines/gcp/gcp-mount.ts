@@ -1,4 +1,5 @@
 // gcp/config, and the Google Cloud client.
+
 import { ROOT, rootKeyCredential } from "#integrations/clouds/access-keys/credentials.ts";
 import { ringOf, secretOf } from "#integrations/clouds/access-keys/key-ring.ts";
 import {
@@ -24,7 +25,7 @@ import { boolean, ignored, seconds, secretText } from "#sdk/logical/fields/scala
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Response } from "#sdk/logical/response.ts";
+import { namesSet, type Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 /** Egress queue name. */
@@ -86,10 +87,14 @@ export const configPath = definePath<GcpMount>()(fields, {
   },
 });
 
-function showConfig(_mount: GcpMount, { cachedStorage }: ReadCall<ConfigFields>): Response | undefined {
+function showConfig(
+  _mount: GcpMount,
+  { cachedStorage, credentials }: ReadCall<ConfigFields>,
+): Response | undefined {
   if (!cachedStorage.has(CONFIG)) return undefined;
   const config = readConfig(cachedStorage);
   return {
+    secretsSet: namesSet({ credentials: credentials.find(ROOT, ROOT) }),
     data: {
       ...configSettings.describe(config),
       ...describeFederation(config.federated),

@@ -1,4 +1,5 @@
 // kubernetes/config and check, and the API client.
+
 import { pemFault } from "#lib/base/pem.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { apiAddress } from "#sdk/framework/kubernetes/api-address.ts";
@@ -12,6 +13,7 @@ import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
+import { namesSet } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 
 export interface KubernetesMount {
@@ -84,8 +86,14 @@ export const configPath = definePath<KubernetesMount>()(fields, {
   exists: (_mount, { cachedStorage }) => cachedStorage.has(CONFIG),
   operations: {
     read: reads(
-      (_mount, { cachedStorage }) =>
-        cachedStorage.has(CONFIG) ? { data: configSettings.describe(readConfig(cachedStorage)) } : undefined,
+      (_mount, { cachedStorage }) => {
+        if (!cachedStorage.has(CONFIG)) return undefined;
+        const config = readConfig(cachedStorage);
+        return {
+          data: configSettings.describe(config),
+          secretsSet: namesSet({ service_account_jwt: config.token }),
+        };
+      },
       { summary: "Read the configuration, without the token." },
     ),
     update: writes(saveConfig, { summary: "Set the address and the token for Coffer." }),

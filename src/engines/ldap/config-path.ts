@@ -5,6 +5,7 @@ import {
   DIRECTORY_DEFAULTS,
   DIRECTORY_FIELDS,
   describeDirectory,
+  directorySecretsSet,
   withDirectoryFields,
 } from "#sdk/framework/directory/settings.ts";
 import {
@@ -67,6 +68,7 @@ function showConfig(_mount: LdapMount, { cachedStorage }: ReadCall<ConfigFields>
     ([name, value]) => !OTHERS.includes(name) && !(name === "password_policy" && value === ""),
   );
   return {
+    secretsSet: directorySecretsSet(directory),
     data: {
       ...Object.fromEntries(shown),
       credential_type: directory.isPhrase ? "phrase" : "password",

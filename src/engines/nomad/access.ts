@@ -2,6 +2,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import {
   ACCESS_FIELDS,
+  accessSecretsSet,
   describeAccess,
   type ServerAccess,
   serverOf,
@@ -54,7 +55,12 @@ export const accessPath = definePath<NomadMount>()(fields, {
 
 function showAccess(_mount: NomadMount, { cachedStorage }: ReadCall<AccessFields>): Response | undefined {
   const access = cachedStorage.read(accessRecord, KEY);
-  return access && { data: { ...describeAccess(access), max_token_name_length: access.maxNameLength } };
+  return (
+    access && {
+      data: { ...describeAccess(access), max_token_name_length: access.maxNameLength },
+      secretsSet: accessSecretsSet(access),
+    }
+  );
 }
 
 function saveAccess(

@@ -1,9 +1,11 @@
 // Connection settings for token-based HTTP APIs, such as Consul's and Nomad's.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { namesSet } from "#sdk/logical/response.ts";
 import type { ApiServer } from "./server-api.ts";
 import { kept, secretHalf } from "./stored-secret.ts";
 import { addressOf, isWebAddress } from "./web-address.ts";
@@ -64,6 +66,10 @@ function certificateFault({ caPem, certificatePem, keyPem }: ServerAccess): stri
 /** Without secrets. */
 export function describeAccess({ url, caPem, certificatePem }: ServerAccess): JsonObject {
   return { address: url, ca_cert: caPem, client_cert: certificatePem };
+}
+
+export function accessSecretsSet({ token, keyPem }: ServerAccess): readonly string[] {
+  return namesSet({ token, client_key: keyPem });
 }
 
 /** @param header carries the token */

@@ -7,6 +7,11 @@ export interface Response {
   /** Used instead of `data`: an object as JSON text. */
   rawData?: RawJson;
   warnings?: readonly string[];
+  /**
+   * The write-only fields that have a stored value. Sent as `secrets_set` next to `data`, which stays as in
+   * Vault.
+   */
+  secretsSet?: readonly string[];
   /** A successful login, for which the core issues a token. */
   auth?: AuthGrant;
   /** A secret to lease. It already exists, or this call's writes create it. */
@@ -24,6 +29,11 @@ export interface Response {
   credentialAccessor?: string;
   /** Wraps the response even if the client did not request it. */
   wrap?: WrapRequest;
+}
+
+/** For `secretsSet`. @param stored values by field name */
+export function namesSet(stored: Readonly<Record<string, unknown>>): readonly string[] {
+  return Object.keys(stored).filter((name) => stored[name]);
 }
 
 /** A list response with `key_info`. `undefined` (404) if it is empty. */

@@ -6,7 +6,7 @@ import { describeWholeRotation, withRotationFields } from "#sdk/framework/rotati
 import { addressOf, isWebAddress } from "#sdk/framework/web-address.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Response } from "#sdk/logical/response.ts";
+import { namesSet, type Response } from "#sdk/logical/response.ts";
 import type { AwsMount } from "../aws-mount.ts";
 import {
   AWS,
@@ -42,6 +42,7 @@ function showRoot(
   if (!root) return undefined;
   const { username_template, disable_automated_rotation, max_retries, ...own } = rootSettings.describe(root);
   return {
+    secretsSet: namesSet({ secret_key: ringOf(credentials.find(ROOT, ROOT)?.current).current?.secret }),
     data: {
       access_key: ringOf(credentials.find(ROOT, ROOT)?.current).current?.id ?? "",
       ...own,

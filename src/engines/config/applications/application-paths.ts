@@ -152,7 +152,10 @@ function readAccessKey(_mount: ConfigMount, call: Call): Response | undefined {
   const key = keyOf(call);
   if (!key) return undefined;
   const { policies, isDisabled, createdMs } = key;
-  return { data: { policies, disabled: isDisabled, created_time: formatRfc3339(createdMs) } };
+  return {
+    secretsSet: ["secret"],
+    data: { policies, disabled: isDisabled, created_time: formatRfc3339(createdMs) },
+  };
 }
 
 async function changeAccessKey(

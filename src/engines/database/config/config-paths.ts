@@ -1,4 +1,5 @@
 // database/config/:name: how to reach a database, and which roles may use it.
+
 import { describeDurationFault, parseDurationMs } from "#lib/base/duration.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
@@ -12,7 +13,7 @@ import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
-import type { Response } from "#sdk/logical/response.ts";
+import { namesSet, type Response } from "#sdk/logical/response.ts";
 import { accountName } from "../accounts/account.ts";
 import { type DatabaseMount, passwordsOf } from "../database-mount.ts";
 import { PLUGIN_NAMES, pluginOf, requirePlugin } from "../plugins/all.ts";
@@ -30,6 +31,7 @@ import {
   retireConnection,
   serversOf,
   storeConnection,
+  unmaskedUrl,
   widthOf,
   withoutPassword,
 } from "./connection-record.ts";
@@ -108,15 +110,18 @@ export const configPaths = [listPath, configPath];
 
 function showConfig(
   _mount: DatabaseMount,
-  { cachedStorage, fields: { name = "" } }: ReadCall<ConfigFields>,
+  { cachedStorage, credentials, fields: { name = "" } }: ReadCall<ConfigFields>,
 ): Response | undefined {
   const record = readConnection(cachedStorage, name);
   if (!record) return undefined;
   const shown = Object.entries(record.details).filter(([detail]) => !isSecretDetail(detail));
+  const secrets = Object.entries(record.details).filter(([detail]) => isSecretDetail(detail));
+  const password = credentials.find(ROOT, name)?.current;
   const details = Object.fromEntries(shown);
   if (typeof details.connection_url === "string")
     details.connection_url = withoutPassword(details.connection_url);
   return {
+    secretsSet: namesSet({ ...Object.fromEntries(secrets), password: password?.length }),
     data: {
       plugin_name: record.plugin,
       plugin_version: record.details.plugin_version ?? "",
@@ -207,6 +212,7 @@ function changed({ context }: DatabaseMount, call: ReadCall<ConfigFields>): Conn
   const details = {
     ...before?.details,
     ...sentDetails(sent),
+    ...unmaskedUrl(sent.connection_url, before),
     ...(isProgram && programDetails(request.parameters, sent)),
   };
   const lifetime = parseDurationMs(sent.max_connection_lifetime ?? "");

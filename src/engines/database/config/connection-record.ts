@@ -1,5 +1,6 @@
 // Stored connection settings. The root password is a separate credential, so it can be rotated safely and no
 // response shows it.
+
 import { matchesGlob } from "#lib/base/glob.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
@@ -105,6 +106,19 @@ export function withoutPassword(address: string): string {
     .replace(KEYWORD, (whole, before: string, password: string) =>
       password.includes(TEMPLATE) ? whole : `${before}xxxxx`,
     );
+}
+
+/** Reads mask the password in the URL. Writing that URL back must not replace the password with the mask. */
+export function unmaskedUrl(
+  sent: string | undefined,
+  before: ConnectionRecord | undefined,
+): ConnectionDetails {
+  const stored = String(before?.details.connection_url ?? "");
+  if (sent === undefined || !hasPassword(stored)) return {};
+  if (sent === withoutPassword(stored)) return { connection_url: stored };
+  if (sent.includes("xxxxx") && !hasPassword(sent))
+    throwInvalid("connection_url contains the masked password: enter the password, or use {{password}}");
+  return {};
 }
 
 export function hasPassword(address: string): boolean {

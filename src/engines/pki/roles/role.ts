@@ -30,7 +30,7 @@ export const roleSettings = {
         "ttl-limited, forbid, or a latest time.",
     ),
   ),
-  allow_any_name: narrowing(boolean("Allow any name.")),
+  allow_any_name: narrowing(boolean("Issue certificates for every name, regardless of allowed_domains.")),
   allow_localhost: narrowing(boolean("Allow localhost and localdomain; default true.")),
   allow_bare_domains: narrowing(boolean("Allow the allowed_domains themselves.")),
   allow_subdomains: narrowing(boolean("Allow subdomains of allowed_domains.")),

@@ -44,8 +44,8 @@ const roleFields = {
   allowed_domains_template: boolean("allowed_domains contains identity templates."),
   allow_bare_domains: narrowing(boolean("Host certificates may name the domains themselves.")),
   allow_subdomains: narrowing(boolean("Host certificates may name subdomains of the domains.")),
-  allow_user_certificates: narrowing(boolean("Allow user certificates.")),
-  allow_host_certificates: narrowing(boolean("Allow host certificates.")),
+  allow_user_certificates: narrowing(boolean("Sign keys that users log in with.")),
+  allow_host_certificates: narrowing(boolean("Sign keys that identify hosts.")),
   allow_user_key_ids: narrowing(boolean("Requests may choose the key ID, which sshd logs.")),
   allow_empty_principals: narrowing(
     boolean("Allow certificates without principals. OpenSSH does not accept them for any user."),

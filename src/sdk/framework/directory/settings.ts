@@ -1,10 +1,12 @@
 // LDAP settings shared by the auth method and the secrets engine: servers, Bind DN and user search.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { itemsIn } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, commaText, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { namesSet } from "#sdk/logical/response.ts";
 import { firstValues } from "../setting.ts";
 import { requireKnownServers, secretHalf } from "../stored-secret.ts";
 import { isFilterTemplate } from "./names.ts";
@@ -99,6 +101,10 @@ function chosen(name: keyof DirectorySettings, sent: FieldValues<typeof DIRECTOR
 
 export function describeDirectory(directory: DirectorySettings): JsonObject {
   return Object.fromEntries(Object.entries(directory).filter(([name]) => !SECRET_FIELDS.includes(name)));
+}
+
+export function directorySecretsSet({ bindpass, client_tls_key }: DirectorySettings): readonly string[] {
+  return namesSet({ bindpass, client_tls_key });
 }
 
 export function addressesOf({ url }: DirectorySettings): string[] {

@@ -54,6 +54,8 @@ const PINGID_FIELDS = {
 };
 const FIELDS = { ...COMMON_FIELDS, ...DUO_FIELDS, ...OKTA_FIELDS, ...PINGID_FIELDS };
 const FIELDS_OF = { duo: DUO_FIELDS, okta: OKTA_FIELDS, pingid: PINGID_FIELDS };
+/** Each type requires its secret. */
+const SECRET_OF = { duo: "secret_key", okta: "api_token", pingid: "settings_file_base64" };
 type Sent = FieldValues<typeof FIELDS>;
 type WriteMethod = SystemWriteCall<typeof FIELDS>;
 type Common = Pick<ServiceMethod, "id" | "name" | "usernameFormat">;
@@ -99,7 +101,7 @@ function pathsOf(type: ServiceType): AnyPath<unknown>[] {
       operations: {
         read: systemReads((call) => {
           const method = methodOf(call, type);
-          return method && { data: describeService(method, call.request) };
+          return method && { data: describeService(method, call.request), secretsSet: [SECRET_OF[type]] };
         }),
         update: systemWrites((call) => {
           const before = methodOf(call, type) ?? throwInvalid("MFA method of this type not found");
