@@ -55,6 +55,13 @@ async function fill(cluster: TestCluster): Promise<void> {
     ["mail.example.com", "500h"],
   ])
     await put("pki/issue/web", { common_name: name, ttl });
+  await put("sys/auth/ldap", { type: "ldap" });
+  await put("auth/ldap/config", {
+    url: "ldap://ldap.example.com",
+    binddn: "cn=coffer,dc=example,dc=com",
+    bindpass: "example",
+    userdn: "ou=users,dc=example,dc=com",
+  });
   await put("sys/mounts/aws", { type: "aws", description: "Buckets of the shop" });
   await put("aws/config/root", { access_key: "AKIAIOSFODNN7EXAMPLE", secret_key: "example" });
 }
@@ -117,6 +124,10 @@ await page.keyboard.press("/");
 await page.keyboard.type("se");
 await page.locator(".found").getByText("owner: search").waitFor();
 await keep(browser, page, "search");
+await at("access/auth/ldap/config");
+await page.getByRole("button", { name: "Change", exact: true }).click();
+await page.getByLabel("StartTLS").check();
+await keep(browser, page, "form");
 await at("policies/shop");
 await page.getByLabel("Path", { exact: true }).last().fill("secret/data/shop/mail");
 await page.getByRole("button", { name: "Check" }).click();

@@ -134,6 +134,20 @@ const faults: [string, Handlers, RegExp][] = [
     },
     /kind and version/,
   ],
+  [
+    "replaces a record with settings that it does not return",
+    {
+      read(engine, call) {
+        const note = call.storage.read(noteRecord, call.fields.name ?? "");
+        return (
+          soundRead(engine, call) && {
+            data: { text: note?.text ?? "", has_extra: Object.keys(note?.extra ?? {}).length > 0 },
+          }
+        );
+      },
+    },
+    /unchanged form/,
+  ],
   ["says nothing of itself", { summary: "" }, /described/],
 ];
 

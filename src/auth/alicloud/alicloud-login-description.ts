@@ -5,5 +5,5 @@ export const alicloudLogin: Description = {
   kind: "auth",
   about: "Authenticate with an Alibaba Cloud RAM role",
   lists: [rolesIn("role")],
-  forms: { role: { groups: [["Who can log in", "arn"], TOKEN_ACCESS] } },
+  forms: { role: { groups: [["Login constraints", "arn"], TOKEN_ACCESS] } },
 };

@@ -8,7 +8,7 @@ export const awsLogin: Description = {
   forms: {
     role: {
       groups: [
-        ["Who can log in", "auth_type bound_iam_principal_arn resolve_aws_unique_ids"],
+        ["Login constraints", "auth_type bound_iam_principal_arn resolve_aws_unique_ids"],
         ["Allowed instances", "bound_ami_id bound_region bound_account_id role_tag"],
         TOKEN_ACCESS,
       ],

@@ -8,6 +8,6 @@ export const azureLogin: Description = {
   setup: { path: "config", text: "Azure tenant", needs: ["tenant_id"] },
   forms: {
     config: { groups: [["Azure tenant", "tenant_id resource client_id client_secret"]] },
-    role: { groups: [["Who can log in", "bound_service_principal_ids bound_group_ids"], TOKEN_ACCESS] },
+    role: { groups: [["Login constraints", "bound_service_principal_ids bound_group_ids"], TOKEN_ACCESS] },
   },
 };

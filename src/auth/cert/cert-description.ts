@@ -29,7 +29,7 @@ export const cert: Description = {
     certs: {
       groups: [
         [
-          "Who may log in",
+          "Login constraints",
           "certificate allowed_common_names allowed_dns_sans allowed_organizations allowed_organizational_units",
         ],
         TOKEN_ACCESS,

@@ -8,6 +8,6 @@ export const gcpLogin: Description = {
   setup: { path: "config", text: "Google Cloud account", needs: ["client_email"] },
   forms: {
     config: { groups: [["Google Cloud account", "credentials"]] },
-    role: { groups: [["Who can log in", "type bound_service_accounts bound_projects"], TOKEN_ACCESS] },
+    role: { groups: [["Login constraints", "type bound_service_accounts bound_projects"], TOKEN_ACCESS] },
   },
 };

@@ -36,5 +36,5 @@ export const github: Description = {
     },
   ],
   setup: { path: "config", text: "The organization", needs: ["organization"] },
-  forms: { config: { groups: [["Who may log in", "organization base_url"], TOKEN_ACCESS] } },
+  forms: { config: { groups: [["Login constraints", "organization base_url"], TOKEN_ACCESS] } },
 };

@@ -19,10 +19,10 @@ const forms: Description["forms"] = {
   role: {
     groups: [
       [
-        "Who may log in",
+        "Login constraints",
         "role_type user_claim allowed_redirect_uris bound_audiences bound_claims bound_subject",
       ],
-      ["What they may do", "token_policies token_ttl token_max_ttl groups_claim"],
+      ["Permissions", "token_policies token_ttl token_max_ttl groups_claim"],
     ],
   },
   config: {

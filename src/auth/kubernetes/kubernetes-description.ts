@@ -29,7 +29,7 @@ export const kubernetes: Description = {
   forms: {
     role: {
       groups: [
-        ["Who may log in", "bound_service_account_names bound_service_account_namespaces audience"],
+        ["Login constraints", "bound_service_account_names bound_service_account_namespaces audience"],
         TOKEN_ACCESS,
       ],
     },

@@ -28,13 +28,13 @@ export const ldap: Description = {
       empty: "No LDAP user has individual policies yet.",
     },
   ],
-  setup: { path: "config", text: "The directory", needs: ["userdn", "upndomain", "binddn"] },
+  setup: { path: "config", text: "LDAP server", needs: ["userdn", "upndomain", "binddn"] },
   forms: {
     config: {
       groups: [
-        ["The directory", "url binddn bindpass certificate starttls"],
-        ["How users are found", "userdn userattr userfilter upndomain"],
-        ["How groups are found", "groupdn groupattr groupfilter"],
+        ["LDAP server", "url binddn bindpass certificate starttls"],
+        ["User search", "userdn userattr userfilter upndomain"],
+        ["Group search", "groupdn groupattr groupfilter"],
         TOKEN_ACCESS,
       ],
     },

@@ -26,7 +26,7 @@ export const alicloud: Description = {
     role: {
       groups: [
         ["Permissions", "remote_policies inline_policies role_arn"],
-        ["How long", "ttl max_ttl"],
+        ["Lifetime", "ttl max_ttl"],
       ],
     },
     "static-roles": {

@@ -26,7 +26,7 @@ export const aws: Description = {
     roles: {
       groups: [
         ["Permissions", "credential_type policy_arns policy_document iam_groups role_arns"],
-        ["How long", "default_sts_ttl max_sts_ttl"],
+        ["Lifetime", "default_sts_ttl max_sts_ttl"],
       ],
       first: { credential_type: "iam_user" },
     },

@@ -11,7 +11,7 @@ export const azure: Description = {
     roles: {
       groups: [
         ["Permissions", "azure_roles azure_groups application_object_id"],
-        ["How long", "ttl max_ttl"],
+        ["Lifetime", "ttl max_ttl"],
       ],
     },
   },

@@ -10,8 +10,8 @@ export const consul: Description = {
     access: { groups: [["The Consul server", "address token"]] },
     roles: {
       groups: [
-        ["What they may do", "consul_policies consul_roles"],
-        ["How long", "ttl max_ttl"],
+        ["Permissions", "consul_policies consul_roles"],
+        ["Lifetime", "ttl max_ttl"],
       ],
     },
   },

@@ -31,20 +31,16 @@ export const database: Description = {
     config: {
       groups: [
         ["The database", "plugin_name connection_url username password"],
-        ["When the password changes", `${ROTATION} password_policy`, "folded"],
+        ["Password rotation", `${ROTATION} password_policy`, "folded"],
       ],
       first: { allowed_roles: "*" },
     },
     roles: {
-      groups: [["Accounts", "db_name creation_statements"], ["How long", "default_ttl max_ttl"], CREDENTIAL],
+      groups: [["Accounts", "db_name creation_statements"], ["Lifetime", "default_ttl max_ttl"], CREDENTIAL],
       first: { default_ttl: "1h", max_ttl: "24h" },
     },
     "static-roles": {
-      groups: [
-        ["Accounts", "db_name username"],
-        ["When the password changes", "rotation_period"],
-        CREDENTIAL,
-      ],
+      groups: [["Accounts", "db_name username"], ["Password rotation", "rotation_period"], CREDENTIAL],
       first: { rotation_period: "30d" },
     },
   },

@@ -10,12 +10,12 @@ export const kubernetesSecrets: Description = {
     config: { groups: [["The cluster", "kubernetes_host kubernetes_ca_cert service_account_jwt"]] },
     roles: {
       groups: [
-        ["Where", "allowed_kubernetes_namespaces"],
+        ["Namespaces", "allowed_kubernetes_namespaces"],
         [
-          "What they may do",
+          "Permissions",
           "service_account_name kubernetes_role_name kubernetes_role_type generated_role_rules",
         ],
-        ["How long", "token_default_ttl token_max_ttl"],
+        ["Lifetime", "token_default_ttl token_max_ttl"],
       ],
     },
   },

@@ -19,24 +19,24 @@ export const ldapSecrets: Description = {
       empty: "None yet. A library lets one user at a time check out an existing account.",
     },
   ],
-  setup: { path: "config", text: "The directory", needs: ["binddn"] },
+  setup: { path: "config", text: "LDAP server", needs: ["binddn"] },
   forms: {
     config: {
       groups: [
-        ["The directory", "url binddn bindpass schema"],
-        ["How accounts are found", "userdn userattr"],
+        ["LDAP server", "url binddn bindpass schema"],
+        ["Account search", "userdn userattr"],
       ],
     },
     role: {
       groups: [
         ["LDIF templates", "creation_ldif deletion_ldif rollback_ldif"],
-        ["How long", "default_ttl max_ttl"],
+        ["Lifetime", "default_ttl max_ttl"],
       ],
     },
     "static-role": {
       groups: [
         ["The account", "username dn"],
-        ["When the password changes", "rotation_period"],
+        ["Password rotation", "rotation_period"],
       ],
       first: { rotation_period: "30d" },
     },

@@ -9,6 +9,6 @@ export const nomad: Description = {
   forms: {
     access: { groups: [["The Nomad server", "address token"]] },
     lease: { groups: [["Token lifetime", "ttl max_ttl"]] },
-    role: { groups: [["What they may do", "policies type"]] },
+    role: { groups: [["Permissions", "policies type"]] },
   },
 };

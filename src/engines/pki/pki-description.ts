@@ -1,7 +1,7 @@
 import { type Description, type FieldGroupDescription, rolesIn } from "#sdk/logical/description.ts";
 
 const NAMES: FieldGroupDescription = ["Names", "common_name alt_names ip_sans"];
-const SIGNING = { groups: [["Keys", "csr"], NAMES, ["How long", "ttl"]] } as const;
+const SIGNING = { groups: [["Keys", "csr"], NAMES, ["Lifetime", "ttl"]] } as const;
 
 export const pki: Description = {
   type: "pki",
@@ -21,14 +21,14 @@ export const pki: Description = {
     roles: {
       groups: [
         ["Names", "allowed_domains allow_subdomains allow_bare_domains allow_any_name allow_ip_sans"],
-        ["How long", "ttl max_ttl"],
+        ["Lifetime", "ttl max_ttl"],
         ["Keys", "key_type key_bits issuer_ref", "folded"],
-        ["What for", "server_flag client_flag code_signing_flag email_protection_flag", "folded"],
+        ["Key usage", "server_flag client_flag code_signing_flag email_protection_flag", "folded"],
       ],
       // Without this, a role with a domain allows no name at all.
       first: { allow_subdomains: "true" },
     },
-    issue: { groups: [NAMES, ["How long", "ttl"]] },
+    issue: { groups: [NAMES, ["Lifetime", "ttl"]] },
     sign: SIGNING,
     "sign-intermediate": SIGNING,
     root: {

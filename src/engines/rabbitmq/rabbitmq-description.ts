@@ -9,6 +9,6 @@ export const rabbitmq: Description = {
   forms: {
     connection: { groups: [["The RabbitMQ server", "connection_uri username password"]] },
     lease: { groups: [["User lifetime", "ttl max_ttl"]] },
-    roles: { groups: [["What they may do", "vhosts tags"]] },
+    roles: { groups: [["Permissions", "vhosts tags"]] },
   },
 };

@@ -9,11 +9,11 @@ export const ssh: Description = {
     roles: {
       groups: [
         [
-          "Who may log in",
+          "Login constraints",
           "key_type default_user allowed_users allow_user_certificates allow_host_certificates allowed_domains",
         ],
-        ["How long", "ttl max_ttl"],
-        ["What a login may do", "default_extensions allowed_extensions"],
+        ["Lifetime", "ttl max_ttl"],
+        ["Extensions", "default_extensions allowed_extensions"],
         ["One-time passwords", "cidr_list exclude_cidr_list port"],
       ],
       first: {

@@ -102,10 +102,7 @@ export interface FormDescription {
 export type FieldGroupDescription = readonly [title: string, fields: string, form?: "folded"];
 
 /** Shared by many forms. */
-export const TOKEN_ACCESS: FieldGroupDescription = [
-  "What they may do",
-  "token_policies token_ttl token_max_ttl",
-];
+export const TOKEN_ACCESS: FieldGroupDescription = ["Permissions", "token_policies token_ttl token_max_ttl"];
 
 export function rolesIn(folder: string): ListDescription {
   return {

@@ -14,6 +14,8 @@ export interface EngineSubject {
   samples: Readonly<Record<string, unknown>>;
   /** By path: further values without which other settings have no effect. */
   settings?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  /** By path: the write that makes a record for its form, where the samples make none. */
+  forms?: Readonly<Record<string, { path?: string; body?: Readonly<Record<string, unknown>> }>>;
   /** Answers what the engine asks of other servers. Default: they are unreachable. */
   egress?: () => Egress;
   /** Makes what the samples name. */

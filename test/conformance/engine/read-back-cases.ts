@@ -21,7 +21,7 @@ type Type = Field<unknown>["type"];
 
 const PEM = readFileSync(new URL("../../unit/config/testdata/node.crt", import.meta.url), "utf8");
 /** Tried one after the other, until one is accepted. */
-const VALUES: Readonly<Record<Type, readonly unknown[]>> = {
+export const VALUES: Readonly<Record<Type, readonly unknown[]>> = {
   string: ["Some-Text", "https://a.example:1", "1h", PEM, "0 3 * * SAT", '{"Some-Name":{"a":"b"}}', "10"],
   integer: [7, 1, 2048, 64],
   number: [7],
@@ -61,7 +61,7 @@ export async function readBackFaults(core: Client, subject: EngineSubject): Prom
   return faults;
 }
 
-function isSetting({ path, operation }: Declared): boolean {
+export function isSetting({ path, operation }: Declared): boolean {
   const { read } = path.operations as AnyPath<unknown>["operations"];
   return operation === "update" && read?.writes === false && !path.takesAnyParameter;
 }

@@ -5,23 +5,29 @@ import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { ownPaths } from "#test/security/written-fields.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import type { EngineSubject } from "../../conformance/engine/engine-subject.ts";
+import {
+  type FormClient,
+  formFaults,
+  oneFieldFaults,
+  unchangedFaults,
+} from "../../conformance/engine/form-cases.ts";
 import { type Client, readBackFaults } from "../../conformance/engine/read-back-cases.ts";
 
 /** Work that goes on in steps, questions with parameters, what needs a file, and second names of paths. */
 const NO_SETTINGS =
   /^(auth|persona|alias|policy|init|lookup|re(key|new)|rotate\/r|generate-root|storage\/raft\/c|internal|wrapping|leases|plugins|site\/)|:path\*$/;
 
-function clientOf({ root }: UnsealedServer): Client {
+function clientOf({ root }: UnsealedServer): Client & FormClient {
   return {
     async request({ method, path, body }) {
       const response = await root.send({ method, path: `/v1/${path}`, body });
-      const { data, errors = [] } = response.text === "" ? {} : response.json;
-      return { status: response.status, data, errors };
+      const { data, secrets_set, errors = [] } = response.text === "" ? {} : response.json;
+      return { status: response.status, data, errors, body: { data, secrets_set } };
     },
   };
 }
 
-test("each setting of the server is read as it was written, and a blank removes it", async () => {
+async function faultsOf(check: (client: Client & FormClient, subject: EngineSubject) => Promise<string[]>) {
   await using server = await UnsealedServer.start({ tls: false });
   const made = async (path: string, body: object) =>
     (await server.root.put(`/v1/${path}`, body)).expect(200, 204);
@@ -44,6 +50,27 @@ test("each setting of the server is read as it was written, and a blank removes 
     "policies/password/:name*": { policy: 'length = 20\nrule "charset" { charset = "abcdefgh" }' },
     "quotas/rate-limit/:name": { rate: 1000 },
   };
+  const accessor = (await server.root.get("/v1/sys/auth/sample")).data.accessor;
+  const group = (await made("identity/group", { name: "outside", type: "external" })).data.id;
+  const byId = async (kind: string, body: object) => {
+    const { id } = (await made(`identity/${kind}`, body)).data;
+    return [`${kind}/id/:id`, { path: `identity/${kind}/id/${id}`, body }] as const;
+  };
+  const service = async (type: string, body: object) => {
+    const id = (await made(`identity/mfa/method/${type}`, body)).data.method_id;
+    return [`mfa/method/${type}/:method_id`, { path: `identity/mfa/method/${type}/${id}`, body }] as const;
+  };
+  const pingid =
+    "use_base64_key=c2VjcmV0\nuse_signature=true\ntoken=t\nidp_url=https://a.example\norg_alias=o";
+  const forms = Object.fromEntries([
+    await byId("entity", { name: "by-id" }),
+    await byId("group", { name: "by-id" }),
+    await byId("entity-alias", { name: "alias", mount_accessor: accessor, canonical_id: person }),
+    await byId("group-alias", { name: "alias", mount_accessor: accessor, canonical_id: group }),
+    await service("duo", { secret_key: "s", integration_key: "i", api_hostname: "duo.example" }),
+    await service("okta", { org_name: "o", api_token: "t" }),
+    await service("pingid", { settings_file_base64: btoa(pingid) }),
+  ]);
   const faults: string[] = [];
   for (const [mount, paths] of Object.entries(await ownPaths())) {
     const engine = {
@@ -57,9 +84,43 @@ test("each setting of the server is read as it was written, and a blank removes 
       mount: { path: `${mount}/`, type: engine.type },
       samples,
       settings,
+      forms,
       prepare: async () => {},
     };
-    faults.push(...(await readBackFaults(clientOf(server), subject)));
+    faults.push(...(await check(clientOf(server), subject)));
   }
-  assert.deepEqual(faults, []);
+  return faults;
+}
+
+test("each setting of the server is read as it was written, and a blank removes it", async () => {
+  assert.deepEqual(await faultsOf(readBackFaults), []);
+});
+
+for (const [name, check] of [
+  ["saving an unchanged form of the web UI changes nothing", unchangedFaults],
+  ["changing one field in a form of the web UI changes only that field", oneFieldFaults],
+] as const) {
+  test(name, async () => {
+    assert.deepEqual(await faultsOf((client, subject) => formFaults(async () => client, subject, check)), []);
+  });
+}
+
+test("a snapshot schedule keeps its secret on request, but only for the same endpoint", async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  const path = "/v1/sys/storage/raft/snapshot-auto/config/bucket";
+  const settings = {
+    storage_type: "aws-s3",
+    interval: "24h",
+    aws_s3_bucket: "snapshots",
+    aws_s3_region: "us-east-1",
+    aws_s3_endpoint: server.process.address,
+    aws_access_key_id: "id",
+  };
+  const keeping = { ...settings, aws_secret_access_key_set: true };
+  (await server.root.put(path, { ...settings, aws_secret_access_key: "stored" })).expect(204);
+  (await server.root.put(path, { ...keeping, retain: 2 })).expect(204);
+  assert.deepEqual((await server.root.get(path)).json.secrets_set, ["aws_secret_access_key"]);
+  (await server.root.put(path, { ...keeping, aws_s3_endpoint: `${server.process.address}/other` })).expect(
+    400,
+  );
 });

@@ -32,10 +32,12 @@ function press(name: string, within: Place): Promise<void> {
   return within.getByRole("button", { name, exact: true }).click();
 }
 
-/** Fields of the API have people's words for a label, and its name comes with the pointer. */
+/** @param label or the API name next to it */
 export function labelled(within: Place, label: string): Locator {
   if (!/^[a-z][a-z_]*$/.test(label)) return within.getByLabel(label, { exact: true });
-  return within.locator(`:is(.field, .check):has(> * > [title=${label}]) :is(input, select, textarea)`);
+  return within.locator(
+    `:is(.named:has(> .api-name:text-is("${label}")), .field:has(> .named > .api-name:text-is("${label}"))) :is(input, select, textarea)`,
+  );
 }
 
 /** @param page the one that is meant where a call names no other */

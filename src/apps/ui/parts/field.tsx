@@ -10,8 +10,27 @@ export function fieldsFor<T extends object>(input: T, change: (part: Partial<T>)
   });
 }
 
-interface FieldProps {
+export interface Labeled {
   label: ComponentChildren;
+  /** The API parameter, which scripts and the manual use. */
+  apiName?: string | undefined;
+}
+
+/** The API name is outside of the label, so that screen readers do not read the name twice. */
+export function Label({ id, label, apiName }: Labeled & { id: string }) {
+  const own = <label for={id}>{label}</label>;
+  return apiName ? <WithApiName name={apiName}>{own}</WithApiName> : own;
+}
+
+export function WithApiName({ name, children }: { name: string; children: ComponentChildren }) {
+  return (
+    <div class="named">
+      {children} <code class="api-name">{name}</code>
+    </div>
+  );
+}
+
+interface FieldProps extends Labeled {
   value: string;
   onValue(value: string): void;
   hint?: string | undefined;
@@ -37,7 +56,7 @@ interface FieldProps {
 }
 
 export function Field(props: FieldProps) {
-  const { label, value, onValue, hint, error, rows = 1, options, autoFocus, ...rest } = props;
+  const { label, apiName, value, onValue, hint, error, rows = 1, options, autoFocus, ...rest } = props;
   const { isCode = false, isWide = false, isConcealed = false, ...others } = rest;
   const id = useId();
   const listed = options && { list: `${id}-options` };
@@ -56,7 +75,7 @@ export function Field(props: FieldProps) {
   };
   return (
     <div class={isWide ? "field wide" : "field"}>
-      <label for={id}>{label}</label>
+      <Label id={id} label={label} apiName={apiName} />
       {rows > 1 ? (
         <textarea {...(shared as TextareaHTMLAttributes)} rows={rows} />
       ) : (
@@ -102,42 +121,50 @@ export function optionsOf<T extends string>(names: Iterable<T>): readonly { valu
   return Array.from(names, (value) => ({ value, text: value }));
 }
 
-interface ChoiceProps<T extends string> {
-  label: ComponentChildren;
+interface ChoiceProps<T extends string> extends Labeled {
+  required?: boolean;
+  error?: string | undefined;
   value: T;
   options: readonly { value: NoInfer<T>; text: string }[];
   onValue(value: NoInfer<T>): void;
   hint?: string | undefined;
 }
 
-export function Choice<T extends string>({ label, value, options, onValue, hint }: ChoiceProps<T>) {
+export function Choice<T extends string>(props: ChoiceProps<T>) {
+  const { label, apiName, value, options, onValue, hint, error, required } = props;
   const id = useId();
   return (
     <div class="field">
-      <label for={id}>{label}</label>
-      <select id={id} value={value} onChange={(event) => onValue(event.currentTarget.value as T)}>
+      <Label id={id} label={label} apiName={apiName} />
+      <select
+        id={id}
+        value={value}
+        required={required}
+        aria-invalid={error === undefined ? undefined : true}
+        aria-describedby={hint || error ? `${id}-hint` : undefined}
+        onChange={(event) => onValue(event.currentTarget.value as T)}
+      >
         {options.map((option) => (
           <option key={option.value} value={option.value}>
             {option.text}
           </option>
         ))}
       </select>
-      {hint && <p class="hint">{hint}</p>}
+      <Hints id={`${id}-hint`} hint={hint} error={error} />
     </div>
   );
 }
 
-interface CheckProps {
-  label: ComponentChildren;
+interface CheckProps extends Labeled {
   isOn: boolean;
   onChange(isOn: boolean): void;
   hint?: string | undefined;
   error?: string | undefined;
 }
 
-export function Check({ label, isOn, onChange, hint, error }: CheckProps) {
+export function Check({ label, apiName, isOn, onChange, hint, error }: CheckProps) {
   const id = useId();
-  const control = (
+  const box = (
     <label class="check">
       <input
         type="checkbox"
@@ -149,6 +176,7 @@ export function Check({ label, isOn, onChange, hint, error }: CheckProps) {
       <span>{label}</span>
     </label>
   );
+  const control = apiName ? <WithApiName name={apiName}>{box}</WithApiName> : box;
   if (!hint && !error) return control;
   return (
     <div class="field with-check">

@@ -1,12 +1,11 @@
 // A field for a list of names, shown as chips. Names can be typed, or pasted with commas or line breaks.
-import type { ComponentChildren, TargetedKeyboardEvent } from "preact";
+import type { TargetedKeyboardEvent } from "preact";
 import { useId, useState } from "preact/hooks";
 import { fill, t } from "../texts/texts.ts";
-import { Hints } from "./field.tsx";
+import { Hints, Label, type Labeled } from "./field.tsx";
 import { Icon } from "./icon.tsx";
 
-interface NamesFieldProps {
-  label: ComponentChildren;
+interface NamesFieldProps extends Labeled {
   names: readonly string[];
   onNames(names: readonly string[]): void;
   hint?: string | undefined;
@@ -44,7 +43,7 @@ export function NamesField(props: NamesFieldProps) {
   };
   return (
     <div class={isWide ? "field wide" : "field"}>
-      <label for={id}>{label}</label>
+      <Label id={id} label={label} apiName={props.apiName} />
       <div class="chips">
         {names.map((name) => (
           <span class="tag code" key={name}>

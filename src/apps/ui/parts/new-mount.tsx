@@ -1,22 +1,22 @@
 // Enables a secrets engine or auth method. The types come from the server.
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { send } from "../api/client.ts";
 import { textsOf } from "../api/json.ts";
 import { dataAt } from "../api/read.ts";
-import { loadMounts, type Mount } from "../state/mounts.ts";
+import { loadMounts, type Mount, mounts } from "../state/mounts.ts";
 import { addressOf, go } from "../state/place.ts";
 import { useLoaded } from "../state/use-loaded.ts";
 import { descriptionOf } from "../texts/catalog.ts";
 import { t } from "../texts/texts.ts";
-import { Check, Choice, Field, optionsOf } from "./field.tsx";
+import { Check, Choice, Field } from "./field.tsx";
 import { Failure } from "./notice.tsx";
 import { Panel } from "./panel.tsx";
 import { SubmitForm } from "./submit-form.tsx";
 
 interface NewMountProps {
   kind: Mount["kind"];
-  /** The preselected type and its path. */
+  /** The type and path to preselect, unless that type is already mounted. */
   first: { type: string; path: string };
   onClose(): void;
 }
@@ -28,16 +28,22 @@ async function typesOf(kind: Mount["kind"]): Promise<readonly string[]> {
 
 export function NewMount({ kind, first, onClose }: NewMountProps) {
   const types = useLoaded(() => typesOf(kind), [kind]);
-  const [type, setType] = useState(first.type);
-  const [path, setPath] = useState(first.path);
+  const isMounted = mounts.value?.some((one) => one.kind === kind && one.type === first.type);
+  const [type, setType] = useState(isMounted ? "" : first.type);
+  const [path, setPath] = useState(isMounted ? "" : first.path);
   const [description, setDescription] = useState("");
-  const [isListed, setListed] = useState(true);
+  const { login, about, setup } = descriptionOf(type, kind) ?? {};
+  const [chosen, setListed] = useState<boolean | undefined>(undefined);
+  // A method that does not work yet must not become the first tab, ahead of one that is in use.
+  const isListed = chosen ?? !(setup && mounts.value?.some((one) => one.isListed));
   // Listed mounts have a tab on the login screen.
-  const forPeople = kind === "auth" && descriptionOf(type, kind)?.login?.isForUsers === true;
-  const known = types.value ?? [first.type];
-  useEffect(() => {
-    if (types.value && !types.value.includes(type)) setType(types.value[0] ?? type);
-  }, [types.value]);
+  const forPeople = login?.isForUsers === true;
+  const options = [...new Set([...(type === "" ? [""] : []), ...(types.value ?? [first.type])])].map(
+    (value) => {
+      const text = descriptionOf(value, kind)?.about;
+      return { value, text: text ? `${value}: ${text}` : value || t.asItIs };
+    },
+  );
   const submit = async (): Promise<void> => {
     const body = {
       type,
@@ -61,7 +67,9 @@ export function NewMount({ kind, first, onClose }: NewMountProps) {
           <Choice
             label={t.type}
             value={type}
-            options={optionsOf(known)}
+            options={options}
+            hint={about}
+            required
             onValue={(to) => {
               if (path === type || path === first.path) setPath(to);
               setType(to);

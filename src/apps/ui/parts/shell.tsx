@@ -1,18 +1,38 @@
 // Shows the requests of this screen as shell commands to copy.
-import { useState } from "preact/hooks";
+import { useEffect, useId, useState } from "preact/hooks";
 import { namespaceFor } from "../api/client.ts";
 import { asCommand, asCurl } from "../api/commands.ts";
 import { recentRequests } from "../api/recent-requests.ts";
 import type { RepeatableRequest } from "../api/repeatable-request.ts";
-import { useStore } from "../state/store.ts";
+import { Store, useStore } from "../state/store.ts";
 import { t } from "../texts/texts.ts";
 import { CopyButton } from "./copy.tsx";
 
-export function Shell() {
-  return <ShellLines all={useStore(recentRequests)} />;
+/** The requests that the open forms would send. */
+const planned = new Store<ReadonlyMap<string, () => RepeatableRequest>>(new Map());
+
+/** Shows a form's command before anything is sent. @param request throws while the input is incomplete */
+export function usePlannedRequest(request: () => RepeatableRequest): void {
+  const id = useId();
+  useEffect(() => {
+    planned.set(new Map(planned.value).set(id, request));
+  });
+  useEffect(() => () => planned.set(new Map([...planned.value].filter(([other]) => other !== id))), []);
 }
 
-export function ShellLines({ all }: { all: readonly RepeatableRequest[] }) {
+function complete(request: () => RepeatableRequest): readonly RepeatableRequest[] {
+  try {
+    return [request()];
+  } catch {
+    return [];
+  }
+}
+
+export function Shell() {
+  const next = [...useStore(planned).values()].flatMap(complete);
+  const isPlanned = (one: RepeatableRequest): boolean =>
+    next.some(({ method, path }) => method === one.method && path === one.path);
+  const all = [...next, ...useStore(recentRequests).filter((one) => !isPlanned(one))];
   // Imports and copies add hundreds of requests a second.
   const [isOpen, setOpen] = useState(false);
   if (all.length === 0) return null;

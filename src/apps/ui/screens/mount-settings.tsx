@@ -4,6 +4,7 @@ import { send } from "../api/client.ts";
 import { type JsonObject, numberOf, textOf } from "../api/json.ts";
 import { dataAt, unless } from "../api/read.ts";
 import { Button } from "../parts/button.tsx";
+import { type Change, Changes } from "../parts/changes.tsx";
 import { confirmed } from "../parts/confirm.tsx";
 import { Check, Field, Form, fieldsFor } from "../parts/field.tsx";
 import { May } from "../parts/may.tsx";
@@ -12,6 +13,7 @@ import { Panel } from "../parts/panel.tsx";
 import { loadMounts, type Mount } from "../state/mounts.ts";
 import { addressOf, go } from "../state/place.ts";
 import { useAction, useLoaded } from "../state/use-loaded.ts";
+import { labelOf } from "../texts/api-name.tsx";
 import { fill, t } from "../texts/texts.ts";
 import { durationText } from "./api/field-values.ts";
 import {
@@ -86,10 +88,15 @@ export function MountSettings({ mount, to, onClose }: MountSettingsProps) {
   return (
     <Panel title={t.mountSettings}>
       <Form onSubmit={save} isOpened>
-        <Field label={t.description} {...partOf("description")} />
+        <Field label={t.description} apiName="description" {...partOf("description")} />
         <div class="pair">
-          <Field label={t.defaultTtl} {...partOf("default_lease_ttl")} hint={hint} />
-          <Field label={t.maxTtl} {...partOf("max_lease_ttl")} hint={hint} />
+          <Field
+            label={t.defaultTtl}
+            apiName="default_lease_ttl"
+            {...partOf("default_lease_ttl")}
+            hint={hint}
+          />
+          <Field label={t.maxTtl} apiName="max_lease_ttl" {...partOf("max_lease_ttl")} hint={hint} />
         </div>
         {now.versions && (
           <VersionFields
@@ -99,8 +106,14 @@ export function MountSettings({ mount, to, onClose }: MountSettingsProps) {
           />
         )}
         {mount.kind === "auth" && (
-          <Check label={t.listed} isOn={now.isListed} onChange={(isListed) => set({ isListed })} />
+          <Check
+            label={t.listed}
+            apiName="listing_visibility"
+            isOn={now.isListed}
+            onChange={(isListed) => set({ isListed })}
+          />
         )}
+        <Changes all={changesOf(tuned.value, now)} />
         <Failure error={error} />
         {isSaved && <Notice kind="good">{t.saved}</Notice>}
         <div class="row">
@@ -113,6 +126,25 @@ export function MountSettings({ mount, to, onClose }: MountSettingsProps) {
       </Form>
     </Panel>
   );
+}
+
+function changesOf(before: Tuning, now: Tuning): readonly Change[] {
+  const valuesOf = ({ versions, ...own }: Tuning): JsonObject => ({
+    [t.description]: own.description,
+    [t.defaultTtl]: own.default_lease_ttl,
+    [t.maxTtl]: own.max_lease_ttl,
+    [t.listed]: own.isListed,
+    ...Object.fromEntries(
+      Object.entries(versions ? versionSettingsBody(versions) : {}).map(([name, value]) => [
+        labelOf({ name }),
+        value,
+      ]),
+    ),
+  });
+  const old = valuesOf(before);
+  return Object.entries(valuesOf(now))
+    .map(([label, value]) => ({ label, from: textOf(old[label]), to: textOf(value) }))
+    .filter(({ from, to }) => from !== to);
 }
 
 async function saveTuning(mount: Mount, changed: Partial<Tuning>): Promise<void> {

@@ -22,6 +22,8 @@ export interface NameGroup {
   readonly more?: ReadonlyMap<string, string>;
   /** Synonyms by name, in lowercase and each preceded by a space. */
   readonly words?: ReadonlyMap<string, string>;
+  /** Like `words`, but a match ranks last: the fields of a form. */
+  readonly terms?: ReadonlyMap<string, string>;
   /** The URL below /ui/. */
   toOf(name: string): string;
   /** Fields in which this name differs from others of its kind. */
@@ -45,6 +47,8 @@ export interface Found {
   readonly count: number;
   /** All matches, which are sufficient for the next search if letters are added. */
   readonly groups: readonly NameGroup[];
+  /** Nothing matched exactly, so the items are those with one typo in a word. */
+  readonly isSimilar?: true;
 }
 
 export const MAX_FOUND = 50;
@@ -61,7 +65,7 @@ interface Match extends Rank {
 }
 
 export function find(groups: readonly NameGroup[], typed: string): Found {
-  const words = typed.toLowerCase().split(/\s+/).filter(Boolean);
+  const words = wordsIn(typed);
   if (words.length === 0) return NOTHING;
   const best: Match[] = [];
   const left = groups.map((group) => {
@@ -91,13 +95,48 @@ export function incrementalFind(): typeof find {
     const isLonger = last.groups === groups && last.typed.trim() !== "" && typed.startsWith(last.typed);
     const found = find(isLonger ? last.found.groups : groups, typed);
     last = { groups, typed, found };
-    return found;
+    return found.count === 0 ? findSimilar(groups, typed) : found;
   };
+}
+
+/** Shorter words are one typo away from too many names, and longer ones are pasted. */
+const TYPO_LENGTHS = { min: 4, max: 40 };
+
+function findSimilar(groups: readonly NameGroup[], typed: string): Found {
+  const patterns = wordsIn(typed).map(withOneTypo);
+  const best: Match[] = [];
+  let count = 0;
+  for (const group of patterns.length === 0 ? [] : groups) {
+    for (const name of group.names) {
+      const whole = group.base + name;
+      if (!patterns.every((pattern) => pattern.test(whole))) continue;
+      count++;
+      keep(best, { group, name, score: 0, length: whole.length });
+    }
+  }
+  return count === 0 ? NOTHING : { items: best.map(itemOf), count, groups: [], isSimilar: true };
+}
+
+/** Matches the word with one wrong, missing, extra or swapped letter. Digits tell names apart, so they stay. */
+function withOneTypo(word: string): RegExp {
+  const letters = [...word].map((letter) => letter.replace(/[$()*+.?[\\\]^{|}]/, "\\$&"));
+  const isExact = word.length < TYPO_LENGTHS.min || word.length > TYPO_LENGTHS.max || /\d/.test(word);
+  if (isExact) return new RegExp(letters.join(""), "i");
+  const variants = letters.flatMap((letter, at) => [
+    letters.toSpliced(at, 1, ".?"),
+    letters.toSpliced(at, 0, "."),
+    letters.toSpliced(at, 2, letters[at + 1] ?? "", letter),
+  ]);
+  return new RegExp(variants.map((variant) => variant.join("")).join("|"), "i");
+}
+
+function wordsIn(typed: string): readonly string[] {
+  return typed.toLowerCase().split(/\s+/).filter(Boolean);
 }
 
 /** A word can match in the base, in the name, across both, or in the additional text. */
 function matcherOf(
-  { base, more, words: others }: NameGroup,
+  { base, more, words: others, terms }: NameGroup,
   words: readonly string[],
 ): (name: string, lower: string) => boolean {
   const before = base.toLowerCase();
@@ -110,7 +149,8 @@ function matcherOf(
         lower.includes(word) ||
         across.some((rest) => lower.startsWith(rest)) ||
         (more?.get(name)?.toLowerCase().includes(word) ?? false) ||
-        (others?.get(name)?.includes(word) ?? false),
+        (others?.get(name)?.includes(word) ?? false) ||
+        (terms?.get(name)?.includes(word) ?? false),
     );
 }
 

@@ -2,14 +2,18 @@
 // never values.
 import { ApiError, send } from "../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../api/json.ts";
+import { fetchList } from "../api/read.ts";
 import { pathsOf } from "../screens/api/description.ts";
+import { itemOf } from "../screens/api/match.ts";
+import type { ApiPath } from "../screens/api/open-api.ts";
 import { aboutMount } from "../screens/mounts/about.ts";
-import { mountPageOf } from "../screens/mounts/mount-pages.ts";
+import { type MountPage, mountPageOf } from "../screens/mounts/mount-pages.ts";
 import { isKv } from "../screens/secrets/kv.ts";
 import { isAllowed } from "../state/capabilities.ts";
 import { loadMountsInBackground, type Mount, mounts } from "../state/mounts.ts";
 import { secretsInPolicies } from "../state/names-from-policies.ts";
 import { Store } from "../state/store.ts";
+import { labelOf } from "../texts/api-name.tsx";
 import { t } from "../texts/texts.ts";
 import type { ItemKind, NameGroup } from "./find.ts";
 
@@ -33,6 +37,9 @@ const SHOW_MS = 50;
 const SHOW_MS_A_GROUP = 0.05;
 /** Lists that take long to load are reloaded less often. */
 const MS_A_NAME = 5;
+
+const CERTIFICATES_A_PAGE = 1000;
+const MAX_CERTIFICATES = 10_000;
 
 let isInProgress = false;
 let staleAtMs = 0;
@@ -71,10 +78,15 @@ class IndexUpdate {
       this.#list("policy", "sys/policies/acl", "policies/"),
       this.#list("entity", "identity/entity/name", "access/identity/entity/name/"),
       this.#list("group", "identity/group/name", "access/identity/group/name/"),
-      this.#settings(),
+      this.#settings({ path: "sys/", type: "system" }, "cluster/"),
+      this.#settings({ path: "identity/", type: "identity" }, "access/"),
       secrets.then(() => this.#namedByPolicies(all)),
     ]);
     await this.#lists(all);
+    for (const mount of all.filter((one) => mountPageOf(one))) {
+      await this.#settings(mount, areaOf(mount), mountPageOf(mount));
+      if (mount.type === "pki") await this.#certificates(mount.path);
+    }
     this.#described = undefined;
     this.#show();
   }
@@ -105,39 +117,82 @@ class IndexUpdate {
     });
   }
 
-  /** Roles, users and keys with their lists. Generated objects such as certificates would be too many. */
+  /** Roles, users and keys with their lists. Generated objects have IDs instead of names. */
   async #lists(all: readonly Mount[]): Promise<void> {
     const lists = all.flatMap((mount) =>
-      (mountPageOf(mount)?.lists ?? []).map(({ folder, title, tell }) => {
+      (mountPageOf(mount)?.lists ?? []).map(({ folder, tell }) => {
         const path = mount.path + folder;
-        return { path, title, isLong: tell !== undefined, to: `${areaOf(mount)}${path}/` };
+        return { path, isLong: tell !== undefined, to: `${areaOf(mount)}${path}/` };
       }),
     );
     const mayList = await Promise.all(lists.map(({ path }) => isAllowed(path, ["list"])));
     const open = lists.filter((_, at) => mayList[at]);
-    const titles = new Map(open.map(({ path, title }) => [path, title]));
-    const toOf = (name: string): string => lists.find(({ path }) => path === name)?.to ?? "";
-    this.#add({ kind: "part", base: "", names: [...titles.keys()], more: titles, toOf });
     // One after another: names and the visible screen have priority.
     for (const { path, to, isLong } of open) if (!isLong) await this.#list("part", path, to, `${path}/`);
   }
 
-  /** Cluster settings, by their API names. */
-  async #settings(): Promise<void> {
+  /** A mount's settings and lists, which are also found by the fields of their forms. */
+  async #settings(
+    { path: base, type }: Pick<Mount, "path" | "type">,
+    area: string,
+    page?: MountPage,
+  ): Promise<void> {
     await ignoringRejections(async () => {
-      const all = (await pathsOf("sys/")).flatMap(({ template, summary, read, write, list }) => {
+      const paths = await pathsOf(base);
+      const all = paths.flatMap((one) => {
+        const { template, read, write, list } = one;
         if (template.includes("{") || !(list ?? (read && write))) return [];
         const path = template.replace(/\/$/, "");
+        const summary = page?.lists.find(({ folder }) => folder === path)?.title ?? one.summary;
         const isList = list !== undefined;
+        const terms = termsOf((isList && itemOf(paths, path)) || one, type);
         return [
-          { path, name: isList ? `${path}/` : path, right: isList ? "list" : "read", summary } as const,
+          {
+            path,
+            name: isList ? `${path}/` : path,
+            right: isList ? "list" : "read",
+            summary,
+            terms,
+          } as const,
         ];
       });
-      const isOpen = await Promise.all(all.map(({ path, right }) => isAllowed(`sys/${path}`, [right])));
-      const more = new Map(all.filter((_, at) => isOpen[at]).map(({ name, summary }) => [name, summary]));
-      const toOf = (name: string): string => `cluster/sys/${name}`;
-      this.#add({ kind: "part", base: "sys/", names: [...more.keys()], more, toOf });
+      const isOpen = await Promise.all(all.map(({ path, right }) => isAllowed(base + path, [right])));
+      const open = all.filter((_, at) => isOpen[at]);
+      const more = new Map(open.map(({ name, summary }) => [name, summary]));
+      const terms = new Map(open.map(({ name, terms }) => [name, terms]));
+      this.#add({
+        kind: "part",
+        base,
+        names: [...more.keys()],
+        more,
+        terms,
+        toOf: (name) => area + base + name,
+      });
     });
+  }
+
+  /** By common name. A name leads to the certificate that expires last. */
+  async #certificates(mount: string): Promise<void> {
+    const path = `${mount}certs/detailed`;
+    if (!(await isAllowed(path, ["list"]))) return;
+    const newest = new Map<string, { serial: string; expires: string }>();
+    await ignoringRejections(async () => {
+      for (let count = 0, after = ""; count < MAX_CERTIFICATES; count += CERTIFICATES_A_PAGE) {
+        const query = { limit: String(CERTIFICATES_A_PAGE), ...(after && { after }) };
+        const { keys, key_info } = await fetchList({ method: "LIST", path, query, isBackground: true });
+        for (const [serial, info] of Object.entries(objectOf(key_info))) {
+          const [name, expires] = [textOf(objectOf(info).common_name), textOf(objectOf(info).not_after)];
+          if (name !== "" && expires > (newest.get(name)?.expires ?? ""))
+            newest.set(name, { serial, expires });
+        }
+        if (textsOf(keys).length < CERTIFICATES_A_PAGE) return;
+        after = textsOf(keys).at(-1) ?? "";
+      }
+      this.#missed.add(path);
+    });
+    const more = new Map([...newest.keys()].map((name) => [name, `${t.certificateFile} · ${mount}`]));
+    const toOf = (name: string): string => `secrets/${mount}cert/${newest.get(name)?.serial}`;
+    this.#add({ kind: "part", base: "", names: [...newest.keys()], more, toOf });
   }
 
   /** Loads all mounts. Small ones are loaded with metadata; of large ones, the names are loaded first. */
@@ -199,6 +254,12 @@ class IndexUpdate {
       }
     });
   }
+}
+
+/** The labels and API names of a form's fields, and the singular of its path. */
+function termsOf(path: ApiPath, type: string): string {
+  const names = path.fields.flatMap(({ name }) => [name, labelOf({ name, type })]);
+  return ` ${[path.template.replace("ies/", "y "), ...names].join(" ")}`.toLowerCase();
 }
 
 function folderOf(name: string): string {

@@ -219,9 +219,13 @@ function firstOf(names: readonly string[]): string {
 }
 
 /** The progress of loading, and what could not be loaded. */
-function reachOf({ items, count }: Found, { groups, reading, described, missed }: SearchIndex): string {
+function reachOf(
+  { items, count, isSimilar }: Found,
+  { groups, reading, described, missed }: SearchIndex,
+): string {
   const names = groups.reduce((sum, group) => sum + group.names.length, 0);
   return [
+    isSimilar && t.similarNames,
     count > items.length && fill(t.onlyBest, { count: numberText(count) }),
     fill(t.searchedNames, { count: numberText(names) }),
     reading.length > 0 && fill(t.stillReading, { mounts: firstOf(reading) }),

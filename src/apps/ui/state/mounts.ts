@@ -12,6 +12,8 @@ export interface Mount {
   /** Of kv. */
   readonly version: 1 | 2;
   readonly accessor: string;
+  /** Whether the login screen has a tab for it. */
+  readonly isListed: boolean;
 }
 
 export const mounts = new Store<readonly Mount[] | undefined>(undefined);
@@ -48,7 +50,7 @@ async function load(manner: Pick<Call, "isQuiet" | "isBackground">): Promise<voi
 }
 
 function mountOf(kind: Mount["kind"], path: string, info: unknown): Mount {
-  const { type, description, options, accessor } = info as JsonObject;
+  const { type, description, options, accessor, config } = info as JsonObject;
   return {
     kind,
     path,
@@ -56,5 +58,6 @@ function mountOf(kind: Mount["kind"], path: string, info: unknown): Mount {
     description: textOf(description),
     version: objectOf(options).version === "2" ? 2 : 1,
     accessor: textOf(accessor),
+    isListed: kind === "auth" && objectOf(config).listing_visibility === "unauth",
   };
 }

@@ -1,4 +1,4 @@
-// Labels for API fields. The field names, which scripts need, appear on hover.
+// Labels for API fields.
 import { language } from "./language.ts";
 
 let labels: Readonly<Record<string, string>> = {};
@@ -21,7 +21,7 @@ async function load(): Promise<void> {
 }
 
 const ABBREVIATIONS =
-  /\b(acme|api|arn|ca|cas|crl|csr|dns?|id|ip|jwt|mfa|ocsp|oidc|otp|tls|ttl|ur[il])(s?)\b/g;
+  /\b(acme|aia|api|arn|aws|ca|cas|cel|cidr|cn|crl|csr|dns?|ec2|gc[es]|iam|id|ip|jwks|jwt|kms|ldap|mfa|ocsp|oidc?|otp|pem|pss|s3|san|sts|tls|ttl|ur[il])(s?)\b/g;
 
 /** Converts "lease_id" to "Lease ID". */
 function inWords(name: string): string {
@@ -41,6 +41,11 @@ interface ApiNameProps {
 export function labelOf({ name, type }: ApiNameProps): string {
   const label = labels[`${type} ${name}`] ?? labels[name];
   return label ?? (/^[a-z][a-z\d_]*$/.test(name) ? inWords(name) : name);
+}
+
+/** The props of a control for this field. */
+export function labelFor(props: ApiNameProps): { label: string; apiName: string } {
+  return { label: labelOf(props), apiName: props.name };
 }
 
 export function ApiName(props: ApiNameProps) {

@@ -74,7 +74,7 @@ test("two logins of one person become one, who gets what her group may do", { sk
   await page().route(/identity\/entity\/id\/?\?/, (route) => listed.promise.then(() => route.continue()));
   await choose("Merge with another…");
   const merge = panel("Merge with another…");
-  await merge.getByLabel("Name of the other").fill("ann at work");
+  await merge.getByLabel("Entity to merge").fill("ann at work");
   // Until the entities are listed, every name would be reported as unknown.
   assert.ok(await merge.getByRole("button", { name: "Merge", exact: true }).isDisabled());
   listed.resolve();
@@ -83,7 +83,7 @@ test("two logins of one person become one, who gets what her group may do", { sk
   await agree("Merge");
   await merge.waitFor({ state: "detached" });
   (await root.get(`/v1/identity/entity/id/${other}`)).expect(404);
-  await panel("In groups").getByLabel("Name of a group").fill("payments");
+  await panel("In groups").getByLabel("Group name").fill("payments");
   await press("Add", panel("In groups"));
   await page().getByRole("link", { name: "payments" }).click();
   await heading("payments");
@@ -148,7 +148,7 @@ test("an authority below another one is made in one step, and what it lives by i
   await press("Enable an engine");
   const engine = panel("Enable an engine");
   await engine.getByLabel("Type").selectOption("pki");
-  await engine.getByLabel("Mounted at").fill("below");
+  await engine.getByLabel("Mount path").fill("below");
   await press("Enable", engine);
   await panel("New root CA").waitFor();
   // The form holds only proposals, no work of a user: the page asks nothing.
@@ -158,7 +158,7 @@ test("an authority below another one is made in one step, and what it lives by i
     .click();
   await press("Intermediate CA");
   const form = panel("Intermediate CA");
-  await fill(form, { Name: "Example Servers" });
+  await fill(form, { common_name: "Example Servers" });
   await form.getByLabel("Signed by").selectOption("pki/");
   await press("Create", form);
   await panel("Issuers").getByRole("link", { name: "intermediate" }).waitFor();
@@ -225,7 +225,7 @@ test("what is gone says so, and shows the way back", { skip }, async () => {
   await open("access/auth/approle/role/gone");
   await shown("role/gone does not exist yet.");
   await open("cluster/leases/database/creds/app/gone");
-  await shown(/^This lease has ended/);
+  await shown(/^This lease has expired/);
 });
 
 test("what a form proposes follows from the kind of database, and replaces nothing typed", {
@@ -263,7 +263,7 @@ test("people are found by the names that they log in with", { skip }, async () =
   await put("identity/group", { name: "office" });
   await open("access/identity/group/name/office");
   const members = panel("Members");
-  await members.getByLabel("Name of a person or program").fill("lou");
+  await members.getByLabel("Entity name").fill("lou");
   await press("Add", members);
   await members.getByRole("link", { name: "lou @ office" }).click();
   await heading("lou @ office");
@@ -314,10 +314,10 @@ test("logins are asked for the code of an app, whose key is made on the person's
   await agree("New key");
   const { url } = (await (await made).json()).data;
   await open("access/identity/mfa/");
-  const rule = panel("Require a second factor");
+  const rule = panel("Require MFA");
   await rule.getByLabel("Everybody who logs in at").fill("userpass/");
-  await press("Require a second factor", rule);
-  await agree("Require a second factor");
+  await press("Require MFA", rule);
+  await agree("Require MFA");
   await page().locator(".rows").getByText("userpass/").waitFor();
   const { mfa_request_id, mfa_constraints } = (await enter()).mfa_requirement;
   const [methods] = Object.values(mfa_constraints) as { any: { id: string }[] }[];
@@ -336,12 +336,12 @@ test("logins at a method are confirmed by Duo from now on", { skip }, async () =
   await labelled(page().locator("main"), "org_name").waitFor();
   assert.equal(await labelled(page().locator("main"), "integration_key").count(), 0);
   await open("access/identity/mfa/");
-  const rule = panel("Require a second factor");
+  const rule = panel("Require MFA");
   await rule.getByLabel("Method").selectOption("Duo: office");
   await rule.getByLabel("Everybody who logs in at").fill("approle/");
   await rule.getByLabel("Name").fill("by-phone");
-  await press("Require a second factor", rule);
-  await agree("Require a second factor");
+  await press("Require MFA", rule);
+  await agree("Require MFA");
   await page().locator(".rows").getByText("Duo: office").waitFor();
   const { data } = (await root.get("/v1/identity/mfa/login-enforcement/by-phone")).expect(200).json;
   assert.deepEqual(data.mfa_method_ids, [method_id]);

@@ -60,13 +60,13 @@ async function comes(what: string, isThere: () => Promise<boolean>): Promise<voi
 }
 
 test("a cluster is begun whose key is encrypted to its keeper, who opens it", { skip }, async () => {
-  await fill(page(), { "Number of keys": "1", "Keys needed to unseal": "1" });
+  await fill(page(), { "Key shares": "1", "Key threshold": "1" });
   const keeper = await newKeeper();
   await page().getByText("Encrypt the keys with PGP").click();
   await page().getByLabel("PGP keys of the key holders").fill(keeper.publicKey);
-  await page().getByText("Import a Vault").click();
+  await page().getByText("Migrate from Vault").click();
   await page().getByText("coffer import old.snap").waitFor();
-  await press("Initialise the cluster");
+  await press("Initialize the cluster");
   const keys = JSON.parse(await downloadedBy(() => press("Download as a file")));
   await page().getByLabel("I have stored the keys").check();
   await press("Continue");
@@ -111,7 +111,7 @@ test("versions are deleted, brought back and destroyed", { skip }, async () => {
 
 test("a secret gets words of its owners, and a limit of versions", { skip }, async () => {
   await open("secrets/secret/app/web");
-  const details = panel("Details");
+  const details = panel("Metadata");
   await press("Change", details);
   await fill(details, { Name: "owner", Value: "ann", "Versions to keep": "7" });
   await details.getByLabel("Delete versions after").fill("soon");
@@ -292,7 +292,7 @@ test("a token is made, looked up, renewed and revoked", { skip }, async () => {
   await open("access/tokens");
   await press("New token");
   const [fresh, found] = [panel("New token"), panel("Look up a token")];
-  await fresh.getByLabel("Name in the audit log").fill("ci");
+  await fresh.getByLabel("Display name").fill("ci");
   await press("Create", fresh);
   await press("Show Token", fresh);
   const token = await fresh.locator(".masked .value").innerText();
@@ -328,12 +328,10 @@ test("an audit device is enabled and disabled", { skip }, async () => {
   await open("cluster/audit/");
   await shown(/No audit device is enabled/);
   const fresh = panel("Enable an audit device");
-  await fresh
-    .getByLabel("File that each node writes to")
-    .fill(join(server?.folder ?? "", "server.hcl", "no-folder.log"));
+  await fresh.getByLabel("File path").fill(join(server?.folder ?? "", "server.hcl", "no-folder.log"));
   await press("Enable", fresh);
   await fresh.getByRole("alert").waitFor();
-  await fresh.getByLabel("File that each node writes to").fill(file);
+  await fresh.getByLabel("File path").fill(file);
   await press("Enable", fresh);
   await press("Disable: file/");
   assert.ok(existsSync(file));
@@ -359,9 +357,9 @@ test("a snapshot is saved and restored", { skip }, async () => {
 test("the node steps down, is sealed, and opened again", { skip }, async () => {
   await open("cluster/");
   await page().locator("[data-node]").getByText("leader").waitFor();
-  await choose("Let another node lead");
+  await choose("Step down");
   const steppedDown = page().waitForResponse(/step-down$/);
-  await agree("Let another node lead");
+  await agree("Step down");
   assert.equal((await steppedDown).status(), 204);
   await comes("it leads again", leads);
   await choose("Seal this node");

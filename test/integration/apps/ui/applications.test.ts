@@ -102,13 +102,13 @@ test("who stays logged in is not asked by the next application, unless it wants 
 test("an application is set up by clicking, and lets in whom it should", { skip }, async () => {
   await page().goto(server.at("access/"));
   await hands.logIn(page(), "root");
-  await page().getByRole("link", { name: "Applications" }).click();
+  await page().getByRole("link", { name: "OIDC clients" }).click();
   await press("New application");
   const form = panel("New application");
   await fill(form, { Name: "wiki", "Redirect URIs": application.redirectUri });
-  await form.getByLabel("People and programs").fill("bob");
+  await form.getByLabel("Entities").fill("bob");
   await press("Create", form);
-  const needs = panel("What the application needs");
+  const needs = panel("Client configuration");
   await press("Show client_secret", needs);
   const valueCalled = (name: string): Promise<string> =>
     needs.locator("dl > div", { hasText: name }).locator(".value").first().innerText();
@@ -122,8 +122,8 @@ test("an application is set up by clicking, and lets in whom it should", { skip 
   await theirs.goto(application.address);
   await logIn(theirs, "ann");
   await theirs.getByText("Refused: identity entity not authorized by client assignment").waitFor();
-  const who = panel("People who may log in");
-  await who.getByLabel("Name of a person or program").fill("ann");
+  const who = panel("Entities that may log in");
+  await who.getByLabel("Entity name").fill("ann");
   await press("Add", who);
   await who.getByRole("link", { name: "ann" }).waitFor();
   await theirs.goto(application.address);
@@ -132,7 +132,7 @@ test("an application is set up by clicking, and lets in whom it should", { skip 
   await theirs.close();
   await press("Delete");
   await agree("Delete");
-  await page().getByRole("heading", { level: 1, name: "Applications" }).waitFor();
+  await page().getByRole("heading", { level: 1, name: "OIDC clients" }).waitFor();
 });
 
 test("the application hears that somebody may not use it", { skip }, async () => {

@@ -43,7 +43,7 @@ test("a person reads what a program wants to send, and allows it", { skip }, asy
     .getByRole("link", { name: /assistant.*GET shop.example.orders/ })
     .waitFor();
   await panel("Approvals")
-    .getByRole("link", { name: /POST shop.example.orders.*assistant.*waits/ })
+    .getByRole("link", { name: /POST shop.example.orders.*assistant.*pending/ })
     .click();
   const question = panel("POST shop.example/orders");
   await press("Allow", question);

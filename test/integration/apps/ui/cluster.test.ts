@@ -49,10 +49,10 @@ test("a new cluster is begun, all its nodes are unsealed, and it holds its first
 }, async () => {
   const { page, cluster } = parts();
   await page.goto(`${cluster.node(0).address}/ui/`);
-  await page.getByLabel("Number of keys").fill("3");
+  await page.getByLabel("Key shares").fill("3");
   assert.deepEqual(await axeFindings(page), []);
-  await page.getByLabel("Keys needed to unseal").fill("2");
-  await page.getByRole("button", { name: "Initialise the cluster" }).click();
+  await page.getByLabel("Key threshold").fill("2");
+  await page.getByRole("button", { name: "Initialize the cluster" }).click();
   await page.getByRole("heading", { name: "The keys of your cluster" }).waitFor();
   assert.deepEqual(await axeFindings(page), []);
   const first = (): Promise<string> => page.locator(".masked .value").first().innerText();

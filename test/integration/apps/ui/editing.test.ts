@@ -160,9 +160,9 @@ test("two administrators who change a group at once keep each other's members", 
     },
     { times: 1 },
   );
-  await members.getByLabel("Name of a person or program").fill("ann");
+  await members.getByLabel("Entity name").fill("ann");
   await press("Add", members);
-  await shown(/Somebody else has changed the members/, members);
+  await shown(/Another user changed the members/, members);
   for (const name of ["ann", "bob", "eve"]) await members.getByRole("link", { name }).waitFor();
   const { member_entity_ids } = await data("identity/group/name/payments");
   assert.deepEqual(member_entity_ids.sort(), Object.values(ids).sort());

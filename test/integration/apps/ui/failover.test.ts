@@ -42,14 +42,14 @@ test("the page shows what is left and what may be missing, asks, and lets the si
   await logIn(page, token);
   await open("cluster/");
   await shown("zurich ·");
-  const offer = panel("Take over");
+  const offer = panel("Promote");
   assert.equal(await offer.count(), 0);
   await geneva.end("SIGKILL");
   await press("Show what this site has", offer);
   await shown(/^has entry \d+ of term \d+$/, offer);
   // Whoever comes now cannot log in.
   await page.reload();
-  await fill(offer, { "A token that may do this": token });
+  await fill(offer, { "DR operation token": token });
   await press("Show what this site has", offer);
   await shown(/^has entry \d+ of term \d+$/, offer);
   await shown(/^This site last heard the other one \d+ seconds ago/, offer);
@@ -62,10 +62,10 @@ test("the page shows what is left and what may be missing, asks, and lets the si
   await fill(offer, { "Recovery key 2": keys[1] });
   await press("Show what this site has", offer);
   await fill(offer, { "Type zurich to confirm": "geneva" });
-  await press("Take over", offer);
+  await press("Promote", offer);
   await shown("Type zurich to confirm", offer.getByRole("alert").nth(1));
   await fill(offer, { "Type zurich to confirm": "zurich" });
-  await press("Take over", offer);
+  await press("Promote", offer);
   await offer.waitFor({ state: "detached" });
   await logIn(page, token);
   const { json } = (await zurich.client.get("/v1/sys/health")).expect(200);

@@ -76,8 +76,8 @@ test("screens and actions are found by the words that people and the API have fo
     await page().getByRole("option", { name: option, selected: true }).waitFor();
     await page().keyboard.press("Enter");
   };
-  await choose("mfa", "Second factors");
-  await page().getByRole("heading", { level: 1, name: "Second factors" }).waitFor();
+  await choose("mfa", "MFA");
+  await page().getByRole("heading", { level: 1, name: "MFA" }).waitFor();
   await choose("create policy", "New policy");
   await page().getByRole("textbox", { name: "Name" }).and(page().locator(":focus")).waitFor();
   await page().keyboard.press("Escape");

@@ -1,4 +1,4 @@
-// Forms speak people's words: no field that somebody sees at once is called by the API's name alone.
+// Each field that a form shows at first has a label in each language and a hint.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -40,10 +40,13 @@ const ACTIONS = new Set([
   "role/{role_name}/secret-id",
 ]);
 
+const mounted = new Set<string>();
+
 async function formsOf({ type, kind, lists = [], setup }: Description): Promise<readonly ApiPath[]> {
   const mount = kind === "auth" ? `auth/${type}` : type;
-  if (type !== "cubbyhole")
+  if (type !== "cubbyhole" && !mounted.has(mount))
     (await root.put(`/v1/sys/${kind === "auth" ? mount : `mounts/${mount}`}`, { type })).expect(204);
+  mounted.add(mount);
   const paths = pathsIn((await root.get(`/v1/${mount}/?help=1`)).expect(200).json.openapi);
   const isShown = ({ template }: ApiPath): boolean => template === setup?.path || ACTIONS.has(template);
   const items = lists.flatMap(({ folder }) => itemOf(paths, folder) ?? []);
@@ -71,6 +74,27 @@ test("each field that a form shows at once has a label in each language", async 
     }
   }
   assert.deepEqual([...missing], []);
+});
+
+test("each of those fields has a hint that says more than its label, and a label of its own", async () => {
+  const english = LABELS.get("en.json") ?? {};
+  const faults = new Set<string>();
+  for (const description of CATALOG) {
+    for (const { template, fields } of await formsOf(description)) {
+      const { groups } = arrangedFields(formFor(template, description.forms), fields, {});
+      const labelOf = (name: string) => english[`${description.type} ${name}`] ?? english[name] ?? name;
+      for (const { name, description: hint } of groups.flatMap((group) =>
+        group.isOpen ? group.fields : [],
+      )) {
+        const place = `${description.type} ${template} ${name}`;
+        if (["", `${labelOf(name)}.`.toLowerCase()].includes(hint.toLowerCase()))
+          faults.add(`${place}: no hint`);
+        if (fields.some((other) => other.name !== name && labelOf(other.name) === labelOf(name)))
+          faults.add(`${place}: shares its label`);
+      }
+    }
+  }
+  assert.deepEqual([...faults], []);
 });
 
 test("a connection is only asked for what its kind of database reads", async () => {

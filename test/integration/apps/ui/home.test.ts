@@ -82,7 +82,7 @@ test("whoever looks after others sees who was refused and which requests wait, a
   await logIn(hers, "root");
   await shown("mallory", panel("Refused in the last 24 hours", hers));
   await panel("Needs attention", hers)
-    .getByRole("link", { name: /POST shop.example.orders.*assistant.*waits/ })
+    .getByRole("link", { name: /POST shop.example.orders.*assistant.*pending/ })
     .click();
   await press("Allow", hers);
   await shown("Allowed by root.", hers);

@@ -27,11 +27,11 @@ test("a mount gets other settings, and is disabled", { skip }, async () => {
   await logIn(page(), "root");
   await choose("Settings of this mount");
   const settings = panel("Settings of this mount");
-  assert.equal(await settings.getByLabel("Default lifetime of leases").inputValue(), "32d");
-  await fill(settings, { Description: "Left over", "Default lifetime of leases": "nonsense" });
+  assert.equal(await settings.getByLabel("Default lease TTL").inputValue(), "32d");
+  await fill(settings, { Description: "Left over", "Default lease TTL": "nonsense" });
   await press("Save", settings);
   await settings.getByRole("alert").waitFor();
-  await settings.getByLabel("Default lifetime of leases").fill("2h");
+  await settings.getByLabel("Default lease TTL").fill("2h");
   await press("Save", settings);
   await shown("Saved.", settings);
   const tuned = await data("sys/mounts/old/tune");
@@ -39,7 +39,7 @@ test("a mount gets other settings, and is disabled", { skip }, async () => {
   // Nobody has changed the other lifetime: it still follows the server's default.
   const config = async () => (await data("sys/mounts"))["old/"].config;
   assert.deepEqual([(await config()).default_lease_ttl, (await config()).max_lease_ttl], [7200, 0]);
-  await settings.getByLabel("Default lifetime of leases").fill("");
+  await settings.getByLabel("Default lease TTL").fill("");
   await press("Save", settings);
   await shown("Saved.", settings);
   assert.equal((await config()).default_lease_ttl, 0);

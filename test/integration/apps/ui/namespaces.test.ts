@@ -142,7 +142,7 @@ test("somebody with a login of the root namespace finds her team, and the button
   await press("Show password", hers);
   await press("Share once", hers);
   await panel("Share once", hers).getByRole("button", { name: "Create the link" }).waitFor();
-  await panel("Details", hers).waitFor();
+  await panel("Metadata", hers).waitFor();
   assert.equal(await hers.getByRole("button", { name: /^(Edit|Change|Delete)/ }).count(), 0);
   await hers.getByLabel(/^Account of/).click();
   const renewal = hers.waitForResponse(/renew-self$/);
@@ -151,7 +151,7 @@ test("somebody with a login of the root namespace finds her team, and the button
   await hers.keyboard.press("Escape");
   await endSessionOf("office-tina");
   await hers.getByLabel("Folders above").getByText("app").click();
-  await hers.getByRole("heading", { name: "Your session has ended" }).waitFor();
+  await hers.getByRole("heading", { name: "Your session has expired" }).waitFor();
   // Her login is not in the team's namespace, and the screen stays there.
   await enter(hers, "tina");
   await hers.getByRole("link", { name: "wifi" }).waitFor();

@@ -114,7 +114,7 @@ test("a user sees only what is hers, also where she may not list; an ended sessi
     if (token.data.display_name === "userpass-ann") await put("auth/token/revoke-accessor", { accessor });
   }
   await page.getByRole("button", { name: "Save" }).click();
-  await page.getByRole("heading", { name: "Your session has ended" }).waitFor();
+  await page.getByRole("heading", { name: "Your session has expired" }).waitFor();
   assert.equal(await page.getByLabel("Username").inputValue(), "ann");
   await enter();
   await page.getByRole("button", { name: "Edit" }).waitFor();
@@ -137,7 +137,7 @@ test("tabs share a session: its renewal, its end, and the next log-in", { skip }
   await second.goto(`${server.address}/ui/secrets/secret/`);
   await second.getByRole("button", { name: "New secret" }).click();
   await second.getByLabel("Path").fill("typed");
-  const ended = second.getByRole("heading", { name: "Your session has ended" });
+  const ended = second.getByRole("heading", { name: "Your session has expired" });
   // By what this tab knew the token is at its end; the server knows better.
   const lookedUp = second.waitForResponse(/lookup-self$/);
   await second.clock.fastForward("01:00:05");
@@ -148,7 +148,7 @@ test("tabs share a session: its renewal, its end, and the next log-in", { skip }
   await ended.waitFor();
   // A dialog may stand before the links already.
   await first.evaluate('history.pushState(null, "", "/ui/policies/"); dispatchEvent(new Event("popstate"))');
-  await first.getByRole("heading", { name: "Your session has ended" }).waitFor();
+  await first.getByRole("heading", { name: "Your session has expired" }).waitFor();
   const next = (await root.put("/v1/auth/token/create", { ttl: "1h", policies: ["root"] })).expect(200).json;
   await logIn(first, next.auth.client_token, true);
   await ended.waitFor({ state: "hidden" });

@@ -62,7 +62,7 @@ test("a rule is written with what is offered, and explained for a person", { ski
   );
   await put("identity/entity", { name: "kim", policies: ["clerk"] });
   const may = panel("Check access");
-  await may.getByLabel("Who").selectOption("This person or program");
+  await may.getByLabel("Who").selectOption("This entity");
   await fill(may, { Name: "kim", Path: "secret/data/shop/mail" });
   await press("Check", may);
   await shown("Yes: read is allowed at secret/data/shop/mail.", may);
@@ -146,7 +146,7 @@ test("the policies of a user of GitHub belong to what the person can reach", { s
   assert.ok(policies.includes("deployer"), policies.join());
   await open("policies/deployer");
   const may = panel("Check access");
-  await may.getByLabel("Who").selectOption("This person or program");
+  await may.getByLabel("Who").selectOption("This entity");
   await fill(may, { Name: "Octocat @ github", Path: "deploy/a" });
   await press("Check", may);
   await shown("Yes: read is allowed at deploy/a.", may);

@@ -86,7 +86,7 @@ test("the rights of somebody who has not logged in yet can be asked for", { skip
   await put("auth/userpass/users/ann", { password: "correct-horse", token_policies: "app" });
   await open("policies/app");
   const asked = panel("Check access");
-  await asked.getByLabel("Who").selectOption({ label: "This person or program" });
+  await asked.getByLabel("Who").selectOption({ label: "This entity" });
   await fill(asked, { Name: "ann", Path: "secret/data/app/db" });
   await press("Check", asked);
   await shown("Yes: read is allowed at secret/data/app/db.", asked);
@@ -257,7 +257,7 @@ for (const [button, others] of [
       assert.equal(await tab.evaluate("sessionStorage.getItem('coffer-session')"), null);
     }
     // Only whoever typed it gets it back.
-    await third.getByRole("heading", { name: "Your session has ended" }).waitFor();
+    await third.getByRole("heading", { name: "Your session has expired" }).waitFor();
     assert.equal(await third.getByLabel("Value", { exact: true }).isVisible(), false);
     // A browser brings a closed tab back with its storage.
     await second.evaluate(`Object.assign(sessionStorage, ${JSON.stringify(brought)})`);

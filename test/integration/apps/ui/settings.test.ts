@@ -32,7 +32,7 @@ test("settings show where they come from; a change is compared, released and tak
   await page().goto(at("secrets/config"));
   await logIn(page(), "root");
   await page().getByLabel("Application", { exact: true }).selectOption("shop");
-  const effective = panel("What programs get");
+  const effective = panel("Effective settings");
   await effective.getByText("platform/default/database, release 1").waitFor();
   await effective.getByText("shop/default/database, release 1").waitFor();
   assert.deepEqual(await axeFindings(page()), []);

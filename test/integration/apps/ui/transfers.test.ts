@@ -59,7 +59,7 @@ test("a move that is cancelled deletes nothing, and goes on when it is started a
     await route.continue();
   });
   await move("secret/moved/");
-  await shown(new RegExp(`Cancelled after \\d+ of ${COUNT}`));
+  await shown(new RegExp(`Canceled after \\d+ of ${COUNT}`));
   assert.deepEqual(await Promise.all(NAMES.map((name) => readValue(`many/${name}`))), NAMES);
   await page().unroute("**/secret/data/moved/*");
   await press("Move", panel("Copy or move…"));

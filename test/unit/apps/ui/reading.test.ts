@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { asCommand, asCurl } from "#apps/ui/api/commands.ts";
 import { isObject, parseJson, textOf } from "#apps/ui/api/json.ts";
 import { nextAddress } from "#apps/ui/api/next-address.ts";
-import { bodyOf, fieldNamedBy, NotJsonError, typedOf } from "#apps/ui/screens/api/field-values.ts";
+import { bodyOf, fieldNamedBy, InputError, typedOf } from "#apps/ui/screens/api/field-values.ts";
 import { match } from "#apps/ui/screens/api/match.ts";
 import type { ApiField } from "#apps/ui/screens/api/open-api.ts";
 import { ratesBetween, readFigures, withReading } from "#apps/ui/screens/cluster/figures.ts";
@@ -232,7 +232,14 @@ test("an address leads to the described path with the most plain words", () => {
 });
 
 function field(name: string, type: string, more: Partial<ApiField> = {}): ApiField {
-  const plain = { description: "", isDuration: false, isSensitive: false, options: [], byDefault: undefined };
+  const plain = {
+    description: "",
+    isDuration: false,
+    isSensitive: false,
+    hasKeepFlag: false,
+    options: [],
+    byDefault: undefined,
+  };
   return { ...plain, name, type, ...more };
 }
 
@@ -250,11 +257,12 @@ test("a form sends what was changed; of something stored also the rest, and what
   const typed = { ...fresh, ttl: "90m", policies: "a\nb" };
   const sent = bodyOf({ fields: ROLE_FIELDS, typed, before: fresh });
   assert.deepEqual(sent, { ttl: "90m", policies: ["a", "b"] });
-  const stored = typedOf(ROLE_FIELDS, { ttl: 5400, max_ttl: 86_400, policies: ["a"], is_open: false });
+  const role = { ttl: 5400, max_ttl: 86_400, policies: ["a"], is_open: false };
+  const stored = typedOf(ROLE_FIELDS, role);
   assert.deepEqual([stored.ttl, stored.max_ttl, stored.policies], ["90m", "1d", "a"]);
   const emptied = { ...stored, ttl: "", policies: "" };
-  const changed = bodyOf({ fields: ROLE_FIELDS, typed: emptied, before: stored, stored: {} });
-  assert.deepEqual(changed, { ttl: 0, policies: [], is_open: false, max_ttl: "1d" });
+  const changed = bodyOf({ fields: ROLE_FIELDS, typed: emptied, before: stored, stored: role });
+  assert.deepEqual(changed, { ttl: 0, policies: [], is_open: false, max_ttl: 86_400 });
 });
 
 test("keys in PEM and statements keep their lines on the way", () => {
@@ -274,7 +282,7 @@ test("an object may be typed as lines, too", () => {
   const sent = (metadata: string): unknown => bodyOf({ fields, typed: { metadata }, before: {} }).metadata;
   assert.deepEqual(sent("owner = ann\nteam=a=b"), { owner: "ann", team: "a=b" });
   assert.deepEqual(sent('{ "owner": "a=b" }'), { owner: "a=b" });
-  assert.throws(() => sent("ann"), NotJsonError);
+  assert.throws(() => sent("ann"), InputError);
 });
 
 test("a refusal is shown at the field that it names", () => {

@@ -1,36 +1,52 @@
-// Saving a stored object in the web UI must not change what the user did not touch.
+// Conversions of form input. test/conformance/engine/form-cases.ts checks every form against its route.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "#apps/ui/api/json.ts";
-import { bodyOf, droppedSecrets, typedOf } from "#apps/ui/screens/api/field-values.ts";
+import {
+  bodyOf,
+  changedFields,
+  droppedSecrets,
+  type Typed,
+  typedOf,
+} from "#apps/ui/screens/api/field-values.ts";
 import type { ApiField } from "#apps/ui/screens/api/open-api.ts";
 
 function field(name: string, type: string, more: Partial<ApiField> = {}): ApiField {
   const plain = { description: "", isDuration: false, isSensitive: false, options: [], byDefault: undefined };
-  return { ...plain, name, type, ...more };
+  return { ...plain, hasKeepFlag: false, name, type, ...more };
 }
 
-function savedUnchanged(fields: ApiField[], stored: JsonObject) {
+function form(fields: ApiField[], stored: JsonObject, changes: Typed = {}) {
   const before = typedOf(fields, stored);
-  return bodyOf({ fields, typed: before, before, stored });
+  return { fields, typed: { ...before, ...changes }, before, stored };
 }
 
-test("saving keeps empty and zero values that differ from the default", () => {
-  const fields = [
-    field("key_usage", "array", { byDefault: ["DigitalSignature"] }),
-    field("not_before_duration", "integer", { isDuration: true, byDefault: 30 }),
-  ];
-  const stored = { key_usage: [], not_before_duration: 0 };
-  assert.deepEqual(savedUnchanged(fields, stored), stored);
+test("a negative duration is shown without a unit", () => {
+  assert.deepEqual(typedOf([field("leeway", "integer", { isDuration: true })], { leeway: -1 }), {
+    leeway: "-1",
+  });
 });
 
-test("a negative duration is sent back without a unit", () => {
-  const fields = [field("leeway", "integer", { isDuration: true })];
-  assert.deepEqual(savedUnchanged(fields, { leeway: -1 }), { leeway: "-1" });
+test("a stored secret counts as dropped only if the user empties it", () => {
+  const fields = [field("jwt", "string")];
+  const dropped = (changes: Typed) => droppedSecrets(form(fields, { jwt_set: true }, changes));
+  assert.deepEqual([{}, { jwt: "new" }, { jwt: "" }].map(dropped), [[], [], fields]);
 });
 
-test("a write-only secret counts as dropped until it is entered again", () => {
-  const form = { fields: [field("jwt", "string")], stored: { jwt_set: true } };
-  assert.deepEqual(droppedSecrets({ ...form, typed: { jwt: "" } }), form.fields);
-  assert.deepEqual(droppedSecrets({ ...form, typed: { jwt: "new" } }), []);
+test("a checkbox that was switched on and off again is no change", () => {
+  assert.deepEqual(changedFields(form([field("tls", "boolean")], {}, { tls: "false" })), []);
+});
+
+test("a repeated claim allows each of its values", () => {
+  const input = form(
+    [field("bound_claims", "object")],
+    {},
+    { bound_claims: "groups=admins\ngroups=ops\na=b" },
+  );
+  assert.deepEqual(bodyOf(input), { bound_claims: { groups: ["admins", "ops"], a: "b" } });
+});
+
+test("other maps reject a repeated key", () => {
+  const input = form([field("metadata", "object")], {}, { metadata: "team=a\nteam=b" });
+  assert.throws(() => bodyOf(input), { field: "metadata", reason: "nameTwice", subject: "team" });
 });

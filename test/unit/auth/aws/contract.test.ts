@@ -1,5 +1,6 @@
 import { awsLoginEngine } from "#auth/aws/aws-login-engine.ts";
 import { awsEverywhere } from "#test/aws/aws-in-process.ts";
+import { TestAuthority } from "#test/certificates/test-authority.ts";
 import { runEngineContract } from "../../../conformance/engine-contract.ts";
 
 const bound = {
@@ -18,6 +19,10 @@ runEngineContract({
     iam_alias: "role_id",
     iam_server_id_header_value: "vault.example",
     token_ttl: 60,
+  },
+  forms: {
+    "config/sts/:account_id": { body: { sts_role: "arn:aws:iam::123456789012:role/login" } },
+    "config/certificate/:cert_name": { body: { aws_public_cert: (await TestAuthority.root()).own.pem } },
   },
   async prepare(core) {
     await core.post("auth/aws/config/client", { iam_server_id_header_value: "vault.example" });

@@ -18,6 +18,9 @@ runEngineContract({
     role: "ci",
     jwt: await token.setExpirationTime(4e9).sign(privateKey),
   },
+  forms: {
+    "cel/role/:name": { body: { cel_program: { expression: "false" } } },
+  },
   async prepare(core) {
     await core.post("auth/jwt/config", config);
     await core.post("auth/jwt/role/ci", role);

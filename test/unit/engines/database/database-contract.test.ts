@@ -28,6 +28,13 @@ for (const [path, role] of Object.entries(roles)) {
     mount: { path: "database/", type: "database" },
     egress: () => redisEverywhere(new Set(["admin", "robot"])),
     samples: { ...connection, ...role, name: "main", plugin: "redis-database-plugin" },
+    // A role and a static role cannot have the same name.
+    forms: {
+      "roles/:name": { path: "database/roles/other", body: roles["roles/main"] },
+      ...(path === "roles/main" && {
+        "static-roles/:name": { path: "database/static-roles/other", body: roles["static-roles/main"] },
+      }),
+    },
     async prepare(core) {
       await core.post("database/config/main", connection);
       await core.post(`database/${path}`, role);

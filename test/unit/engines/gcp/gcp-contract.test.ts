@@ -17,12 +17,19 @@ const account = {
   token_scopes: "https://www.googleapis.com/auth/cloud-platform",
 };
 
+const BINDINGS = 'resource "projects/shop" { roles = ["roles/viewer"] }';
+
 runEngineContract({
   name: "gcp",
   engine: gcpEngine,
   mount: { path: "gcp/", type: "gcp" },
   egress: () => standIn(ORIGINS, iam.address),
   samples: { ...config, ...account, name: "main", secret_type: "service_account_key" },
+  forms: {
+    "roleset/:name": {
+      body: { project: "shop", secret_type: "service_account_key", bindings: BINDINGS },
+    },
+  },
   async prepare(core) {
     await core.post("gcp/config", config);
     await core.post("gcp/impersonated-account/main", account);

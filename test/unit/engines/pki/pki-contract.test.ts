@@ -32,6 +32,11 @@ runEngineContract({
     pem_bundle: pem,
     ttl: "1h",
   },
+  forms: {
+    "issuer/:issuer_ref": { body: { issuer_name: "main" } },
+    "key/:key_ref": { body: { key_name: "main" } },
+    "cel/roles/:name": { body: { cel_program: { expression: "true" } } },
+  },
   async prepare(core) {
     const names = { issuer_name: "main", key_name: "main" };
     await done(core.post("pki/root/generate/internal", { common_name: "Root", ttl: "100h", ...names }));

@@ -1,5 +1,7 @@
 // `broker`: lets applications use secrets without seeing them. `broker add` stores a credential and describes
 // the API that accepts it, enabling the engine and the credential mount if needed.
+
+import { DEFAULT_MOUNT } from "#lib/base/broker-policies.ts";
 import { type FlagSet, textFlag } from "#lib/base/flags/flag.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { isJsonObject, type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
@@ -11,7 +13,7 @@ import { readDataArguments } from "../../input/data-arguments.ts";
 import { cleanPath } from "../../input/paths.ts";
 import { promptHidden, readOneValue } from "../../input/prompt.ts";
 import { printWarnings } from "../../output/print.ts";
-import { DEFAULT_MOUNT, ignoreFailure, missingPolicies } from "./policies.ts";
+import { ignoreFailure, missingPolicies } from "./policies.ts";
 import { run } from "./run.ts";
 
 const flags = {

@@ -16,6 +16,7 @@ import {
 } from "#apps/broker/program/program-environment.ts";
 import { Relay } from "#apps/broker/program/relay.ts";
 import { isOfSameUser } from "#apps/broker/program/same-user.ts";
+import { DEFAULT_MOUNT, PROXY_POLICY, usePolicyOf } from "#lib/base/broker-policies.ts";
 import { type FlagSet, namesFlag, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { type Logger, SILENT_LOGGER } from "#lib/base/logger.ts";
 import { variableProblem } from "#lib/base/placeholder-variable.ts";
@@ -31,7 +32,7 @@ import { setting } from "../../environment.ts";
 import { cleanPath } from "../../input/paths.ts";
 import { readTextFile } from "../../input/text.ts";
 import { runProgram } from "../../run-program.ts";
-import { DEFAULT_MOUNT, PROXY_POLICY, policyNamer, usePolicyOf } from "./policies.ts";
+import { policyNamer } from "./policies.ts";
 
 const flags = {
   mount: textFlag("Mount path of the broker secrets engine. The default is broker."),

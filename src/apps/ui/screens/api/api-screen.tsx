@@ -20,9 +20,13 @@ interface ApiPlace {
   readonly area: readonly [text: string, to: string];
   /** The most frequent actions, shown first. */
   readonly children?: ComponentChildren;
+  /** The next step, once the settings are stored. */
+  readonly next?: ComponentChildren;
+  /** For objects whose path has an ID instead of their name. */
+  readonly title?: string | undefined;
 }
 
-export function ApiScreen({ mount, type, rest, area, children }: ApiPlace) {
+export function ApiScreen({ mount, type, rest, area, children, next, title }: ApiPlace) {
   const { value: paths, error } = useLoaded(() => pathsOf(mount), [mount]);
   if (error) return <Failure error={error} />;
   if (!paths) return <Waiting />;
@@ -38,13 +42,13 @@ export function ApiScreen({ mount, type, rest, area, children }: ApiPlace) {
   return (
     <>
       <Head
-        title={rest.replace(/\/$/, "").split("/").at(-1) ?? rest}
+        title={title || (rest.replace(/\/$/, "").split("/").at(-1) ?? rest)}
         above={crumbsOf(area, mount, rest)}
         text={found?.path.summary}
         isCode
       />
       {found ? (
-        <PathPage key={rest} {...{ mount, type, paths, found }} base={area[1] + mount}>
+        <PathPage key={rest} {...{ mount, type, paths, found, next }} base={area[1] + mount}>
           {children}
         </PathPage>
       ) : (

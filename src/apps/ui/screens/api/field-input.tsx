@@ -1,14 +1,16 @@
 // The controls for the fields of a form, depending on their descriptions, in groups with titles.
-import { useState } from "preact/hooks";
-import { Check, Choice, Field } from "../../parts/field.tsx";
+import { useId, useState } from "preact/hooks";
+import { Button } from "../../parts/button.tsx";
+import { Check, Choice, Field, focusOnce, Hints, Label } from "../../parts/field.tsx";
 import { NamesField } from "../../parts/names-field.tsx";
 import { withPastedLines } from "../../parts/pasted-lines.ts";
 import { POLICY_NAMES, useKnownNames } from "../../state/known-names.ts";
-import { ApiName, labelOf } from "../../texts/api-name.tsx";
+import { labelFor, labelOf } from "../../texts/api-name.tsx";
 import { fill, t } from "../../texts/texts.ts";
+import { SourceField } from "../mounts/broker-source.tsx";
 import type { FieldGroup } from "./arranged-fields.ts";
 import { databaseKind } from "./database-kinds.ts";
-import { linesOf, STATEMENTS, type Typed } from "./field-values.ts";
+import { KEPT, linesOf, STATEMENTS, type Typed } from "./field-values.ts";
 import type { ApiField } from "./open-api.ts";
 
 interface FieldInputProps {
@@ -22,26 +24,34 @@ interface FieldInputProps {
 
 interface TextInputProps extends Omit<FieldInputProps, "mount"> {
   names: readonly string[] | undefined;
+  autoFocus?: boolean;
 }
 
 const LONG = /PEM|HCL|\btemplate\b|statement|document/i;
 const POLICIES = /^(token_)?policies$/;
 /** For fields that name an item, the list in the mount that contains it. */
-const LISTS: Readonly<Record<string, string>> = { db_name: "config" };
+const LISTS: Readonly<Record<string, string>> = {
+  "database db_name": "config",
+  "broker template": "templates",
+};
 /** Values of such fields are long, though they have one line. */
 const WIDE = /(ur[il]s?|dn|filter|arns?|cidrs|claims|bindings|scopes)$/;
-/** Parts of a certificate subject. */
-const WITH_COMMAS = /^(organization|ou|locality|province|street_address|allowed_organizational_units)$/;
+/** Commas are valid in certificate subjects, distinguished names, URLs and label selectors. */
+const WITH_COMMAS =
+  /organization|(^|_)(ou|locality|province|street_address|postal_code|dns?|ur[il]s?|uri_sans|other_sans|points|issuing_certificates|extensions|paths|approve|remote_policies)$/;
 /** With more values, the description mostly just lists them. */
 const FEW = 4;
+
+/** A choice shows the values itself, and may preselect another one than the API's default. */
+const NOT_FOR_CHOICES = / \(default\)| LIST \w+ lists them\./;
 
 function formOfList({ name, description }: ApiField): string {
   if (STATEMENTS.test(name)) return t.withSemicolons;
   return description.includes("PEM") ? t.oneAfterAnother : t.onePerLine;
 }
 
-function listFor(field: string, mount: string): string | undefined {
-  const list = LISTS[field];
+function listFor(field: string, mount: string, type: string): string | undefined {
+  const list = LISTS[`${type} ${field}`];
   return POLICIES.test(field) ? POLICY_NAMES : list && mount + list;
 }
 
@@ -64,19 +74,11 @@ function helpOf(type: string, { name, description }: ApiField): string {
 function FieldInput({ mount, type: engine, field, value, error, onValue }: FieldInputProps) {
   const { name, type, options } = field;
   const description = helpOf(engine, field);
-  const names = useKnownNames(listFor(name, mount));
-  const label = <ApiName name={name} type={engine} />;
-  const shared = { label, hint: description, error, isWide: WIDE.test(name) };
+  const names = useKnownNames(listFor(name, mount, engine));
+  const shared = { ...labelFor({ name, type: engine }), hint: description, error };
+  if (engine === "broker" && name === "source") return <SourceField {...shared} {...{ value, onValue }} />;
   if (type === "boolean") {
-    return (
-      <Check
-        label={label}
-        isOn={value === "true"}
-        onChange={(isOn) => onValue(String(isOn))}
-        hint={description}
-        error={error}
-      />
-    );
+    return <Check {...shared} isOn={value === "true"} onChange={(isOn) => onValue(String(isOn))} />;
   }
   if (type === "array" && !LONG.test(field.description)) {
     const known = names ?? (options.length > 0 ? options : undefined);
@@ -87,23 +89,67 @@ function FieldInput({ mount, type: engine, field, value, error, onValue }: Field
         names={linesOf(value)}
         onNames={(names) => onValue(names.join("\n"))}
         options={known}
+        isWide={WIDE.test(name)}
         keepsCommas={WITH_COMMAS.test(name)}
       />
     );
   }
-  const values = names?.includes(value) ? names : options;
+  const listed = name === "template" && names ? ["", ...names] : names;
+  const values = listed?.includes(value) ? listed : options;
   if (type === "string" && values.length > 1) {
     const known = [...new Set([value, ...values])];
     const choices = known.map((one) => ({ value: one, text: databaseKind(one)?.name ?? (one || t.asItIs) }));
-    const hint = values.length > FEW ? undefined : description;
-    return <Choice label={label} value={value} options={choices} onValue={onValue} hint={hint} />;
+    const hint =
+      values === options && values.length > FEW ? undefined : description.replace(NOT_FOR_CHOICES, "");
+    return <Choice {...shared} value={value} options={choices} onValue={onValue} hint={hint} />;
   }
   return <TextInput {...{ type: engine, field, value, error, onValue, names }} />;
 }
 
+/** A write-only secret that is stored: it stays unless the user replaces it. */
+function StoredSecret({ type, field, value, error, onValue }: FieldInputProps) {
+  const id = useId();
+  const [wasOpened, setOpened] = useState(false);
+  const { label, apiName } = labelFor({ name: field.name, type });
+  if (value !== KEPT) {
+    return (
+      <div class="field">
+        <TextInput {...{ type, field, value, error, onValue }} names={undefined} autoFocus />
+        <p>
+          <Button class="link" text={t.secretKeep} onClick={() => onValue(KEPT)} />
+        </p>
+      </div>
+    );
+  }
+  const replace = (): void => {
+    setOpened(true);
+    onValue("");
+  };
+  return (
+    <div class="field">
+      <Label id={id} label={label} apiName={apiName} />
+      <p class="stored-secret">
+        {t.secretIsSet} ·{" "}
+        <button
+          id={id}
+          type="button"
+          class="link"
+          ref={wasOpened ? focusOnce : null}
+          aria-label={`${label}: ${t.secretIsSet} · ${t.replaceValue}`}
+          aria-describedby={`${id}-hint`}
+          onClick={replace}
+        >
+          {t.replaceValue}
+        </button>
+      </p>
+      <Hints id={`${id}-hint`} hint={helpOf(type, field)} error={error} />
+    </div>
+  );
+}
+
 const MAX_LINES = 16;
 
-function TextInput({ type: engine, field, value, error, onValue, names }: TextInputProps) {
+function TextInput({ type: engine, field, value, error, onValue, names, autoFocus }: TextInputProps) {
   const { name, type, description, isSensitive, isDuration } = field;
   const help = helpOf(engine, field);
   const [isPasted, setPasted] = useState(false);
@@ -118,11 +164,11 @@ function TextInput({ type: engine, field, value, error, onValue, names }: TextIn
   };
   return (
     <Field
-      label={<ApiName name={name} type={engine} />}
+      {...labelFor({ name, type: engine })}
       value={value}
       onValue={onValue}
       onPaste={paste}
-      autoFocus={isPasted}
+      autoFocus={isPasted || autoFocus === true}
       error={error}
       rows={isLong ? Math.min(MAX_LINES, Math.max(3, lines)) : 1}
       {...(names && { options: names })}
@@ -142,28 +188,33 @@ interface FieldGroupsProps {
   type: string;
   groups: readonly FieldGroup[];
   typed: Typed;
+  /** The input when the form was opened. */
+  before: Typed;
   /** The field that the server rejected, and why. */
   wrong: { readonly name: string; readonly error: string } | undefined;
   onTyped(name: string, value: string): void;
 }
 
-export function FieldGroups({ mount, type, groups, typed, wrong, onTyped }: FieldGroupsProps) {
+export function FieldGroups({ mount, type, groups, typed, before, wrong, onTyped }: FieldGroupsProps) {
   return (
     <>
       {groups.map(({ title, fields, isOpen }) => {
         const inputs = (
           <div class="fields">
-            {fields.map((field) => (
-              <FieldInput
-                key={field.name}
-                mount={mount}
-                type={type}
-                field={field}
-                value={typed[field.name] ?? ""}
-                error={field.name === wrong?.name ? wrong.error : undefined}
-                onValue={(value) => onTyped(field.name, value)}
-              />
-            ))}
+            {fields.map((field) => {
+              const Input = before[field.name] === KEPT ? StoredSecret : FieldInput;
+              return (
+                <Input
+                  key={field.name}
+                  mount={mount}
+                  type={type}
+                  field={field}
+                  value={typed[field.name] ?? ""}
+                  error={field.name === wrong?.name ? wrong.error : undefined}
+                  onValue={(value) => onTyped(field.name, value)}
+                />
+              );
+            })}
           </div>
         );
         if (isOpen) {

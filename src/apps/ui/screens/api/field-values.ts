@@ -1,5 +1,5 @@
 // Converts between form input and API values.
-import { isObject, type JsonObject, parseJson, textOf } from "../../api/json.ts";
+import { isObject, type JsonObject, objectOf, parseJson, textOf, textsOf } from "../../api/json.ts";
 import type { ApiField } from "./open-api.ts";
 
 /** Input by field name; a list has one item per line. */
@@ -34,16 +34,19 @@ function typedValue({ name, type, isDuration }: ApiField, value: unknown): strin
   return textOf(value);
 }
 
+/** The input of a write-only secret that is stored and stays. */
+export const KEPT = "\0kept";
+
 /** Initial input: the stored values, or the defaults. */
 export function typedOf(fields: readonly ApiField[], stored: JsonObject | undefined): Typed {
   const known = fields.map((field) => {
     const value = stored ? stored[field.name] : field.byDefault;
-    return [field.name, typedValue(field, value)];
+    return [field.name, stored?.[`${field.name}_set`] === true ? KEPT : typedValue(field, value)];
   });
   return Object.fromEntries(known);
 }
 
-interface Sent {
+export interface Sent {
   readonly fields: readonly ApiField[];
   readonly typed: Typed;
   /** The values when the form was opened. */
@@ -52,36 +55,59 @@ interface Sent {
   readonly stored?: JsonObject | undefined;
 }
 
-/** Thrown if the text of a field is not valid JSON. */
-export class NotJsonError extends Error {
+/** Thrown if the text of a field cannot be converted. */
+export class InputError extends Error {
   readonly field: string;
+  /** The key of the UI text, and the name that it shows. */
+  readonly reason: "notJson" | "nameTwice";
+  readonly subject: string;
 
-  constructor(field: string) {
-    super(`${field} is no valid JSON`);
-    this.name = "NotJsonError";
+  constructor(field: string, reason: InputError["reason"], subject = field) {
+    super(`${field}: ${reason}`);
     this.field = field;
+    this.reason = reason;
+    this.subject = subject;
   }
 }
 
-/** @throws NotJsonError */
+/** An OIDC provider returns its issuer with a path that writes reject. It keeps an omitted one. */
+const PROVIDER_ISSUER = /^issuer .*\/identity\/oidc\/provider\//;
+
+/** @throws InputError */
 export function bodyOf({ fields, typed, before, stored }: Sent): JsonObject {
   const given = fields.flatMap((field): [string, unknown][] => {
-    const [value = "", first = ""] = [typed[field.name], before[field.name]];
-    const isSent =
-      value !== first || (stored !== undefined && (value !== "" || overridesDefault(field, stored)));
-    return isSent ? [[field.name, sentValue(field, value)]] : [];
+    const { name } = field;
+    const [value = "", first = ""] = [typed[name], before[name]];
+    if (value === KEPT) return field.hasKeepFlag ? [[`${name}_set`, true]] : [];
+    if (value !== first) return [[name, sentValue(field, value)]];
+    // Not converted to text and back, which could alter it.
+    const kept = stored?.[name] ?? undefined;
+    const isSet = value !== "" || kept === 0 || typedValue(field, field.byDefault) !== "";
+    return kept !== undefined && isSet && !PROVIDER_ISSUER.test(`${name} ${value}`) ? [[name, kept]] : [];
   });
   return Object.fromEntries(given);
 }
 
-/** Whether omitting an empty field would reset its stored value to the default. */
-function overridesDefault(field: ApiField, stored: JsonObject): boolean {
-  return stored[field.name] !== undefined && typedValue(field, field.byDefault) !== "";
+export function changedFields({ fields, typed, before }: Sent): readonly ApiField[] {
+  // A checkbox without a stored value is off.
+  const plain = ({ type }: ApiField, text = ""): string => (type === "boolean" ? text || "false" : text);
+  return fields.filter((field) => plain(field, typed[field.name]) !== plain(field, before[field.name]));
 }
 
-/** Write-only secrets that saving would delete. The server reports each as `NAME_set`. */
-export function droppedSecrets({ fields, typed, stored }: Omit<Sent, "before">): readonly ApiField[] {
-  return fields.filter(({ name }) => stored?.[`${name}_set`] === true && !typed[name]);
+/** Write-only secrets that saving would delete. */
+export function droppedSecrets({ fields, typed, before }: Sent): readonly ApiField[] {
+  return fields.filter(({ name }) => before[name] === KEPT && !typed[name]);
+}
+
+/** Settings that decide where a stored secret is sent, or whose it is. */
+const BINDS_SECRETS =
+  /(^|_)(address|hosts?|hostname|port|ur[il]|endpoint|environment|org_name|scheme|client_id|access_key|client_cert|plugin_name|identity_token_audience)$/;
+
+/** Stored secrets that the server may drop, because they were entered for another server or account. */
+export function secretsAtRisk(input: Sent): readonly ApiField[] {
+  if (!changedFields(input).some(({ name }) => BINDS_SECRETS.test(name))) return [];
+  // With a keep flag, the server rejects the change instead.
+  return input.fields.filter(({ name, hasKeepFlag }) => input.typed[name] === KEPT && !hasKeepFlag);
 }
 
 function sentValue({ name, type, isDuration }: ApiField, value: string): unknown {
@@ -92,13 +118,26 @@ function sentValue({ name, type, isDuration }: ApiField, value: string): unknown
   if (type !== "object" && (type !== "" || !/^[[{]/.test(value))) return value;
   const pairs = linesOf(value).map((line) => /^\s*([^\s={][^={]*?)\s*=(.*)$/.exec(line));
   if (type === "object" && pairs.every((pair) => pair !== null)) {
-    return Object.fromEntries(pairs.map(([, name = "", text = ""]) => [name, text.trim()]));
+    return mapOf(name, pairs);
   }
   try {
     return parseJson(value);
   } catch {
-    throw new NotJsonError(name);
+    throw new InputError(name, "notJson");
   }
+}
+
+/** Maps whose values can be lists of alternatives. */
+const WITH_LISTS = /^bound_claims$/;
+
+function mapOf(field: string, pairs: readonly RegExpExecArray[]): JsonObject {
+  const map = new Map<string, string | string[]>();
+  for (const [, key = "", text = ""] of pairs) {
+    const earlier = map.get(key);
+    if (earlier !== undefined && !WITH_LISTS.test(field)) throw new InputError(field, "nameTwice", key);
+    map.set(key, earlier === undefined ? text.trim() : [earlier, text.trim()].flat());
+  }
+  return Object.fromEntries(map);
 }
 
 const ITEM = /-----BEGIN[\s\S]*?-----END[^\n]*|[^\n]+/g;
@@ -117,9 +156,34 @@ export function fieldNamedBy(message: string, fields: readonly ApiField[]): ApiF
   return found.sort((a, b) => a.at - b.at)[0]?.field;
 }
 
-/** Responses for database connections have some settings in a nested object, one by another name. */
-export function storedIn(data: JsonObject): JsonObject {
+/** The stored settings as a write takes them, with `NAME_set` for each write-only secret. */
+export function storedIn({ data, body }: { data: JsonObject; body: JsonObject }): JsonObject {
+  const secrets = Object.fromEntries(textsOf(body.secrets_set).map((name) => [`${name}_set`, true]));
+  return { ...asWritten(data), ...secrets };
+}
+
+/** Some of Vault's responses have another shape than the request. */
+function asWritten(data: JsonObject): JsonObject {
   const { connection_details: details, root_credentials_rotate_statements: statements, ...rest } = data;
-  if (!isObject(details)) return data;
-  return { ...rest, ...details, root_rotation_statements: statements };
+  // A database connection.
+  if (isObject(details)) return { ...rest, ...details, root_rotation_statements: statements };
+  // An audited request header is below its name.
+  const [only, ...others] = Object.values(data);
+  if (others.length === 0 && isObject(only) && Object.keys(only).join() === "hmac") return only;
+  // An MFA method.
+  if (/^(totp|duo|okta|pingid)$/.test(textOf(data.type))) {
+    const { name, pushinfo, ...own } = data;
+    return { ...own, method_name: name, ...(pushinfo !== undefined && { push_info: pushinfo }) };
+  }
+  // A Google Cloud roleset or static account.
+  if (isObject(data.bindings)) {
+    const blocks = Object.entries(data.bindings).map(
+      ([resource, roles]) => `resource ${JSON.stringify(resource)} { roles = ${JSON.stringify(roles)} }`,
+    );
+    return { ...data, bindings: blocks.join("\n") };
+  }
+  // An Alibaba Cloud role.
+  if (!Array.isArray(data.remote_policies)) return data;
+  const policies = data.remote_policies.map(objectOf).map(({ name, type }) => `name:${name},type:${type}`);
+  return { ...data, remote_policies: policies };
 }

@@ -34,7 +34,7 @@ function pathOf(template: string, item: JsonObject): ApiPath {
   });
   return {
     template,
-    summary: textOf(item.description),
+    summary: textOf(item.description).replaceAll("`", ""),
     read: get && !onlyLists ? textOf(get.summary) : undefined,
     list: flag ? textOf(get?.summary) : undefined,
     write: write && textOf(write.summary),
@@ -47,7 +47,8 @@ function pathOf(template: string, item: JsonObject): ApiPath {
 function fieldsOf(operation: JsonObject): readonly ApiField[] {
   const [content] = Object.values(objectOf(objectOf(operation.requestBody).content));
   const { properties } = objectOf(objectOf(content).schema);
-  const fields = Object.entries(objectOf(properties)).map(([name, value]): ApiField => {
+  const all = objectOf(properties);
+  const fields = Object.entries(all).map(([name, value]): ApiField => {
     const field = objectOf(value);
     const description = textOf(field.description).replaceAll("`", "");
     return {
@@ -58,9 +59,11 @@ function fieldsOf(operation: JsonObject): readonly ApiField[] {
       isSensitive: objectOf(field["x-vault-displayAttrs"]).sensitive === true,
       options: optionsOf(description),
       byDefault: field.default,
+      hasKeepFlag: `${name}_set` in all,
     };
   });
-  return fields.filter(({ description }) => !IDLE.test(description));
+  const flags = fields.filter(({ hasKeepFlag }) => hasKeepFlag).map(({ name }) => `${name}_set`);
+  return fields.filter(({ name, description }) => !IDLE.test(description) && !flags.includes(name));
 }
 
 /** Finds the values in `"a" or "b"`, and in `a (default), b or c`. */
@@ -86,4 +89,6 @@ export interface ApiField {
   /** The allowed values that the description lists. */
   readonly options: readonly string[];
   readonly byDefault: unknown;
+  /** A write that omits this secret deletes it, unless it sends `NAME_set`. */
+  readonly hasKeepFlag: boolean;
 }

@@ -12,7 +12,7 @@ import { May } from "../../parts/may.tsx";
 import { Failure, Notice, Waiting } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { addressOf, go } from "../../state/place.ts";
-import { type Loaded, useChanges, useLoaded } from "../../state/use-loaded.ts";
+import { announceChange, type Loaded, useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { isKv } from "../secrets/kv.ts";
 import { Collection } from "./collection.tsx";
@@ -32,12 +32,14 @@ interface PathPageProps {
   base: string;
   /** The most frequent actions, shown first. */
   children?: ComponentChildren;
+  /** Shown below the settings, once they are stored. */
+  next?: ComponentChildren;
 }
 
 /** Paths whose read creates something new, so they are read only on request. */
 const MAKES = /(^|\/)(static-)?(creds|sts|issue|sign|export|backup|login|token|code|datakey|random)(\/|$)/;
 
-export function PathPage({ mount, type, paths, found, base, children }: PathPageProps) {
+export function PathPage({ mount, type, paths, found, base, children, next }: PathPageProps) {
   const { path, values, isComplete } = found;
   const item = itemOf(paths, path.template);
   const address = isComplete ? filled(path.template, values) : undefined;
@@ -72,6 +74,7 @@ export function PathPage({ mount, type, paths, found, base, children }: PathPage
         <ReadButton path={mount + address} />
       )}
       <Stored {...{ mount, type, path, paths, values, stored }} />
+      {(stored.value || path.read === undefined) && next}
       {address !== undefined && <Related paths={paths} found={found} base={base} />}
       {path.delete !== undefined && stored.value && (
         <DeleteButton
@@ -96,7 +99,7 @@ function Stored(props: StoredProps) {
   const [isSaved, setSaved] = useState(false);
   if (stored.value?.file)
     return <FileResponse name={path.template} file={stored.value.file} text={stored.value.text} />;
-  const data = stored.value && storedIn(stored.value.data);
+  const data = stored.value && storedIn(stored.value);
   // Some objects are changed at another path: the path that creates keys does not accept their settings.
   const own = paths.find(({ template }) => template === `${path.template}/config`);
   const changing = data && own?.write !== undefined ? own : path;
@@ -114,6 +117,7 @@ function Stored(props: StoredProps) {
       >
         {isSaved && <Notice kind="good">{t.saved}</Notice>}
         <SettingsView
+          type={type}
           data={data}
           fields={path.fields}
           // In version 1 of kv, any path below the mount is a secret.
@@ -133,7 +137,7 @@ function Stored(props: StoredProps) {
       {...(path.read !== undefined && { title: t.settings, action: t.save })}
       {...(data && { onCancel: () => setChanging(false) })}
       onSent={({ status }) => {
-        stored.reload();
+        announceChange();
         setSaved(true);
         // Keeps the response on the screen.
         if (status === 204 || data) setChanging(false);

@@ -3,19 +3,32 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { ApiError, type ApiResponse, send } from "../../api/client.ts";
 import { isObject, type JsonObject } from "../../api/json.ts";
+import { type Change, Changes } from "../../parts/changes.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
 import { Failure, messageOf, Notice } from "../../parts/notice.tsx";
-import { ShellLines } from "../../parts/shell.tsx";
+import { usePlannedRequest } from "../../parts/shell.tsx";
 import { SubmitRow } from "../../parts/submit-form.tsx";
 import { useUnsaved } from "../../state/unsaved.ts";
 import { useAction } from "../../state/use-loaded.ts";
-import { ApiName, labelOf } from "../../texts/api-name.tsx";
+import { labelFor, labelOf } from "../../texts/api-name.tsx";
 import { fill, t } from "../../texts/texts.ts";
+import { withApiSource } from "../mounts/broker-source.tsx";
+import { isDestructive } from "./destructive.ts";
 import { firstConnection, following } from "./field-follow.ts";
 import { firstOf, groupsOf } from "./field-groups.ts";
 import { FieldGroups } from "./field-input.tsx";
-import { bodyOf, droppedSecrets, fieldNamedBy, NotJsonError, type Typed, typedOf } from "./field-values.ts";
+import {
+  bodyOf,
+  changedFields,
+  droppedSecrets,
+  fieldNamedBy,
+  type Sent as Input,
+  InputError,
+  secretsAtRisk,
+  type Typed,
+  typedOf,
+} from "./field-values.ts";
 import { filled, nameOf } from "./match.ts";
 import type { ApiField, ApiPath } from "./open-api.ts";
 import { ResponseView } from "./response-view.tsx";
@@ -61,9 +74,10 @@ function useInput({ mount, type, path, stored }: SendFormProps) {
     if (type === "database" && !stored) void propose(firstConnection(mount, path.fields));
   }, []);
   useUnsaved(typed !== sent && path.fields.some(({ name }) => typed[name] !== sent[name]));
+  const isSourceChanged = type === "broker" && typed.source !== before.source;
   return {
+    input: { fields: path.fields, typed: isSourceChanged ? withApiSource(typed) : typed, before, stored },
     typed,
-    body: (): JsonObject => bodyOf({ fields: path.fields, typed, before, stored }),
     change: (name: string, value: string): void => {
       setTyped((others) => ({ ...others, [name]: value }));
       if (type === "database") void propose(following(mount, name, value));
@@ -75,15 +89,23 @@ function useInput({ mount, type, path, stored }: SendFormProps) {
 export function SendForm(props: SendFormProps) {
   const { mount, type, path, values, stored, onSent, onCancel, title = path.write, action = t.send } = props;
   const [names, setNames] = useState<Typed>(values);
-  const { typed, body, change, markSent } = useInput(props);
+  const { input, typed, change, markSent } = useInput(props);
   const [response, setResponse] = useState<ApiResponse | undefined>(undefined);
   const [wrapTtl, setWrapTtl] = useState<string | undefined>(undefined);
   const { isBusy, error, run } = useAction();
   const form = useRef<HTMLElement>(null);
   const address = filled(path.template, names);
   const open = path.fields.filter(isOpen).map(({ name }) => name);
-  const rejection = error instanceof NotJsonError ? fill(t.notJson, { name: error.field }) : messageOf(error);
-  const wrong = error === undefined ? undefined : fieldNamedBy(rejection, path.fields);
+  const wrong = wrongField(error, path.fields);
+  const request = () =>
+    ({
+      method: "POST",
+      path: mount + (address ?? path.template),
+      body: bodyOf(input),
+      open,
+      ...(wrapTtl && { wrapTtl }),
+    }) as const;
+  usePlannedRequest(request);
   useEffect(() => {
     if (wrong) form.current?.querySelector<HTMLElement>('[aria-invalid="true"]')?.focus();
   }, [error]);
@@ -93,12 +115,10 @@ export function SendForm(props: SendFormProps) {
       if (props.makesNew && (await isTaken(mount + address))) {
         throw new Error(fill(t.isThere, { name: address }));
       }
-      if (!(await confirmDroppedSecrets(props, typed))) return;
-      const wrapped = wrapTtl === undefined ? {} : { wrapTtl };
+      if (!(await confirmLoss(props, input, address))) return;
       // Writing settings is idempotent. Other actions may create something each time.
       const isRepeatable = wrapTtl === undefined && (stored !== undefined || props.makesNew === true);
-      const sent = { method: "POST", path: mount + address, body: body(), open, isRepeatable } as const;
-      const given = await send({ ...sent, ...wrapped });
+      const given = await send({ ...request(), isRepeatable });
       setResponse(given);
       markSent();
       onSent?.(given, address);
@@ -115,10 +135,12 @@ export function SendForm(props: SendFormProps) {
           type={type}
           groups={groupsOf(type, path, typed, mount)}
           typed={typed}
-          wrong={wrong && { name: wrong.name, error: rejection.replace(NAMES_FIELD, "") }}
+          before={input.before}
+          wrong={wrong}
           onTyped={change}
         />
         {props.canWrap && <WrapChoice ttl={wrapTtl} onTtl={setWrapTtl} />}
+        {stored && <Changes all={changesOf(type, input)} />}
         {!wrong && <Failure error={error} />}
         <SubmitRow submit={action} isBusy={isBusy} onCancel={onCancel} />
       </Form>
@@ -129,17 +151,47 @@ export function SendForm(props: SendFormProps) {
         ) : (
           <Sent response={response} />
         ))}
-      <Preview path={`${mount}${address ?? path.template}`} body={body} open={open} wrapTtl={wrapTtl} />
     </section>
   );
 }
 
-async function confirmDroppedSecrets({ type, path, stored }: SendFormProps, typed: Typed): Promise<boolean> {
-  const labels = droppedSecrets({ fields: path.fields, typed, stored }).map(({ name }) =>
-    labelOf({ name, type }),
+function wrongField(error: unknown, fields: readonly ApiField[]) {
+  if (error === undefined) return undefined;
+  if (error instanceof InputError)
+    return { name: error.field, error: fill(t[error.reason], { name: error.subject }) };
+  const message = messageOf(error);
+  const field = fieldNamedBy(message, fields);
+  return field && { name: field.name, error: message.replace(NAMES_FIELD, "") };
+}
+
+function changesOf(type: string, input: Input): readonly Change[] {
+  return changedFields(input).map((field) => {
+    const label = labelOf({ name: field.name, type });
+    const unset = field.type === "boolean" ? "false" : "";
+    const [from, to] = [input.before[field.name] || unset, input.typed[field.name] || unset];
+    return isOpen(field) ? { label, from, to } : { label, to: to === "" ? t.removed : t.changed };
+  });
+}
+
+/** Asks before a write that deletes a stored secret, or an action that destroys something. */
+async function confirmLoss(
+  { mount, type, path }: SendFormProps,
+  input: Input,
+  address: string,
+): Promise<boolean> {
+  for (const [secrets, question, action] of [
+    [droppedSecrets(input), t.dropSecretQuestion, t.remove],
+    [secretsAtRisk(input), t.movedSecretQuestion, t.save],
+  ] as const) {
+    const names = secrets.map(({ name }) => labelOf({ name, type })).join(", ");
+    if (names !== "" && !(await confirmed(fill(question, { names }), action))) return false;
+  }
+  if (!isDestructive(path)) return true;
+  const targets = changesOf(type, input).map(({ label, from, to }) =>
+    from === undefined ? label : `${label}: ${to}`,
   );
-  if (labels.length === 0) return true;
-  return await confirmed(fill(t.dropSecretQuestion, { names: labels.join(", ") }), t.remove);
+  const target = mount + address + (targets.length > 0 ? ` (${targets.join("; ")})` : "");
+  return confirmed(`${path.write} ${fill(t.runQuestion, { path: target })}`, t.run);
 }
 
 /** Secrets can be nested in the response. */
@@ -185,7 +237,7 @@ function PathNames({ type, path, given, names, onNames }: PathNamesProps) {
       {missing.map((name) => (
         <Field
           key={name}
-          label={<ApiName name={name} type={type} />}
+          {...labelFor({ name, type })}
           value={names[name] ?? ""}
           onValue={(value) => onNames({ ...names, [name]: value })}
           hint={path.parameters[name]?.replace(SAYS_NOTHING, "")}
@@ -213,21 +265,4 @@ function WrapChoice({ ttl, onTtl }: { ttl: string | undefined; onTtl(ttl: string
       hint={t.wrapAnswerHint}
     />
   );
-}
-
-interface PreviewProps {
-  path: string;
-  body(): JsonObject;
-  open: readonly string[];
-  wrapTtl: string | undefined;
-}
-
-/** Shows the shell command before anything is sent. */
-function Preview({ path, body, open, wrapTtl }: PreviewProps) {
-  try {
-    return <ShellLines all={[{ method: "POST", path, body: body(), open, ...(wrapTtl && { wrapTtl }) }]} />;
-  } catch {
-    // For example incomplete JSON.
-    return null;
-  }
 }

@@ -4,16 +4,20 @@ import { isObject, type JsonObject, textOf, textsOf } from "../../api/json.ts";
 import { Button, IconButton } from "../../parts/button.tsx";
 import { CopyButton } from "../../parts/copy.tsx";
 import { download } from "../../parts/download.ts";
+import { WithApiName } from "../../parts/field.tsx";
 import { Masked } from "../../parts/masked.tsx";
 import { PolicyLinks } from "../../parts/policy-links.tsx";
-import { ApiName } from "../../texts/api-name.tsx";
-import { agoText, fill, lengthText, momentText, t } from "../../texts/texts.ts";
+import { labelOf } from "../../texts/api-name.tsx";
+import { agoText, fill, lengthText, momentText, sizeText, t } from "../../texts/texts.ts";
 import type { ApiField } from "./open-api.ts";
 
 const SECRET = /(password|passphrase|secret|private|token$|plaintext|credential|_key$|^key$|^otp$|^code$)/i;
 /** Names that look secret, but are not. */
 const OPEN = /(public|_type|_policies|accessor|secret_id_(ttl|num_uses|bound_cidrs)|local_secret)/i;
 const LENGTH = /(^|_)(ttl|period|lease|duration|timeout)$/;
+const SIZE = /_(space|bytes)$/;
+/** Settings that name a key or a policy. */
+const REFERENCE = /^key$|_(policy|field|name)$/;
 const SECONDS = /(^|_)(time|expiration)$/;
 const TIME = /^\d{4}-\d\d-\d\dT\d\d:/;
 
@@ -32,9 +36,13 @@ interface ValuesViewProps {
   isPlain?: boolean;
   /** Whether they were just created, so that the first secret is the main result. */
   areResult?: boolean;
+  /** For settings: the mount type, and the fields that write them. */
+  type?: string | undefined;
+  fields?: readonly ApiField[];
 }
 
-export function ValuesView({ data, areSecret = false, isPlain = false, areResult }: ValuesViewProps) {
+export function ValuesView(props: ValuesViewProps) {
+  const { data, areSecret = false, isPlain = false, areResult, type, fields = [] } = props;
   // Secret keys are user-defined, so they get no labels.
   const hasOwnNames = isPlain || areSecret;
   const entries = Object.entries(data).filter(([, value]) => value !== null && value !== "");
@@ -42,32 +50,63 @@ export function ValuesView({ data, areSecret = false, isPlain = false, areResult
   const [result] = (areResult && entries.find(([name, value]) => isSecret(name, value))) || [];
   return (
     <dl class="values">
-      {entries.map(([name, value]) => (
-        <div key={name}>
-          <dt>{hasOwnNames ? <span class="code">{name}</span> : <ApiName name={name} />}</dt>
-          <dd>
-            {areSecret || isSecret(name, value) ? (
-              <Masked
-                name={name}
-                value={isObject(value) ? JSON.stringify(value, null, 2) : textOf(value)}
-                isResult={name === result}
-              />
-            ) : name.endsWith("policies") && Array.isArray(value) ? (
-              <PolicyLinks policies={textsOf(value)} />
-            ) : (
-              <PlainValue name={name} value={value} />
-            )}
-          </dd>
-        </div>
-      ))}
+      {entries.map(([given, value]) => {
+        const secret = fields.find((one) => one.isSensitive && `${one.name}_set` === given);
+        const name = secret?.name ?? given;
+        const field = fields.find((one) => one.name === name);
+        return (
+          <div key={given}>
+            <dt>{hasOwnNames ? <span class="code">{name}</span> : <Term name={name} type={type} />}</dt>
+            <dd>
+              {secret ? (
+                <span class="value">{value === true ? t.secretIsSet : t.asItIs}</span>
+              ) : (
+                <Value {...{ name, value, field, areSecret }} isResult={name === result} />
+              )}
+            </dd>
+          </div>
+        );
+      })}
     </dl>
   );
+}
+
+interface ValueProps {
+  name: string;
+  value: unknown;
+  field: ApiField | undefined;
+  areSecret: boolean;
+  isResult: boolean;
+}
+
+function Value({ name, value, field, areSecret, isResult }: ValueProps) {
+  const isReference = field?.isSensitive === false && REFERENCE.test(name);
+  if (!areSecret && (isReference || !isSecret(name, value)))
+    return <PlainValue name={name} value={field?.isDuration ? lengthOf(value) : value} />;
+  const text = isObject(value) ? JSON.stringify(value, null, 2) : textOf(value);
+  return <Masked name={name} value={text} isResult={isResult} />;
+}
+
+function Term({ name, type }: { name: string; type: string | undefined }) {
+  const label = labelOf({ name, type });
+  if (label === name) return name;
+  return (
+    <WithApiName name={name}>
+      <span>{label}</span>
+    </WithApiName>
+  );
+}
+
+function lengthOf(value: unknown): unknown {
+  return typeof value === "number" && value > 0 ? lengthText(value) : value;
 }
 
 /** Longer values were probably generated, and can be copied. */
 const TYPED_LETTERS = 12;
 
 function PlainValue({ name, value }: { name: string; value: unknown }) {
+  if (/(?<!remote_|inline_)policies$/.test(name) && Array.isArray(value))
+    return <PolicyLinks policies={textsOf(value)} />;
   const shown = <span class="code value">{shownValue(name, value)}</span>;
   const text = Array.isArray(value) ? linesOf(value) : value;
   if (typeof text !== "string" || text.length < TYPED_LETTERS || TIME.test(text)) return shown;
@@ -95,6 +134,7 @@ function linesOf(list: readonly unknown[]): string {
 
 function shownValue(name: string, value: unknown): string {
   if (typeof value === "number" && value > 0 && LENGTH.test(name)) return lengthText(value);
+  if (typeof value === "number" && value > 0 && SIZE.test(name)) return sizeText(value);
   if (typeof value === "string" && TIME.test(value)) return `${momentText(value)} (${agoText(value)})`;
   if (isTime(value) && SECONDS.test(name)) return secondsText(Number(value));
   if (Array.isArray(value) && value.every((one) => typeof one !== "object")) {
@@ -122,25 +162,26 @@ function isUnset(value: unknown): boolean {
   return !value;
 }
 
-interface SettingsViewProps extends Pick<ValuesViewProps, "data" | "areSecret"> {
+interface SettingsViewProps extends Pick<ValuesViewProps, "data" | "areSecret" | "type"> {
   /** Provide the default values. */
   fields: readonly ApiField[];
 }
 
 /** Shows the values that were set, and the defaults on request. */
-export function SettingsView({ data, fields, areSecret = false }: SettingsViewProps) {
+export function SettingsView({ data, fields, type, areSecret = false }: SettingsViewProps) {
   const [isWhole, setWhole] = useState(false);
   const isSet = ([name, value]: [string, unknown]): boolean => {
     const byDefault = fields.find((field) => field.name === name)?.byDefault;
     return byDefault === undefined ? !isUnset(value) : JSON.stringify(value) !== JSON.stringify(byDefault);
   };
-  const entries = Object.entries(data);
+  // Some responses have a placeholder instead of a secret.
+  const entries = Object.entries(data).filter(([name]) => data[`${name}_set`] !== true);
   const set = entries.filter(isSet);
   const hidden = entries.length - set.length;
   return (
     <>
       {(isWhole || set.length > 0) && (
-        <ValuesView data={isWhole ? data : Object.fromEntries(set)} areSecret={areSecret} />
+        <ValuesView data={Object.fromEntries(isWhole ? entries : set)} {...{ areSecret, type, fields }} />
       )}
       {set.length === 0 && !isWhole && <p class="muted">{t.allUnset}</p>}
       {hidden > 0 && (

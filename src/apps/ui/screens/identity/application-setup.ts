@@ -2,6 +2,8 @@
 import { send } from "../../api/client.ts";
 import { type JsonObject, textsOf } from "../../api/json.ts";
 import { dataAt, namesAt, unless } from "../../api/read.ts";
+import { fill, t } from "../../texts/texts.ts";
+import { findIdentity, type Kind, listIdentities } from "./names.ts";
 
 export const OIDC = "identity/oidc/";
 /** The built-in assignment. */
@@ -61,4 +63,17 @@ async function offerProfile(): Promise<void> {
     await send({ method: "POST", path: scope, body: { template: CLAIMS }, open: ["template"] });
   const body = { scopes_supported: [...offered, PROFILE] };
   await send({ method: "POST", path: provider, body, open: Object.keys(body) });
+}
+
+const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
+
+/** The API stores any text as an ID. @param typed IDs or names. @throws Error for an unknown one */
+export async function idsOf(kind: Kind, typed: readonly string[]): Promise<readonly string[]> {
+  const all = typed.length === 0 ? [] : await unless([403], listIdentities(kind, true));
+  return typed.map((name) => {
+    if (all ? all.some(({ id }) => id === name) : UUID.test(name)) return name;
+    const found = findIdentity(all ?? [], name);
+    if (!found) throw new Error(fill(t.nobodyNamed, { name }));
+    return found.id;
+  });
 }

@@ -15,7 +15,7 @@ import { useUnsaved } from "../../state/unsaved.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { linesOf } from "../api/field-values.ts";
-import { createApplication, OIDC, type Wanted } from "./application-setup.ts";
+import { createApplication, idsOf, OIDC, type Wanted } from "./application-setup.ts";
 import { infoOf, nameIn, useIdentities } from "./names.ts";
 
 const SCREEN = `access/${OIDC}client/`;
@@ -74,7 +74,12 @@ function NewApplication({ taken, onClose }: { taken: readonly string[]; onClose(
   const submit = async (): Promise<void> => {
     const name = wanted.name.trim();
     if (taken.includes(name)) throw new Error(fill(t.isThere, { name }));
-    await createApplication({ ...wanted, name, redirectUris: linesOf(addresses).map((one) => one.trim()) });
+    const [groups, people] = await Promise.all([
+      idsOf("group", wanted.groups),
+      idsOf("entity", wanted.people),
+    ]);
+    const redirectUris = linesOf(addresses).map((one) => one.trim());
+    await createApplication({ ...wanted, name, redirectUris, groups, people });
     onClose();
     go(addressOf(SCREEN + name));
   };
@@ -85,6 +90,7 @@ function NewApplication({ taken, onClose }: { taken: readonly string[]; onClose(
           <Field label={t.name} {...partOf("name")} required isCode />
           <Choice
             label={t.runsOn}
+            apiName="client_type"
             value={wanted.isPublic ? "public" : "confidential"}
             options={KINDS}
             onValue={(kind) => set({ isPublic: kind === "public" })}
@@ -92,6 +98,7 @@ function NewApplication({ taken, onClose }: { taken: readonly string[]; onClose(
         </div>
         <Field
           label={t.redirectUris}
+          apiName="redirect_uris"
           value={addresses}
           onValue={setAddresses}
           hint={`${t.redirectUrisHint} ${t.onePerLine}`}
@@ -104,6 +111,7 @@ function NewApplication({ taken, onClose }: { taken: readonly string[]; onClose(
         {keys.length > 1 && (
           <Choice
             label={t.signingKey}
+            apiName="key"
             options={optionsOf(new Set(["default", ...keys]))}
             {...partOf("key")}
           />
@@ -126,6 +134,7 @@ function WhoMay({ wanted, onChange }: { wanted: Wanted; onChange(part: Partial<W
     <div class="pair">
       <NamesField
         label={t.membersOf}
+        apiName="group_ids"
         names={wanted.groups}
         onNames={(ids) => onChange({ groups: ids })}
         options={groups?.map(({ id }) => id)}
@@ -133,6 +142,7 @@ function WhoMay({ wanted, onChange }: { wanted: Wanted; onChange(part: Partial<W
       />
       <NamesField
         label={t.entities}
+        apiName="entity_ids"
         names={wanted.people}
         onNames={(ids) => onChange({ people: ids })}
         options={people?.map(({ id }) => id)}

@@ -189,7 +189,7 @@ function CodeForm({ question: { name, respond } }: { question: CodeQuestion }) {
   );
 }
 
-function ProviderNotice({ waiting }: { waiting: AtProvider }) {
+export function ProviderNotice({ waiting }: { waiting: AtProvider }) {
   return (
     <Notice kind="plain">
       {t.atProvider}{" "}

@@ -20,11 +20,13 @@ import { MountSettings } from "../mount-settings.tsx";
 import { KeyPart } from "../transit/key-part.tsx";
 import { aboutMount } from "./about.ts";
 import { Decision } from "./broker.tsx";
+import { ServiceUse } from "./broker-use.tsx";
 import { DatabaseAccount, DatabaseTest, StaticAccount } from "./database.tsx";
 import { type MountPage, mountPageOf } from "./mount-pages.ts";
 import type { PartProps } from "./part-props.ts";
-import { CertificateScreen, IssueCertificate } from "./pki.tsx";
+import { CertificateScreen, IssueCertificate, SERIAL, titleOf } from "./pki.tsx";
 import { ProgramLogin } from "./program-login.tsx";
+import { SetupTest } from "./setup-test.tsx";
 import { SshLogin } from "./ssh.tsx";
 import { OneTimeCode } from "./totp.tsx";
 
@@ -36,10 +38,18 @@ interface MountScreenProps {
 }
 
 export function MountScreen({ mount, rest, area }: MountScreenProps) {
-  if (rest === "") return <MountHome key={mount.path} mount={mount} area={area} />;
-  const own = actionsFor(mount.type, rest);
+  const { path, type } = mount;
+  const title = useLoaded(async () => (type === "pki" ? titleOf(path, rest) : undefined), [path, rest]);
+  if (rest === "") return <MountHome key={path} mount={mount} area={area} />;
+  const own = actionsFor(type, rest);
+  const service = type === "broker" ? /^services\/([^/]+)$/.exec(rest)?.[1] : undefined;
+  const next = service ? (
+    <ServiceUse mount={path} name={service} />
+  ) : (
+    rest === mountPageOf(mount)?.setup?.path && <SetupTest mount={mount} base={area[1] + path} />
+  );
   return (
-    <ApiScreen mount={mount.path} type={mount.type} rest={rest} area={area}>
+    <ApiScreen mount={path} {...{ type, rest, area, next }} title={title.value}>
       {own && <own.Part key={rest} mount={mount.path} name={own.name} />}
     </ApiScreen>
   );
@@ -141,8 +151,6 @@ const PARTS: Readonly<Record<string, FunctionComponent<PartProps>>> = {
   "ssh roles": SshLogin,
   "totp keys": OneTimeCode,
 };
-
-const SERIAL = /^[\da-f]{2}([:-][\da-f]{2})*$/i;
 
 function actionsFor(
   type: string,

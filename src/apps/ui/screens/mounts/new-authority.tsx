@@ -10,6 +10,7 @@ import { SubmitForm } from "../../parts/submit-form.tsx";
 import { mounts } from "../../state/mounts.ts";
 import { useStore } from "../../state/store.ts";
 import { announceChange } from "../../state/use-loaded.ts";
+import { labelFor } from "../../texts/api-name.tsx";
 import { t } from "../../texts/texts.ts";
 import { ActionForm } from "./action-form.tsx";
 import type { MountPageProps } from "./part-props.ts";
@@ -89,14 +90,14 @@ function IntermediateAuthority({ mount, base, onDone }: MountPageProps & { onDon
       {others.length > 0 && (
         <SubmitForm submit={t.create} onSubmit={create}>
           <div class="pair">
-            <Field label={t.name} value={name} onValue={setName} required />
+            <Field {...labelFor({ name: "common_name" })} value={name} onValue={setName} required />
             <Choice
               label={t.signedBy}
               value={parent}
               options={optionsOf(others.map(({ path }) => path))}
               onValue={setParent}
             />
-            <Field label={t.lifetime} value={ttl} onValue={setTtl} required />
+            <Field {...labelFor({ name: "ttl" })} value={ttl} onValue={setTtl} required />
           </div>
         </SubmitForm>
       )}

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
-import { hasStatus, listAt } from "../../api/read.ts";
+import { dataAt, hasStatus, listAt } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { CopyButton } from "../../parts/copy.tsx";
@@ -78,6 +78,15 @@ async function knownOf(mount: string, serial: string): Promise<JsonObject> {
   return objectOf(objectOf(data.key_info)[serial]);
 }
 
+export const SERIAL = /^[\da-f]{2}([:-][\da-f]{2})*$/i;
+
+/** The name of the certificate or issuer at this path, which has only a serial number or an ID. */
+export async function titleOf(mount: string, rest: string): Promise<string> {
+  const [, folder, id = ""] = /^(cert|issuer)\/([^/]+)$/.exec(rest) ?? [];
+  if (folder === "issuer") return textOf((await dataAt(mount + rest)).issuer_name);
+  return SERIAL.test(id) ? textOf((await knownOf(mount, id)).common_name) : "";
+}
+
 export function CertificateScreen({ mount, name: serial }: PartProps) {
   const known = useLoaded(() => knownOf(mount, serial), [mount, serial]);
   const found = useLoaded(
@@ -96,7 +105,7 @@ export function CertificateScreen({ mount, name: serial }: PartProps) {
   return (
     <section class="panel" aria-label={name}>
       <div class="panel-head">
-        <h2 class="code">{name}</h2>
+        <h2>{t.certificateFile}</h2>
         <div class="actions">
           {found.value && (
             <Button
@@ -112,7 +121,7 @@ export function CertificateScreen({ mount, name: serial }: PartProps) {
       </div>
       <Failure error={error ?? known.error ?? found.error} />
       {revokedAt !== "" && <Notice kind="bad">{fill(t.revokedAt, { time: momentText(revokedAt) })}</Notice>}
-      {known.value && <ValuesView data={known.value} />}
+      {known.value && <ValuesView data={{ serial_number: serial, ...known.value }} />}
     </section>
   );
 }

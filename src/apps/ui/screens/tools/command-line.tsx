@@ -4,12 +4,14 @@ import { useRef, useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
 import { isObject, type JsonObject, textOf, textsOf } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
+import { confirmed } from "../../parts/confirm.tsx";
 import { Failure } from "../../parts/notice.tsx";
 import { findMount } from "../../state/find-mount.ts";
 import { knownMounts, type Mount } from "../../state/mounts.ts";
 import { Store, useStore } from "../../state/store.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
+import { namesDestruction } from "../api/destructive.ts";
 import { ValuesView } from "../api/values-view.tsx";
 import { isKv } from "../secrets/kv.ts";
 import { ValueList } from "../secrets/secret-values.tsx";
@@ -34,6 +36,12 @@ function isSecret(mounts: readonly Mount[], path: string): boolean {
   return mount !== undefined && isKv(mount) && (mount.version === 1 || rest.startsWith("data/"));
 }
 
+async function confirmLoss({ request, shown }: TypedCommand, mounts: readonly Mount[]): Promise<boolean> {
+  const isWrite = request?.method === "POST" && !isSecret(mounts, request.path);
+  if (request?.method !== "DELETE" && !(isWrite && namesDestruction(request.path))) return true;
+  return await confirmed(fill(t.runQuestion, { path: shown }), t.run);
+}
+
 export function CommandLine() {
   return (
     <details class="shell">
@@ -56,6 +64,7 @@ function Lines() {
       typedBefore.unshift(typed);
       back.current = 0;
       const { request } = command;
+      if (request && !(await confirmLoss(command, mounts))) return;
       const response = request && (await send(request));
       const number = (done.value.at(-1)?.number ?? 0) + 1;
       const one = { number, command, response, isSecret: isSecret(mounts, request?.path ?? "") };

@@ -1,0 +1,204 @@
+// The web UI's form for each stored object changes only what the user changed. The forms are built as in the
+// browser: from the OpenAPI description, by the UI's own code.
+import assert from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
+import type { JsonObject } from "#apps/ui/api/json.ts";
+import { bodyOf, type Sent, secretsAtRisk, storedIn, typedOf } from "#apps/ui/screens/api/field-values.ts";
+import { type ApiField, pathsIn } from "#apps/ui/screens/api/open-api.ts";
+import { openApiOf } from "#core/help/open-api.ts";
+import type { Field } from "#sdk/logical/fields/field.ts";
+import type { TestCore } from "#test/core-harness/test-core.ts";
+import type { TestRequest } from "#test/core-harness/test-request.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
+import { bodyFields, type Declared, declaredBy, stage } from "./engine-stage.ts";
+import type { EngineCase, EngineSubject } from "./engine-subject.ts";
+import { isFormException } from "./form-exceptions.ts";
+import { isSetting, VALUES } from "./read-back-cases.ts";
+
+export interface FormClient {
+  request(request: TestRequest): Promise<Pick<TestResponse, "status" | "errors" | "body">>;
+  /** The decrypted records, which show whether a write-only secret is stored. */
+  records?(): string;
+}
+
+export function formCases(subject: EngineSubject): EngineCase[] {
+  const check = (faultsOf: FormCheck) => async () =>
+    assert.deepEqual(await formFaults(async () => clientOf(await stage(subject)), subject, faultsOf), []);
+  return [
+    { name: "saving an unchanged form of the web UI changes nothing", check: check(unchangedFaults) },
+    {
+      name: "changing one field in a form of the web UI changes only that field",
+      check: check(oneFieldFaults),
+    },
+  ];
+}
+
+function clientOf(core: TestCore): FormClient {
+  const textAt = (key: string): string => {
+    const stored = core.store.get(key);
+    const plain = stored && core.thread.barrier.tryDecrypt(key, stored.value);
+    return plain ? Buffer.from(plain).toString() : "";
+  };
+  return {
+    request: (request) => core.request(request),
+    records: () => core.store.allKeys("").map(textAt).join("\n"),
+  };
+}
+
+interface Form {
+  readonly client: FormClient;
+  readonly declared: Declared;
+  readonly fields: readonly ApiField[];
+  /** The write that made the record. */
+  readonly body: JsonObject;
+  isException(name: string): boolean;
+}
+type FormCheck = (form: Form) => Promise<string[]>;
+
+/** @returns a sentence for each fault */
+export async function formFaults(
+  open: () => Promise<FormClient>,
+  subject: EngineSubject,
+  faultsOf: FormCheck,
+): Promise<string[]> {
+  const faults: string[] = [];
+  for (const sample of declaredBy(subject).filter(isSetting)) {
+    const { path } = sample;
+    const request = { ...sample.request, ...subject.forms?.[path.pattern] } as TestRequest;
+    const declared = { ...sample, request };
+    const isException = (name: string): boolean => isFormException(subject.engine, path, name);
+    if (isException("")) continue;
+    const [described] = pathsIn(openApiOf([{ base: "/", parameters: [], paths: [path] }]));
+    const body = { ...request.body, ...subject.settings?.[path.pattern] } as JsonObject;
+    const form = { client: await open(), declared, fields: described?.fields ?? [], body, isException };
+    const { errors } = await write(form, body);
+    const found = (await read(form))
+      ? await faultsOf(form)
+      : [`the samples create nothing to read: ${errors}`];
+    faults.push(...found.map((fault) => `${path.pattern}: ${fault}`));
+  }
+  return [...new Set(faults)];
+}
+
+function write({ client, declared }: Form, body: JsonObject) {
+  return client.request({ ...declared.request, body });
+}
+
+async function read({ client, declared }: Form): Promise<JsonObject | undefined> {
+  const { status, body } = await client.request({ method: "GET", path: declared.request.path });
+  return status === 200 ? storedIn({ body, data: body?.data ?? {} }) : undefined;
+}
+
+const secretOf = (name: string): string => `stored-${name}-value`;
+
+/** Adds every setting that the server accepts. @param valuesOf the values to try, in order */
+async function filled(form: Form, valuesOf: (name: string, field: Field<unknown>) => readonly unknown[]) {
+  const { path } = form.declared;
+  let { body } = form;
+  for (const name of bodyFields(path)) {
+    const field = path.fields[name] as Field<unknown>;
+    if (name in form.body || field.isIgnored || field.currentName || form.isException(name)) continue;
+    for (const value of valuesOf(name, field)) {
+      if ((await write(form, { ...body, [name]: value })).status >= 300) continue;
+      body = { ...body, [name]: value };
+      break;
+    }
+  }
+  return { ...form, body };
+}
+
+const full = (form: Form) =>
+  filled(form, (name, { sensitive, type }) => (sensitive ? [secretOf(name)] : VALUES[type]));
+
+/** Values that are easily taken for absent ones. */
+const SPECIAL: Readonly<Record<string, readonly unknown[]>> = {
+  string: [""],
+  integer: [0],
+  duration: [-1, 0],
+  boolean: [false],
+  array: [[]],
+  object: [{}],
+};
+
+export async function unchangedFaults(given: Form): Promise<string[]> {
+  const faults: string[] = [];
+  for (const fill of [
+    async () => given,
+    () => full(given),
+    () => filled(given, (_, { type }) => SPECIAL[type] ?? []),
+  ]) {
+    const form = await fill();
+    const input = await opened(form);
+    const secrets = storedSecrets(form);
+    for (const name of secrets.filter((one) => !input.before[one] && !form.isException(one)))
+      faults.push(`${name} is stored, but not shown as set`);
+    const { status, errors } = await write(form, bodyOf(input));
+    if (status >= 300) faults.push(`rejected: ${errors}`);
+    faults.push(...(await differences(form, input, secrets)));
+  }
+  return faults;
+}
+
+export async function oneFieldFaults(given: Form): Promise<string[]> {
+  const form = await full(given);
+  const faults: string[] = [];
+  for (const field of form.fields.filter(({ name }) => !form.isException(name))) {
+    await write(form, form.body);
+    const input = await opened(form);
+    const secrets = storedSecrets(form);
+    for (const text of inputsFor(field).filter((one) => one !== input.before[field.name])) {
+      const changed = { ...input, typed: { ...input.typed, [field.name]: text } };
+      // A rejected change is safe. The unchanged form is known to be accepted.
+      if ((await write(form, bodyOf(changed))).status >= 300) continue;
+      const others = await differences(form, changed, secrets, field.name);
+      faults.push(...others.map((fault) => `with a new ${field.name}, ${fault}`));
+      break;
+    }
+  }
+  return faults;
+}
+
+function inputsFor({ type, isDuration, options }: ApiField): readonly string[] {
+  if (isDuration) return ["2h", "2m"];
+  if (type === "boolean") return ["true", "false"];
+  if (type === "integer") return ["3", "4096"];
+  return type === "object"
+    ? ["name=other"]
+    : [...options, "other", "https://b.example:1", "2h", "198.51.100.0/24"];
+}
+
+async function opened(form: Form): Promise<Sent> {
+  const stored = await read(form);
+  const before = typedOf(form.fields, stored);
+  return { fields: form.fields, typed: before, before, stored };
+}
+
+/** The secret fields whose values are in the storage. */
+function storedSecrets({ client, fields, body }: Form): string[] {
+  const secrets = fields.filter(({ name, isSensitive }) => isSensitive && body[name]);
+  const records = secrets.length === 0 ? "" : (client.records?.() ?? "");
+  // Short samples occur in other records by chance.
+  const isStored = (value: string) =>
+    value.length > 5 && records.includes(JSON.stringify(value).slice(1, -1));
+  return secrets.filter(({ name }) => isStored(String(body[name]))).map(({ name }) => name);
+}
+
+/** @param own the field that the user changed */
+async function differences(form: Form, input: Sent, secrets: readonly string[], own = ""): Promise<string[]> {
+  const [before = {}, after = {}] = [input.stored, await read(form)];
+  // The UI asks before it saves such a change.
+  const announced = secretsAtRisk(input).map(({ name }) => name);
+  const { fields } = form.declared.path;
+  const isExpected = (name: string): boolean =>
+    [own, ...announced].includes(name.replace(/_set$/, "")) ||
+    (own !== "" && (fields[name]?.currentName === own || `token_${name}` === own)) ||
+    form.isException(name) ||
+    form.isException(`${own} > ${name}`) ||
+    form.isException(`${own} > *`);
+  const changed = Object.keys({ ...before, ...after })
+    .filter((name) => !isExpected(name) && !isDeepStrictEqual(before[name], after[name]))
+    .map((name) => `${name} went from ${JSON.stringify(before[name])} to ${JSON.stringify(after[name])}`);
+  const left = storedSecrets(form);
+  const lost = secrets.filter((name) => !left.includes(name) && !isExpected(name));
+  return [...changed, ...lost.map((name) => `${name} was deleted`)];
+}

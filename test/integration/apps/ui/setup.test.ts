@@ -1,0 +1,200 @@
+// Setting up mounts in the web UI: safe saves, the test at the end, and finding settings by their terms.
+import assert from "node:assert/strict";
+import { X509Certificate } from "node:crypto";
+import { after, test } from "node:test";
+import { axeFindings } from "#test/browser/axe.ts";
+import { withoutBrowser } from "#test/browser/browser.ts";
+import { handsOn, labelled } from "#test/browser/hands.ts";
+import { openNamespace } from "#test/browser/server-with-page.ts";
+import { ADMIN, Slapd, slapdMissing } from "#test/ldap/slapd.ts";
+import { CLIENT, TestProvider } from "#test/oidc/test-provider.ts";
+
+const skip = withoutBrowser;
+const place = await openNamespace("setup");
+const { address, at, complaints, page, root } = place;
+after(() => place[Symbol.asyncDispose]());
+
+const { agree, fill, logIn, open, panel, press, shown } = handsOn(page);
+
+async function put(path: string, body: object) {
+  const response = (await root.put(`/v1/${path}`, body)).expect(200, 204);
+  return response.status === 200 ? response.json : undefined;
+}
+
+/** By way of the overview, which loads the mounts that a test has enabled. */
+async function openMount(path: string): Promise<void> {
+  const [, area = "", name = ""] = /^(\w+\/)(?:auth\/)?(\w+\/)/.exec(path) ?? [];
+  await open(area);
+  await page().getByRole("link", { name }).first().waitFor();
+  await open(path);
+}
+
+async function read(path: string) {
+  return (await root.get(`/v1/${path}`)).expect(200).json.data;
+}
+
+test("a stored secret shows as set, and stays when another field changes", { skip }, async () => {
+  await put("sys/auth/kubernetes", { type: "kubernetes" });
+  await put("auth/kubernetes/config", { kubernetes_host: "https://127.0.0.1:1", token_reviewer_jwt: "jwt" });
+  await page().goto(at("access/auth/kubernetes/config"));
+  await logIn(page(), "root");
+  await press("Change");
+  await page().getByRole("button", { name: "Token reviewer JWT: Set · Replace" }).waitFor();
+  await page().getByText("More settings").click();
+  await fill(page(), { issuer: "cluster" });
+  const changes = page().getByRole("list", { name: "Changes to save" });
+  assert.equal(await changes.innerText(), "Issuer: (empty) → cluster");
+  assert.equal(await page().getByText("As shell commands").count(), 1);
+  assert.deepEqual(await axeFindings(page()), []);
+  await press("Save");
+  await shown("Saved.");
+  const { issuer, token_reviewer_jwt_set } = await read("auth/kubernetes/config");
+  assert.deepEqual([issuer, token_reviewer_jwt_set], ["cluster", true]);
+});
+
+test("removing a stored secret asks first", { skip }, async () => {
+  await press("Change");
+  await press("Token reviewer JWT: Set · Replace");
+  await press("Save");
+  await shown("Remove the stored value of Token reviewer JWT?");
+  await agree("Remove");
+  await page().getByRole("button", { name: "Change", exact: true }).waitFor();
+  assert.equal((await read("auth/kubernetes/config")).token_reviewer_jwt_set, false);
+});
+
+const ANN = `dn: uid=ann,dc=example,dc=org
+objectClass: inetOrgPerson
+uid: ann
+cn: Ann
+sn: Ann
+userPassword: ann-pw
+`;
+const ACCOUNT = "dn: cn={{.Username}},dc=example,dc=org\n";
+
+test("LDAP is tested with a login and with a role, and neither leaves a credential", {
+  skip: skip || slapdMissing(),
+}, async () => {
+  await using slapd = await Slapd.start(ANN);
+  const directory = { ...ADMIN, url: slapd.url, userdn: "dc=example,dc=org", userattr: "uid" };
+  await put("sys/auth/ldap", { type: "ldap" });
+  await put("auth/ldap/config", { ...directory, token_policies: "staff" });
+  await openMount("access/auth/ldap/config");
+  const login = panel("Test login");
+  await fill(login, { Username: "ann", Password: "wrong" });
+  await press("Test", login);
+  await login.getByRole("alert").waitFor();
+  await fill(login, { Password: "ann-pw" });
+  await press("Test", login);
+  await login.getByRole("link", { name: "staff" }).waitFor();
+  (await root.get("/v1/sys/leases/lookup/auth/ldap/login/ann?list=true")).expect(404);
+  await press("Show this method on the login page", login);
+  await login.getByRole("button", { name: "Show this method" }).waitFor({ state: "detached" });
+
+  await put("sys/mounts/ldap", { type: "ldap" });
+  await put("ldap/config", directory);
+  await put("ldap/role/app", {
+    creation_ldif: `${ACCOUNT}objectClass: person\ncn: {{.Username}}\nsn: app\nuserPassword: {{.Password}}\n`,
+    deletion_ldif: `${ACCOUNT}changetype: delete\n`,
+  });
+  await openMount("secrets/ldap/config");
+  await press("Test", panel("Connection test"));
+  await shown("The connection works.");
+  (await root.get("/v1/sys/leases/lookup/ldap/creds/app?list=true")).expect(404);
+});
+
+test("an OIDC default role is set without the client secret, and tested at the provider", {
+  skip,
+}, async () => {
+  const callback = `${address}/ui/vault/auth/oidc/oidc/callback`;
+  await using provider = await TestProvider.start({ redirectUris: [callback] });
+  await put("sys/auth/oidc", { type: "oidc" });
+  await put("auth/oidc/config", { ...CLIENT, oidc_discovery_url: provider.url });
+  await put("auth/oidc/role/web", { user_claim: "sub", allowed_redirect_uris: [callback] });
+  await openMount("access/auth/oidc/config");
+  await press("Change");
+  await fill(panel("Settings"), { default_role: "web" });
+  await press("Save");
+  await shown("Saved.");
+  const opening = page().context().waitForEvent("page");
+  await press("Test", panel("Test login"));
+  const there = await opening;
+  await there.locator("[name=login]").fill("eve");
+  await there.locator("[name=password]").fill("any");
+  await there.locator("[type=submit]").click();
+  await there.getByRole("button", { name: "Continue" }).click();
+  await shown("The login works.");
+  await page().getByLabel("Account of root").waitFor();
+});
+
+test("a brokered service gets a template, a secret, its policies and a command", { skip }, async () => {
+  await put("sys/mounts/broker", { type: "broker" });
+  await put("secret/data/apps/stripe", { data: { key: "0123456789abcdef" } });
+  await open("secrets/broker/");
+  await press("New service");
+  const form = panel("New service");
+  await fill(form, { name: "pay", source: "stri" });
+  await form.locator("option[value='secret/apps/stripe']").waitFor({ state: "attached" });
+  await fill(form, { source: "secret/apps/stripe" });
+  await labelled(form, "template").selectOption("github");
+  await press("Create", form);
+  await press("Create the policies");
+  await panel("Use this service").getByRole("link", { name: "broker-use-pay" }).waitFor();
+  await shown("coffer broker run -namespace=setup/ -service=pay -- PROGRAM");
+  assert.equal((await read("broker/services/pay")).source, "secret/data/apps/stripe");
+  assert.match((await read("sys/policies/acl/broker-use-pay")).policy, /"broker\/use\/pay"/);
+});
+
+test("an organization keeps its comma, and a certificate is titled by its name", { skip }, async () => {
+  await put("sys/mounts/pki", { type: "pki" });
+  await open("secrets/pki/");
+  await fill(page(), { common_name: "Example Root" });
+  await labelled(page(), "organization").pressSequentially("Widgets, Inc.");
+  await press("Create");
+  await panel("Certificates")
+    .getByRole("link", { name: /Example Root/ })
+    .click();
+  await page().getByRole("heading", { level: 1, name: "Example Root" }).waitFor();
+  const { subject } = new X509Certificate((await read("pki/cert/ca")).certificate);
+  assert.match(subject, /^O=Widgets\\, Inc\.$/m);
+});
+
+test("a generated form names what it revokes and asks first", { skip }, async () => {
+  await put("pki/roles/web", { allow_any_name: true, key_type: "ec" });
+  const { serial_number } = (await put("pki/issue/web", { common_name: "shop.example.com", ttl: "1h" })).data;
+  await open("secrets/pki/revoke");
+  await fill(page(), { serial_number });
+  await press("Send");
+  await shown(`pki/revoke (Serial number: ${serial_number})`, page().getByRole("dialog"));
+  assert.equal((await read(`pki/cert/${serial_number}`)).revocation_time, 0);
+  await agree("Run");
+  await panel("Response").waitFor();
+});
+
+test("an OIDC client is not created for a mistyped group", { skip }, async () => {
+  await open("access/identity/oidc/");
+  await press("New application");
+  await fill(page(), { Name: "wiki", redirect_uris: "https://wiki.example", group_ids: "team-chekout" });
+  await press("Create");
+  await shown("There is no team-chekout.");
+  (await root.get("/v1/identity/oidc/client/wiki")).expect(404);
+});
+
+test("search finds standard terms, field names, certificates and names with a typo", { skip }, async () => {
+  await page().goto(at(""));
+  await logIn(page(), "root");
+  for (const [typed, found] of [
+    ["entities", "Entities"],
+    ["alias", "Entities"],
+    ["crl", "pki/config/crl"],
+    ["password policy", "sys/policies/password/"],
+    ["bind dn", "auth/ldap/config"],
+    ["token reviewer jwt", "auth/kubernetes/config"],
+    ["redirect uris", "auth/oidc/role/"],
+    ["shop.example", "shop.example.com"],
+    ["strpie", "secret/apps/stripe"],
+  ] as const) {
+    await page().getByLabel("Search everything").fill(typed);
+    await page().getByRole("option").getByText(found, { exact: true }).waitFor();
+  }
+  assert.deepEqual(complaints, []);
+});
