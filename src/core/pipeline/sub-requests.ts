@@ -155,9 +155,13 @@ export class SubRequestDispatcher implements Requests, SubRequests {
     return (await this.#parent.dispatcher.dispatch(request, this.#requester, restrictions)).response;
   }
 
-  mayRepeatAt(path: string, without?: string): boolean {
+  mayRepeatAt(path: string, changed: Readonly<Record<string, Parameter | undefined>> = {}): boolean {
     const request = this.#repeatedAt(path);
-    const parameters = new Map([...request.parameters].filter(([name]) => name !== without));
+    const parameters = new Map(request.parameters);
+    for (const [name, value] of Object.entries(changed)) {
+      if (value === undefined) parameters.delete(name);
+      else parameters.set(name, value);
+    }
     return this.#isAuthorized({ ...request, parameters }, this.#principal);
   }
 

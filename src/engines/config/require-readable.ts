@@ -19,7 +19,7 @@ export function requireReadable(
   // The other fields are stored, so they would outlast a temporary grant.
   const isAllowed =
     field === "data_center"
-      ? others.mayRepeatAt(path) || others.mayRepeatAt(path, field)
+      ? others.mayRepeatAt(path) || others.mayRepeatAt(path, { [field]: undefined })
       : others.mayShare(path);
   if (!isAllowed)
     throw new VaultError("permission_denied", `permission denied: ${field} requires read on ${path}`);

@@ -50,9 +50,9 @@ export interface SubRequests {
   may(operation: Operation, path: string, parameters?: ReadonlyMap<string, Parameter>): boolean;
   /**
    * Whether policies allow this request, with its parameters and wrapping, at another path.
-   * @param without a parameter to omit
+   * @param changed parameters to replace; `undefined` omits one
    */
-  mayRepeatAt(path: string, without?: string): boolean;
+  mayRepeatAt(path: string, changed?: Readonly<Record<string, Parameter | undefined>>): boolean;
   /** Runs this request under that name. The response is not wrapped yet. @throws VaultError */
   repeatAt(path: string): Promise<Response | undefined>;
   /** Whether the caller's own policies allow a plain read there. Granted access cannot be passed on. */

@@ -1,6 +1,7 @@
 // identity/mfa/method: MFA methods and the users' TOTP enrollments.
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { deniedByPolicy } from "#lib/base/permission-denied.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { isAlgorithm } from "#sdk/framework/totp/one-time-code.ts";
@@ -138,13 +139,17 @@ function methodOf({ transaction, request, fields }: AnyCall): TotpMethod | undef
 
 function userOf(
   identity: Identity,
-  { transaction, request, fields, caller }: SystemWriteCall<typeof userFields>,
+  call: SystemWriteCall<typeof userFields>,
   isOwn: boolean,
 ): AuthenticatorOwner {
+  const { transaction, request, fields, caller } = call;
   const id = isOwn ? (caller?.entityId ?? "") : (fields.entity_id ?? "");
   if (id === "") throwInvalid(isOwn ? "this token has no entity" : "missing entity_id");
   const entity =
     identity.currentEntity(transaction, request.namespace, id) ?? throwInvalid("invalid entity ID");
+  // Only the given ID was authorized, and it may be that of an entity that was merged into this one.
+  if (!isOwn && entity.id !== id && !call.subRequests().mayRepeatAt(request.path, { entity_id: entity.id }))
+    throw deniedByPolicy("entity_id was merged into an entity that the policies exclude");
   return { entityId: entity.id, formerIds: entity.mergedIds };
 }
 
