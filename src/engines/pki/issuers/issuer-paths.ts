@@ -145,10 +145,8 @@ export function describeIssuer(cachedStorage: ReadStorageView, issuer: Issuer): 
 }
 
 /** @param isPatch omitted fields are kept instead of reset */
-async function changeIssuer(
-  { cachedStorage, storage, fields }: IssuerWrite,
-  isPatch: boolean,
-): Promise<Response> {
+async function changeIssuer(call: IssuerWrite, isPatch: boolean): Promise<Response> {
+  const { cachedStorage, storage, fields } = call;
   const before = findIssuer(cachedStorage, fields.issuer_ref ?? "");
   if (!before) throw new VaultError("not_found", "issuer_ref names no issuer of this mount");
   const name = fields.issuer_name ?? (isPatch ? before.name : "");
@@ -156,7 +154,7 @@ async function changeIssuer(
   const urls = changedUrls(isPatch ? before.urls : null, fields, fields.enable_aia_url_templating);
   const renamed = renameIssuer(cachedStorage, before, name);
   const isRenamed = before.name !== "" && name !== before.name;
-  const warnings = isRenamed ? await stranded(cachedStorage, [before.name]) : [];
+  const warnings = isRenamed ? await stranded(call, [before.name]) : [];
   const issuer: Issuer = {
     ...renamed,
     leafNotAfterBehavior: behaviorOf(fields, isPatch ? before.leafNotAfterBehavior : "err"),
@@ -230,13 +228,11 @@ function requireAlgorithm(issuer: Issuer, value: string): string {
   return throwInvalid(`revocation_signature_algorithm must be one of ${known.join(", ")}`);
 }
 
-async function removeIssuer(
-  _mount: PkiMount,
-  { cachedStorage, fields }: IssuerWrite,
-): Promise<Response | undefined> {
+async function removeIssuer(_mount: PkiMount, call: IssuerWrite): Promise<Response | undefined> {
+  const { cachedStorage, fields } = call;
   const issuer = findIssuer(cachedStorage, fields.issuer_ref ?? "");
   if (!issuer) return undefined;
-  const warnings = await stranded(cachedStorage, [issuer.id, issuer.name]);
+  const warnings = await stranded(call, [issuer.id, issuer.name]);
   const wasDefault = deleteIssuer(cachedStorage, issuer.id);
   await renewChains(cachedStorage);
   if (wasDefault) {
@@ -249,15 +245,19 @@ async function removeIssuer(
 
 const SHOWN_ROLES = 5;
 
-/** A warning if there are roles whose issuer is not found any more. */
-async function stranded(cachedStorage: ReadStorageView, references: readonly string[]): Promise<string[]> {
+/** A warning if there are roles whose issuer is not found any more. It names only readable ones. */
+async function stranded(call: IssuerWrite, references: readonly string[]): Promise<string[]> {
+  const { cachedStorage, request } = call;
   const names = await storedRoles.list(cachedStorage);
   const users = names.filter((name) =>
     references.includes(storedRoles.find(cachedStorage, name)?.issuer_ref || "default"),
   );
   if (users.length === 0) return [];
-  const shown = users.slice(0, SHOWN_ROLES).join(", ");
-  return [`${users.length} roles can no longer sign, because their issuer_ref names this issuer: ${shown}`];
+  const others = call.subRequests();
+  const folder = `${others.mountOf(request.path)?.path}roles/`;
+  const shown = users.slice(0, SHOWN_ROLES).filter((name) => others.may("read", folder + name));
+  const warning = `${users.length} roles can no longer sign, because their issuer_ref names this issuer`;
+  return [shown.length > 0 ? `${warning}: ${shown.join(", ")}` : warning];
 }
 
 async function deleteAll(_mount: PkiMount, { cachedStorage }: ReadCall & WriteCall): Promise<Response> {

@@ -370,3 +370,13 @@ test("a request says which key usages it wants, if it was told to", { skip }, as
   );
   assert.doesNotMatch(await textOf({}), /Key Usage/);
 });
+
+test("deleting an issuer names only the roles that the caller may read", async () => {
+  const policies = { ca: { "pki/issuer/*": ["delete"], "pki/roles/web": ["read"] } } as const;
+  const core = await withRole({}, { policies });
+  const { issuer_id } = await done(core.post("pki/issuer/default", { issuer_name: "root" }));
+  for (const name of ["web", "hidden"]) await done(core.post(`pki/roles/${name}`, { issuer_ref: issuer_id }));
+  const token = (await core.post("auth/token/create", { policies: ["ca"] })).auth.client_token;
+  const { warnings } = await core.delete("pki/issuer/root", token);
+  assert.match(warnings[0] ?? "", /^2 roles can no longer sign.*: web$/);
+});
