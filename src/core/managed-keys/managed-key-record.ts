@@ -2,7 +2,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
-import { narrowing } from "#sdk/logical/fields/field.ts";
+import { caseless, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
@@ -17,7 +17,7 @@ const SIZES = [2048, 3072, 4096];
 export const MANAGED_KEY = {
   type: text('Only "pkcs11".'),
   name: text("Name of the managed key."),
-  library: setting("library", text("Name of a kms_library block in the server configuration."), {
+  library: setting("library", caseless(text("Name of a kms_library block in the server configuration.")), {
     take: (name) => name.toLowerCase(),
   }),
   slot: setting("slot", text("Slot number of the token."), { take: slotOf }),

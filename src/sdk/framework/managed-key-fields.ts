@@ -1,10 +1,11 @@
 // Parameters that name a managed key, the same in all engines.
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { caseless } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { FindManagedKey, ManagedKey, ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
 
 export const managedKeyFields = {
-  managed_key_name: text("Name of the managed key."),
+  managed_key_name: caseless(text("Name of the managed key.")),
   managed_key_id: text("ID of the managed key. An alternative to its name."),
 };
 

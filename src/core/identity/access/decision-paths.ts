@@ -1,6 +1,7 @@
 // identity/access/request: lists, reads and decides the access requests of all users.
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { isCreatedBy } from "#sdk/framework/created-by.ts";
+import { caseless } from "#sdk/logical/fields/field.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -32,8 +33,8 @@ const fields = {
   ttl: seconds(
     "Duration of the grant; 0 is permanent and requires a policy or group. Default: as requested.",
   ),
-  policy: text("Grant this policy instead of the requested paths."),
-  group: text("Grant this group's policies instead, or membership if the grant is permanent."),
+  policy: caseless(text("Grant this policy instead of the requested paths.")),
+  group: caseless(text("Grant this group's policies instead, or membership if the grant is permanent.")),
   note: text("Note for the requester."),
 };
 type WriteDecision = SystemWriteCall<typeof fields>;

@@ -1,7 +1,7 @@
 // identity/entity-alias, also `alias` and `persona`: the names by which auth methods know an entity.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textMap } from "#sdk/logical/fields/collections.ts";
-import { givesAnyRight } from "#sdk/logical/fields/field.ts";
+import { caseless, givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -21,7 +21,7 @@ import { type DescribeMount, describeAlias, listing, mountsOf, recordsOf } from 
 
 const FIELDS = {
   id: text("ID of the alias."),
-  name: text("Name of the user in the auth method."),
+  name: caseless(text("Name of the user in the auth method.")),
   canonical_id: givesAnyRight(text("ID of the entity. Default: a new one.")),
   entity_id: givesAnyRight(text("Deprecated: use canonical_id.")),
   mount_accessor: text("Accessor of the auth method's mount."),

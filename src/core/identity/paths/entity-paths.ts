@@ -3,7 +3,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
-import { type FieldValues, givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
+import { caseless, type FieldValues, givesAnyRight, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, ignored, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -32,7 +32,7 @@ import {
 
 const FIELDS = {
   id: text("ID of the entity."),
-  name: text("Name of the entity. Default: a random one."),
+  name: caseless(text("Name of the entity. Default: a random one.")),
   metadata: textMap("Key/value pairs, which policy templates can use."),
   policies: anyPolicies("Policies of all tokens of this entity."),
   disabled: narrowing(boolean("Deny the entity's tokens and logins, without deleting them.")),

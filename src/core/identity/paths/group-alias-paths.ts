@@ -1,6 +1,6 @@
 // identity/group-alias: the name by which an auth method reports an external group.
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import { givesAnyRight } from "#sdk/logical/fields/field.ts";
+import { caseless, givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -20,7 +20,7 @@ import { describeAlias, listing, mountsOf, recordsOf, summarizeAlias } from "./i
 
 const FIELDS = {
   id: text("ID of the alias."),
-  name: text("Name of the group in the auth method."),
+  name: caseless(text("Name of the group in the auth method.")),
   mount_accessor: text("Accessor of the auth method's mount."),
   canonical_id: givesAnyRight(text("ID of the external group. Default: a new one.")),
 };

@@ -2,7 +2,7 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { anyPolicies, textList, textMap } from "#sdk/logical/fields/collections.ts";
-import { type FieldValues, givesAnyRight } from "#sdk/logical/fields/field.ts";
+import { caseless, type FieldValues, givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { ignored, integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -32,7 +32,7 @@ import {
 
 const FIELDS = {
   id: text("ID of the group."),
-  name: text("Name of the group. Default: a random one."),
+  name: caseless(text("Name of the group. Default: a random one.")),
   type: text('"internal" (the default), or "external": an auth method reports its members.'),
   metadata: textMap("Key/value pairs, which policy templates can use."),
   policies: anyPolicies("Policies of all members."),

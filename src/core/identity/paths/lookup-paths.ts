@@ -1,5 +1,6 @@
 // identity/lookup: finds an entity or a group by its id, its name or an alias. Nothing found is 204.
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { caseless } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../../model/system-path.ts";
@@ -10,9 +11,9 @@ import { recordsOf } from "./identity-call.ts";
 
 const FIELDS = {
   id: text("ID to look up."),
-  name: text("Name."),
+  name: caseless(text("Name.")),
   alias_id: text("ID of its alias."),
-  alias_name: text("Name of its alias; with alias_mount_accessor."),
+  alias_name: caseless(text("Name of its alias; with alias_mount_accessor.")),
   alias_mount_accessor: text("Accessor of the alias's mount; with alias_name."),
 };
 type Lookup = SystemReadCall<typeof FIELDS>;

@@ -6,7 +6,7 @@ import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import type { Delegator } from "#sdk/logical/delegator.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
-import { allowing, narrowing } from "#sdk/logical/fields/field.ts";
+import { allowing, caseless, narrowing } from "#sdk/logical/fields/field.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type Place, TEMPLATES } from "./templates.ts";
@@ -30,7 +30,7 @@ export const serviceFields = {
   ),
   hosts: setting(
     "hosts",
-    allowing(textList("Allowed hosts: `api.github.com`, `*.example.com` or `host:8443`.")),
+    allowing(caseless(textList("Allowed hosts: `api.github.com`, `*.example.com` or `host:8443`."))),
     {
       take: (hosts) =>
         allMatch(
@@ -40,7 +40,7 @@ export const serviceFields = {
         ),
     },
   ),
-  methods: setting("methods", narrowing(textList("Allowed HTTP methods. Default: all.")), {
+  methods: setting("methods", narrowing(caseless(textList("Allowed HTTP methods. Default: all."))), {
     take: (methods) => allMatch(inUpperCase(methods), METHOD, "methods: expected names such as GET"),
   }),
   paths: setting(

@@ -1,6 +1,7 @@
 // <mount>/namespaces/:application: the namespaces of an application, without their content.
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { caseless } from "#sdk/logical/fields/field.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -37,8 +38,10 @@ const fields = {
     "Name of the namespace. Its extension sets the format: .json, .yaml, .yml, .toml, .xml, .txt. The default is properties.",
   ),
   public: boolean("Allow other applications to inherit it, and their clients to read it by name."),
-  inherits: text(
-    "Name of a namespace of the same application, or of a public one, whose items apply where this one has none.",
+  inherits: caseless(
+    text(
+      "Name of a namespace of the same application, or of a public one, whose items apply where this one has none.",
+    ),
   ),
   merge_clusters: boolean(
     "Clusters override single items of the cluster default. False: they override all items, as in Apollo.",

@@ -56,6 +56,11 @@ export function givesAnyRight<T>(field: Field<T>): Field<T> {
   return { ...field, grantsAccess: "any" };
 }
 
+/** Marks a value that the handler reads without case, so that no spelling escapes `denied_parameters`. */
+export function caseless<T>(field: Field<T>): Field<T> {
+  return { ...field, isCaseless: true };
+}
+
 /** Marks a constraint (`narrows`). */
 export function narrowing<T>(field: Field<T>): Field<T> {
   return { ...field, narrows: true };
