@@ -1,4 +1,5 @@
 // The layout after login: navigation, search, session, and the screen for the current URL.
+import { Fragment } from "preact";
 import { joinedLater } from "./api/nodes.ts";
 import { keepForReload, session } from "./api/session.ts";
 import { Account, OF_EACH_SCREEN } from "./parts/account.tsx";
@@ -6,6 +7,7 @@ import { Button } from "./parts/button.tsx";
 import { Confirmation, useDialog } from "./parts/confirm.tsx";
 import { Icon } from "./parts/icon.tsx";
 import { Link } from "./parts/link.tsx";
+import { useOffered } from "./parts/may.tsx";
 import { NamespaceSwitch } from "./parts/namespace-switch.tsx";
 import { Notice, Warnings } from "./parts/notice.tsx";
 import { UnstoredSecrets } from "./parts/one-time-secret.tsx";
@@ -13,7 +15,7 @@ import { Shell } from "./parts/shell.tsx";
 import { Access, OF_ACCESS } from "./screens/access/access.tsx";
 import { WaitingCount } from "./screens/access/access-requests.tsx";
 import { RejectionDialog } from "./screens/access/rejection-dialog.tsx";
-import { Cluster, OF_CLUSTER } from "./screens/cluster/cluster.tsx";
+import { Cluster, OF_CLUSTER, rightsForCluster } from "./screens/cluster/cluster.tsx";
 import { Home } from "./screens/home/home.tsx";
 import { Login } from "./screens/login/login.tsx";
 import { OF_POLICIES, Policies } from "./screens/policies/policies.tsx";
@@ -23,7 +25,7 @@ import { Unseal } from "./screens/start/unseal.tsx";
 import { CommandLine } from "./screens/tools/command-line.tsx";
 import { OF_TOOLS, Tools } from "./screens/tools/tools.tsx";
 import { Search } from "./search/search.tsx";
-import type { Destination, Screen } from "./state/destination.ts";
+import type { Destination, Right, Screen } from "./state/destination.ts";
 import { place } from "./state/place.ts";
 import { useStore } from "./state/store.ts";
 import { fill, t } from "./texts/texts.ts";
@@ -31,17 +33,31 @@ import { fill, t } from "./texts/texts.ts";
 interface Area extends Destination {
   readonly to: string;
   readonly Screen: Screen;
+  /** Its screens are listed in the sidebar while the area is open. */
+  readonly pages?: readonly Destination[];
 }
 
 const HOME: Area = { text: "home", icon: "home", to: "", Screen: Home };
 
+const FOR_POLICIES: readonly Right[] = [
+  { at: "sys/policies/acl", to: ["list"] },
+  { at: "sys/policies/acl/", to: ["write"] },
+];
+
 const AREAS: readonly Area[] = [
   HOME,
   { text: "secrets", icon: "secret", to: "secrets/", Screen: Secrets },
-  { text: "access", icon: "people", to: "access/", Screen: Access },
-  { text: "policies", icon: "policy", to: "policies/", Screen: Policies },
+  { text: "access", icon: "people", to: "access/", Screen: Access, pages: OF_ACCESS },
+  { text: "policies", icon: "policy", to: "policies/", Screen: Policies, needsOne: () => FOR_POLICIES },
   { text: "tools", icon: "tools", to: "tools/", Screen: Tools },
-  { text: "cluster", icon: "cluster", to: "cluster/", Screen: Cluster },
+  {
+    text: "cluster",
+    icon: "cluster",
+    to: "cluster/",
+    Screen: Cluster,
+    pages: OF_CLUSTER,
+    needsOne: rightsForCluster,
+  },
 ];
 
 /** For the search. */
@@ -75,15 +91,7 @@ export function Frame() {
         <Search all={ALL} />
         <Account />
       </header>
-      <nav class="areas" aria-label={t.areas}>
-        {AREAS.map(({ to, text, icon }) => (
-          <Link key={to} to={to} isCurrent={to === area.to}>
-            <Icon name={icon} />
-            <span>{t[text]}</span>
-            {to === "access/" && <WaitingCount />}
-          </Link>
-        ))}
-      </nav>
+      <Sidebar area={area} path={segments.join("/")} />
       <main id="main" tabIndex={-1}>
         <AwayNotice isAway={node?.isReachable === false} />
         {node?.isSealed && (
@@ -104,6 +112,36 @@ export function Frame() {
     </div>
   );
 }
+
+function Sidebar({ area, path }: { area: Area; path: string }) {
+  const offered = useOffered(AREAS);
+  const pages = useOffered(area.pages ?? NO_PAGES);
+  const page = pages.find(({ to = "" }) => `${path}/`.startsWith(to.replace(/name\/$/, "")));
+  return (
+    <nav class="areas" aria-label={t.areas}>
+      {AREAS.filter((one) => one === area || offered.includes(one)).map(({ to, text, icon }) => (
+        <Fragment key={to}>
+          <Link to={to} isCurrent={to === area.to && !page} class={to === area.to ? "open" : ""}>
+            <Icon name={icon} />
+            <span>{t[text]}</span>
+            {to === "access/" && <WaitingCount />}
+          </Link>
+          {to === area.to && pages.length > 0 && (
+            <div class="pages">
+              {pages.map((one) => (
+                <Link key={one.to} to={one.to ?? ""} isCurrent={one === page}>
+                  {t[one.text]}
+                </Link>
+              ))}
+            </div>
+          )}
+        </Fragment>
+      ))}
+    </nav>
+  );
+}
+
+const NO_PAGES: readonly Destination[] = [];
 
 /** Shown above the screen, which is kept so that unsaved input is not lost. */
 function SessionOver() {

@@ -61,6 +61,9 @@ export function handsOn(page: () => Page) {
     },
     shown: (text: string | RegExp, within: Place = page()): Promise<void> =>
       within.getByText(text).first().waitFor(),
+    /** Waits for a table row, whose name is the text of its cells. */
+    row: (name: RegExp, within: Place = page()): Promise<void> =>
+      within.getByRole("row", { name }).first().waitFor(),
     /** Fields by their labels. */
     fill: async (within: Place, texts: Readonly<Record<string, string>>): Promise<void> => {
       for (const [label, text] of Object.entries(texts)) await labelled(within, label).fill(text);

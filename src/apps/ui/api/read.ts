@@ -21,9 +21,9 @@ export async function dataAt(path: string, more: Partial<Call> = {}): Promise<Js
   return (await send({ method: "GET", path, isQuiet: true, ...more })).data;
 }
 
-/** The API returns 404 for an empty list. */
-export async function fetchList(call: Call): Promise<JsonObject> {
-  return (await unless([404], send(call)))?.data ?? {};
+/** The API returns 404 for an empty list. @param sender may check the call first */
+export async function fetchList(call: Call, sender = send): Promise<JsonObject> {
+  return (await unless([404], sender(call)))?.data ?? {};
 }
 
 /** As `dataAt`. */

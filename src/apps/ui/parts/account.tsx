@@ -33,7 +33,7 @@ export function Account() {
   }, []);
   if (!person) return null;
   const left = secondsLeft(person);
-  const leftText = left === undefined ? "" : lengthText(left);
+  const leftText = left === undefined ? "" : lengthText(left, true);
   // For voice control the accessible name must contain the complete visible text.
   const label = fill(t.accountOf, { name: `${person.name} ${leftText}`.trim() });
   return (
@@ -70,7 +70,7 @@ function AccountMenu({ person, left }: { person: Session; left: number | undefin
   return (
     <div class="menu-body">
       <p class="muted">
-        {left === undefined ? t.sessionEndless : fill(t.sessionFor, { time: lengthText(left) })}
+        {left === undefined ? t.sessionEndless : fill(t.sessionFor, { time: lengthText(left, true) })}
       </p>
       <p class="tags">
         {person.policies.map((policy) => (

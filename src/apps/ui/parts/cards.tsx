@@ -1,11 +1,9 @@
 // Links to screens in a grid, with a description of each.
-import { session } from "../api/session.ts";
 import type { Destination } from "../state/destination.ts";
-import { useStore } from "../state/store.ts";
 import { t } from "../texts/texts.ts";
 import { Icon, type IconName } from "./icon.tsx";
 import { Link } from "./link.tsx";
-import { May } from "./may.tsx";
+import { useOffered } from "./may.tsx";
 
 interface CardProps {
   /** Below /ui/. */
@@ -31,20 +29,11 @@ export function Card({ to, icon, title, more, isCode = false }: CardProps) {
 
 /** The screens of an area, as far as the session may use them. */
 export function Cards({ of }: { of: readonly Destination[] }) {
-  const isWhole = (useStore(session)?.home ?? "") === "";
   return (
     <ul class="cards">
-      {of.map(({ Screen, isOfRoot, needs, to = "", icon, text, hint }) => {
-        if (!Screen || (isOfRoot && !isWhole)) return null;
-        const card = <Card key={to} to={to} icon={icon} title={t[text]} more={hint ? t[hint] : ""} />;
-        return needs ? (
-          <May key={to} {...needs}>
-            {card}
-          </May>
-        ) : (
-          card
-        );
-      })}
+      {useOffered(of).map(({ to = "", icon, text, hint }) => (
+        <Card key={to} to={to} icon={icon} title={t[text]} more={hint ? t[hint] : ""} />
+      ))}
     </ul>
   );
 }

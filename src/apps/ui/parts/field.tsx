@@ -36,7 +36,7 @@ interface FieldProps extends Labeled {
   hint?: string | undefined;
   /** The server's error message about the value. */
   error?: string | undefined;
-  type?: "text" | "password" | "number" | "search" | "url";
+  type?: "text" | "password" | "number" | "search" | "url" | "date";
   required?: boolean;
   autoFocus?: boolean;
   autoComplete?: string;

@@ -1,8 +1,11 @@
 // Components that are shown only to users with the required capabilities.
+
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { session } from "../api/session.ts";
 import { loadCapabilities, mayDo, rights } from "../state/capabilities.ts";
+import { accessFor, type Destination, type Right } from "../state/destination.ts";
+import { place } from "../state/place.ts";
 import { useStore } from "../state/store.ts";
 import { Button } from "./button.tsx";
 
@@ -23,6 +26,19 @@ export function useMay(to: MayProps["to"], at: string): boolean | undefined {
   const token = useStore(session)?.token;
   useEffect(() => loadCapabilities(at), [at, token]);
   return response && mayDo(response.capabilities, to);
+}
+
+/** The screens that the session may use. */
+export function useOffered<T extends Destination>(all: readonly T[]): readonly T[] {
+  const [known, person] = [useStore(rights), useStore(session)];
+  // Policies can change, so outdated capabilities are loaded again on each screen.
+  useEffect(() => {
+    for (const { at } of all.flatMap((one) => (one.Screen && accessFor(one)) || [])) loadCapabilities(at);
+  }, [person?.token, useStore(place), all]);
+  const isGranted = ({ at, to }: Right): boolean => mayDo(known.get(at)?.capabilities, to);
+  return all.filter(
+    (one) => one.Screen && !(one.isOfRoot && person?.home) && (accessFor(one)?.some(isGranted) ?? true),
+  );
 }
 
 interface AddButtonProps {

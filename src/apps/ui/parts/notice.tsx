@@ -1,9 +1,12 @@
 // Success and error messages with next steps, and server warnings.
+
 import type { ComponentChildren } from "preact";
 import { isPlainDenial } from "#lib/base/permission-denied.ts";
 import { ApiError } from "../api/client.ts";
+import type { RepeatableRequest } from "../api/repeatable-request.ts";
 import { session } from "../api/session.ts";
 import { clearWarnings, warnings } from "../api/warnings.ts";
+import { ownRequests, requestFor } from "../state/own-requests.ts";
 import { rejected } from "../state/rejected.ts";
 import { useStore } from "../state/store.ts";
 import { fill, t } from "../texts/texts.ts";
@@ -29,13 +32,16 @@ export function Failure({ error }: { error: unknown }) {
 
 /** After a denial: offers the reason and an access request. */
 export function WayOn({ error }: { error: unknown }) {
+  const own = useStore(ownRequests);
   if (!(error instanceof ApiError) || error.status !== 403 || !isPlainDenial(error.message)) return null;
   const { call: request } = error;
   if (!request || session.value?.isOver !== false) return null;
+  const isPending = requestFor(own, request.path, capabilityOf(request))?.state === "open";
   return (
     <p class="row">
       <Button class="link" text={t.accessWhy} onClick={() => rejected.set({ request, wants: "reason" })} />
-      {session.value.entityId !== "" && (
+      {isPending && <span class="tag">{t.accessRequested}</span>}
+      {session.value.entityId !== "" && !isPending && (
         <Button class="link" text={t.accessAsk} onClick={() => rejected.set({ request, wants: "access" })} />
       )}
     </p>
@@ -57,8 +63,7 @@ export function messageOf(error: unknown): string {
   return error.message || fill(t.failedWith, { status: error.status });
 }
 
-/** The capability that is missing, as in a policy, so that the user can request it. */
-export const CAPABILITIES = {
+const CAPABILITIES = {
   GET: "read",
   LIST: "list",
   SCAN: "scan",
@@ -67,10 +72,13 @@ export const CAPABILITIES = {
   DELETE: "delete",
 };
 
+/** The capability that is missing, as in a policy, so that the user can request it. */
+export function capabilityOf({ method, isCreation }: RepeatableRequest): string {
+  return isCreation ? "create" : CAPABILITIES[method];
+}
+
 function rejectionOf({ call }: ApiError): string {
-  return call
-    ? fill(t.notAllowedAt, { capability: CAPABILITIES[call.method], path: call.path })
-    : t.notAllowed;
+  return call ? fill(t.notAllowedAt, { capability: capabilityOf(call), path: call.path }) : t.notAllowed;
 }
 
 export function Waiting() {

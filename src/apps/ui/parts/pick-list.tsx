@@ -1,17 +1,15 @@
-// A list of tokens or leases, several of which can be revoked at once.
+// A table of tokens or leases, several of which can be revoked at once.
 import { useMemo, useRef, useState } from "preact/hooks";
 import { forEachParallel } from "../api/concurrency.ts";
 import { useKept } from "../state/screen-memory.ts";
 import { useAction } from "../state/use-loaded.ts";
-import { useMedia } from "../state/use-media.ts";
 import { type Pages, useAllPages } from "../state/use-pages.ts";
 import { agoText, byName, fill, numberText, t, whenText } from "../texts/texts.ts";
 import { Button } from "./button.tsx";
 import { confirmed } from "./confirm.tsx";
-import { Icon, type IconName } from "./icon.tsx";
 import { Link } from "./link.tsx";
-import { LongList } from "./long-list.tsx";
 import { Failure, LoadingOrFailure } from "./notice.tsx";
+import { type Column, Table, timeColumn } from "./table.tsx";
 
 export interface PickItem {
   readonly key: string;
@@ -24,51 +22,58 @@ export interface PickItem {
   readonly begins: string;
   /** Empty if it does not expire. */
   readonly ends: string;
-  /** When it was last used, as text; absent if that is not recorded. */
-  readonly lastUse?: string;
+  /** Further text for the filter. */
+  readonly words?: string;
+  /** Identifies it in a question if the name is not unique. */
+  readonly fullName?: string;
 }
 
-interface PickListProps {
-  found: Pages<PickItem>;
+interface PickListProps<T> {
+  found: Pages<T>;
   label: string;
-  icon: IconName;
   empty: string;
+  columns: readonly Column<T>[];
   /** Question before several are revoked, with {count}. */
   question: string;
   revoke(key: string): Promise<unknown>;
 }
 
-/** As in content.css, where the details of an item take two lines. */
-const NARROW = "(max-width: 46rem)";
-const NARROW_ROW_PX = 68;
+const MAX_NAMED = 10;
 
-export function PickList({ found, label, icon, empty, question, revoke }: PickListProps) {
+function namesText(items: readonly PickItem[]): string {
+  const names = items.slice(0, MAX_NAMED).map(({ name, fullName = name }) => fullName);
+  const count = items.length - names.length;
+  return [...names, ...(count > 0 ? [fill(t.moreOfThem, { count: numberText(count) })] : [])].join("\n");
+}
+
+export function PickList<T extends PickItem>(props: PickListProps<T>) {
+  const { found, label, empty, columns, question, revoke } = props;
   const [typed, setTyped] = useKept(`filter ${label}`, "");
+  const [isSorted, setSorted] = useKept(`sorted ${label}`, false);
   const { items, isWhole, loadMore } = found;
-  const shown = useMatching(found, typed);
+  useAllPages(found, isSorted || typed !== "");
+  const shown = useMemo(() => matching(found, typed), [items, typed]);
   const { picked, chosen, pick } = usePicked(shown);
   const { isBusy, error, run } = useAction();
-  const isNarrow = useMedia(NARROW);
   const filter = useRef<HTMLInputElement>(null);
   if (!items) return <LoadingOrFailure error={found.error} />;
   if (items.length === 0) return <p class="empty">{empty}</p>;
+  const count = numberText(chosen.length);
   const end = (): Promise<void> =>
     run(async () => {
-      if (!(await confirmed(fill(question, { count: numberText(chosen.length) }), t.revoke))) return;
+      if (!(await confirmed(`${fill(question, { count })}\n\n${namesText(chosen)}`, t.revoke))) return;
       await forEachParallel(chosen, ({ key }) => revoke(key)).finally(found.reload);
       pick(chosen, false);
       // The button is now disabled and loses the focus.
       filter.current?.focus();
     });
+  const checkbox = (name: string, isOn: boolean, some: readonly PickItem[]) => (
+    <input type="checkbox" aria-label={name} checked={isOn} onChange={() => pick(some, !isOn)} />
+  );
   return (
     <>
       <div class="pick-head">
-        <input
-          type="checkbox"
-          aria-label={t.pickAll}
-          checked={chosen.length > 0 && chosen.length === shown.length}
-          onChange={(event) => pick(shown, event.currentTarget.checked)}
-        />
+        {checkbox(t.pickAll, chosen.length > 0 && chosen.length === shown.length, shown)}
         <input
           ref={filter}
           type="search"
@@ -80,44 +85,34 @@ export function PickList({ found, label, icon, empty, question, revoke }: PickLi
         <Button
           class="danger"
           disabled={isBusy || chosen.length === 0}
-          text={chosen.length === 0 ? t.revoke : fill(t.revokeCount, { count: numberText(chosen.length) })}
+          text={chosen.length === 0 ? t.revoke : fill(t.revokeCount, { count })}
           onClick={end}
         />
       </div>
       <Failure error={error ?? found.error} />
-      {shown.length === 0 && <p class="empty">{t.nothingFiltered}</p>}
-      <LongList
-        items={shown}
-        label={label}
-        keyOf={({ key }) => key}
-        onEnd={loadMore}
-        rowPx={isNarrow ? NARROW_ROW_PX : undefined}
-        row={(item) => (
-          <Row
-            item={item}
-            icon={icon}
-            isPicked={picked.has(item.key)}
-            onPick={(isOn) => pick([item], isOn)}
-          />
-        )}
-      />
+      {shown.length === 0 ? (
+        <p class="empty">{t.nothingFiltered}</p>
+      ) : (
+        <Table
+          label={label}
+          items={shown}
+          columns={columns}
+          control={(one) => checkbox(fill(t.pickOne, { name: one.name }), picked.has(one.key), [one])}
+          onNeed={(what) => (what === "all" ? setSorted(true) : loadMore())}
+        />
+      )}
     </>
   );
 }
 
 /** Sorts by name only when the list is complete, or rows would jump with each page. */
-function useMatching(found: Pages<PickItem>, typed: string) {
-  const { items = [], isWhole } = found;
-  const words = typed.toLowerCase().split(/\s+/).filter(Boolean);
-  useAllPages(found, words.length > 0);
-  const sorted = useMemo(
-    () => (isWhole ? items.toSorted((a, b) => byName(a.name, b.name)) : items),
-    [items, isWhole],
-  );
-  return sorted.filter(({ name, more }) => {
-    const text = `${name} ${more}`.toLowerCase();
-    return words.every((word) => text.includes(word));
+function matching<T extends PickItem>({ items = [], isWhole }: Pages<T>, typed: string): readonly T[] {
+  const wanted = typed.toLowerCase().split(/\s+/);
+  const found = items.filter(({ key, name, more, words = "" }) => {
+    const text = `${key} ${name} ${more} ${words}`.toLowerCase();
+    return wanted.every((word) => text.includes(word));
   });
+  return isWhole ? found.sort((a, b) => byName(a.name, b.name)) : found;
 }
 
 /** Selected items that are hidden by the filter are not revoked. */
@@ -136,36 +131,30 @@ function usePicked(shown: readonly PickItem[]) {
 
 const SOON_MS = 3_600_000;
 
-interface RowProps {
-  item: PickItem;
-  icon: IconName;
-  isPicked: boolean;
-  onPick(isOn: boolean): void;
-}
+export const NAME_COLUMN: Column<PickItem> = {
+  title: t.name,
+  value: ({ name }) => name,
+  cell: ({ name, to }) => (
+    <Link to={to} class="code">
+      {name}
+    </Link>
+  ),
+  isLong: true,
+};
 
-function Row({ item: { name, more, to, begins, ends, lastUse }, icon, isPicked, onPick }: RowProps) {
-  const about = [more, fill(t.since, { time: agoText(begins) }), lastUse].filter(Boolean).join(" · ");
-  const isSoon = ends !== "" && Date.parse(ends) - Date.now() < SOON_MS;
-  return (
-    <div class="pick">
-      <input
-        type="checkbox"
-        aria-label={fill(t.pickOne, { name })}
-        checked={isPicked}
-        onChange={(event) => onPick(event.currentTarget.checked)}
-      />
-      <Link to={to} class="name">
-        <Icon name={icon} />
-        <span class="code" title={name}>
-          {name}
-        </span>
-        <span class="muted" title={about}>
-          {about}
-        </span>
-        <span class={isSoon ? "tag bad" : "tag"}>
-          {ends === "" ? t.endless : fill(t.endsAt, { time: whenText(ends) })}
-        </span>
-      </Link>
-    </div>
-  );
-}
+export const TIME_COLUMNS: readonly Column<PickItem>[] = [
+  timeColumn(
+    t.columnCreated,
+    ({ begins }) => begins,
+    ({ begins }) => agoText(begins),
+  ),
+  timeColumn(
+    t.columnExpires,
+    ({ ends }) => ends,
+    ({ ends }) => (
+      <span class={Date.parse(ends) - Date.now() < SOON_MS ? "tag bad" : ""}>
+        {ends === "" ? t.never : whenText(ends)}
+      </span>
+    ),
+  ),
+];

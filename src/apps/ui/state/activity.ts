@@ -1,6 +1,6 @@
 // Reads cluster activity from the audit logs of all nodes.
 import { listOf, numberOf, objectOf, textOf } from "../api/json.ts";
-import { dataAt } from "../api/read.ts";
+import { sendIfAllowed } from "./capabilities.ts";
 import { findMount } from "./find-mount.ts";
 import { knownMounts, type Mount } from "./mounts.ts";
 
@@ -23,7 +23,7 @@ export interface ActivityFilter {
 
 /** Requests that differ only in their time. */
 export interface Activity {
-  readonly kind: "read" | "write" | "delete" | "login";
+  readonly kind: "read" | "write" | "delete" | "login" | "compare";
   /** Empty: not known. */
   readonly who: string;
   readonly entityId: string;
@@ -37,7 +37,9 @@ export interface Activity {
   readonly namespace: string;
   readonly address: string;
   readonly isRejected: boolean;
-  readonly hasFailed: boolean;
+  /** Empty if the request succeeded. */
+  readonly errorCode: string;
+  readonly apiPath: string;
   readonly count: number;
   readonly time: string;
   readonly firstTime: string;
@@ -59,7 +61,8 @@ export interface ActivityPage {
  */
 export async function readActivity(filter: ActivityFilter, signal?: AbortSignal): Promise<ActivityPage> {
   const query = Object.fromEntries(Object.entries(filter).filter(([, value]) => value !== ""));
-  const [data, mounts] = await Promise.all([dataAt(ACTIVITY, { query, signal }), knownMounts()]);
+  const reading = sendIfAllowed({ method: "GET", path: ACTIVITY, query, signal, isQuiet: true });
+  const [{ data }, mounts] = await Promise.all([reading, knownMounts()]);
   const begins = listOf(data.nodes).map((node) => textOf(objectOf(node).log_begins));
   return {
     events: listOf(data.events).map((event) => activityOf(objectOf(event), mounts)),
@@ -89,7 +92,8 @@ function activityOf(event: ReturnType<typeof objectOf>, mounts: readonly Mount[]
     namespace,
     address: textOf(event.remote_address),
     isRejected: REJECTIONS.includes(code),
-    hasFailed: code !== "",
+    errorCode: code,
+    apiPath: textOf(event.path),
     count: numberOf(event.count),
     time: textOf(event.time),
     firstTime: textOf(event.first_time),
@@ -110,6 +114,8 @@ function screenOf(path: string): string | undefined {
   const policy = /^sys\/polic(?:y|ies\/acl)\/(.+)/.exec(path)?.[1];
   if (policy !== undefined) return `policies/${policy}`;
   if (path.startsWith("auth/token/")) return "access/tokens";
+  if (path.startsWith("identity/access/"))
+    return path.replace(/^identity\/access\/(request\/)?/, "access/requests/");
   // A login links to its auth method.
   if (/^(auth|identity)\//.test(path)) return `access/${path.replace(/\/(login|callback)\b.*/, "/")}`;
   return /^(sys|cubbyhole)\//.test(path) ? undefined : `secrets/${path}`;

@@ -1,10 +1,10 @@
 // The capabilities of the session for the buttons of a screen, checked with a single request.
-import { namespaceFor, send } from "../api/client.ts";
+import { ApiError, type ApiResponse, type Call, namespaceFor, send } from "../api/client.ts";
 import { isObject, type JsonObject, objectOf, textsOf } from "../api/json.ts";
 import { session } from "../api/session.ts";
 import { Store } from "./store.ts";
 
-export type Capability = "read" | "list" | "write" | "delete" | "sudo";
+export type Capability = "read" | "list" | "scan" | "write" | "delete" | "sudo";
 
 interface CapabilitiesResponse {
   readonly capabilities: readonly string[];
@@ -45,8 +45,8 @@ async function askAll(): Promise<void> {
   const mine = asked;
   for (const path of paths) mine.add(path);
   const found = await capabilitiesOf(paths);
-  // The response is about the previous token.
-  if (mine !== asked) return;
+  // The response is about the previous token, and callers are still waiting.
+  if (mine !== asked) return paths.forEach(loadCapabilities);
   for (const path of paths) mine.delete(path);
   const atMs = performance.now();
   rights.set(
@@ -72,6 +72,28 @@ export function isAllowed(at: string, needed: readonly Capability[]): Promise<bo
   });
 }
 
+/** As `isAllowed`, but a cached denial is checked again: access may just have been granted. */
+export async function isAllowedNow(at: string, needed: readonly Capability[]): Promise<boolean> {
+  const isCached = rights.value.has(at);
+  if (await isAllowed(at, needed)) return true;
+  return isCached && mayDo((await capabilitiesOf([at]))[0] ?? ANYTHING, needed);
+}
+
+const NEEDS_SUDO =
+  /^(auth\/token\/accessors|sys\/(audit$|leases\/lookup\/|internal\/ui\/activity|.*snapshot-auto\/config))/;
+const READING: Partial<Record<Call["method"], Capability>> = { LIST: "list", SCAN: "scan" };
+
+/**
+ * For reads that a screen sends when it opens. A denied one would appear in the audit log as the user's
+ * attempt, so it fails here with the same error. Only for paths that policies govern.
+ */
+export async function sendIfAllowed(call: Call): Promise<ApiResponse> {
+  const needed: Capability[] = [READING[call.method] ?? "read"];
+  if (NEEDS_SUDO.test(call.path)) needed.push("sudo");
+  if (await isAllowedNow(call.path.replace(/\/$/, ""), needed)) return send(call);
+  throw new ApiError(403, "permission denied", {}, call);
+}
+
 /** The path as the session's policies see it. @returns `undefined` outside of their namespace */
 function pathFromHome(path: string, home: string): string | undefined {
   const fromRoot = namespaceFor(path) + path;
@@ -82,21 +104,28 @@ async function capabilitiesOf(asked: readonly string[]): Promise<readonly (reado
   const home = session.value?.home ?? "";
   const paths = asked.map((path) => pathFromHome(path, home));
   const probes = paths.map((path) => (path?.endsWith("/") ? `${path}new` : path));
-  const body = { paths: probes.filter((path) => path !== undefined) };
+  // A list request has a trailing slash, so other rules may apply to it.
+  const folders = paths.map((path) => (path === undefined || path.endsWith("/") ? undefined : `${path}/`));
+  const body = { paths: [...probes, ...folders].filter((path) => path !== undefined) };
   if (body.paths.length === 0) return paths.map(() => []);
   try {
     const path = "sys/capabilities-self";
     const { data } = await send({ method: "POST", path, body, at: home, ...MANNER });
-    const found = probes.map((probe) => (probe === undefined ? [] : textsOf(data[probe])));
+    const found = probes.map((probe) => (probe === undefined ? [] : textsOf(data[probe] ?? ANYTHING)));
     const isOpen = paths.every((one, at) => !one?.endsWith("/") || mayDo(found[at], ["write"]));
     const named = isOpen ? {} : await rulesByPath(home);
     return paths.map((one, at) => [
       ...(found[at] ?? []),
-      ...(one?.endsWith("/") ? namedBelow(named, one) : []),
+      ...(one?.endsWith("/") ? namedBelow(named, one) : forListing(textsOf(data[`${one}/`]))),
     ]);
   } catch {
     return [];
   }
+}
+
+function forListing(ofFolder: readonly string[]): readonly string[] {
+  const listing = ofFolder.filter((word) => word === "list" || word === "scan");
+  return listing.length > 0 && ofFolder.includes("sudo") ? [...listing, "sudo"] : listing;
 }
 
 /** Some users may enable mounts only with certain names. */

@@ -1,14 +1,16 @@
 // Suggests existing names in form fields.
+
 import { namesAt } from "../api/read.ts";
+import { isAllowed } from "./capabilities.ts";
 import { useLoaded } from "./use-loaded.ts";
 
 /**
  * @param list API path; `undefined` for no suggestions
- * @returns `undefined` while the names are loading, or without `list`
+ * @returns `undefined` while the names are loading, without `list`, or without permission
  */
 export function useKnownNames(list: string | undefined): readonly string[] | undefined {
   const { value } = useLoaded(async () => {
-    if (list === undefined) return undefined;
+    if (list === undefined || !(await isAllowed(list.replace(/\/$/, ""), ["list"]))) return undefined;
     // The policy root cannot be assigned to users and roles.
     return (await namesAt(list)).filter((name) => list !== POLICY_NAMES || name !== "root");
   }, [list]);

@@ -42,6 +42,7 @@ const months = once(
   () => new Intl.DateTimeFormat(locale, { month: "long", year: "numeric", timeZone: "UTC" }),
 );
 const days = once(() => new Intl.DateTimeFormat(locale, { dateStyle: "medium" }));
+const instants = once(() => new Intl.DateTimeFormat(locale, { dateStyle: "medium", timeStyle: "medium" }));
 const relativeFormat = once(() => new Intl.RelativeTimeFormat(locale, { numeric: "auto" }));
 const clocks = once(() => new Intl.DateTimeFormat(locale, { timeStyle: "medium", hourCycle: "h23" }));
 
@@ -57,6 +58,12 @@ export function numberText(value: number): string {
 export function momentText(rfc3339: string): string {
   const ms = Date.parse(rfc3339);
   return Number.isNaN(ms) ? rfc3339 : dateFormat().format(ms);
+}
+
+/** With seconds. */
+export function instantText(rfc3339: string): string {
+  const ms = Date.parse(rfc3339);
+  return Number.isNaN(ms) ? rfc3339 : instants().format(ms);
 }
 
 const STEPS = [
@@ -84,14 +91,18 @@ export function monthText(rfc3339: string): string {
 
 const TWO_DAYS_MS = 2 * 86_400_000;
 
-/** For example "in 3 hours", or the date if it is farther away. */
+/** Appended to a date without a time, which then lasts until the end of that day in the user's time zone. */
+export const END_OF_DAY = "T23:59:59";
+
+/** For example "in 3 hours", or the date if it is farther away or has no time. */
 export function whenText(rfc3339: string): string {
   const ms = Date.parse(rfc3339);
-  return Math.abs(ms - Date.now()) > TWO_DAYS_MS ? days().format(ms) : agoText(rfc3339);
+  const isDay = rfc3339.endsWith(END_OF_DAY) || Math.abs(ms - Date.now()) > TWO_DAYS_MS;
+  return isDay ? days().format(ms) : agoText(rfc3339);
 }
 
-/** Converts 3661 to "1 h 1 min". */
-export function lengthText(seconds: number): string {
+/** Converts 3661 to "1 h 1 min 1 s". @param isShort omits the smaller units, for a countdown */
+export function lengthText(seconds: number, isShort = false): string {
   const [days, hours] = [Math.floor(seconds / 86_400), Math.floor(seconds / 3600) % 24];
   const [minutes, rest] = [Math.floor(seconds / 60) % 60, Math.floor(seconds) % 60];
   const parts = [
@@ -102,9 +113,8 @@ export function lengthText(seconds: number): string {
   ] as const;
   const first = parts.findIndex(([, count]) => count > 0);
   if (first < 0) return fill(t.unitSeconds, { count: 0 });
-  // Seconds are omitted if there are minutes.
   return parts
-    .slice(first, first + (first < 2 ? 2 : 1))
+    .slice(first, isShort ? first + (first < 2 ? 2 : 1) : undefined)
     .filter(([, count]) => count > 0)
     .map(([unit, count]) => fill(unit, { count }))
     .join(" ");

@@ -220,7 +220,7 @@ test("a key for an authenticator is shown as a picture, and its codes count", { 
 test("what is gone says so, and shows the way back", { skip }, async () => {
   await open("access/identity/group/name/gone");
   await shown("identity/group/name/gone does not exist.");
-  await page().getByRole("link", { name: "Groups" }).click();
+  await page().locator("main").getByRole("link", { name: "Groups" }).click();
   await heading("Groups");
   await open("access/auth/approle/role/gone");
   await shown("role/gone does not exist yet.");

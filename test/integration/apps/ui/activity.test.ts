@@ -20,7 +20,7 @@ after(async () => {
   rmSync(folder, { recursive: true });
 });
 
-const { open, press, shown } = handsOn(page);
+const { downloadedBy, fill, open, press, row, shown } = handsOn(page);
 
 test("an administrator finds out who read a secret lately, and what was refused to whom", {
   skip,
@@ -38,26 +38,39 @@ test("an administrator finds out who read a secret lately, and what was refused 
   for (let times = 0; times < 3; times++) (await ann.get("/v1/secret/data/shop/mail")).expect(200);
   (await ann.get("/v1/sys/policies/acl/reader")).expect(403);
   (await ann.get("/v1/sys/internal/ui/activity")).expect(403);
+  (await ann.get("/v1/=1+1")).expect(403);
 
   await page().goto(at("secrets/secret/shop/mail"));
   await handsOn(page).logIn(page(), "root");
   await page().getByText("Who used this lately?").click();
-  await shown(/ann read secret\/shop\/mail/);
-  await shown(/3 times/);
-  await page().getByRole("link", { name: "ann", exact: true }).click();
+  await row(/ann Read secret\/shop\/mail OK 3 /);
+  await page().getByRole("link", { name: "ann", exact: true }).first().click();
   await page().getByText("What did they do lately?").click();
-  await shown(/ann logged in at auth\/staff\/login\/ann/);
+  await row(/ann Login auth\/staff\/login\/ann OK/);
 
   await open("");
-  await shown("Refused in the last 24 hours");
+  await shown("Denied in the last 24 hours");
   await open("cluster/activity/");
-  await page().getByLabel("What", { exact: true }).selectOption("Refusals");
-  await shown(/ann read sys\/policies\/acl\/reader/);
+  await page().getByLabel("What", { exact: true }).selectOption("Denied requests");
+  await row(/ann Read sys\/policies\/acl\/reader denied/);
   await page().getByText("secret/shop/mail").first().waitFor({ state: "detached" });
   assert.match(page().url(), /kind=refused/, "a colleague can open the same list");
   assert.deepEqual(await axeFindings(page()), []);
+  const csv = await downloadedBy(() => press("Export CSV"));
+  assert.match(csv, /"1","ann","[\da-f-]+","read","","'=1\+1","127\.0\.0\.1","permission_denied"/);
   await page().getByLabel("Path", { exact: true }).fill("secret/shop");
   await press("Show");
   await shown("Nothing was found.");
   assert.deepEqual(complaints, []);
+});
+
+test("a date range includes its last day", { skip }, async () => {
+  await page().getByLabel("When", { exact: true }).selectOption("Date range");
+  const today = new Date().toLocaleDateString("sv");
+  await fill(page(), { Path: "", From: "2020-01-01", Through: today });
+  await press("Show");
+  await row(/ann Read sys\/policies\/acl\/reader denied/);
+  await fill(page(), { Through: "2020-01-02" });
+  await press("Show");
+  await shown("Nothing was found.");
 });

@@ -102,7 +102,7 @@ test("who stays logged in is not asked by the next application, unless it wants 
 test("an application is set up by clicking, and lets in whom it should", { skip }, async () => {
   await page().goto(server.at("access/"));
   await hands.logIn(page(), "root");
-  await page().getByRole("link", { name: "OIDC clients" }).click();
+  await page().locator("main").getByRole("link", { name: "OIDC clients" }).click();
   await press("New application");
   const form = panel("New application");
   await fill(form, { Name: "wiki", "Redirect URIs": application.redirectUri });

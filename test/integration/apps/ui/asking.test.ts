@@ -38,21 +38,23 @@ test("a refused folder leads to the rule, to a request, and after a colleague's 
   const dialog = page().getByRole("dialog");
   await shown("No rule matches. What no rule allows is denied.", dialog);
   await press("Close", dialog);
-  await press("Ask for access");
-  await fill(dialog, { "Why you need it": "month's end" });
-  await press("Ask for access", dialog);
-  await shown(/^Asked\./, dialog);
+  await press("Request access");
+  await fill(dialog, { Reason: "month's end" });
+  await press("Request access", dialog);
+  await shown(/^Request sent\./, dialog);
   await press("Close", dialog);
 
   const other = await place.anotherPage();
   await other.goto(at("access/requests/"));
   await logIn(other, mona);
-  await other.getByTitle("1 requests for access wait for you").waitFor();
+  await other.getByTitle("Access requests waiting for you: 1").waitFor();
   await panel("Waiting for your decision", other).getByRole("link", { name: /dora/ }).click();
-  await shown("dora could do this there for 8 h: read, see names", other);
+  await shown("dora asks to read and list secret/finance/* for 8 h", other);
   await shown("month's end", other);
+  await fill(other, { "Note for the requester": "until\nFriday" });
   await press("Allow", other);
-  await shown(/^granted/, other);
+  await shown(/^Granted until/, other);
+  await shown("until Friday", other);
 
   await open("access/requests/");
   await open("secrets/secret/finance/");

@@ -35,7 +35,10 @@ test("a colleague's new version is shown before it is replaced", { skip }, async
   assert.equal(await page().evaluate(readable), "app");
   await page().getByLabel("Show values").check();
   assert.equal(await page().evaluate(readable), "app,first");
-  await page().getByLabel("Value", { exact: true }).last().fill("mine");
+  await page()
+    .getByLabel(/^Value( \d)?$/)
+    .last()
+    .fill("mine");
   await put("secret/data/app/db", { data: { user: "colleague", password: "first" } });
   await press("Save");
   await shown(/Somebody has saved version 2/);
@@ -100,7 +103,10 @@ test("a save whose answer is lost is sent again, and makes one version", { skip 
     },
     { times: 1 },
   );
-  await page().getByLabel("Value", { exact: true }).last().fill("sent twice");
+  await page()
+    .getByLabel(/^Value( \d)?$/)
+    .last()
+    .fill("sent twice");
   await press("Save");
   await shown("Version 4,");
   const { data: stored, metadata } = await data("secret/data/app/db");
@@ -113,11 +119,20 @@ test("the browser's buttons ask before typed text is lost, and then go where the
   await page().getByLabel("Folders above").getByText("app").click();
   await page().getByRole("link", { name: "db" }).click();
   await press("Edit");
-  await page().getByLabel("Value", { exact: true }).last().fill("typed");
+  await page()
+    .getByLabel(/^Value( \d)?$/)
+    .last()
+    .fill("typed");
   await page().goBack();
   await press("Cancel", page().getByRole("dialog"));
   assert.match(page().url(), /app\/db\?/);
-  assert.equal(await page().getByLabel("Value", { exact: true }).last().inputValue(), "typed");
+  assert.equal(
+    await page()
+      .getByLabel(/^Value( \d)?$/)
+      .last()
+      .inputValue(),
+    "typed",
+  );
   await page().goBack();
   await press("Leave without saving", page().getByRole("dialog"));
   await page().getByRole("heading", { level: 1, name: "app/" }).waitFor();
@@ -300,7 +315,10 @@ test("what cannot be taken from a file or the clipboard is named", { skip }, asy
   await chooseFile("Import .env or JSON", { name: "old.env", text: "A=1\nPASSWORD=Gr\u00fcn#5\n" });
   await shown("The file is not UTF-8 text (line 2): save it as UTF-8.");
   await press("Add a row");
-  await page().getByLabel("Name", { exact: true }).last().focus();
+  await page()
+    .getByLabel(/^Name( \d)?$/)
+    .last()
+    .focus();
   await page().evaluate(`{
     const clipboardData = new DataTransfer();
     clipboardData.setData("text", "A=1\\nkey: value\\nB=2");

@@ -136,7 +136,7 @@ test("nobody is offered what she may not use", { skip }, async () => {
   await received;
   await hers.getByText("Still loading").waitFor({ state: "hidden" });
   const offered = await hers.locator(".found [role=option]").allInnerTexts();
-  assert.deepEqual(offered, ["Policies\npage", "Check access…\nPolicies"]);
+  assert.deepEqual(offered, ["Check access…\naction"]);
   await hers.close();
 });
 

@@ -11,7 +11,7 @@ const place = await openNamespace("home");
 const { at, complaints, page, root } = place;
 after(() => place[Symbol.asyncDispose]());
 
-const { fill, logIn, open, panel, press, shown } = handsOn(page);
+const { fill, logIn, open, panel, press, row, shown } = handsOn(page);
 
 async function put(path: string, body: object): Promise<void> {
   (await root.put(`/v1/${path}`, body)).expect(200, 204);
@@ -44,12 +44,8 @@ test("a developer finds her secrets again in another browser, what expires, and 
   const another = await place.anotherPage();
   await enter(another);
   await panel("Pinned and recent", another).getByRole("link", { name: "mail" }).waitFor();
-  await panel("Expires within 30 days", another)
-    .getByRole("link", { name: /secret.shop.web.*owner: ann/ })
-    .waitFor();
-  await panel("Changed by others in the last 7 days", another)
-    .getByRole("link", { name: /secret.shop.mail.*root/ })
-    .waitFor();
+  await row(/secret.shop.web Secret ann/, panel("Expires within 30 days", another));
+  await row(/secret.shop.mail.*root/, panel("Changed by others in the last 7 days", another));
   assert.equal(await panel("Needs attention", another).count(), 0);
   assert.deepEqual(await axeFindings(another), []);
   await another.close();
@@ -80,7 +76,7 @@ test("whoever looks after others sees who was refused and which requests wait, a
   await hers.route("**/sys/internal/ui/activity?*", (route) => route.fulfill({ json: { data: { events } } }));
   await hers.goto(at(""));
   await logIn(hers, "root");
-  await shown("mallory", panel("Refused in the last 24 hours", hers));
+  await shown("mallory", panel("Denied in the last 24 hours", hers));
   await panel("Needs attention", hers)
     .getByRole("link", { name: /POST shop.example.orders.*assistant.*pending/ })
     .click();

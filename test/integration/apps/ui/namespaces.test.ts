@@ -118,7 +118,7 @@ test("whoever administers a team is offered nothing that concerns the whole clus
   assert.equal(await his.getByRole("button", { name: "Download a snapshot" }).count(), 0);
   assert.equal(await his.getByRole("link", { name: /^Audit/ }).count(), 0);
   await open("cluster/ending/", his);
-  await shown("None are stored yet.", his);
+  await shown(/^No certificate expires/, his);
   assert.deepEqual(rejected, []);
   // His policy is one of Vault, which knows no "scan".
   await open("cluster/leases/", his);
@@ -189,7 +189,7 @@ test("an administrator makes a namespace, goes to others by the header, and dele
   await shown("No secrets engine is enabled yet. Enable one to store your first secret.");
   await shown("team-b");
   // They would lead to the revocation of the root token.
-  assert.equal(await panel("First steps").count(), 0);
+  assert.equal(await page().getByText("First steps").count(), 0);
   const choose = async (name: string): Promise<void> => {
     await page()
       .getByLabel(/^Namespace: /)

@@ -16,7 +16,7 @@ const place = await startServerWithPage();
 const { address, complaints, page, root } = place;
 after(() => place[Symbol.asyncDispose]());
 
-const { agree, fill, logIn, open, panel, press, shown } = handsOn(page);
+const { agree, fill, logIn, open, panel, press, row, shown } = handsOn(page);
 
 async function put(path: string, body: object): Promise<void> {
   (await root.put(`/v1/${path}`, body)).expect(200, 204);
@@ -35,12 +35,9 @@ test("certificates, dated secrets and logins at other servers stand on one scree
   await put("aws/config/root", { access_key: "AKIAEXAMPLE0000000", secret_key: "abc" });
   await page().goto(`${address}/ui/cluster/ending/`);
   await logIn(page(), "root");
-  const ends = panel("Expires");
-  await ends.getByRole("link", { name: /www\.example\.org.*in 2 days/ }).waitFor();
-  await ends.getByRole("link", { name: /secret\/shop\/bank.*owner: payments.*2125/ }).waitFor();
-  await panel("Passwords, keys and tokens by age")
-    .getByRole("link", { name: /aws\/.*changed/ })
-    .waitFor();
+  await row(/www\.example\.org Certificate web in 2 days/, panel("Upcoming"));
+  await row(/secret\/shop\/bank Secret payments Feb 1, 2125/, panel("Upcoming"));
+  await row(/aws\//, panel("Passwords, keys and tokens by age"));
   assert.deepEqual(await axeFindings(page()), []);
 });
 
@@ -58,12 +55,12 @@ test("all secrets are searched for dates, with progress", { skip }, async () => 
   });
   await open("tools/");
   await open("cluster/ending/");
-  const ends = panel("Expires");
+  const ends = panel("Upcoming");
   await ends.getByRole("link", { name: "www.example.org" }).waitFor();
-  await shown(/Secrets checked for a date: 2\d,000 so far/, ends);
+  await shown(/Secrets checked for a date: 2\d,000 so far/);
   last.resolve();
   await ends.getByRole("link", { name: `secret/${PAGES - 1}-7` }).waitFor();
-  await ends.getByText("so far").waitFor({ state: "hidden" });
+  await page().getByText("so far").waitFor({ state: "hidden" });
   await page().unroute("**/v1/sys/internal/ui/secrets*");
 });
 
@@ -199,7 +196,8 @@ test("whoever does not look after the nodes reads why they are not shown, withou
 
 test("the first steps are ticked one by one, until the root token is revoked", { skip }, async () => {
   await open("");
-  const steps = panel("First steps");
+  const steps = page().locator(".first-steps");
+  await steps.getByText("First steps").click();
   // Kim can log in, but may not look after the cluster.
   await fill(steps, { Username: "ann", Password: "ann-1234" });
   await press("Create this login", steps);
@@ -211,13 +209,13 @@ test("the first steps are ticked one by one, until the root token is revoked", {
   await press("Download a snapshot");
   await loading;
   await open("");
-  await steps.locator("li.done").nth(2).waitFor();
+  await steps.getByText("3 of 4 done").click();
   await press("Revoke the root token", steps);
   await agree("Revoke");
   await press("staff");
   await fill(page().locator("main"), { Username: "ann", Password: "ann-1234" });
   await press("Log in");
-  await steps.locator("li.done").nth(3).waitFor();
+  await steps.getByText("4 of 4 done").click();
   await press("Close", steps);
   await page().reload();
   await shown("staff");

@@ -62,7 +62,10 @@ test("deleting a version asks first, so that a second click deletes no other", {
 
 test("after a conflict each one's changes stay", { skip }, async () => {
   await press("Edit");
-  await page().getByLabel("Value", { exact: true }).last().fill("mine");
+  await page()
+    .getByLabel(/^Value( \d)?$/)
+    .last()
+    .fill("mine");
   await put("secret/data/app/db", { data: { user: "colleague", password: "second", port: "5432" } });
   await press("Save");
   await shown(/Somebody has saved version 3/);

@@ -1,16 +1,24 @@
 // Recovering single secrets and mounts from a loaded snapshot in the web UI.
 import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { after, test } from "node:test";
 import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn } from "#test/browser/hands.ts";
 import { startServerWithPage } from "#test/browser/server-with-page.ts";
+import { until } from "#test/until.ts";
 
 const skip = withoutBrowser;
 const place = await startServerWithPage();
 const { at, page, root } = place;
-after(() => place[Symbol.asyncDispose]());
+const folder = mkdtempSync(join(tmpdir(), "coffer-recover-"));
+after(async () => {
+  await place[Symbol.asyncDispose]();
+  rmSync(folder, { recursive: true });
+});
 
-const { agree, chooseFile, downloadedBy, logIn, open, panel, press, shown } = handsOn(page);
+const { agree, chooseFile, downloadedBy, logIn, open, panel, press, row, shown } = handsOn(page);
 
 const write = async (name: string, at: string) =>
   (await root.put(`/v1/secret/data/${name}`, { data: { at } })).expect(200);
@@ -24,10 +32,10 @@ test("a deleted secret is recovered, and nothing else changes", { skip }, async 
   (await root.delete("/v1/secret/metadata/kept")).expect(204);
   await write("younger", "today");
   await open("cluster/recover/");
-  await chooseFile("Load a snapshot", { name: "good.snap", text: file });
+  await chooseFile("Upload a snapshot", { name: "good.snap", text: file });
   await page().getByLabel("Path").fill("secret/");
   await press("Compare");
-  await press("Bring back");
+  await press("Recover");
   await shown("secret/data/kept was recovered.");
   assert.deepEqual([await read("kept"), await read("younger")], ["first", "today"]);
 });
@@ -43,8 +51,48 @@ test("replacing a current value needs confirmation", { skip }, async () => {
 
 test("a disabled secrets engine is recovered with its secrets", { skip }, async () => {
   (await root.delete("/v1/sys/mounts/secret")).expect(204);
+  await page().getByLabel("Path").fill("sys/mounts/secret");
   await press("Compare");
-  await press("Bring back");
+  await press("Recover");
   await shown("sys/mounts/secret was recovered.");
   assert.equal(await read("kept"), "first");
+});
+
+test("a missing secret leads to the scheduled snapshots, and its folder is recovered at once", {
+  skip,
+}, async () => {
+  await press("Unload the snapshot");
+  for (const name of ["shop/a", "shop/b", "shop/c"]) await write(name, "first");
+  const schedule = { interval: "24h", storage_type: "local", path_prefix: folder, local_max_space: 1e9 };
+  (await root.put("/v1/sys/storage/raft/snapshot-auto/config/daily", schedule)).expect(200, 204);
+  const status = () => root.get("/v1/sys/storage/raft/snapshot-auto/status/daily");
+  await until(
+    "the snapshot is taken",
+    async () => (await status()).data.last_snapshot_end || undefined,
+    60_000,
+  );
+  for (const name of ["a", "b"]) (await root.delete(`/v1/secret/metadata/shop/${name}`)).expect(204);
+  await write("shop/c", "today");
+  await open("secrets/secret/shop/a");
+  await page().getByRole("link", { name: "Look in a snapshot" }).click();
+  await page()
+    .getByRole("button", { name: /^Load: / })
+    .click();
+  await shown(/^Snapshot taken/);
+  await row(/secret\/data\/shop\/a deleted since/);
+  await page().getByLabel("Path").fill("secret/shop");
+  await press("Compare");
+  await press("Recover all deleted (2)");
+  await agree("Recover");
+  await page().locator(":focus", { hasText: "Items recovered: 2." }).waitFor();
+  assert.deepEqual(await Promise.all(["shop/a", "shop/b", "shop/c"].map(read)), ["first", "first", "today"]);
+});
+
+test("a comparison is not listed as a read of the secret", { skip }, async () => {
+  const options = { file_path: join(folder, "audit.log") };
+  (await root.put("/v1/sys/audit/file", { type: "file", options })).expect(204);
+  const [id] = (await root.get("/v1/sys/storage/raft/snapshot-load?list=true")).data.keys;
+  (await root.get(`/v1/sys/storage/raft/snapshot-load/${id}/compare?path=secret/kept`)).expect(200);
+  const { events } = (await root.get("/v1/sys/internal/ui/activity?path=secret/kept")).expect(200).data;
+  assert.deepEqual([...new Set(events.map(({ kind }: { kind: string }) => kind))], ["compare"]);
 });

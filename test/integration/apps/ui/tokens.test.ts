@@ -12,7 +12,7 @@ const place = await openNamespace("tokens");
 const { at, complaints, page, root } = place;
 after(() => place[Symbol.asyncDispose]());
 
-const { agree, logIn, open, panel, press, shown } = handsOn(page);
+const { agree, logIn, open, panel, press, row, shown } = handsOn(page);
 
 async function put(path: string, body: object): Promise<HttpResponse["json"]> {
   const response = (await root.put(`/v1/${path}`, body)).expect(200, 204);
@@ -33,12 +33,13 @@ test("tokens and leases tell whose they are and when they end, and several are r
   for (const name of ["first", "second"]) await put("auth/token/create", { display_name: name, ttl: "1h" });
   await open("access/tokens");
   const tokens = panel("Active tokens");
-  await tokens.getByRole("link", { name: /ann.*logged in at staff.*expires in 20 hours/ }).waitFor();
+  await row(/ann staff\/ default.* in 20 hours/, tokens);
   assert.deepEqual(await axeFindings(page()), []);
-  assert.deepEqual(await tokens.locator(".name .code").allTextContents(), ["ann", "first", "second"]);
-  await tokens.getByLabel(/^Filter/).fill("by hand");
+  assert.deepEqual(await tokens.locator("a.code").allTextContents(), ["ann", "first", "second"]);
+  await tokens.getByLabel(/^Filter/).fill("auth/token/create");
   await tokens.getByLabel("Choose all that are shown").check();
   await press("Revoke 2", tokens);
+  await shown(/first \(\S+\)\s+second \(/, page().getByRole("dialog"));
   await agree("Revoke");
   await shown("No name matches.", tokens);
   // Whoever has no mouse goes on from here.
@@ -55,9 +56,23 @@ test("tokens and leases tell whose they are and when they end, and several are r
   await put("sys/policies/acl/default", { policy: 'path "pki/issue/web" { capabilities = ["update"] }' });
   (await hers.put("/v1/pki/issue/web", { common_name: "b.example.org", ttl: "10h" })).expect(200);
   await open("cluster/leases/");
-  await page()
-    .getByRole("link", { name: /pki.issue.web.*staff-ann.*expires in 10 hours/ })
-    .waitFor();
+  await row(/pki.issue.web.*staff-ann.*in 10 hours/);
+});
+
+test("tokens sort by any column, and the filter finds policies and roles", { skip }, async () => {
+  await put("auth/token/roles/deploy", { allowed_policies: "releases" });
+  const { auth } = await put("auth/token/create/deploy", { display_name: "zed", ttl: "1h" });
+  await open("access/tokens");
+  const tokens = panel("Active tokens");
+  const names = () => tokens.locator("a.code").allTextContents();
+  await press("Expires", tokens);
+  await tokens.locator("[aria-sort=ascending]").waitFor();
+  assert.deepEqual(await names(), ["zed", "ann"]);
+  await tokens.getByLabel(/^Filter/).fill("releases deploy");
+  await tokens.getByRole("link", { name: "ann" }).waitFor({ state: "detached" });
+  assert.deepEqual(await names(), ["zed"]);
+  await put("auth/token/revoke", { token: auth.client_token });
+  await open("access/");
 });
 
 test("a list that could not be loaded again at once has each token once afterwards", { skip }, async () => {
@@ -76,7 +91,7 @@ test("a list that could not be loaded again at once has each token once afterwar
   const failed = tokens.getByText("Available as soon as a node is unsealed.");
   await failed.waitFor();
   await failed.waitFor({ state: "detached" });
-  assert.deepEqual(await tokens.locator(".name .code").allTextContents(), ["ann"]);
+  assert.deepEqual(await tokens.locator("a.code").allTextContents(), ["ann"]);
 });
 
 test("when one token cannot be revoked, the list says so, and goes on with no others", { skip }, async () => {
@@ -116,7 +131,7 @@ test("who may do everything sees all leases, though the policy of all people has
   const other = await place.anotherPage();
   await other.goto(at("cluster/leases/"));
   await logIn(other, auth.client_token);
-  await other.getByRole("link", { name: /^pki.issue.web.*staff-ann/ }).waitFor();
+  await row(/pki.issue.web.*staff-ann/, other);
   await other.close();
 });
 
@@ -133,8 +148,8 @@ test("on a phone the last use of a token can be read, too", { skip }, async () =
   });
   await phone.goto(at("access/tokens"));
   await logIn(phone, "root");
-  await shown(/ · last used 10 hours ago/, phone);
-  const cut = `[...document.querySelectorAll(".pick .muted")]
+  await row(/Last used 10 hours ago/, phone);
+  const cut = `[...document.querySelectorAll(".data td")]
     .filter((one) => one.scrollHeight > one.clientHeight + 1 || one.scrollWidth > one.clientWidth + 1)
     .map((one) => one.textContent)`;
   assert.deepEqual(await phone.evaluate(cut), []);

@@ -1,13 +1,15 @@
 // Loads and formats access requests for requesters and approvers.
-import { send } from "../../api/client.ts";
+
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { orEmpty } from "../../api/read.ts";
 import { session } from "../../api/session.ts";
 import type { NamedItem } from "../../parts/name-list.tsx";
-import { isAllowed } from "../../state/capabilities.ts";
-import { t } from "../../texts/texts.ts";
+import { isAllowed, sendIfAllowed } from "../../state/capabilities.ts";
+import { findMount } from "../../state/find-mount.ts";
+import { mounts } from "../../state/mounts.ts";
+import { locale } from "../../texts/language.ts";
+import { fill, momentText, t } from "../../texts/texts.ts";
 
-export const OWN_REQUESTS = "identity/access/own";
 export const ALL_REQUESTS = "identity/access/request";
 
 export const LENGTHS = [
@@ -28,46 +30,53 @@ const PERMISSIONS: Readonly<Record<string, string>> = {
 };
 
 export function accessText(capabilities: readonly string[]): string {
-  return [...new Set(capabilities.map((word) => PERMISSIONS[word] ?? word))].join(", ");
+  return new Intl.ListFormat(locale).format(new Set(capabilities.map((word) => PERMISSIONS[word] ?? word)));
+}
+
+/** As the rest of the UI shows them: without `data/` or `metadata/` of KV version 2. */
+export function pathsText({ paths }: JsonObject): string {
+  const shown = textsOf(paths).map((path) => {
+    const [mount, rest = ""] = findMount(mounts.value ?? [], path) ?? [];
+    return mount?.version === 2 ? mount.path + rest.replace(/^(meta)?data\//, "") : path;
+  });
+  return [...new Set(shown)].join(", ");
 }
 
 const STATES: Readonly<Record<string, NamedItem["tag"]>> = {
-  open: { text: t.waits, kind: "plain" },
+  open: { text: t.accessRequested, kind: "plain" },
   granted: { text: t.accessGranted, kind: "good" },
   stopped: { text: t.accessStopped, kind: "bad" },
   denied: { text: t.accessDenied, kind: "bad" },
   ended: { text: t.accessEnded, kind: "plain" },
 };
 
-export function stateOf({ state }: JsonObject): NonNullable<NamedItem["tag"]> {
+export function stateOf({ state, expire_time: end }: JsonObject): NonNullable<NamedItem["tag"]> {
+  if (state === "granted" && end)
+    return { text: fill(t.accessGrantedUntil, { time: momentText(textOf(end)) }), kind: "good" };
   return STATES[textOf(state)] ?? { text: textOf(state), kind: "plain" };
 }
 
-/** The server returns 404 if there are none. */
-async function listed(path: string, query: Record<string, string> = {}): Promise<readonly JsonObject[]> {
-  const { keys, key_info: info } = await orEmpty(send({ method: "LIST", path, query, isQuiet: true }));
-  return textsOf(keys).map((id) => objectOf(objectOf(info)[id]));
-}
-
-export async function ownRequests(): Promise<readonly NamedItem[]> {
-  const all = await listed(OWN_REQUESTS);
-  return all.map((one) => ({
-    name: textsOf(one.paths).join(", "),
-    more: accessText(textsOf(one.capabilities)),
-    tag: stateOf(one),
-    to: `access/requests/own/${textOf(one.id)}`,
-  }));
+export function ownItem(request: JsonObject): NamedItem {
+  return {
+    name: pathsText(request),
+    more: accessText(textsOf(request.capabilities)),
+    tag: stateOf(request),
+    icon: "key",
+    to: `access/requests/own/${textOf(request.id)}`,
+  };
 }
 
 /** Other users' requests that this user may decide. */
 export async function waitingRequests(): Promise<readonly NamedItem[]> {
   if (!(await isAllowed(`${ALL_REQUESTS}/`, ["write"]))) return [];
-  const all = await listed(ALL_REQUESTS, { open: "true" });
-  return all
+  const query = { open: "true" };
+  const data = await orEmpty(sendIfAllowed({ method: "LIST", path: ALL_REQUESTS, query, isQuiet: true }));
+  return Object.values(objectOf(data.key_info))
+    .map(objectOf)
     .filter(({ entity_id: id }) => id !== session.value?.entityId)
     .map((one) => ({
       name: textOf(one.entity_name),
-      more: `${accessText(textsOf(one.capabilities))}: ${textsOf(one.paths).join(", ")}`,
+      more: `${accessText(textsOf(one.capabilities))}: ${pathsText(one)}`,
       tag: stateOf(one),
       icon: "people" as const,
       to: `access/requests/${textOf(one.id)}`,

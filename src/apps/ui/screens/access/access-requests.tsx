@@ -1,177 +1,109 @@
 // Access requests: those that await the user's decision, and the user's own.
-import { useState } from "preact/hooks";
-import { send } from "../../api/client.ts";
-import { type JsonObject, textOf, textsOf } from "../../api/json.ts";
-import { ActionButton } from "../../parts/action-button.tsx";
+
+import { useEffect, useState } from "preact/hooks";
+import { type JsonObject, textOf } from "../../api/json.ts";
+import { session } from "../../api/session.ts";
+import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
-import { Choice, Field } from "../../parts/field.tsx";
-import { ListGroup, type NamedItem } from "../../parts/name-list.tsx";
-import { LoadingOrFailure, Notice } from "../../parts/notice.tsx";
-import { SubmitForm } from "../../parts/submit-form.tsx";
+import { Icon } from "../../parts/icon.tsx";
+import { Link } from "../../parts/link.tsx";
+import { useMay } from "../../parts/may.tsx";
+import { ListGroup } from "../../parts/name-list.tsx";
+import { Failure } from "../../parts/notice.tsx";
+import { loadOwnRequests, OWN_REQUESTS, ownRequests, requestFor } from "../../state/own-requests.ts";
+import { rejected } from "../../state/rejected.ts";
+import { useStore } from "../../state/store.ts";
 import { useEvery } from "../../state/use-every.ts";
-import { announceChange, useChanges, useLoaded } from "../../state/use-loaded.ts";
-import { agoText, fill, lengthText, momentText, t } from "../../texts/texts.ts";
-import {
-  ALL_REQUESTS,
-  accessText,
-  LENGTHS,
-  OWN_REQUESTS,
-  ownRequests,
-  stateOf,
-  waitingRequests,
-} from "./access-request.ts";
+import { useChanges, useLoaded } from "../../state/use-loaded.ts";
+import { fill, t } from "../../texts/texts.ts";
+import { ALL_REQUESTS, ownItem, waitingRequests } from "./access-request.ts";
+import { RequestCard } from "./request-card.tsx";
 
 export function AccessRequests({ segments: [first = "", id = ""] }: { segments: readonly string[] }) {
-  if (first === "own") return <Request key={id} path={`${OWN_REQUESTS}/${id}`} isOwn />;
-  if (first !== "") return <Request key={first} path={`${ALL_REQUESTS}/${first}`} />;
+  if (first === "own") return <RequestCard key={id} path={`${OWN_REQUESTS}/${id}`} isOwn />;
+  return first === "" ? <Lists /> : <RequestCard key={first} path={`${ALL_REQUESTS}/${first}`} />;
+}
+
+function Lists() {
+  const { value: waiting = [], error, reload } = useLoaded(waitingRequests, []);
+  const own = useLoaded(loadOwnRequests, []);
+  const items = useStore(ownRequests).map(ownItem);
+  useChanges(reload);
   return (
     <>
       <Head title={t.accessRequests} text={t.accessRequestsHint} above={[[t.access, "access/"]]} />
-      <Requests title={t.accessWaits} load={waitingRequests} />
-      <Requests title={t.accessOwn} load={ownRequests} empty={t.accessNone} />
+      <Failure error={error ?? own.error} />
+      {waiting.length > 0 && <ListGroup title={t.accessWaits} items={waiting} icon="key" empty="" />}
+      {!own.isLoading && <ListGroup title={t.accessOwn} items={items} icon="key" empty={t.accessNone} />}
     </>
   );
 }
 
-interface RequestsProps {
-  title: string;
-  load(): Promise<readonly NamedItem[]>;
-  /** Absent: an empty list is not shown. */
-  empty?: string;
+function refreshOwn(): void {
+  loadOwnRequests().catch(() => {});
 }
 
-function Requests({ title, load, empty }: RequestsProps) {
-  const { value, error, reload } = useLoaded(load, []);
-  useChanges(reload);
-  if (!value) return <LoadingOrFailure error={error} />;
-  if (value.length === 0 && empty === undefined) return null;
-  return <ListGroup title={title} items={value} icon="key" empty={empty ?? ""} />;
+const DAY_MS = 86_400_000;
+
+/** Pending requests, active grants, and denials of the last day. */
+function isCurrent({ state, expire_time: end }: JsonObject): boolean {
+  if (state === "denied") return Date.now() - Date.parse(textOf(end)) < DAY_MS;
+  return state !== "ended";
 }
 
-function Request({ path, isOwn = false }: { path: string; isOwn?: boolean }) {
-  const { value, error, reload } = useLoaded(async () => (await send({ method: "GET", path })).data, [path]);
-  const change = async (method: "POST" | "DELETE", body?: JsonObject): Promise<void> => {
-    await send({ method, path, ...(body && { body }) });
-    announceChange();
-    reload();
-  };
-  const name = textOf(value?.entity_name);
-  const isOver = value?.state === "denied" || value?.state === "ended" || value?.expire_time === null;
+/** For the home screen. */
+export function CurrentRequests() {
+  useEffect(refreshOwn, []);
+  const items = useStore(ownRequests).filter(isCurrent).map(ownItem);
+  return items.length === 0 ? null : <ListGroup title={t.accessOwn} items={items} icon="key" empty="" />;
+}
+
+/** The user's pending request or grant for an API path. */
+export function RequestState({ path }: { path: string }) {
+  const all = useStore(ownRequests);
+  const request = requestFor(all, path);
+  const isPending = request?.state === "open";
+  // The decision may have been made since the last poll.
+  useEffect(() => void (isPending && refreshOwn()), [isPending]);
+  if (!request) return null;
+  const { to, more, tag } = ownItem(request);
   return (
-    <>
-      <Head
-        title={name || t.accessRequests}
-        above={[
-          [t.access, "access/"],
-          [t.accessRequests, "access/requests/"],
-        ]}
-      />
-      {value ? (
-        <section class="panel" aria-label={t.accessRequests}>
-          <Draft request={value} />
-          {isOwn && !isOver && (
-            <ActionButton class="danger" text={t.accessWithdraw} act={() => change("DELETE")} />
-          )}
-          {!isOwn && value.state !== "granted" && <Decision onGrant={(body) => change("POST", body)} />}
-          {!isOwn && !isOver && (
-            <ActionButton
-              class="danger"
-              text={value.state === "granted" ? t.accessTakeBack : t.deny}
-              act={() => change("POST", { decision: "deny" })}
-            />
-          )}
-        </section>
-      ) : (
-        <LoadingOrFailure error={error} />
-      )}
-    </>
+    <p>
+      <Link to={to} class={`tag ${tag?.kind}`}>
+        {tag?.text} · {more}
+      </Link>
+    </p>
   );
 }
 
-function Draft({ request }: { request: JsonObject }) {
-  const { text, kind } = stateOf(request);
-  const end = textOf(request.expire_time);
-  const details = [
-    textOf(request.policy) || textOf(request.group),
-    textOf(request.decided_by),
-    textOf(request.note),
-  ];
-  return (
-    <>
-      <p>
-        {fill(t.accessWould, {
-          name: textOf(request.entity_name),
-          rights: accessText(textsOf(request.capabilities)),
-          time: lengthText(Number(request.ttl)),
-        })}
-      </p>
-      <ul class="rows">
-        {textsOf(request.paths).map((one) => (
-          <li key={one} class="code">
-            {one}
-          </li>
-        ))}
-      </ul>
-      <p>{textOf(request.reason)}</p>
-      <p class="muted">{agoText(textOf(request.asked_time))}</p>
-      {request.state !== "open" && (
-        <Notice kind={kind}>
-          {[text, request.state === "granted" && end && momentText(end), ...details]
-            .filter(Boolean)
-            .join(" · ")}
-        </Notice>
-      )}
-    </>
-  );
-}
-
-const WAYS = [
-  { value: "paths", text: t.accessExact },
-  { value: "policy", text: t.policy },
-  { value: "group", text: t.group },
-] as const;
-
-function Decision({ onGrant }: { onGrant(body: JsonObject): Promise<void> }) {
-  const [way, setWay] = useState<(typeof WAYS)[number]["value"]>("paths");
-  const [name, setName] = useState("");
-  const [ttl, setTtl] = useState("");
-  const lengths = [{ value: "", text: t.accessAsAsked }, ...LENGTHS, { value: "0", text: t.accessForGood }];
-  const submit = (): Promise<void> =>
-    onGrant({
-      decision: "grant",
-      ...(ttl !== "" && { ttl }),
-      ...(way !== "paths" && { [way]: name.trim() }),
-    });
-  return (
-    <SubmitForm submit={t.allow} onSubmit={submit}>
-      <div class="pair">
-        <Choice label={t.accessGives} value={way} options={WAYS} onValue={setWay} />
-        {way !== "paths" && <Field label={t.name} value={name} onValue={setName} required isCode />}
-        <Choice
-          label={t.accessLength}
-          value={ttl}
-          options={way === "paths" ? lengths.slice(0, -1) : lengths}
-          onValue={setTtl}
-        />
-      </div>
-    </SubmitForm>
-  );
+/** For users who may not write to an API path, and have not asked to. */
+export function RequestWriteAccess({ path }: { path: string }) {
+  const mayWrite = useMay(["write"], path);
+  const request = requestFor(useStore(ownRequests), path, "update");
+  if (mayWrite !== false || request || !session.value?.entityId) return null;
+  const ask = (): void => rejected.set({ request: { method: "POST", path }, wants: "access" });
+  return <Button text={t.accessAskWrite} onClick={ask} />;
 }
 
 const PAUSE_MS = 60_000;
 
+/** For the sidebar: the requests that await this user, or else a mark for the user's own grants. */
 export function WaitingCount() {
   const [count, setCount] = useState(0);
+  const hasGrant = useStore(ownRequests).some(({ state, expire_time: end }) => state === "granted" && end);
   const look = async (): Promise<boolean> => {
+    refreshOwn();
     setCount((await waitingRequests().catch(() => [])).length);
     return true;
   };
   useEvery(PAUSE_MS, look);
   useChanges(look);
-  if (count === 0) return null;
+  // Another user may log in next.
+  useEffect(() => () => ownRequests.set([]), []);
+  if (count === 0 && !hasGrant) return null;
   return (
-    <span class="tag good" title={fill(t.accessWaiting, { count })}>
-      {count}
+    <span class="tag good" title={count > 0 ? fill(t.accessWaiting, { count }) : t.accessGranted}>
+      {count || <Icon name="check" />}
     </span>
   );
 }

@@ -2,8 +2,8 @@ import { useState } from "preact/hooks";
 import { Button } from "../../parts/button.tsx";
 import { Cards } from "../../parts/cards.tsx";
 import { Head } from "../../parts/crumbs.tsx";
-import { May } from "../../parts/may.tsx";
-import { type NamedItem, NameList } from "../../parts/name-list.tsx";
+import { May, useMay } from "../../parts/may.tsx";
+import { ListGroup, type NamedItem } from "../../parts/name-list.tsx";
 import { NewMount } from "../../parts/new-mount.tsx";
 import { Failure, Waiting } from "../../parts/notice.tsx";
 import { Group } from "../../parts/panel.tsx";
@@ -32,6 +32,7 @@ function Overview() {
   const all = useStore(mounts);
   const [isNew, setNew] = useState(false);
   const { error } = useLoaded(loadMounts, []);
+  const mayEnable = useMay(["write", "sudo"], "sys/auth/");
   const methods = (all ?? []).filter(({ kind, type }) => kind === "auth" && type !== "token");
   return (
     <>
@@ -45,9 +46,10 @@ function Overview() {
       )}
       <Failure error={error} />
       {!all && <Waiting />}
-      <Group title={t.methods}>
-        {all && <NameList items={methods.map(itemOf)} label={t.methods} icon="people" empty={t.noMethods} />}
-      </Group>
+      {/* Users without access to any auth method cannot tell whether there is one. */}
+      {all && (methods.length > 0 || mayEnable) && (
+        <ListGroup title={t.methods} items={methods.map(itemOf)} icon="people" empty={t.noMethods} />
+      )}
       <Group title={t.people}>
         <Cards of={OF_ACCESS} />
       </Group>
@@ -69,7 +71,19 @@ export const OF_ACCESS: readonly Destination[] = [
     hint: "accessRequestsHint",
     Screen: AccessRequests,
   },
-  { text: "tokens", icon: "key", to: "access/tokens", hint: "tokensHint", Screen: Tokens },
+  {
+    text: "tokens",
+    icon: "key",
+    to: "access/tokens",
+    hint: "tokensHint",
+    needsOne: () => [
+      { at: "auth/token/accessors", to: ["sudo"] },
+      ...["create", "lookup", "lookup-accessor"].map(
+        (name) => ({ at: `auth/token/${name}`, to: ["write"] }) as const,
+      ),
+    ],
+    Screen: Tokens,
+  },
   {
     text: "entities",
     icon: "user",

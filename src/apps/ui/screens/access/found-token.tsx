@@ -2,13 +2,13 @@
 import { useEffect, useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
 import { type JsonObject, textOf } from "../../api/json.ts";
-import { dataAt } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Field, Form } from "../../parts/field.tsx";
 import { Link } from "../../parts/link.tsx";
 import { Failure, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { ValuesView } from "../api/values-view.tsx";
@@ -89,8 +89,8 @@ function EntityOfToken({ entityId }: { entityId: string }) {
 /** Shows the ID if the entity may not be read. */
 async function nameOf(id: string): Promise<string | undefined> {
   if (id === "") return undefined;
-  return dataAt(`identity/entity/id/${id}`).then(
-    ({ name }) => textOf(name),
+  return sendIfAllowed({ method: "GET", path: `identity/entity/id/${id}`, isQuiet: true }).then(
+    ({ data }) => textOf(data.name),
     () => undefined,
   );
 }

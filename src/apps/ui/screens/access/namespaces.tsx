@@ -1,4 +1,5 @@
 // The namespaces directly below the current one.
+
 import { useState } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { send } from "../../api/client.ts";
@@ -14,6 +15,7 @@ import { NamespaceLink, openNamespace } from "../../parts/namespace-choice.tsx";
 import { Failure, Waiting } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { SubmitForm } from "../../parts/submit-form.tsx";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import { namespace, namespacePath } from "../../state/namespace.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -27,7 +29,10 @@ interface Namespace {
 }
 
 async function listNamespaces(): Promise<readonly Namespace[]> {
-  const data = await fetchList({ method: "LIST", path: PATH, command: "vault namespace list" });
+  const data = await fetchList(
+    { method: "LIST", path: PATH, command: "vault namespace list" },
+    sendIfAllowed,
+  );
   const info = objectOf(data.key_info);
   return textsOf(data.keys).map((path) => ({ path, info: objectOf(info[path]) }));
 }

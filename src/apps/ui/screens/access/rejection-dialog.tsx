@@ -1,34 +1,54 @@
 // Follows up on a denial with the deciding rule and an access request form. It is a dialog, so that unsaved
 // input is kept.
+
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import type { RepeatableRequest } from "../../api/repeatable-request.ts";
 import { session } from "../../api/session.ts";
 import { Button } from "../../parts/button.tsx";
-import { useDialog } from "../../parts/confirm.tsx";
+import { confirmed, useDialog } from "../../parts/confirm.tsx";
 import { Choice, Field, focusOnce } from "../../parts/field.tsx";
-import { CAPABILITIES, Notice } from "../../parts/notice.tsx";
+import { capabilityOf, Notice } from "../../parts/notice.tsx";
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import { type Mount, mounts } from "../../state/mounts.ts";
+import { OWN_REQUESTS, ownRequests, requestFor } from "../../state/own-requests.ts";
 import { rejected } from "../../state/rejected.ts";
 import { useStore } from "../../state/store.ts";
+import { announceChange } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { AccessCheck } from "../policies/access-check.tsx";
 import { KINDS } from "../policies/kv-paths.ts";
-import { accessText, LENGTHS, OWN_REQUESTS } from "./access-request.ts";
+import { accessText, LENGTHS } from "./access-request.ts";
 
 /** Rendered only once. */
 export function RejectionDialog() {
   const about = useStore(rejected);
-  const close = (): void => rejected.set(undefined);
-  const { method, path } = about?.request ?? { method: "GET", path: "" };
+  const close = (): void => {
+    setReason("");
+    rejected.set(undefined);
+  };
+  const [reason, setReason] = useState("");
+  const own = useStore(ownRequests);
+  const request = about?.request ?? { method: "GET", path: "" };
+  const denied = { path: request.path, capability: capabilityOf(request) };
+  const isPending = requestFor(own, denied.path, denied.capability)?.state === "open";
+  const askFirst = async (event: KeyboardEvent): Promise<void> => {
+    if (event.key !== "Escape" || reason === "") return;
+    event.preventDefault();
+    if (await confirmed(t.unsavedQuestion, t.leavePage)) close();
+  };
   return (
-    <dialog ref={useDialog(about !== undefined)} aria-label={t.accessWhy} onClose={close}>
+    <dialog
+      ref={useDialog(about !== undefined)}
+      aria-label={t.accessWhy}
+      onClose={close}
+      onKeyDown={askFirst}
+    >
       {about?.wants === "reason" && (
         <>
-          <AccessCheck rejected={{ path, capability: CAPABILITIES[method] }} />
+          <AccessCheck rejected={denied} />
           <div class="row">
-            {session.value?.entityId && (
+            {session.value?.entityId && !isPending && (
               <Button
                 class="primary"
                 text={t.accessAsk}
@@ -39,13 +59,21 @@ export function RejectionDialog() {
           </div>
         </>
       )}
-      {about?.wants === "access" && <RequestAccess request={about.request} onClose={close} />}
+      {about?.wants === "access" && (
+        <RequestAccess request={request} reason={reason} onReason={setReason} onClose={close} />
+      )}
     </dialog>
   );
 }
 
-function RequestAccess({ request, onClose }: { request: RepeatableRequest; onClose(): void }) {
-  const [reason, setReason] = useState("");
+interface RequestAccessProps {
+  request: RepeatableRequest;
+  reason: string;
+  onReason(reason: string): void;
+  onClose(): void;
+}
+
+function RequestAccess({ request, reason, onReason, onClose }: RequestAccessProps) {
   const [ttl, setTtl] = useState("8h");
   const [isAsked, setAsked] = useState(false);
   const wish = draftOf(request, mounts.value ?? []);
@@ -63,6 +91,8 @@ function RequestAccess({ request, onClose }: { request: RepeatableRequest; onClo
   const submit = async (): Promise<void> => {
     await send({ method: "POST", path: OWN_REQUESTS, body: { ...wish, reason, ttl } });
     setAsked(true);
+    onReason("");
+    announceChange();
   };
   return (
     <SubmitForm submit={t.accessAsk} onSubmit={submit} onCancel={onClose} isOpened>
@@ -75,7 +105,7 @@ function RequestAccess({ request, onClose }: { request: RepeatableRequest; onClo
           </li>
         ))}
       </ul>
-      <Field label={t.accessReason} value={reason} onValue={setReason} required />
+      <Field label={t.accessReason} value={reason} onValue={onReason} required />
       <Choice label={t.accessLength} value={ttl} options={LENGTHS} onValue={setTtl} />
     </SubmitForm>
   );

@@ -9,11 +9,12 @@ import { NamesField } from "../../parts/names-field.tsx";
 import { Notice } from "../../parts/notice.tsx";
 import { ShownOnceSecret } from "../../parts/one-time-secret.tsx";
 import { Group, Panel } from "../../parts/panel.tsx";
-import { type PickItem, PickList } from "../../parts/pick-list.tsx";
+import { NAME_COLUMN, type PickItem, PickList, TIME_COLUMNS } from "../../parts/pick-list.tsx";
 import { SubmitForm } from "../../parts/submit-form.tsx";
+import type { Column } from "../../parts/table.tsx";
 import { POLICY_NAMES, useKnownNames } from "../../state/known-names.ts";
 import { type PartOfList, usePages } from "../../state/use-pages.ts";
-import { agoText, fill, t } from "../../texts/texts.ts";
+import { agoText, t } from "../../texts/texts.ts";
 import { FoundToken } from "./found-token.tsx";
 
 /** @param segments the accessor of the selected token, if there is one */
@@ -36,7 +37,24 @@ const PATH = "auth/token/accessors";
 const PAGE = 1000;
 const WRITTEN_MS = 330_000;
 
-async function readPart(after: string, isMeant = (_info: JsonObject) => true): Promise<PartOfList<PickItem>> {
+interface ListedToken extends PickItem {
+  readonly policies: string;
+  /** Empty if no use is recorded. */
+  readonly used: string;
+}
+
+const COLUMNS: readonly Column<ListedToken>[] = [
+  NAME_COLUMN,
+  { title: t.columnOrigin, value: ({ more }) => more },
+  { title: t.policies, value: ({ policies }) => policies, isLong: true },
+  { title: t.columnLastUsed, value: ({ used }) => Date.parse(used) || 0, cell: usedText },
+  ...TIME_COLUMNS,
+];
+
+async function readPart(
+  after: string,
+  isMeant = (_info: JsonObject) => true,
+): Promise<PartOfList<ListedToken>> {
   const query = { detailed: "true", limit: String(PAGE), ...(after !== "" && { after }) };
   const { data } = await send({ method: "LIST", path: PATH, query });
   const keys = textsOf(data.keys);
@@ -56,38 +74,51 @@ function isUnused({ issue_time, last_use_time }: JsonObject): boolean {
 }
 
 /** Reads all pages, since most contain no unused token. */
-async function readUnused(after: string): Promise<PartOfList<PickItem>> {
-  const items: PickItem[] = [];
+async function readUnused(after: string): Promise<PartOfList<ListedToken>> {
+  const items: ListedToken[] = [];
   for (let next: string | undefined = after; next !== undefined; ) {
-    const part: PartOfList<PickItem> = await readPart(next, isUnused);
+    const part: PartOfList<ListedToken> = await readPart(next, isUnused);
     items.push(...part.items);
     next = part.next;
   }
   return { items, next: undefined };
 }
 
-function itemOf(accessor: string, info: JsonObject): PickItem {
-  const times = { begins: textOf(info.issue_time), ends: textOf(info.expire_time) };
-  const lastUse = usedText(textOf(info.last_use_time), times.begins);
-  return { key: accessor, ...ownerOf(info), to: `access/tokens/${accessor}`, ...times, lastUse };
+function itemOf(accessor: string, info: JsonObject): ListedToken {
+  const owner = ownerOf(info);
+  const policies = textsOf(info.policies).join(", ");
+  return {
+    ...owner,
+    key: accessor,
+    fullName: `${owner.name} (${accessor})`,
+    to: `access/tokens/${accessor}`,
+    policies,
+    words: [policies, info.role, info.display_name, info.path].join(" "),
+    begins: textOf(info.issue_time),
+    ends: textOf(info.expire_time),
+    used: textOf(info.last_use_time),
+  };
 }
 
 /** The last use is recorded every five minutes, so it is unknown for newer tokens. */
-function usedText(used: string, begins: string): string {
-  if (used !== "") return fill(t.lastUsed, { time: agoText(used) });
+function usedText({ used, begins }: ListedToken): string {
+  if (used !== "") return agoText(used);
   return Date.now() - Date.parse(begins) < WRITTEN_MS ? "" : t.noUseKnown;
 }
 
-/** The display name without the prefix of the auth method. */
-function ownerOf({ display_name, path: at, policies }: JsonObject): Pick<PickItem, "name" | "more"> {
-  const [path, shown] = [textOf(at), textOf(display_name)];
+/** The display name without the prefix of the auth method. An AppRole has only its role's name. */
+function ownerOf({
+  display_name,
+  path: at,
+  policies,
+  role: given,
+}: JsonObject): Pick<PickItem, "name" | "more"> {
+  const [path, shown, role] = [textOf(at), textOf(display_name), textOf(given)];
   if (textsOf(policies).includes("response-wrapping")) return { name: path, more: t.tokenOfShare };
-  const mount = /^auth\/(.+?)\/(login|oidc|callback)/.exec(path)?.[1];
-  if (mount === undefined)
-    return { name: shown.replace(/^token-/, "") || t.token, more: shown === "root" ? "" : t.tokenByHand };
-  const before = `${mount.replaceAll("/", "-")}-`;
-  const name = shown.startsWith(before) ? shown.slice(before.length) : shown;
-  return { name: name || t.token, more: fill(t.loggedInAt, { mount }) };
+  const mount = /^auth\/(.+?)\/(login|oidc|callback)/.exec(path)?.[1] ?? "token";
+  const prefix = mount.replaceAll("/", "-");
+  const name = `${shown}-`.startsWith(`${prefix}-`) ? shown.slice(prefix.length + 1) : shown;
+  return { name: name || role || t.token, more: role && name ? `${mount}/ (${role})` : `${mount}/` };
 }
 
 function TokenList() {
@@ -112,7 +143,7 @@ export function UnusedTokens() {
 
 interface ListedTokensProps {
   title: string;
-  load(after: string): Promise<PartOfList<PickItem>>;
+  load(after: string): Promise<PartOfList<ListedToken>>;
   empty: string;
   children?: ComponentChildren;
 }
@@ -126,7 +157,7 @@ function ListedTokens({ title, load, empty, children }: ListedTokensProps) {
       <PickList
         found={found}
         label={title}
-        icon="user"
+        columns={COLUMNS}
         empty={empty}
         question={t.revokeTokensQuestion}
         revoke={revoke}

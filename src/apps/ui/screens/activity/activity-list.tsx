@@ -1,10 +1,10 @@
 // Lists activity, newest first. Similar requests share a line.
+
 import { useState } from "preact/hooks";
 import { Button } from "../../parts/button.tsx";
 import { Link } from "../../parts/link.tsx";
 import { May, Question } from "../../parts/may.tsx";
-import { LoadingOrFailure, Notice } from "../../parts/notice.tsx";
-import { Group } from "../../parts/panel.tsx";
+import { Failure, LoadingOrFailure, Notice } from "../../parts/notice.tsx";
 import {
   ACTIVITY,
   type Activity,
@@ -13,9 +13,9 @@ import {
   readActivity,
   SEES_ACTIVITY,
 } from "../../state/activity.ts";
-import { useLoaded } from "../../state/use-loaded.ts";
 import { type PartOfList, usePages } from "../../state/use-pages.ts";
-import { agoText, fill, momentText, numberText, t } from "../../texts/texts.ts";
+import { fill, momentText, t } from "../../texts/texts.ts";
+import { ActivityTable } from "./activity-table.tsx";
 
 /** Shown below a secret or entity, and loaded when expanded. */
 export function ActivityOf({ title, filter }: { title: string; filter: ActivityFilter }) {
@@ -26,76 +26,46 @@ export function ActivityOf({ title, filter }: { title: string; filter: ActivityF
   );
 }
 
-const MAX_LATEST = 5;
-
-interface LatestProps {
-  title: string;
-  /** As in the filter. */
-  kind: string;
-}
-
-/** For the home screen: the latest activity of the past day, if any. */
-export function LatestActivity(props: LatestProps) {
-  return (
-    <May to={SEES_ACTIVITY} at={ACTIVITY}>
-      <Latest {...props} />
-    </May>
-  );
-}
-
-function Latest({ title, kind }: LatestProps) {
-  const query = { kind, since: "24h" };
-  const { value } = useLoaded((signal) => readActivity(query, signal), [kind]);
-  const { events = [] } = value ?? {};
-  if (events.length === 0) return null;
-  return (
-    <Group title={title}>
-      <Rows events={events.slice(0, MAX_LATEST)} />
-      {events.length > MAX_LATEST && (
-        <Link to="cluster/activity/" query={query}>
-          {fill(t.showAllOf, { count: numberText(events.length) })}
-        </Link>
-      )}
-    </Group>
-  );
-}
-
-function Rows({ events }: Pick<ActivityPage, "events">) {
-  return (
-    <ul class="rows">
-      {events.map((one) => (
-        <Row key={`${one.time} ${one.who} ${one.kind} ${one.path} ${one.address}`} one={one} />
-      ))}
-    </ul>
-  );
-}
-
 /** A long log is searched in several steps. Each takes some seconds at most. */
 const MAX_STEPS = 4;
 const ENOUGH = 10;
 
-export function ActivityList({ filter }: { filter: ActivityFilter }) {
+/** Opening a secret reads its metadata, so such reads are half of all rows. Denied ones always count. */
+export function isMetadataRead({ kind, isAboutDetails, isRejected }: Activity): boolean {
+  return (kind === "read" || kind === "compare") && isAboutDetails && !isRejected;
+}
+
+interface ActivityListProps {
+  filter: ActivityFilter;
+  withMetadata?: boolean;
+}
+
+export function ActivityList({ filter, withMetadata = true }: ActivityListProps) {
   const [last, setLast] = useState<ActivityPage | undefined>(undefined);
   const load = async (after: string): Promise<PartOfList<Activity>> => {
     const items: Activity[] = [];
     let next: string | undefined = after;
     for (let step = 0; step < MAX_STEPS && items.length < ENOUGH && next !== undefined; step++) {
-      const page: ActivityPage = await readActivity({ ...filter, before: next });
-      items.push(...page.events);
+      const page: ActivityPage = await readActivity({ ...filter, before: next || (filter.before ?? "") });
+      items.push(...page.events.filter((one) => withMetadata || !isMetadataRead(one)));
       const isFirst = next === "";
       setLast((earlier) => withGaps(page, isFirst ? [] : (earlier?.gaps ?? [])));
       next = page.next;
     }
     return { items, next };
   };
-  const { items, isWhole, isLoading, error, loadMore } = usePages(load, JSON.stringify(filter));
+  const { items, isWhole, isLoading, error, loadMore } = usePages(
+    load,
+    JSON.stringify([filter, withMetadata]),
+  );
   if (!items || !last) return <LoadingOrFailure error={error} />;
   const hasNoDevice = last.gaps.some(({ reason }) => reason === "no_device");
   return (
     <>
+      <Failure error={error} />
       {hasNoDevice ? <NoDevice /> : last.gaps.length > 0 && <Gaps gaps={last.gaps} />}
       {items.length === 0 && !hasNoDevice && <p class="muted">{t.noActivity}</p>}
-      <Rows events={items} />
+      {items.length > 0 && <ActivityTable label={t.activity} events={items} />}
       {isWhole ? (
         last.begins && <p class="hint">{fill(t.logBegins, { time: momentText(last.begins) })}</p>
       ) : (
@@ -136,47 +106,5 @@ function Gaps({ gaps }: Pick<ActivityPage, "gaps">) {
         ))}
       </ul>
     </Notice>
-  );
-}
-
-const DEEDS: Readonly<Record<Activity["kind"], string>> = {
-  read: t.didRead,
-  write: t.didWrite,
-  delete: t.didDelete,
-  login: t.didLogIn,
-};
-
-/** For example "5 minutes ago · 400 times, first 2 hours ago · 10.0.0.1". */
-function aboutOf({ count, time, firstTime, address }: Activity): string {
-  const [last, first] = [agoText(time), agoText(firstTime)];
-  const often = fill(first === last ? t.times : t.timesSince, { count: numberText(count), time: first });
-  return [last, count > 1 && often, address].filter(Boolean).join(" · ");
-}
-
-function Row({ one }: { one: Activity }) {
-  const { who, entityId, path, to, namespace } = one;
-  const ofPerson = entityId === "" ? undefined : `access/identity/entity/id/${entityId}`;
-  return (
-    <li>
-      <span class="grow">
-        {who === "" ? (
-          t.somebody
-        ) : (
-          <Link to={ofPerson ?? "cluster/activity/"} {...(!ofPerson && { query: { person: who } })}>
-            {who}
-          </Link>
-        )}{" "}
-        <span class="muted">{DEEDS[one.kind]}</span>{" "}
-        {to === undefined ? <span class="code">{path}</span> : <Link to={to}>{path}</Link>}
-        <span class="muted">
-          {one.isAboutDetails && ` (${t.details})`}
-          {namespace !== "" && ` · /${namespace}`}
-        </span>
-      </span>
-      {one.hasFailed && <span class="tag bad">{one.isRejected ? t.wasRefused : t.hasFailed}</span>}
-      <span class="muted" title={momentText(one.time)}>
-        {aboutOf(one)}
-      </span>
-    </li>
   );
 }

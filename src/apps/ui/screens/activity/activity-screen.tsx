@@ -2,11 +2,12 @@
 import { useState } from "preact/hooks";
 import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
-import { Choice, Field, Form, fieldsFor } from "../../parts/field.tsx";
+import { Check, Choice, Field, Form, fieldsFor } from "../../parts/field.tsx";
 import type { ActivityFilter } from "../../state/activity.ts";
 import { addressOf, go, place } from "../../state/place.ts";
 import { useStore } from "../../state/store.ts";
 import { t } from "../../texts/texts.ts";
+import { ActivityExport } from "./activity-export.tsx";
 import { ActivityList } from "./activity-list.tsx";
 
 const KINDS = [
@@ -24,24 +25,43 @@ const TIMES = [
   { value: "1h", text: t.lastHour },
   { value: "24h", text: t.lastDay },
   { value: "168h", text: t.lastWeek },
+  { value: "range", text: t.dateRange },
 ];
+
+const NAMES = ["path", "person", "kind", "since", "from", "to", "metadata"] as const;
+type Filter = Readonly<Record<(typeof NAMES)[number], string>>;
+
+/** The start of a day in the user's time zone; empty if `day` is not a date. */
+function startOf(day: string, daysLater = 0): string {
+  const date = new Date(`${day}T00:00`);
+  date.setDate(date.getDate() + daysLater);
+  return date.toJSON() ?? "";
+}
+
+function queryOf({ path, person, kind, since, from, to }: Filter): ActivityFilter {
+  return {
+    path,
+    person,
+    kind,
+    ...(since === "range" ? { since: startOf(from), before: startOf(to, 1) } : { since }),
+  };
+}
 
 export function ActivityScreen() {
   const { query } = useStore(place);
-  const named = (name: keyof ActivityFilter): string => query.get(name) ?? "";
-  const filter = { path: named("path"), person: named("person"), kind: named("kind"), since: named("since") };
+  const filter = Object.fromEntries(NAMES.map((name) => [name, query.get(name) ?? ""])) as Filter;
+  const asked = { filter: queryOf(filter), withMetadata: filter.metadata !== "" };
   return (
     <>
       <Head title={t.activity} above={[[t.cluster, "cluster/"]]} text={t.activityHint} />
       <Filters key={filter.path + filter.person} filter={filter} />
       <section class="panel" aria-label={t.activity}>
-        <ActivityList filter={filter} />
+        <ActivityExport key={query.toString()} {...asked} />
+        <ActivityList {...asked} />
       </section>
     </>
   );
 }
-
-type Filter = Readonly<Record<"path" | "person" | "kind" | "since", string>>;
 
 function Filters({ filter }: { filter: Filter }) {
   const [typed, setTyped] = useState(filter);
@@ -66,8 +86,19 @@ function Filters({ filter }: { filter: Filter }) {
         <Choice label={t.what} {...choiceOf("kind")} options={KINDS} />
         <Choice label={t.when} {...choiceOf("since")} options={TIMES} />
       </div>
+      {typed.since === "range" && (
+        <div class="pair">
+          <Field label={t.dateFrom} type="date" {...partOf("from")} />
+          <Field label={t.dateTo} type="date" {...partOf("to")} />
+        </div>
+      )}
       <div class="row">
         <Button type="submit" text={t.show} />
+        <Check
+          label={t.withMetadataReads}
+          isOn={typed.metadata !== ""}
+          onChange={(isOn) => choose({ metadata: isOn ? "true" : "" })}
+        />
       </div>
     </Form>
   );

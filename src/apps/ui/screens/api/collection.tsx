@@ -1,4 +1,5 @@
 // All roles, users or keys of a mount, and the form for creating one.
+
 import type { FunctionComponent } from "preact";
 import { useState } from "preact/hooks";
 import type { ApiResponse } from "../../api/client.ts";
@@ -9,6 +10,7 @@ import { AddButton } from "../../parts/may.tsx";
 import { type NamedItem, NameList } from "../../parts/name-list.tsx";
 import { LoadingOrFailure } from "../../parts/notice.tsx";
 import { Group } from "../../parts/panel.tsx";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import { addressOf, go } from "../../state/place.ts";
 import { useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
@@ -44,7 +46,9 @@ export function Collection(props: CollectionProps) {
   const { mount, folder, item, base, values = {}, title = folder, newText, showNew: New, most } = props;
   const [isNew, setNew] = useState(false);
   const path = mount + folder;
-  const { value, error, reload } = useLoaded(() => fetchList({ method: "LIST", path }), [path]);
+  // A titled list is a section of a mount's screen, which the user did not ask for. Issuers are public.
+  const sender = props.title && !folder.startsWith("issuers") ? sendIfAllowed : undefined;
+  const { value, error, reload } = useLoaded(() => fetchList({ method: "LIST", path }, sender), [path]);
   useChanges(reload);
   const addressOfName = (name: string): string => {
     const there = item && filled(item.template.replace(/\{[^{}]+\}$/, "{}"), { ...values, "": name });

@@ -9,6 +9,7 @@ import { May } from "../../parts/may.tsx";
 import { Failure, Waiting } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { SubmitForm } from "../../parts/submit-form.tsx";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { ApiName } from "../../texts/api-name.tsx";
 import { fill, t } from "../../texts/texts.ts";
@@ -20,7 +21,11 @@ interface Device {
 }
 
 async function devices(): Promise<readonly Device[]> {
-  const { data } = await send({ method: "GET", path: "sys/audit", command: "vault audit list -detailed" });
+  const { data } = await sendIfAllowed({
+    method: "GET",
+    path: "sys/audit",
+    command: "vault audit list -detailed",
+  });
   return Object.entries(data).map(([path, info]) => {
     const { type, options } = objectOf(info);
     const { file_path, address, tag } = objectOf(options);

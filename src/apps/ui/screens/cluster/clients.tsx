@@ -1,13 +1,14 @@
 // The number of distinct clients of the cluster.
-import { send } from "../../api/client.ts";
+
 import { type JsonObject, listOf, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { Head } from "../../parts/crumbs.tsx";
 import { LoadingOrFailure } from "../../parts/notice.tsx";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { monthText, numberText, t } from "../../texts/texts.ts";
 
 async function activity(): Promise<JsonObject> {
-  return (await send({ method: "GET", path: "sys/internal/counters/activity" })).data;
+  return (await sendIfAllowed({ method: "GET", path: "sys/internal/counters/activity" })).data;
 }
 
 export function Clients() {

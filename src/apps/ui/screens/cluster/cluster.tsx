@@ -11,7 +11,7 @@ import { May } from "../../parts/may.tsx";
 import { Menu } from "../../parts/menu.tsx";
 import { Failure, messageOf, Notice, Waiting } from "../../parts/notice.tsx";
 import { ACTIVITY, SEES_ACTIVITY } from "../../state/activity.ts";
-import { type Destination, screenIn } from "../../state/destination.ts";
+import { type Destination, type Right, screenIn } from "../../state/destination.ts";
 import { useStore } from "../../state/store.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -28,13 +28,20 @@ import { Leases } from "./leases.tsx";
 import { NodeTable } from "./node-table.tsx";
 import { Recover } from "./recover.tsx";
 import { Snapshots } from "./snapshots.tsx";
-import { type ClusterNode, useCluster } from "./watch-cluster.ts";
+import { AUTOPILOT, type ClusterNode, useCluster } from "./watch-cluster.ts";
 import { useFigures } from "./watch-figures.ts";
 
 export function Cluster({ segments }: { segments: readonly string[] }) {
   const Screen = screenIn(OF_CLUSTER, segments);
+  const isInRoot = (useStore(session)?.home ?? "") === "";
   if (Screen) return <Screen segments={segments.slice(1)} />;
-  return (useStore(session)?.home ?? "") === "" ? <Overview /> : <PartOfCluster />;
+  return isInRoot ? <Overview /> : <PartOfCluster />;
+}
+
+/** One of them is enough to be offered the area. */
+export function rightsForCluster(): readonly Right[] {
+  const ofNodes = [AUTOPILOT, "sys/metrics"].map((at): Right => ({ at, to: ["read"] }));
+  return [...ofNodes, ...OF_CLUSTER.flatMap(({ needs }) => needs ?? [])];
 }
 
 function AllSettings({ segments }: { segments: readonly string[] }) {
@@ -123,7 +130,14 @@ export const OF_CLUSTER: readonly Destination[] = [
     isOfRoot: true,
     Screen: Recover,
   },
-  { text: "leases", icon: "key", to: "cluster/leases/", hint: "leasesHint", Screen: Leases },
+  {
+    text: "leases",
+    icon: "key",
+    to: "cluster/leases/",
+    hint: "leasesHint",
+    needs: { at: "sys/leases/lookup/", to: ["list", "sudo"] },
+    Screen: Leases,
+  },
   {
     text: "clients",
     icon: "people",

@@ -1,8 +1,11 @@
 // Collects everything that expires or needs rotation: certificates, keys, passwords, secrets.
+
 import { send } from "../../api/client.ts";
 import { type JsonObject, listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { orEmpty } from "../../api/read.ts";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import { knownMounts } from "../../state/mounts.ts";
+import { END_OF_DAY } from "../../texts/texts.ts";
 
 export interface ExpiringItem {
   readonly name: string;
@@ -43,7 +46,7 @@ async function certificatesOf(mount: string, signal: AbortSignal): Promise<reado
   for (let after: string | undefined = ""; after !== undefined; ) {
     const query = { limit: String(PAGE), ...(after !== "" && { after }) };
     const path = `${mount}certs/ending`;
-    const data = await orEmpty(send({ method: "LIST", path, query, signal, isQuiet: true }));
+    const data = await orEmpty(sendIfAllowed({ method: "LIST", path, query, signal, isQuiet: true }));
     const [serials, info] = [textsOf(data.keys), objectOf(data.key_info)];
     found.push(...serials.flatMap((serial) => certificateOf(mount, serial, objectOf(info[serial]))));
     after = serials.length < PAGE ? undefined : serials.at(-1);
@@ -62,7 +65,7 @@ function certificateOf(mount: string, serial: string, info: JsonObject): readonl
 /** Metadata keys that name a deadline, the most definite first. */
 const DEADLINES = [/expir|until|^ends?$/i, /valid|rotat|renew|due/i];
 /** Keys such as `last_rotated` and `valid_from`. */
-const PAST = /last|prev|(rotat|renew|validat)ed|from|since|before/i;
+const PAST = /(^|[^a-z])(last|prev)|(rotat|renew|validat)ed|from|since|not.?before/i;
 const DATE = /^\d{4}-\d\d-\d\d/;
 const DAY = /^\d{4}-\d\d-\d\d$/;
 
@@ -95,7 +98,7 @@ export async function datedSecrets(
   const old: OldSecret[] = [];
   const asked = { changed_before: new Date(Date.now() - YEAR_MS).toISOString() };
   let [checked, shown] = [0, 0];
-  for await (const { mounts, isLast } of partsOfSecrets(signal, () => asked)) {
+  for await (const { mounts, isLast } of partsOfSecrets(signal, asked)) {
     for (const [mount, info] of mounts) {
       checked += listOf(info.keys).length;
       items.push(...datedIn(mount, info));
@@ -111,14 +114,11 @@ export async function datedSecrets(
 
 /**
  * Yields the names and metadata of all secrets, a few thousand at a time, even across an election.
- * @param more further parameters of the next request
+ * @param more further parameters of each request
  */
-export async function* partsOfSecrets(
-  signal: AbortSignal,
-  more = (): Readonly<Record<string, string>> => ({}),
-) {
+export async function* partsOfSecrets(signal: AbortSignal, more: Readonly<Record<string, string>>) {
   for (let after: string | undefined; after !== ""; ) {
-    const query = { ...more(), ...(after !== undefined && { after }) };
+    const query = { ...more, ...(after !== undefined && { after }) };
     const path = "sys/internal/ui/secrets";
     const data = await orEmpty(send({ method: "GET", path, query, signal, isBackground: true }));
     after = textOf(data.next);
@@ -137,13 +137,23 @@ export function datedIn(mount: string, info: JsonObject): readonly ExpiringItem[
   );
 }
 
+/** When a secret expires or is due for rotation, according to its custom metadata. */
+export function deadlineOf(words: JsonObject): string | undefined {
+  const isDate = (text: string): boolean => DATE.test(text) && !Number.isNaN(Date.parse(text));
+  const dated = Object.keys(words).filter((word) => !PAST.test(word) && isDate(textOf(words[word])));
+  const [key] = DEADLINES.flatMap((deadline) => dated.filter((word) => deadline.test(word)));
+  // Without a time, the date would be parsed as midnight UTC, which is the previous day in the west.
+  return key && textOf(words[key]).replace(DAY, `$&${END_OF_DAY}`);
+}
+
+export function hasExpired({ ends }: Pick<ExpiringItem, "ends">): boolean {
+  return Date.parse(ends) < Date.now();
+}
+
 /** @returns nothing if `words` contains no date */
 function secretOf(mount: string, name: string, words: JsonObject): readonly ExpiringItem[] {
-  const dated = Object.keys(words).filter((word) => !PAST.test(word) && DATE.test(textOf(words[word])));
-  const [key] = DEADLINES.flatMap((deadline) => dated.filter((word) => deadline.test(word)));
-  if (key === undefined) return [];
-  // Without a time, the date would be parsed as midnight UTC, which is the previous day in the west.
-  const ends = textOf(words[key]).replace(DAY, "$&T23:59:59");
+  const ends = deadlineOf(words);
+  if (ends === undefined) return [];
   const to = `secrets/${mount}${name}`;
   return [{ kind: "secret", to, owner: textOf(words.owner), name: mount + name, ends }];
 }
@@ -163,7 +173,9 @@ function kindOf(kind: string): RotatedKind {
 
 /** Sorted by age, oldest first. */
 export async function keptCredentials(): Promise<readonly KeptCredential[]> {
-  const data = await orEmpty(send({ method: "GET", path: "sys/internal/ui/credentials", isQuiet: true }));
+  const data = await orEmpty(
+    sendIfAllowed({ method: "GET", path: "sys/internal/ui/credentials", isQuiet: true }),
+  );
   const all = listOf(data.credentials).map((given): KeptCredential => {
     const { mount, mount_type, kind, name, changed, next_change, is_refused, renew } = objectOf(given);
     const own = CLUSTERS_OWN[textOf(kind)];

@@ -1,10 +1,14 @@
 // An overview of everything that expires or needs rotation, since an expired certificate or password can stop
 // a service.
+
 import { useMemo, useState } from "preact/hooks";
 import { Head } from "../../parts/crumbs.tsx";
-import { ListGroup, type NamedItem, NameList } from "../../parts/name-list.tsx";
+import { Link } from "../../parts/link.tsx";
+import { ListGroup, type NamedItem } from "../../parts/name-list.tsx";
 import { Failure, LoadingOrFailure, Waiting } from "../../parts/notice.tsx";
 import { Group } from "../../parts/panel.tsx";
+import { type Column, Table, timeColumn } from "../../parts/table.tsx";
+import { useKept } from "../../state/screen-memory.ts";
 import { type Loaded, useLoaded } from "../../state/use-loaded.ts";
 import { agoText, fill, numberText, t, whenText } from "../../texts/texts.ts";
 import { UnusedTokens } from "../access/tokens.tsx";
@@ -14,6 +18,7 @@ import {
   datedSecrets,
   type ExpiringItem,
   expiringCertificates,
+  hasExpired,
   type KeptCredential,
   keptCredentials,
   type OldSecret,
@@ -32,25 +37,29 @@ export function Expiring() {
   return (
     <>
       <Head title={t.ending} above={[[t.cluster, "cluster/"]]} text={t.endingHint} />
-      <Group title={t.endingFirst}>
-        <ExpiringList found={found} secrets={secrets} />
-        <p class="hint">{t.secretDateHint}</p>
-      </Group>
-      <Group title={t.keptFor}>
-        {kept.value ? (
-          <NameList items={kept.value.map(keptItem)} label={t.keptFor} icon="key" empty={t.noneKeptFor} />
-        ) : (
-          <LoadingOrFailure error={kept.error} />
-        )}
-      </Group>
+      <ExpiringTables found={found} secrets={secrets} />
+      {kept.value?.length !== 0 && (
+        <Group title={t.keptFor}>
+          {kept.value ? (
+            <Table label={t.keptFor} items={kept.value} columns={KEPT_COLUMNS} most={MAX_OLD} />
+          ) : (
+            <LoadingOrFailure error={kept.error} />
+          )}
+        </Group>
+      )}
       {secrets.value && (
-        <ListGroup
-          title={t.oldSecrets}
-          items={found.old.toSorted((a, b) => a.changed.localeCompare(b.changed)).map(oldItem)}
-          icon="secret"
-          empty={t.noOldSecrets}
-          most={MAX_OLD}
-        />
+        <Group title={t.oldSecrets}>
+          {found.old.length === 0 ? (
+            <p class="muted">{t.noOldSecrets}</p>
+          ) : (
+            <Table
+              label={t.oldSecrets}
+              items={found.old.toSorted((a, b) => a.changed.localeCompare(b.changed))}
+              columns={OLD_COLUMNS}
+              most={MAX_OLD}
+            />
+          )}
+        </Group>
       )}
       <UnusedTokens />
       <AbsentUsers />
@@ -80,10 +89,29 @@ function AbsentUsers() {
 /** Keeps the sections below within reach. */
 const MAX_OLD = 20;
 
-function oldItem({ path, changed }: OldSecret): NamedItem {
-  const tag = { text: fill(t.changedAgo, { time: agoText(changed) }), kind: "plain" } as const;
-  return { name: path, to: `secrets/${path}`, tag };
+const CHANGED_COLUMN = timeColumn<{ changed: string }>(
+  t.columnChanged,
+  ({ changed }) => changed,
+  ({ changed }) => agoText(changed),
+);
+
+export function linkColumn<T>(title: string, name: (item: T) => string, to: (item: T) => string): Column<T> {
+  const cell = (item: T) => (
+    <Link to={to(item)} class="code">
+      {name(item)}
+    </Link>
+  );
+  return { title, value: name, cell, isLong: true };
 }
+
+export const OLD_COLUMNS: readonly Column<OldSecret>[] = [
+  linkColumn(
+    t.path,
+    ({ path }) => path,
+    ({ path }) => `secrets/${path}`,
+  ),
+  CHANGED_COLUMN,
+];
 
 interface ExpiringListProps {
   found: DatedSecrets;
@@ -91,18 +119,32 @@ interface ExpiringListProps {
 }
 
 /** Shows what was found so far, since there can be very many secrets. */
-function ExpiringList({ found: { items, checked }, secrets }: ExpiringListProps) {
+function ExpiringTables({ found: { items, checked }, secrets }: ExpiringListProps) {
   const certificates = useLoaded(expiringCertificates, []);
+  const [typed, setTyped] = useKept("filter", "");
   const all = useMemo(
     () => [...(certificates.value ?? []), ...items].sort((a, b) => Date.parse(a.ends) - Date.parse(b.ends)),
     [certificates.value, items],
   );
+  const shown = all.filter(({ name, owner }) =>
+    `${name} ${owner}`.toLowerCase().includes(typed.toLowerCase()),
+  );
   const isWhole = certificates.value !== undefined && secrets.value !== undefined;
   return (
     <>
-      {(all.length > 0 || isWhole) && (
-        <NameList items={all.map(expiringItem)} label={t.endingFirst} icon="secret" empty={t.noneEndsSoon} />
+      {all.length > MAX_OLD && (
+        <input
+          type="search"
+          aria-label={t.filter}
+          placeholder={fill(t.filterOf, { count: numberText(all.length) })}
+          value={typed}
+          onInput={(event) => setTyped(event.currentTarget.value)}
+        />
       )}
+      <ExpiringTable title={t.overdueTitle} items={shown.filter(hasExpired)} most={MAX_OLD} />
+      <ExpiringTable title={t.upcoming} items={shown.filter((one) => !hasExpired(one))} most={MAX_OLD} />
+      {isWhole && shown.length === 0 && <p class="empty">{typed ? t.nothingFiltered : t.noneEndsSoon}</p>}
+      <p class="hint">{t.secretDateHint}</p>
       <Failure error={certificates.error ?? secrets.error} />
       {!isWhole && checked === 0 && <Waiting />}
       {!secrets.value && checked > 0 && (
@@ -114,15 +156,37 @@ function ExpiringList({ found: { items, checked }, secrets }: ExpiringListProps)
   );
 }
 
-export function expiringItem({ name, kind, to, owner, ends }: ExpiringItem): NamedItem {
-  const isSoon = Date.parse(ends) - Date.now() < SOON_MS;
-  return {
-    name,
-    to,
-    icon: kind,
-    more: kind === "certificate" ? owner : owner && fill(t.ownerOf, { owner }),
-    tag: { text: whenText(ends), kind: isSoon ? "bad" : "plain" },
-  };
+export function Deadline({ ends }: Pick<ExpiringItem, "ends">) {
+  const left = Date.parse(ends) - Date.now();
+  return <span class={`tag ${left < 0 ? "bad" : left < SOON_MS ? "soon" : ""}`}>{whenText(ends)}</span>;
+}
+
+const EXPIRING_COLUMNS: readonly Column<ExpiringItem>[] = [
+  linkColumn(
+    t.name,
+    ({ name }) => name,
+    ({ to }) => to,
+  ),
+  { title: t.type, value: ({ kind }) => (kind === "secret" ? t.typeSecret : t.certificateFile) },
+  { title: t.columnOwnerOrRole, value: ({ owner }) => owner },
+  timeColumn(t.columnExpires, ({ ends }) => ends, Deadline),
+];
+
+/** Shows nothing without items. */
+export function ExpiringTable({
+  title,
+  ...rows
+}: {
+  title: string;
+  items: readonly ExpiringItem[];
+  most: number;
+}) {
+  if (rows.items.length === 0) return null;
+  return (
+    <Group title={title}>
+      <Table label={title} columns={EXPIRING_COLUMNS} {...rows} />
+    </Group>
+  );
 }
 
 const ABOUT = {
@@ -140,15 +204,28 @@ export function isOverdue({ changed, next, isRejected }: KeptCredential): boolea
   return isRejected || (next === "" && Date.now() - Date.parse(changed) > OLD_MS);
 }
 
-function keptItem(one: KeptCredential): NamedItem {
-  const { name, to, kind, changed, next, isRejected, renew } = one;
-  const text = next === "" ? t.changesNever : fill(t.changesNext, { time: whenText(next) });
-  const age = changed && fill(t.changedAgo, { time: agoText(changed) });
-  return {
-    name: name || ABOUT[kind],
-    to,
-    icon: kind === "login" ? "database" : "key",
-    more: [name && ABOUT[kind], age, renew].filter((part) => part !== "").join(" · "),
-    tag: { text: isRejected ? t.changeRefused : text, kind: isOverdue(one) ? "bad" : "plain" },
-  };
+function NextRotation(one: KeptCredential) {
+  const text = one.next === "" ? t.changesNever : whenText(one.next);
+  return <span class={isOverdue(one) ? "tag bad" : ""}>{one.isRejected ? t.changeRefused : text}</span>;
 }
+
+const KEPT_COLUMNS: readonly Column<KeptCredential>[] = [
+  linkColumn(
+    t.name,
+    ({ name, kind }) => name || ABOUT[kind],
+    ({ to }) => to,
+  ),
+  {
+    title: t.type,
+    value: ({ kind }) => ABOUT[kind],
+    cell: ({ kind, renew }) => (
+      <>
+        {ABOUT[kind]}
+        <code class="below">{renew}</code>
+      </>
+    ),
+    isLong: true,
+  },
+  CHANGED_COLUMN,
+  timeColumn(t.columnNextRotation, ({ next }) => next, NextRotation),
+];

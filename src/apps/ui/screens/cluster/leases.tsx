@@ -8,8 +8,8 @@ import { confirmed } from "../../parts/confirm.tsx";
 import { crumbsOf, Head } from "../../parts/crumbs.tsx";
 import { Link } from "../../parts/link.tsx";
 import { Failure, Waiting } from "../../parts/notice.tsx";
-import { type PickItem, PickList } from "../../parts/pick-list.tsx";
-import { isAllowed } from "../../state/capabilities.ts";
+import { NAME_COLUMN, type PickItem, PickList, TIME_COLUMNS } from "../../parts/pick-list.tsx";
+import { isAllowed, sendIfAllowed } from "../../state/capabilities.ts";
 import { knownMounts } from "../../state/mounts.ts";
 import { addressOf, go } from "../../state/place.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
@@ -31,10 +31,12 @@ export function Leases({ segments }: { segments: readonly string[] }) {
 
 const PAGE = 1000;
 
+const COLUMNS = [NAME_COLUMN, { title: t.columnOwner, value: ({ more }: PickItem) => more }, ...TIME_COLUMNS];
+
 async function readPart(path: string, after: string): Promise<PartOfList<PickItem>> {
   const query = { limit: String(PAGE), ...(after !== "" && { after }) };
   const read = (method: "SCAN" | "LIST"): Promise<JsonObject> =>
-    fetchList({ method, path: `sys/leases/lookup/${path}`, query });
+    fetchList({ method, path: `sys/leases/lookup/${path}`, query }, sendIfAllowed);
   const data = await read("SCAN").catch((error: unknown) => {
     // Vault's policies have no `scan` capability, so this lists one prefix at a time.
     if (hasStatus(error, 403)) return read("LIST");
@@ -111,7 +113,7 @@ function LeaseFolder({ path }: { path: string }) {
         <PickList
           found={leases}
           label={t.leases}
-          icon="key"
+          columns={COLUMNS}
           empty={t.noLeases}
           question={t.revokeLeasesQuestion}
           revoke={revoke}

@@ -1,35 +1,42 @@
-// Recovers individual items from a loaded snapshot. Differences are shown without their values.
-import { useState } from "preact/hooks";
-import { shellWord } from "#lib/base/shell-word.ts";
+// Recovers individual items from a snapshot: first the choice of a snapshot, then its comparison.
 import { send } from "../../api/client.ts";
-import { objectOf, textOf, textsOf } from "../../api/json.ts";
-import { fetchList } from "../../api/read.ts";
+import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
+import { fetchList, orEmpty } from "../../api/read.ts";
+import { session } from "../../api/session.ts";
 import { uploadFile } from "../../api/transfer-file.ts";
 import { Button } from "../../parts/button.tsx";
-import { confirmed } from "../../parts/confirm.tsx";
 import { Head } from "../../parts/crumbs.tsx";
-import { Field, Form } from "../../parts/field.tsx";
 import { FileButton } from "../../parts/file-button.tsx";
+import { Link } from "../../parts/link.tsx";
+import { May } from "../../parts/may.tsx";
 import { Failure, LoadingOrFailure, Notice } from "../../parts/notice.tsx";
+import { Panel } from "../../parts/panel.tsx";
 import { ProgressBar } from "../../parts/progress-bar.tsx";
-import { useAction, useLoaded } from "../../state/use-loaded.ts";
+import { type Column, Table, timeColumn } from "../../parts/table.tsx";
+import { sendIfAllowed } from "../../state/capabilities.ts";
+import { useLoaded } from "../../state/use-loaded.ts";
 import { useTransfer } from "../../state/use-transfer.ts";
-import { fill, momentText, sizeText, t } from "../../texts/texts.ts";
+import { agoText, momentText, sizeText, t } from "../../texts/texts.ts";
+import { LOADED, type LoadedSnapshot, SnapshotComparison } from "./snapshot-comparison.tsx";
+import { AUTO } from "./snapshots.tsx";
 
-const LOADED = "sys/storage/raft/snapshot-load";
-
-interface Loaded {
-  readonly id: string;
-  readonly expires: string;
-  /** Empty if the snapshot is usable. */
-  readonly problem: string;
+/** For the screen of a missing secret or folder. */
+export function LookInSnapshot({ path }: { path: string }) {
+  if (session.value?.home) return null;
+  return (
+    <May to={["list"]} at={LOADED}>
+      <Link to="cluster/recover/" query={{ path }} class="button">
+        {t.lookInSnapshot}
+      </Link>
+    </May>
+  );
 }
 
-async function loadedSnapshot(): Promise<Loaded | "none"> {
-  const [id] = textsOf((await fetchList({ method: "LIST", path: LOADED })).keys);
+async function loadedSnapshot(): Promise<LoadedSnapshot | "none"> {
+  const [id] = textsOf((await fetchList({ method: "LIST", path: LOADED }, sendIfAllowed)).keys);
   if (id === undefined) return "none";
-  const { data } = await send({ method: "GET", path: `${LOADED}/${id}` });
-  return { id, expires: textOf(data.expires_at), problem: textOf(data.error) };
+  const { data } = await sendIfAllowed({ method: "GET", path: `${LOADED}/${id}` });
+  return { id, taken: textOf(data.taken_at), expires: textOf(data.expires_at), problem: textOf(data.error) };
 }
 
 export function Recover() {
@@ -38,15 +45,54 @@ export function Recover() {
     <>
       <Head title={t.recoverData} above={[[t.cluster, "cluster/"]]} text={t.recoverDataHint} />
       {!value && <LoadingOrFailure error={error} />}
-      {value === "none" && <Load onDone={reload} />}
-      {value && value !== "none" && <Compare loaded={value} onUnloaded={reload} />}
+      {value && value !== "none" && value.problem !== "" && <Notice kind="bad">{value.problem}</Notice>}
+      {value &&
+        (value === "none" || value.problem !== "" ? (
+          <Load onDone={reload} />
+        ) : (
+          <SnapshotComparison loaded={value} onUnloaded={reload} />
+        ))}
     </>
   );
 }
 
+interface Scheduled {
+  readonly schedule: string;
+  readonly url: string;
+  readonly taken: string;
+}
+
+const COLUMNS: readonly Column<Scheduled>[] = [
+  timeColumn(
+    t.columnTime,
+    ({ taken }) => taken,
+    ({ taken }) => `${momentText(taken)} (${agoText(taken)})`,
+  ),
+  { title: t.columnSchedule, value: ({ schedule }) => schedule },
+];
+
+/** Newest first. A schedule whose storage fails does not hide the others. */
+async function scheduledSnapshots(): Promise<{ all: readonly Scheduled[]; failure: unknown }> {
+  const read = (method: "GET" | "LIST", path: string) =>
+    orEmpty(sendIfAllowed({ method, path, isQuiet: true }));
+  const all: Scheduled[] = [];
+  let failure: unknown;
+  const add = async (schedule: string): Promise<void> => {
+    const { snapshots } = await read("GET", `${AUTO}/snapshot-load/${schedule}`);
+    for (const { url, taken_at } of listOf(snapshots).map(objectOf))
+      all.push({ schedule, url: textOf(url), taken: textOf(taken_at) });
+  };
+  const names = textsOf((await read("LIST", `${AUTO}/config`)).keys);
+  for (const result of await Promise.allSettled(names.map(add)))
+    if (result.status === "rejected") failure = result.reason;
+  return { all: all.sort((a, b) => b.taken.localeCompare(a.taken)), failure };
+}
+
 function Load({ onDone }: { onDone(): void }) {
-  const { progress, error, transfer, cancel } = useTransfer();
-  const load = (file: File): Promise<void> =>
+  const { progress, error, isBusy, transfer, cancel } = useTransfer();
+  const scheduled = useLoaded(scheduledSnapshots, []);
+  const { all = [], failure = scheduled.error } = scheduled.value ?? {};
+  const upload = (file: File): Promise<void> =>
     transfer(async (how) => {
       await uploadFile(file, {
         ...how,
@@ -55,111 +101,44 @@ function Load({ onDone }: { onDone(): void }) {
       });
       onDone();
     });
+  const load = ({ schedule, url }: Scheduled): Promise<void> =>
+    transfer(async ({ signal }) => {
+      await send({
+        method: "POST",
+        path: `${AUTO}/snapshot-load/${schedule}`,
+        body: { url },
+        open: ["url"],
+        signal,
+      });
+      onDone();
+    });
+  const button = (one: Scheduled) => (
+    <Button
+      class="small"
+      disabled={isBusy}
+      text={t.loadIt}
+      aria-label={`${t.loadIt}: ${momentText(one.taken)}`}
+      onClick={() => load(one)}
+    />
+  );
   return (
-    <section class="panel" aria-label={t.loadSnapshot}>
-      <Failure error={error} />
+    <Panel title={t.chooseSnapshot} text={t.chooseSnapshotHint}>
+      <Failure error={error ?? failure} />
       {progress && (
         <ProgressBar
           label={t.loadSnapshot}
           progress={progress}
-          atEnd={t.clusterTakesIt}
+          atEnd={t.loading}
           format={sizeText}
           onCancel={cancel}
         />
       )}
-      <FileButton text={t.loadSnapshot} accept=".snap" onFile={(file) => void load(file)} />
-    </section>
-  );
-}
-
-interface Difference {
-  readonly path: string;
-  readonly text: string;
-  /** Whether the snapshot contains the item. */
-  readonly isThere: boolean;
-  /** Recovering it replaces a current value. */
-  readonly isChanged?: boolean;
-}
-
-async function differences(id: string, path: string): Promise<readonly Difference[]> {
-  const { data } = await send({ method: "GET", path: `${LOADED}/${id}/compare`, query: { path } });
-  if (data.deleted_mount) return [{ path: textOf(data.deleted_mount), text: t.deletedSince, isThere: true }];
-  const changed = Object.entries(objectOf(data.changed));
-  return [
-    ...textsOf(data.deleted).map((one) => ({ path: one, text: t.deletedSince, isThere: true })),
-    ...changed.map(([one, names]) => ({
-      path: one,
-      text: fill(t.changedSince, { names: textsOf(names).join(", ") }),
-      isThere: true,
-      isChanged: true,
-    })),
-    ...textsOf(data.added).map((one) => ({ path: one, text: t.newSince, isThere: false })),
-  ];
-}
-
-/** @returns false if the user canceled */
-async function recover(id: string, { path, isChanged }: Difference): Promise<boolean> {
-  if (isChanged && !(await confirmed(fill(t.replaceValueQuestion, { name: path }), t.replaceValue)))
-    return false;
-  const command = `vault recover ${shellWord(path)}`;
-  await send({ method: "POST", path, query: { recover_snapshot_id: id }, command });
-  return true;
-}
-
-function Compare({ loaded, onUnloaded }: { loaded: Loaded; onUnloaded(): void }) {
-  const { id, expires, problem } = loaded;
-  const [path, setPath] = useState("");
-  const [found, setFound] = useState<readonly Difference[] | undefined>(undefined);
-  const { isBusy, error, run } = useAction();
-  const [recovered, setRecovered] = useState("");
-  const compare = () =>
-    run(async () => {
-      setFound(undefined);
-      setRecovered("");
-      setFound(await differences(id, path));
-    });
-  const recoverOne = (one: Difference) =>
-    run(async () => {
-      if (!(await recover(id, one))) return;
-      setRecovered(one.path);
-      setFound(await differences(id, path));
-    });
-  const unload = () =>
-    run(async () => {
-      await send({ method: "DELETE", path: `${LOADED}/${id}` });
-      onUnloaded();
-    });
-  return (
-    <section class="panel" aria-label={t.compare}>
-      {problem !== "" && <Notice kind="bad">{problem}</Notice>}
-      <p class="muted">{fill(t.loadedUntil, { time: momentText(expires) })}</p>
-      <Form onSubmit={compare}>
-        <Field label={t.path} value={path} onValue={setPath} required isCode placeholder="shop/" />
-        <div class="row">
-          <Button type="submit" class="primary" disabled={isBusy} text={t.compare} />
-          <Button disabled={isBusy} text={t.unloadSnapshot} onClick={unload} />
-        </div>
-      </Form>
-      <Failure error={error} />
-      {recovered !== "" && <Notice kind="good">{fill(t.wasRecovered, { name: recovered })}</Notice>}
-      {found?.length === 0 && <p class="empty">{t.nothingDiffers}</p>}
-      {found && found.length > 0 && (
-        <ul class="rows">
-          {found.map((one) => (
-            <li key={one.path}>
-              <span class="code">{one.path}</span>
-              <span class="muted grow">{one.text}</span>
-              {one.isThere && (
-                <Button
-                  disabled={isBusy}
-                  text={one.isChanged ? t.replaceValue : t.bringBack}
-                  onClick={() => recoverOne(one)}
-                />
-              )}
-            </li>
-          ))}
-        </ul>
+      {all.length > 0 && (
+        <Table label={t.snapshotSchedules} items={all} columns={COLUMNS} most={10} action={button} />
       )}
-    </section>
+      <div class="row">
+        <FileButton text={t.loadSnapshot} accept=".snap" onFile={(file) => void upload(file)} />
+      </div>
+    </Panel>
   );
 }

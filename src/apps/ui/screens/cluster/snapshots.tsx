@@ -1,8 +1,7 @@
 // Saves and restores snapshots, with progress, and shows their schedules with the age of the newest.
 import { useEffect, useState } from "preact/hooks";
-import { send } from "../../api/client.ts";
 import { textOf, textsOf } from "../../api/json.ts";
-import { dataAt, orEmpty } from "../../api/read.ts";
+import { orEmpty } from "../../api/read.ts";
 import { downloadFile, forgetDownload, uploadFile } from "../../api/transfer-file.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
@@ -14,6 +13,7 @@ import { May, useMay } from "../../parts/may.tsx";
 import { Failure, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { ProgressBar } from "../../parts/progress-bar.tsx";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { useTransfer } from "../../state/use-transfer.ts";
 import { agoText, fill, sizeText, t } from "../../texts/texts.ts";
@@ -90,10 +90,11 @@ interface Schedule {
 }
 
 export async function schedules(): Promise<readonly Schedule[]> {
-  const data = await orEmpty(send({ method: "LIST", path: `${AUTO}/config`, isQuiet: true }));
+  const data = await orEmpty(sendIfAllowed({ method: "LIST", path: `${AUTO}/config`, isQuiet: true }));
   return await Promise.all(
     textsOf(data.keys).map(async (name) => {
-      const status = await dataAt(`${AUTO}/status/${name}`);
+      const status = (await sendIfAllowed({ method: "GET", path: `${AUTO}/status/${name}`, isQuiet: true }))
+        .data;
       return {
         name,
         newest: textOf(status.last_snapshot_end),

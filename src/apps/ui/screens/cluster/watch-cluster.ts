@@ -1,10 +1,10 @@
 // The members of the cluster, as seen by the leader and by this browser: a broken connection shows a node's
 // failure before the leader notices it.
 import { useState } from "preact/hooks";
-import { send } from "../../api/client.ts";
 import { numberOf, objectOf, textOf } from "../../api/json.ts";
 import { addressOfNode, contacts, expectNodes, withoutContactMs } from "../../api/nodes.ts";
 import { hasStatus } from "../../api/read.ts";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useStore } from "../../state/store.ts";
 import { useEvery } from "../../state/use-every.ts";
 
@@ -31,6 +31,7 @@ interface ClusterView {
   readonly error: unknown;
 }
 
+export const AUTOPILOT = "sys/storage/raft/autopilot/state";
 /** Together with the duration of a request, a failure is shown within a second. */
 const POLL_MS = 500;
 /** Longer than an election takes. */
@@ -62,9 +63,9 @@ function withOwnContact(node: ClusterNode): ClusterNode {
 }
 
 export async function readCluster(): Promise<ClusterView> {
-  const { data } = await send({
+  const { data } = await sendIfAllowed({
     method: "GET",
-    path: "sys/storage/raft/autopilot/state",
+    path: AUTOPILOT,
     isQuiet: true,
     limitMs: TIMEOUT_MS,
   });

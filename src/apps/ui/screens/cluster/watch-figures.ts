@@ -1,7 +1,9 @@
 // Reads the metrics of all nodes repeatedly and keeps those of the last minutes.
+
 import { ApiError, send } from "../../api/client.ts";
 import { memberAddresses } from "../../api/nodes.ts";
 import { hasStatus } from "../../api/read.ts";
+import { isAllowed } from "../../state/capabilities.ts";
 import { Store, useStore } from "../../state/store.ts";
 import { useEvery } from "../../state/use-every.ts";
 import { type Figures, type History, readFigures, withReading } from "./figures.ts";
@@ -17,8 +19,9 @@ const history = new Store<History>({ times: [], nodes: new Map(), sealed: [], is
 export function useFigures(): History {
   useEvery(SAMPLE_MS, async () => {
     const addresses = memberAddresses();
-    const read = await Promise.all(addresses.map(readNode));
-    const isRejected = read.includes("forbidden");
+    const mayRead = await isAllowed("sys/metrics", ["read"]);
+    const read = mayRead ? await Promise.all(addresses.map(readNode)) : [];
+    const isRejected = !mayRead || read.includes("forbidden");
     if (isRejected) history.set({ ...history.value, isRejected });
     if (isRejected) return false;
     const figures = addresses.flatMap((address, at) => {

@@ -1,78 +1,113 @@
-// The home screen: the user's recent work and what has happened since. Empty sections are hidden, and nothing
-// is polled.
-import { useEffect } from "preact/hooks";
+// The home screen, ordered by urgency. Empty sections are hidden, and nothing is polled.
+
+import { useEffect, useState } from "preact/hooks";
 import { Card } from "../../parts/cards.tsx";
 import { Head } from "../../parts/crumbs.tsx";
-import { ListGroup, type NamedItem } from "../../parts/name-list.tsx";
+import { Link } from "../../parts/link.tsx";
+import { ListGroup } from "../../parts/name-list.tsx";
 import { NamespaceLinks } from "../../parts/namespace-choice.tsx";
 import { Failure } from "../../parts/notice.tsx";
 import { Group } from "../../parts/panel.tsx";
+import { Table } from "../../parts/table.tsx";
+import { ACTIVITY, type ActivityPage, readActivity, SEES_ACTIVITY } from "../../state/activity.ts";
 import { bookmarks, loadBookmarks } from "../../state/bookmarks.ts";
+import { isAllowed } from "../../state/capabilities.ts";
 import { knownMounts, loadMounts, mounts } from "../../state/mounts.ts";
 import { namespace } from "../../state/namespace.ts";
 import { useStore } from "../../state/store.ts";
+import { useEvery } from "../../state/use-every.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
-import { LatestActivity } from "../activity/activity-list.tsx";
-import { expiringItem } from "../cluster/expiring.tsx";
+import { CurrentRequests } from "../access/access-requests.tsx";
+import { ActivityTable } from "../activity/activity-table.tsx";
+import { ExpiringTable, OLD_COLUMNS } from "../cluster/expiring.tsx";
+import { hasExpired } from "../cluster/expiring-items.ts";
 import { EngineList, useCreation } from "../secrets/engines.tsx";
 import { FirstSteps } from "../start/first-steps.tsx";
-import { readRecent } from "./recent.ts";
+import { Counts, DENIED } from "./counts.tsx";
+import { type Change, readRecent } from "./recent.ts";
 import { readWatched } from "./watched.ts";
 
 export function Home() {
   // Other users may have enabled mounts since the last load.
   const { error } = useLoaded<unknown>(() => (mounts.value ? loadMounts() : knownMounts()), []);
   const { buttons, form } = useCreation(false);
+  const watched = useLoaded(readWatched, []).value;
+  const recent = useLoaded(readRecent, []).value;
+  const [denied, granted] = [useActivity(DENIED), useActivity(GRANTED)];
+  const { ending = [], changes = [] } = recent ?? {};
+  useCurrentTimes();
   return (
     <>
-      <Head title={t.home}>{buttons}</Head>
+      <Head title={t.home} text={watched?.nodes}>
+        {buttons}
+      </Head>
       {form}
       <Failure error={error} />
+      <Counts watched={watched} recent={recent} denied={denied} />
+      {watched && watched.attention.length > 0 && (
+        <ListGroup title={t.attention} items={watched.attention} icon="secret" empty="" most={MAX_ITEMS} />
+      )}
       {/* The steps are cluster-wide: a login in another namespace cannot replace the root token. */}
       {namespace.value === "" && <FirstSteps />}
+      <CurrentRequests />
+      <ExpiringTable title={t.overdueTitle} items={ending.filter(hasExpired)} most={MAX_ITEMS} />
       <OwnSecrets />
       <NamespaceLinks />
-      <WatchedParts />
-      <RecentParts />
-      <LatestActivity title={t.refusedLately} kind="refused" />
-      <LatestActivity title={t.newRights} kind="rights,root-tokens" />
-    </>
-  );
-}
-
-function WatchedParts() {
-  const { attention = [], nodes, snapshots } = useLoaded(readWatched, []).value ?? {};
-  return (
-    <>
-      <Items title={t.attention} items={attention} />
-      {(nodes || snapshots) && (
-        <Group title={t.cluster}>
-          <ul class="cards">
-            {nodes && <Card to="cluster/" icon="cluster" title={t.nodes} more={nodes} />}
-            {snapshots && <Card to="cluster/" icon="download" title={t.snapshots} more={snapshots} />}
-          </ul>
+      <ExpiringTable title={t.endingSoon} items={ending.filter((one) => !hasExpired(one))} most={MAX_ITEMS} />
+      <Latest title={t.refusedLately} query={DENIED} page={denied} />
+      <Latest title={t.newRights} query={GRANTED} page={granted} />
+      {changes.length > 0 && (
+        <Group title={t.changedLately}>
+          <Table label={t.changedLately} items={changes} columns={CHANGE_COLUMNS} most={MAX_ITEMS} />
         </Group>
       )}
-    </>
-  );
-}
-
-function RecentParts() {
-  const { ending = [], changes = [] } = useLoaded(readRecent, []).value ?? {};
-  return (
-    <>
-      <Items title={t.endingSoon} items={ending.map(expiringItem)} />
-      <Items title={t.changedLately} items={changes} />
+      {recent?.isWhole === false && <p class="hint">{t.homeIncomplete}</p>}
     </>
   );
 }
 
 const MAX_ITEMS = 5;
+const GRANTED = { kind: "rights,root-tokens", since: "24h" };
+const CHANGE_COLUMNS = [...OLD_COLUMNS, { title: t.columnAuthor, value: ({ author }: Change) => author }];
+const REDRAW_MS = 10_000;
 
-function Items({ title, items }: { title: string; items: readonly NamedItem[] }) {
-  if (items.length === 0) return null;
-  return <ListGroup title={title} items={items} icon="secret" empty="" most={MAX_ITEMS} />;
+/** Keeps texts such as "10 seconds ago" true. */
+function useCurrentTimes(): void {
+  const [, setNow] = useState(0);
+  useEvery(REDRAW_MS, async () => {
+    setNow(Date.now());
+    return true;
+  });
+}
+
+/** `undefined` without permission. */
+function useActivity(query: typeof DENIED): ActivityPage | undefined {
+  const load = async (signal: AbortSignal): Promise<ActivityPage | undefined> =>
+    (await isAllowed(ACTIVITY, SEES_ACTIVITY)) ? readActivity(query, signal) : undefined;
+  return useLoaded(load, []).value;
+}
+
+function Latest({
+  title,
+  query,
+  page,
+}: {
+  title: string;
+  query: typeof DENIED;
+  page: ActivityPage | undefined;
+}) {
+  if (!page?.events.length) return null;
+  return (
+    <Group title={title}>
+      <ActivityTable label={title} events={page.events.slice(0, MAX_ITEMS)} />
+      {page.events.length > MAX_ITEMS && (
+        <Link to="cluster/activity/" query={query}>
+          {t.showMore}
+        </Link>
+      )}
+    </Group>
+  );
 }
 
 /** Pinned secrets are all shown. */

@@ -6,8 +6,8 @@ import { orEmpty } from "../../api/read.ts";
 import type { NamedItem } from "../../parts/name-list.tsx";
 import { isAllowed } from "../../state/capabilities.ts";
 import { knownMounts } from "../../state/mounts.ts";
-import { agoText, fill, t } from "../../texts/texts.ts";
-import { waitingRequests } from "../access/access-request.ts";
+import { fill, t } from "../../texts/texts.ts";
+import { ALL_REQUESTS, waitingRequests } from "../access/access-request.ts";
 import { toleranceText } from "../cluster/cluster.tsx";
 import { isOverdue } from "../cluster/expiring.tsx";
 import { keptCredentials } from "../cluster/expiring-items.ts";
@@ -15,25 +15,39 @@ import { AUTO, schedules } from "../cluster/snapshots.tsx";
 import { readCluster } from "../cluster/watch-cluster.ts";
 import { requestText } from "../mounts/broker.tsx";
 
-interface Watched {
+/** `undefined`: unknown, or not visible to this user. */
+export interface Watched {
   readonly attention: readonly NamedItem[];
-  /** `undefined`: unknown, or not visible to this user. */
+  /** Access requests and broker approvals that await this user. */
+  readonly waiting: number | undefined;
+  readonly overdueCredentials: number | undefined;
   readonly nodes: string | undefined;
-  readonly snapshots: string | undefined;
+  /** Time of the newest scheduled snapshot; empty if there is none. */
+  readonly snapshot: string | undefined;
 }
 
 /** Never rejects: a part that cannot be read is left out. */
 export async function readWatched(): Promise<Watched> {
-  const [requests, approvals, findings, old, nodes, snapshots] = await Promise.all([
-    orNothing(waitingRequests()),
-    orNothing(waitingApprovals()),
-    orNothing(findingsOfNodes()),
-    orNothing(overdueCredentials()),
-    orNothing(stateOfNodes()),
-    orNothing(ageOfSnapshots()),
-  ]);
-  const attention = [...(requests ?? []), ...(approvals ?? []), ...(findings ?? []), ...(old ?? [])];
-  return { attention, nodes, snapshots };
+  const [isApprover, requests = [], approvals = [], findings = [], count, nodes, snapshot] =
+    await Promise.all([
+      isAllowed(`${ALL_REQUESTS}/`, ["write"]),
+      orNothing(waitingRequests()),
+      orNothing(waitingApprovals()),
+      orNothing(findingsOfNodes()),
+      orNothing(countOverdueCredentials()),
+      orNothing(stateOfNodes()),
+      orNothing(newestSnapshot()),
+    ]);
+  const pending = [...requests, ...approvals];
+  const more = fill(t.overdue, { count: count ?? 0 });
+  const old = count ? [{ name: t.ending, more, to: "cluster/ending/", icon: "certificate" } as const] : [];
+  return {
+    attention: [...findings, ...pending, ...old],
+    waiting: isApprover || pending.length > 0 ? pending.length : undefined,
+    overdueCredentials: count,
+    nodes,
+    snapshot,
+  };
 }
 
 function orNothing<T>(reading: Promise<T>): Promise<T | undefined> {
@@ -70,11 +84,9 @@ async function findingsOfNodes(): Promise<readonly NamedItem[]> {
   });
 }
 
-async function overdueCredentials(): Promise<readonly NamedItem[]> {
-  if (!(await isAllowed("sys/internal/ui/credentials", ["read"]))) return [];
-  const count = (await keptCredentials()).filter(isOverdue).length;
-  const more = fill(t.overdue, { count });
-  return count === 0 ? [] : [{ name: t.ending, more, to: "cluster/ending/", icon: "certificate" }];
+async function countOverdueCredentials(): Promise<number | undefined> {
+  if (!(await isAllowed("sys/internal/ui/credentials", ["read"]))) return undefined;
+  return (await keptCredentials()).filter(isOverdue).length;
 }
 
 async function stateOfNodes(): Promise<string | undefined> {
@@ -82,10 +94,8 @@ async function stateOfNodes(): Promise<string | undefined> {
   return toleranceText((await readCluster()).nodes);
 }
 
-async function ageOfSnapshots(): Promise<string | undefined> {
+async function newestSnapshot(): Promise<string | undefined> {
   if (!(await isAllowed(`${AUTO}/config/daily`, ["read", "sudo"]))) return undefined;
   const ends = (await schedules()).map(({ newest }) => newest).sort();
-  const newest = ends.at(-1);
-  if (newest === undefined) return undefined;
-  return newest === "" ? t.noSnapshotYet : fill(t.newestSnapshot, { time: agoText(newest) });
+  return ends.at(-1) ?? "";
 }

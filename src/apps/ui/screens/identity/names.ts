@@ -1,6 +1,8 @@
 // Maps the IDs of entities and groups to names, since the API refers to them by ID only.
+
 import { isObject, type JsonObject, listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { fetchList, listAt } from "../../api/read.ts";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { byName } from "../../texts/texts.ts";
 
@@ -47,7 +49,10 @@ export async function infoOf(
 }
 
 export async function listIdentities(kind: Kind, isQuiet: boolean): Promise<readonly Identity[]> {
-  const { keys, key_info } = await fetchList({ method: "LIST", path: `identity/${kind}/id`, isQuiet });
+  const { keys, key_info } = await fetchList(
+    { method: "LIST", path: `identity/${kind}/id`, isQuiet },
+    sendIfAllowed,
+  );
   const info = objectOf(key_info);
   const all = textsOf(keys).map((id) => identityOf(id, objectOf(info[id])));
   return all.sort((a, b) => byName(displayName(a), displayName(b)));

@@ -1,8 +1,9 @@
 // Certificates: those that expire soon, issuing one with its files, and revoking one.
+
 import { useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
-import { dataAt, hasStatus, listAt } from "../../api/read.ts";
+import { dataAt, fetchList, hasStatus, listAt } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { CopyButton } from "../../parts/copy.tsx";
@@ -12,6 +13,7 @@ import { NameList } from "../../parts/name-list.tsx";
 import { Failure, LoadingOrFailure, Notice } from "../../parts/notice.tsx";
 import { ShownOnceSecret } from "../../parts/one-time-secret.tsx";
 import { Group } from "../../parts/panel.tsx";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { agoText, fill, momentText, t } from "../../texts/texts.ts";
 import { ValuesView } from "../api/values-view.tsx";
@@ -24,7 +26,10 @@ const SOON_MS = 7 * 24 * 3600 * 1000;
 /** For a mount without a CA. */
 export function ExpiringSoon({ mount, base }: MountPageProps) {
   const issuers = useLoaded(() => listAt(`${mount}issuers`), [mount]);
-  const ending = useLoaded(() => listAt(`${mount}certs/ending`), [mount]);
+  const ending = useLoaded(
+    () => fetchList({ method: "LIST", path: `${mount}certs/ending`, isQuiet: true }, sendIfAllowed),
+    [mount],
+  );
   if (issuers.value && textsOf(issuers.value.keys).length === 0)
     return <NewAuthority mount={mount} base={base} onDone={issuers.reload} />;
   // The full list below already shows the denial, and issuing a certificate needs neither list.

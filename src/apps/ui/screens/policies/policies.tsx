@@ -1,5 +1,4 @@
 import { useState } from "preact/hooks";
-import { send } from "../../api/client.ts";
 import { textsOf } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
@@ -7,6 +6,7 @@ import { AddButton } from "../../parts/may.tsx";
 import { NameList } from "../../parts/name-list.tsx";
 import { Neighbors } from "../../parts/neighbors.tsx";
 import { LoadingOrFailure, Notice } from "../../parts/notice.tsx";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import { creationAt, type Destination } from "../../state/destination.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
@@ -25,7 +25,11 @@ export function Policies({ segments }: { segments: readonly string[] }) {
 }
 
 async function names(): Promise<readonly string[]> {
-  const { data } = await send({ method: "LIST", path: "sys/policies/acl", command: "vault policy list" });
+  const { data } = await sendIfAllowed({
+    method: "LIST",
+    path: "sys/policies/acl",
+    command: "vault policy list",
+  });
   return textsOf(data.keys);
 }
 

@@ -92,11 +92,13 @@ function OneDifference({ difference, isShown }: { difference: Difference; isShow
       <dd>
         {before !== undefined && (
           <div class="before">
+            <span class="hint">{t.before}</span>
             <Masked name={`${name}, ${t.before}`} value={before} isShown={isShown} />
           </div>
         )}
         {after !== undefined && (
           <div class="after">
+            <span class="hint">{t.after}</span>
             <Masked name={`${name}, ${t.after}`} value={after} isShown={isShown} />
           </div>
         )}

@@ -1,4 +1,4 @@
-import { useCallback, useMemo, useState } from "preact/hooks";
+import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
 import type { ApiError } from "../../api/client.ts";
 import { hasStatus } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
@@ -18,10 +18,14 @@ import { namesFromPolicies } from "../../state/names-from-policies.ts";
 import { addressOf, go } from "../../state/place.ts";
 import { useKept } from "../../state/screen-memory.ts";
 import { useAction } from "../../state/use-loaded.ts";
+import { useMedia } from "../../state/use-media.ts";
 import { type Pages, type PartOfList, useAllPages, usePages } from "../../state/use-pages.ts";
 import { useTransfer } from "../../state/use-transfer.ts";
 import { fill, numberText, t } from "../../texts/texts.ts";
+import { LookInSnapshot } from "../cluster/recover.tsx";
 import { MountSettings } from "../mount-settings.tsx";
+import { EnvironmentsPanel, stagesIn } from "./environments-panel.tsx";
+import { Facts, factsLoader } from "./folder-facts.tsx";
 import { ImportPanel } from "./import-panel.tsx";
 import { valuesPath } from "./kv.ts";
 import { listAll, listPage } from "./names.ts";
@@ -30,20 +34,27 @@ import { exportFolder, removeAll } from "./transfer.ts";
 import { TransferPanel } from "./transfer-panel.tsx";
 
 export function Folder({ mount, folder }: { mount: Mount; folder: string }) {
-  const [open, setOpen] = useState<"new" | "transfer" | "import" | "settings" | undefined>(undefined);
+  const [open, setOpen] = useState<"new" | "transfer" | "import" | "settings" | "compare" | undefined>(
+    undefined,
+  );
   const found = useNames(mount, folder);
   const title = folder === "" ? mount.path : `${folder.split("/").at(-2)}/`;
   const isMount = folder === "" && mount.type === "kv";
   const close = (): void => setOpen(undefined);
+  const { items: names = NO_NAMES } = found;
+  const hasStages = useMemo(() => stagesIn(names).length > 1, [names]);
+  const compare = (): void => setOpen("compare");
   return (
     <>
       <Head title={title} above={crumbsOf([t.secrets, "secrets/"], mount.path, folder)} isCode>
         <AddButton isMain at={valuesPath(mount, folder)} text={t.newSecret} onClick={() => setOpen("new")} />
+        {hasStages && <Button text={t.compareEnvironments} onClick={compare} />}
         <FolderMenu
           mount={mount}
           folder={folder}
           onTransfer={() => setOpen("transfer")}
           onImport={() => setOpen("import")}
+          onCompare={!hasStages && names.length > 1 ? compare : undefined}
           onSettings={isMount ? () => setOpen("settings") : undefined}
           onChange={found.reload}
         />
@@ -54,10 +65,15 @@ export function Folder({ mount, folder }: { mount: Mount; folder: string }) {
         <ImportPanel mount={mount} folder={folder} onImported={found.reload} onClose={close} />
       )}
       {open === "settings" && <MountSettings mount={mount} to="secrets/" onClose={close} />}
-      <NameList to={`secrets/${mount.path}${folder}`} title={title} found={found} />
+      {open === "compare" && (
+        <EnvironmentsPanel mount={mount} folder={folder} names={names} onClose={close} />
+      )}
+      <NameList path={mount.path + folder} hasFacts={mount.version === 2} title={title} found={found} />
     </>
   );
 }
+
+const NO_NAMES: readonly string[] = [];
 
 interface FolderNames extends Pages<string> {
   /** The folder may not be listed: the names are those in the policies. */
@@ -80,15 +96,46 @@ function useNames(mount: Mount, folder: string): FolderNames {
 }
 
 interface NameListProps {
-  /** URL below /ui/, which equals the API path. */
-  to: string;
+  /** With its mount. */
+  path: string;
+  hasFacts: boolean;
   title: string;
   found: FolderNames;
 }
 
 const MANY = 8;
 
-function NameList({ to, title, found }: NameListProps) {
+/** As in content.css, where the facts of a row are below its name. */
+const NARROW = "(max-width: 60rem)";
+const NARROW_ROW_PX = 64;
+
+/** The arrow key leads from the filter, or from a screen that was just opened, into the list. */
+function enterList(event: KeyboardEvent): void {
+  const isOutside = (event.target as HTMLElement).matches("body, main, main > [type=search]");
+  const first = document.querySelector<HTMLElement>(".long a");
+  if (event.key !== "ArrowDown" || !isOutside || !first || first.getBoundingClientRect().top < 0) return;
+  event.preventDefault();
+  first.focus();
+}
+
+function useRow(path: string, names: readonly string[] | undefined) {
+  const factsOf = useMemo(() => names && factsLoader(path, names), [names]);
+  return useCallback(
+    (name: string) => (
+      <div class="pick secret-row">
+        <Link to={`secrets/${path}${name}`} class="name">
+          <Icon name={name.endsWith("/") ? "folder" : "secret"} />
+          <span class="code">{name}</span>
+        </Link>
+        {factsOf && !name.endsWith("/") && <Facts name={name} factsOf={factsOf} />}
+        {!name.endsWith("/") && <Pin path={path + name} />}
+      </div>
+    ),
+    [factsOf],
+  );
+}
+
+function NameList({ path, hasFacts, title, found }: NameListProps) {
   const [filter, setFilter] = useKept("filter", "");
   const { items: names, isWhole, isLoading, error, rejection, loadMore } = found;
   const wanted = filter.toLowerCase();
@@ -97,18 +144,12 @@ function NameList({ to, title, found }: NameListProps) {
     () => (names ?? []).filter((name) => name.toLowerCase().includes(wanted)),
     [names, wanted],
   );
-  const row = useCallback(
-    (name: string) => (
-      <div class="pick">
-        <Link to={to + name} class="name">
-          <Icon name={name.endsWith("/") ? "folder" : "secret"} />
-          <span class="code">{name}</span>
-        </Link>
-        {!name.endsWith("/") && <Pin path={to.slice("secrets/".length) + name} />}
-      </div>
-    ),
-    [to],
-  );
+  const row = useRow(path, hasFacts && !rejection ? names : undefined);
+  const rowPx = useMedia(NARROW) && hasFacts ? NARROW_ROW_PX : undefined;
+  useEffect(() => {
+    document.addEventListener("keydown", enterList);
+    return () => document.removeEventListener("keydown", enterList);
+  }, []);
   if (!names) return <LoadingOrFailure error={error} />;
   const count = numberText(names.length);
   return (
@@ -128,11 +169,6 @@ function NameList({ to, title, found }: NameListProps) {
           placeholder={fill(isWhole ? t.filterOf : t.filterOfMore, { count })}
           value={filter}
           onInput={(event) => setFilter(event.currentTarget.value)}
-          onKeyDown={(event) => {
-            if (event.key !== "ArrowDown") return;
-            event.preventDefault();
-            document.querySelector<HTMLElement>(".long a")?.focus();
-          }}
         />
       )}
       {filter !== "" && (
@@ -140,8 +176,14 @@ function NameList({ to, title, found }: NameListProps) {
           {fill(isWhole ? t.filtered : t.filteredSoFar, { found: numberText(shown.length), count })}
         </p>
       )}
-      {names.length === 0 && !rejection && <p class="empty">{t.emptyFolder}</p>}
-      {shown.length > 0 && <LongList items={shown} label={title} keyOf={asItIs} row={row} onEnd={loadMore} />}
+      {names.length === 0 && !rejection && (
+        <p class="empty">
+          {t.emptyFolder} <LookInSnapshot path={path} />
+        </p>
+      )}
+      {shown.length > 0 && (
+        <LongList items={shown} label={title} keyOf={asItIs} row={row} rowPx={rowPx} onEnd={loadMore} />
+      )}
       {!isWhole && <Button disabled={isLoading} text={t.showMore} onClick={loadMore} />}
     </>
   );
@@ -156,12 +198,21 @@ interface FolderMenuProps {
   folder: string;
   onTransfer(): void;
   onImport(): void;
+  onCompare?: (() => void) | undefined;
   /** The first folder of a mount also has the settings of the mount. */
   onSettings?: (() => void) | undefined;
   onChange(): void;
 }
 
-function FolderMenu({ mount, folder, onTransfer, onImport, onSettings, onChange }: FolderMenuProps) {
+function FolderMenu({
+  mount,
+  folder,
+  onTransfer,
+  onImport,
+  onCompare,
+  onSettings,
+  onChange,
+}: FolderMenuProps) {
   const { error, run } = useAction();
   const { progress, error: failure, transfer, cancel } = useTransfer();
   const save = (): Promise<void> =>
@@ -186,6 +237,7 @@ function FolderMenu({ mount, folder, onTransfer, onImport, onSettings, onChange 
     <>
       <Menu>
         <Button text={t.copyOrMove} onClick={onTransfer} />
+        {onCompare && <Button text={t.compareEnvironments} onClick={onCompare} />}
         <Button text={t.exportAll} onClick={save} />
         <May to={["write"]} at={valuesPath(mount, folder)}>
           <Button text={t.importAll} onClick={onImport} />

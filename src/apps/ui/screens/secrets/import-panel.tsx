@@ -1,4 +1,5 @@
 // Previews and imports a file of secrets into a folder.
+
 import { useState } from "preact/hooks";
 import type {
   AmbiguousFile,
@@ -21,6 +22,7 @@ import { useTransfer } from "../../state/use-transfer.ts";
 import { fill, numberText, t } from "../../texts/texts.ts";
 import { AmbiguousFileError, LockedFileError, readFile } from "./file-reader.ts";
 import { listAll } from "./names.ts";
+import { pathOfTyped, tidied } from "./new-secret.tsx";
 import { importInto, type Rejected } from "./transfer.ts";
 
 interface ImportPanelProps {
@@ -103,7 +105,11 @@ function Choices({ of, onChoice }: { of: AmbiguousFile; onChoice(choice: ReadOpt
 const MAX_SHOWN = 20;
 
 function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps & { plan: Plan }) {
-  const { secrets, leftOut, splitPaths, taken, format } = plan;
+  const { leftOut, splitPaths, taken, format } = plan;
+  /** A file with a single secret, such as `.env`, has only its file name to go by. */
+  const [name, setName] = useState(plan.secrets.length === 1 ? plan.secrets[0]?.path : undefined);
+  const secrets =
+    name === undefined ? plan.secrets : plan.secrets.map((one) => ({ ...one, path: tidied(name) }));
   const [replaces, setReplaces] = useState(false);
   const [isWhole, setWhole] = useState(false);
   const [rejected, setRejected] = useState<readonly Rejected[] | undefined>(undefined);
@@ -113,6 +119,7 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
   const count = numberText(wanted.length);
   const write = (): Promise<void> =>
     transfer(async (options) => {
+      if (name !== undefined && /^$|\/$/.test(pathOfTyped(name))) throw new Error(t.nameMissing);
       const failed = await importInto(mount, folder, wanted, { ...options, replaces });
       setRejected(failed);
     }).finally(onImported);
@@ -120,6 +127,7 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
   return (
     <Form onSubmit={() => void write()}>
       <h3>{fill(t.importFound, { format, count: numberText(secrets.length) })}</h3>
+      {name !== undefined && !isDone && <Field label={t.secretName} value={name} onValue={setName} isCode />}
       <ul class="rows">
         {(isWhole ? secrets : secrets.slice(0, MAX_SHOWN)).map((secret) => (
           <Found key={secret.path} secret={secret} isTaken={taken.has(secret.path)} />
@@ -186,7 +194,8 @@ const REASONS: Readonly<Record<LeftOut["why"], string>> = {
 
 function NotTaken({ all }: { all: readonly LeftOut[] }) {
   return (
-    <details>
+    // A duplicate key loses a value, which the user must see.
+    <details open={all.some(({ why }) => why === "set again later")}>
       <summary>
         {t.leftOut} <span class="muted">{fill(t.countOf, { count: all.length })}</span>
       </summary>

@@ -1,8 +1,10 @@
 // Reads and writes secrets of kv version 1 and 2, and of the cubbyhole, which has the paths of version 1.
+
 import { shellWord } from "#lib/base/shell-word.ts";
-import { isConflict, send } from "../../api/client.ts";
+import { ApiError, isConflict, send } from "../../api/client.ts";
 import { isObject, type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { hasStatus, unless } from "../../api/read.ts";
+import { isAllowedNow, sendIfAllowed } from "../../state/capabilities.ts";
 import type { Mount } from "../../state/mounts.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { isSame } from "./merge-edits.ts";
@@ -115,10 +117,13 @@ export async function writeSecret(mount: Mount, path: string, data: JsonObject, 
 export async function createSecret(mount: Mount, path: string, data: JsonObject): Promise<void> {
   const isThere = new Error(fill(t.isThere, { name: mount.path + path }));
   // Version 1 has no check-and-set, so this reads first. A secret may be writable without being readable.
-  if (mount.version === 1 && (await unless([403], readSecret(mount, path)))) throw isThere;
+  const mayCheck = mount.version === 1 && (await isAllowedNow(valuesPath(mount, path), ["read"]));
+  if (mayCheck && (await unless([403], readSecret(mount, path)))) throw isThere;
   try {
     await writeSecret(mount, path, data, mount.version === 2 ? 0 : undefined);
   } catch (error) {
+    if (hasStatus(error, 403) && error.call)
+      throw new ApiError(403, error.message, error.body, { ...error.call, isCreation: true });
     throw isConflict(error) ? isThere : error;
   }
 }
@@ -151,7 +156,9 @@ export async function newestVersion(mount: Mount, path: string): Promise<number>
 export async function readMetadata(mount: Mount, path: string): Promise<Metadata | undefined> {
   if (mount.version === 1) return undefined;
   const command = kvCommand("metadata get", mount, path);
-  const found = await found404(send({ method: "GET", path: `${mount.path}metadata/${path}`, command }));
+  const found = await found404(
+    sendIfAllowed({ method: "GET", path: `${mount.path}metadata/${path}`, command }),
+  );
   return found && metadataOf(found.data);
 }
 

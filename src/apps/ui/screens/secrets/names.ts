@@ -1,8 +1,8 @@
 // Lists the names in a folder page by page, and all names below a folder.
 import { shellWord } from "#lib/base/shell-word.ts";
-import { send } from "../../api/client.ts";
 import { type JsonObject, textsOf } from "../../api/json.ts";
 import { fetchList, hasStatus, unless } from "../../api/read.ts";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import type { Mount } from "../../state/mounts.ts";
 import type { PartOfList } from "../../state/use-pages.ts";
 
@@ -26,14 +26,17 @@ export async function listPage(
   const isPaged = mount.version === 2;
   const command = `vault kv list ${shellWord(mount.path + folder)}`;
   // An empty folder returns the same response as a missing one.
-  const data = await fetchList({
-    method: "LIST",
-    path: `${mount.path}${isPaged ? "metadata/" : ""}${folder}`,
-    query: isPaged ? { limit: String(PAGE), ...(after !== "" && { after }) } : {},
-    isBackground,
-    signal,
-    ...(mount.type === "kv" && { command }),
-  });
+  const data = await fetchList(
+    {
+      method: "LIST",
+      path: `${mount.path}${isPaged ? "metadata/" : ""}${folder}`,
+      query: isPaged ? { limit: String(PAGE), ...(after !== "" && { after }) } : {},
+      isBackground,
+      signal,
+      ...(mount.type === "kv" && { command }),
+    },
+    sendIfAllowed,
+  );
   const items = textsOf(data.keys);
   return { items, next: isPaged && items.length >= PAGE ? items.at(-1) : undefined };
 }
@@ -70,7 +73,7 @@ async function* scanned({ limit, path }: Scan): AsyncGenerator<JsonObject> {
 /** @returns `undefined` after the last page */
 async function scanPart(path: string, size: number, after?: string): Promise<JsonObject | undefined> {
   const query = { limit: String(size), ...(after !== undefined && { after }) };
-  const asked = send({ method: "SCAN", path, query });
+  const asked = sendIfAllowed({ method: "SCAN", path, query });
   return (await unless(after === undefined ? [] : [404], asked))?.data;
 }
 
@@ -86,7 +89,7 @@ async function walkNames(
       const responses =
         mount.version === 2
           ? scanned({ path: `${mount.path}metadata/${folder}`, limit: SCANNED })
-          : [(await send({ method: "SCAN", path: mount.path + folder })).data];
+          : [(await sendIfAllowed({ method: "SCAN", path: mount.path + folder })).data];
       for await (const { keys } of responses) take(textsOf(keys).map((name) => folder + name));
       return true;
     } catch (error) {

@@ -17,8 +17,11 @@ interface NewSecretProps {
 export function NewSecret({ mounts, folder, onClose }: NewSecretProps) {
   const [typed, setTyped] = useState("");
   const [at, setAt] = useState(mounts[0]?.path ?? "");
-  const mount = mounts.find(({ path }) => path === at);
+  // A path that begins with a mount is complete, as users copy it from elsewhere.
+  const named = mounts.find(({ path }) => tidied(typed).startsWith(path));
+  const mount = named ?? mounts.find(({ path }) => path === at);
   if (!mount) return null;
+  const inMount = (path: string): string => (named ? path.slice(mount.path.length) : folder + path);
   return (
     <section class="panel" aria-label={t.newSecret}>
       <Editor
@@ -26,16 +29,16 @@ export function NewSecret({ mounts, folder, onClose }: NewSecretProps) {
         initial={{}}
         onCancel={onClose}
         save={async (data) => {
-          const name = pathOfTyped(typed);
+          const name = inMount(pathOfTyped(typed));
           if (name === "" || name.endsWith("/")) throw new Error(t.nameMissing);
-          await createSecret(mount, folder + name, data);
-          go(addressOf(`secrets/${mount.path}${folder}${name}`));
+          await createSecret(mount, name, data);
+          go(addressOf(`secrets/${mount.path}${name}`));
         }}
       >
         {mounts.length > 1 && (
           <Choice
             label={t.mountPath}
-            value={at}
+            value={mount.path}
             options={optionsOf(mounts.map(({ path }) => path))}
             onValue={setAt}
           />
@@ -44,7 +47,7 @@ export function NewSecret({ mounts, folder, onClose }: NewSecretProps) {
           label={t.path}
           value={typed}
           onValue={setTyped}
-          hint={`${mount.path}${folder}${tidied(typed)}`}
+          hint={mount.path + inMount(tidied(typed))}
           placeholder="app/db"
           autoFocus
           isCode
@@ -55,7 +58,7 @@ export function NewSecret({ mounts, folder, onClose }: NewSecretProps) {
 }
 
 /** Removes empty segments and surrounding spaces, like the server. A trailing slash is kept. */
-function tidied(typed: string): string {
+export function tidied(typed: string): string {
   const names = typed.split("/").map((name) => name.trim());
   return names.filter((name, at) => name !== "" || (at > 0 && at === names.length - 1)).join("/");
 }

@@ -46,6 +46,7 @@ export function Rows(props: RowsProps) {
         <Row
           key={row.id}
           row={row}
+          number={index + 1}
           isNew={row.id === added.current}
           isSecret={isSecret}
           isHidden={isHidden}
@@ -77,6 +78,7 @@ function pastedRows(text: string): readonly Entry[] {
 
 interface RowProps {
   row: Entry;
+  number: number;
   isNew: boolean;
   isSecret: boolean;
   isHidden: boolean;
@@ -87,7 +89,12 @@ interface RowProps {
   onRemove(): void;
 }
 
-function Row({ row, isNew, isSecret, isHidden, isFocused, onMany, onChange, onRemove }: RowProps) {
+/** Screen readers tell the rows apart by their number. The labels of the first row are the column headings. */
+function numbered(label: string, number: number): string {
+  return number === 1 ? label : `${label} ${number}`;
+}
+
+function Row({ row, number, isNew, isSecret, isHidden, isFocused, onMany, onChange, onRemove }: RowProps) {
   const { name, value, isJson } = row;
   const lines = value.split("\n").length;
   const [wasLong] = useState(lines > 1);
@@ -111,7 +118,7 @@ function Row({ row, isNew, isSecret, isHidden, isFocused, onMany, onChange, onRe
   return (
     <div class="entry">
       <Field
-        label={t.name}
+        label={numbered(t.name, number)}
         value={name}
         onValue={(to) => onChange({ name: to })}
         onPaste={pasteName}
@@ -119,7 +126,7 @@ function Row({ row, isNew, isSecret, isHidden, isFocused, onMany, onChange, onRe
         isCode
       />
       <Field
-        label={isJson ? t.valueJson : t.value}
+        label={numbered(isJson ? t.valueJson : t.value, number)}
         value={value}
         onValue={(to) => onChange({ value: to })}
         rows={Math.min(MAX_LINES, isPasted || wasLong ? Math.max(2, lines) : lines)}

@@ -1,4 +1,5 @@
 // A secret: its values, its versions and its metadata.
+
 import { useEffect, useState } from "preact/hooks";
 import { formatEnv } from "#lib/secret-files/env-file.ts";
 import { isConflict, send } from "../../api/client.ts";
@@ -23,7 +24,9 @@ import { addressOf, go, place } from "../../state/place.ts";
 import { useStore } from "../../state/store.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
+import { RequestState, RequestWriteAccess } from "../access/access-requests.tsx";
 import { ActivityOf } from "../activity/activity-list.tsx";
+import { LookInSnapshot } from "../cluster/recover.tsx";
 import { SUBJECTS, WhoCanRead } from "../policies/who-may.tsx";
 import { ShareForm } from "../share/one-time-link.tsx";
 import { type ComparedVersions, Comparison } from "./comparison.tsx";
@@ -171,6 +174,7 @@ export function SecretScreen({ mount, path }: SecretProps) {
         <Pin path={mount.path + path} />
         {!isEditing && <Buttons mount={mount} path={path} found={found} open={open} onOpen={setOpen} />}
       </Head>
+      <RequestState path={valuesPath(mount, path)} />
       {mayNotRead ? (
         <Notice kind="plain">
           <p>{messageOf(secret.error)}</p>
@@ -185,7 +189,11 @@ export function SecretScreen({ mount, path }: SecretProps) {
       {/* Users with read access see the new version instead. */}
       {mayNotRead && isSaved && !isEditing && <Notice kind="good">{t.saved}</Notice>}
       {secret.isLoading && !secret.value && !secret.error && <Waiting />}
-      {isMissing && !isEditing && <p class="empty">{t.noSecret}</p>}
+      {isMissing && !isEditing && (
+        <p class="empty">
+          {t.noSecret} <LookInSnapshot path={mount.path + path} />
+        </p>
+      )}
       <OpenPanel open={open} mount={mount} path={path} version={version} onClose={close} />
       {isEditing ? (
         <SecretEditor
@@ -278,6 +286,7 @@ function SecretMenu({ mount, path, data, onTransfer }: SecretMenuProps) {
             <Button text={t.copyOrMove} onClick={onTransfer} />
           </>
         )}
+        <RequestWriteAccess path={valuesPath(mount, path)} />
         <May to={["delete"]} at={`${mount.path}${mount.version === 2 ? "metadata/" : ""}${path}`}>
           <Button class="danger" text={t.removeForGood} onClick={remove} />
         </May>

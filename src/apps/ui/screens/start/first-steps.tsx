@@ -10,10 +10,9 @@ import { Field } from "../../parts/field.tsx";
 import { Icon } from "../../parts/icon.tsx";
 import { Link } from "../../parts/link.tsx";
 import { May } from "../../parts/may.tsx";
-import { Panel } from "../../parts/panel.tsx";
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import { useLoaded } from "../../state/use-loaded.ts";
-import { t } from "../../texts/texts.ts";
+import { fill, t } from "../../texts/texts.ts";
 import { createAdministrator, stepsDone } from "./steps-done.ts";
 
 /** Set if all steps are done or the list was closed. */
@@ -39,17 +38,13 @@ function Steps({ onClose }: { onClose(): void }) {
   if (!value) return null;
   const { hasLogin, isAudited, hasSnapshot, rootTokens } = value;
   const hasNoRoot = rootTokens.length === 0;
+  const steps = [hasLogin, isAudited, hasSnapshot, hasNoRoot];
+  const done = steps.filter(Boolean).length;
   return (
-    <Panel
-      title={t.firstSteps}
-      actions={
-        <Button
-          class="small"
-          text={hasLogin && isAudited && hasSnapshot && hasNoRoot ? t.close : t.hideSteps}
-          onClick={onClose}
-        />
-      }
-    >
+    <details class="panel first-steps">
+      <summary>
+        {t.firstSteps} <span class="muted">{fill(t.doneOf, { done, all: steps.length })}</span>
+      </summary>
       <ol class="steps">
         <Step isDone={hasLogin} title={t.stepLogin} hint={t.stepLoginHint}>
           <OwnLogin onDone={reload} />
@@ -64,7 +59,8 @@ function Steps({ onClose }: { onClose(): void }) {
           {hasLogin && <RevokeRoot accessors={rootTokens} onDone={reload} />}
         </Step>
       </ol>
-    </Panel>
+      <Button class="small" text={done === steps.length ? t.close : t.hideSteps} onClick={onClose} />
+    </details>
   );
 }
 

@@ -1,8 +1,10 @@
 // Determines which steps of the checklist are done.
+
 import { send } from "../../api/client.ts";
 import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
-import { dataAt, listAt, namesAt } from "../../api/read.ts";
+import { dataAt, fetchList, namesAt } from "../../api/read.ts";
 import { session } from "../../api/session.ts";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import { knownMounts, loadMounts, type Mount } from "../../state/mounts.ts";
 import { descriptionOf } from "../../texts/catalog.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -50,8 +52,8 @@ export async function stepsDone(): Promise<StepsDone> {
   );
   const query = { detailed: "true", limit: String(MAX_TOKENS) };
   const [tokens, audit, hasLogin] = await Promise.all([
-    listAt("auth/token/accessors", query),
-    dataAt("sys/audit"),
+    fetchList({ method: "LIST", path: "auth/token/accessors", query, isQuiet: true }, sendIfAllowed),
+    fetchList({ method: "GET", path: "sys/audit", isQuiet: true }, sendIfAllowed),
     hasAdministrator(methods),
   ]);
   return {

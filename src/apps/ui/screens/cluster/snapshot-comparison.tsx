@@ -1,0 +1,183 @@
+// Compares a path with the loaded snapshot, and recovers what differs. Values are never shown.
+import { useEffect, useRef, useState } from "preact/hooks";
+import { shellWord } from "#lib/base/shell-word.ts";
+import { send } from "../../api/client.ts";
+import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
+import { Button } from "../../parts/button.tsx";
+import { confirmed } from "../../parts/confirm.tsx";
+import { Field, Form } from "../../parts/field.tsx";
+import { Failure, messageOf, Notice } from "../../parts/notice.tsx";
+import { ProgressBar } from "../../parts/progress-bar.tsx";
+import { type Column, Table } from "../../parts/table.tsx";
+import { place } from "../../state/place.ts";
+import { useAction } from "../../state/use-loaded.ts";
+import { useTransfer } from "../../state/use-transfer.ts";
+import { fill, momentText, numberText, t } from "../../texts/texts.ts";
+
+export const LOADED = "sys/storage/raft/snapshot-load";
+
+export interface LoadedSnapshot {
+  readonly id: string;
+  /** Empty if unknown. */
+  readonly taken: string;
+  readonly expires: string;
+  /** Empty if the snapshot is usable. */
+  readonly problem: string;
+}
+
+interface Difference {
+  readonly path: string;
+  readonly text: string;
+  /** Absent if there is nothing to recover. */
+  readonly way?: "recover" | "replace";
+}
+
+interface Compared {
+  readonly path: string;
+  readonly all: readonly Difference[];
+  readonly isWhole: boolean;
+}
+
+/** The API recovers a mount at `sys/mounts/NAME`, but compares it at its own path. */
+function comparedPath(typed: string): string {
+  const path = typed.trim().replace(/^\/+/, "");
+  if (/^sys\/(mounts|auth)\/?$/.test(path)) throw new Error(t.enterMountPath);
+  return path.replace(/^sys\/(?:mounts\/|(auth\/))(.+?)\/?$/, "$1$2/");
+}
+
+async function compare(id: string, path: string): Promise<Compared> {
+  const { data } = await send({ method: "GET", path: `${LOADED}/${id}/compare`, query: { path } });
+  const deleted = (one: string): Difference => ({ path: one, text: t.deletedSince, way: "recover" });
+  if (data.deleted_mount) return { path, all: [deleted(textOf(data.deleted_mount))], isWhole: true };
+  const listed = (given: unknown, text: string): Difference[] =>
+    Object.entries(objectOf(given)).map(([one, names]) => ({
+      path: one,
+      text: fill(text, { names: listOf(names).join(", ") }),
+    }));
+  const all = [
+    ...textsOf(data.deleted).map(deleted),
+    ...listed(data.changed, t.changedSince).map((one): Difference => ({ ...one, way: "replace" })),
+    ...listed(data.lost_versions, t.versionsLostSince),
+    ...textsOf(data.added).map((one) => ({ path: one, text: t.newSince })),
+  ];
+  return { path, all, isWhole: data.is_complete !== false };
+}
+
+const COLUMNS: readonly Column<Difference>[] = [
+  {
+    title: t.path,
+    value: ({ path }) => path,
+    cell: ({ path }) => <span class="code">{path}</span>,
+    isLong: true,
+  },
+  { title: t.columnDifference, value: ({ text }) => text, isLong: true },
+];
+
+function useRecovery(id: string) {
+  const [found, setFound] = useState<Compared | undefined>(undefined);
+  const [outcome, setOutcome] = useState({ done: "", failures: [] as readonly string[] });
+  const { transfer, ...state } = useTransfer();
+  const show = (typed: string): Promise<void> =>
+    transfer(async () => {
+      setFound(undefined);
+      setOutcome({ done: "", failures: [] });
+      setFound(await compare(id, comparedPath(typed)));
+    });
+  const recover = (rows: readonly Difference[]): Promise<void> =>
+    transfer(async ({ signal, progress }) => {
+      const [done, failures] = [[] as string[], [] as string[]];
+      for (const { path } of rows) {
+        if (signal.aborted) break;
+        const command = `vault recover ${shellWord(path)}`;
+        await send({ method: "POST", path, query: { recover_snapshot_id: id }, command }).then(
+          () => done.push(path),
+          (error: unknown) => failures.push(`${path}: ${messageOf(error)}`),
+        );
+        progress(done.length + failures.length, rows.length);
+      }
+      const text = done.length === 1 ? t.wasRecovered : t.recoveredCount;
+      setOutcome({ done: fill(text, { name: done.join(), count: numberText(done.length) }), failures });
+      setFound(undefined);
+      setFound(await compare(id, found?.path ?? ""));
+    });
+  return { ...state, found, outcome, show, recover };
+}
+
+export function SnapshotComparison({ loaded, onUnloaded }: { loaded: LoadedSnapshot; onUnloaded(): void }) {
+  const { id, taken, expires } = loaded;
+  const [path, setPath] = useState(place.value.query.get("path") ?? "");
+  const { found, outcome, show, recover, isBusy, error, progress, cancel } = useRecovery(id);
+  const unloading = useAction();
+  const report = useRef<HTMLDivElement>(null);
+  useEffect(() => void (path && show(path)), []);
+  // The button that had the focus is gone.
+  useEffect(() => void (outcome.done && report.current?.focus()), [outcome]);
+  const unload = () =>
+    unloading.run(() => send({ method: "DELETE", path: `${LOADED}/${id}` }).then(onUnloaded));
+  return (
+    <section class="panel" aria-label={t.compare}>
+      <p class="muted">
+        {taken && fill(t.snapshotTaken, { time: momentText(taken) })}{" "}
+        {fill(t.loadedUntil, { time: momentText(expires) })}
+      </p>
+      <Form onSubmit={() => show(path)}>
+        <Field label={t.path} value={path} onValue={setPath} hint={t.comparePathHint} required isCode />
+        <div class="row">
+          <Button type="submit" class="primary" disabled={isBusy} text={t.compare} />
+          <Button disabled={isBusy} text={t.unloadSnapshot} onClick={unload} />
+        </div>
+      </Form>
+      <Failure error={error ?? unloading.error} />
+      {progress && progress.all > 1 && (
+        <ProgressBar label={t.bringBack} progress={progress} onCancel={cancel} />
+      )}
+      {outcome.done && (
+        <div ref={report} tabIndex={-1}>
+          <Notice kind={outcome.failures.length > 0 ? "bad" : "good"}>
+            <p class="value">{[outcome.done, ...outcome.failures].join("\n")}</p>
+          </Notice>
+        </div>
+      )}
+      {found && <Differences found={found} isBusy={isBusy} onRecover={recover} />}
+    </section>
+  );
+}
+
+interface DifferencesProps {
+  found: Compared;
+  isBusy: boolean;
+  onRecover(rows: readonly Difference[]): void;
+}
+
+function Differences({ found: { path, all, isWhole }, isBusy, onRecover }: DifferencesProps) {
+  const deleted = all.filter(({ way }) => way === "recover");
+  const count = numberText(deleted.length);
+  const recoverAll = async (): Promise<void> => {
+    if (await confirmed(fill(t.recoverAllQuestion, { count, path }), t.bringBack)) onRecover(deleted);
+  };
+  const recoverOne = async (one: Difference): Promise<void> => {
+    const question = fill(t.replaceValueQuestion, { name: one.path });
+    if (one.way === "recover" || (await confirmed(question, t.replaceValue))) onRecover([one]);
+  };
+  const button = (one: Difference) =>
+    one.way && (
+      <Button
+        class="small"
+        disabled={isBusy}
+        text={one.way === "replace" ? t.replaceValue : t.bringBack}
+        onClick={() => recoverOne(one)}
+      />
+    );
+  return (
+    <>
+      {!isWhole && <Notice kind="plain">{t.comparisonIncomplete}</Notice>}
+      {all.length === 0 && isWhole && <p class="empty">{t.nothingDiffers}</p>}
+      {deleted.length > 1 && (
+        <div class="row">
+          <Button disabled={isBusy} text={fill(t.recoverAll, { count })} onClick={recoverAll} />
+        </div>
+      )}
+      {all.length > 0 && <Table label={t.columnDifference} items={all} columns={COLUMNS} action={button} />}
+    </>
+  );
+}

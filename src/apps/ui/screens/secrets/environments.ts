@@ -1,0 +1,78 @@
+// Compares sibling folders or secrets, such as dev, staging and prod, key by key.
+import { forEachParallel } from "../../api/concurrency.ts";
+import type { JsonObject } from "../../api/json.ts";
+import { unless } from "../../api/read.ts";
+import { isAllowedNow } from "../../state/capabilities.ts";
+import type { Mount } from "../../state/mounts.ts";
+import { byName } from "../../texts/texts.ts";
+import { readSecret, valuesPath } from "./kv.ts";
+import { isSame } from "./merge-edits.ts";
+import { listAll } from "./names.ts";
+
+/** A number: the first environment that has the same value, which may be this one. */
+export type Cell = number | "missing" | "denied";
+
+export interface ComparedKey {
+  /** Relative to each environment; empty if the environments are secrets. */
+  readonly secret: string;
+  /** Empty if no environment has a readable key in this secret. */
+  readonly key: string;
+  readonly cells: readonly Cell[];
+}
+
+export interface Environments {
+  /** Folders with a trailing slash, or secrets. */
+  readonly paths: readonly string[];
+  /** The relative paths in each; `undefined` for a folder that may not be listed. */
+  readonly listed: readonly (ReadonlySet<string> | undefined)[];
+  /** Of all of them. */
+  readonly secrets: readonly string[];
+}
+
+export async function listEnvironments(mount: Mount, paths: readonly string[]): Promise<Environments> {
+  const list = async (path: string): Promise<ReadonlySet<string> | undefined> => {
+    const names = path.endsWith("/") ? await unless([403], listAll(mount, path)) : [path];
+    return names && new Set(names.map((name) => name.slice(path.length)));
+  };
+  const listed = await Promise.all(paths.map(list));
+  return { paths, listed, secrets: [...new Set(listed.flatMap((names) => [...(names ?? [])]))].sort(byName) };
+}
+
+type Content = JsonObject | "missing" | "denied";
+
+async function contentOf(mount: Mount, path: string): Promise<Content> {
+  if (!(await isAllowedNow(valuesPath(mount, path), ["read"]))) return "denied";
+  return (await readSecret(mount, path))?.data ?? "missing";
+}
+
+/** Reads the values, but returns none of them. */
+export async function compareSecrets(
+  mount: Mount,
+  { paths, listed }: Environments,
+  secrets: readonly string[],
+): Promise<readonly ComparedKey[]> {
+  const rows = new Map<string, readonly ComparedKey[]>();
+  await forEachParallel(secrets, async (secret) => {
+    const reads = paths.map(async (path, at) =>
+      listed[at]?.has(secret) === false ? "missing" : contentOf(mount, path + secret),
+    );
+    rows.set(secret, keysOf(secret, await Promise.all(reads)));
+  });
+  return secrets.flatMap((secret) => rows.get(secret) ?? []);
+}
+
+function keysOf(secret: string, contents: readonly Content[]): readonly ComparedKey[] {
+  const keys = new Set(contents.flatMap((one) => (typeof one === "string" ? [] : Object.keys(one))));
+  const cellOf = (content: Content, key: string): Cell => {
+    if (typeof content === "string") return content;
+    if (!Object.hasOwn(content, key)) return "missing";
+    return contents.findIndex(
+      (other) => typeof other !== "string" && Object.hasOwn(other, key) && isSame(other[key], content[key]),
+    );
+  };
+  return (keys.size > 0 ? [...keys].sort(byName) : [""]).map((key) => ({
+    secret,
+    key,
+    cells: contents.map((content) => cellOf(content, key)),
+  }));
+}

@@ -1,0 +1,129 @@
+// A developer with a narrow policy: what the web UI offers, and that browsing causes no denied requests.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { axeFindings } from "#test/browser/axe.ts";
+import { withoutBrowser } from "#test/browser/browser.ts";
+import { handsOn } from "#test/browser/hands.ts";
+import { openNamespace } from "#test/browser/server-with-page.ts";
+
+const skip = withoutBrowser;
+const place = await openNamespace("limited-user");
+const { at, complaints, page, root } = place;
+after(() => place[Symbol.asyncDispose]());
+
+const { agree, choose, chooseFile, fill, logIn, open, panel, press, row, shown } = handsOn(page);
+
+const POLICY = `path "secret/metadata/shop/*" { capabilities = ["list"] }
+  path "secret/metadata/shop/dev/*" { capabilities = ["list", "read"] }
+  path "secret/data/shop/dev/*" { capabilities = ["read", "create"] }
+  path "secret/data/shop/staging/*" { capabilities = ["read"] }
+  path "pki/issue/web" { capabilities = ["update"] }`;
+
+async function put(path: string, body: object) {
+  return (await root.put(`/v1/${path}`, body)).expect(200, 204);
+}
+
+const denied: string[] = [];
+
+test("the sidebar has only the areas and pages that the token can use", { skip }, async () => {
+  await put("sys/mounts/pki", { type: "pki" });
+  await put("sys/policies/acl/developer", { policy: POLICY });
+  await put("sys/auth/staff", { type: "userpass" });
+  await put("auth/staff/users/dora", { password: "dora-1234", token_policies: "developer" });
+  await put("secret/data/shop/dev/db", { data: { host: "a", password: "1", debug: "on" } });
+  await put("secret/data/shop/staging/db", { data: { host: "a", password: "2" } });
+  await put("secret/data/shop/prod/db", { data: { host: "b", password: "3" } });
+  const { auth } = (await put("auth/staff/login/dora", { password: "dora-1234" })).json;
+  page().on("response", (response) => response.status() === 403 && denied.push(response.url()));
+  await page().goto(at("access/"));
+  await logIn(page(), auth.client_token);
+  await page().locator(".cards a").waitFor();
+  const links = await page().getByRole("navigation", { name: "Areas" }).getByRole("link").allInnerTexts();
+  assert.deepEqual(links, ["Home", "Secrets", "Access", "Access requests", "Tools"]);
+});
+
+test("opening a screen sends no request that is denied", { skip }, async () => {
+  const screens = {
+    "policies/": /do not allow “list”/,
+    "cluster/activity/": /do not allow “read”/,
+    "cluster/leases/": /do not allow “list”/,
+    "cluster/ending/": /No certificate expires/,
+    "secrets/secret/": /Your policies name these paths/,
+    "secrets/secret/shop/staging/db": /^password$/,
+    "": /^Pinned and recent$/,
+  };
+  for (const [screen, text] of Object.entries(screens)) {
+    await open(screen);
+    await shown(text, page().locator("main"));
+  }
+  assert.deepEqual(denied, []);
+});
+
+test("environments are compared key by key, as far as they may be read", { skip }, async () => {
+  await open("secrets/secret/shop/");
+  await press("Compare environments");
+  await press("Compare");
+  await row(/^db debug set missing no access$/);
+  await row(/^db host set same as dev\/ no access$/);
+  await row(/^db password set different no access$/);
+  assert.deepEqual(denied, []);
+  assert.deepEqual(await axeFindings(page()), []);
+});
+
+test("a folder row shows version, author and expiry day", { skip }, async () => {
+  await put("secret/metadata/shop/dev/db", { custom_metadata: { expires: "2020-06-15" } });
+  await put("secret/data/shop/dev/db", { data: { host: "c" } });
+  await open("secrets/secret/shop/dev/");
+  await shown(/^expired Jun 15, 2020v2.*root$/, page().locator(".long"));
+});
+
+test("the arrow key enters a folder that was just opened", { skip }, async () => {
+  await page().locator("main").focus();
+  await page().keyboard.press("ArrowDown");
+  await page().locator(".long a:focus").waitFor();
+});
+
+test("a full path in a new secret is not put below the folder, and its denial names create", {
+  skip,
+}, async () => {
+  await press("New secret");
+  await fill(panel("New secret"), { Path: "secret/shop/prod/new", Name: "a", Value: "1" });
+  await press("Save");
+  await shown("do not allow “create” at secret/data/shop/prod/new");
+  await fill(panel("New secret"), { Path: "new" });
+  await press("Save");
+  await page().getByRole("heading", { level: 1, name: "new" }).waitFor();
+});
+
+test("an imported .env file gets the name that the user enters, and a duplicate key is shown", {
+  skip,
+}, async () => {
+  await open("secrets/secret/shop/dev/");
+  await choose("Import from a file…");
+  await chooseFile("Choose a file", { name: ".env", text: "A=1\nA=2\n" });
+  await shown("set again later");
+  await fill(page(), { "Secret name": "web" });
+  await press("Import 1");
+  await shown(/^Imported: 1/);
+  assert.deepEqual((await root.get("/v1/secret/data/shop/dev/web")).expect(200).data.data, { A: "2" });
+});
+
+test("Escape asks before it discards the reason of a request for write access", { skip }, async () => {
+  await open("secrets/secret/shop/staging/db");
+  await choose("Request write access");
+  await fill(page().getByRole("dialog"), { Reason: "hotfix" });
+  await page().keyboard.press("Escape");
+  await press("Cancel", page().getByRole("dialog", { name: /not saved/ }));
+  await agree("Request access");
+  await agree("Close");
+  await shown("Requested · write");
+});
+
+test("the requester sees the grant on Home", { skip }, async () => {
+  const [id] = (await root.get("/v1/identity/access/request?list=true")).expect(200).data.keys;
+  await put(`identity/access/request/${id}`, { decision: "grant" });
+  await open("");
+  await shown(/^Granted until/, panel("Your access requests"));
+});
+
+test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
