@@ -93,6 +93,7 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       "core/mounts/inspect-paths.ts": "returns storage prefixes, not data",
       "core/telemetry/usage-count.ts": "counts secrets for metrics",
       "core/mounts/secret-names-path.ts": "search; each name passes `requests.check`",
+      "core/mounts/folder-summary-path.ts": "folder summary; each row passes `requests.check`",
       [`${REQUEST}rotated-secrets.ts`]: "rotation overview; each row passes `requests.check`",
       [`${REQUEST}access-lookup.ts`]: "holders; each row passes `requests.check`",
       [`${REQUEST}assemble.ts`]: "the cubbyhole prefix of a revoked token",
