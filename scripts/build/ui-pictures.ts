@@ -1,5 +1,6 @@
 // `npm run pictures`: the pictures of docs/integrate/web-ui.md and the README, taken from the running product.
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { startBrowser } from "#test/browser/browser.ts";
@@ -23,6 +24,9 @@ const SECRETS: readonly [path: string, data: object, owner: string][] = [
   ["shop/payments", { user: "shop", password: "xanadu-1941", host: "db3.example.com" }, "payments"],
   ["shop/mail", { host: "mail.example.com", password: "sled" }, "operations"],
   ["shop/search", { api_key: "0123" }, "search"],
+  ["checkout/dev/stripe", { api_key: "a", currency: "usd", webhook_secret: "w" }, "checkout"],
+  ["checkout/staging/stripe", { api_key: "b", currency: "usd", webhook_secret: "w" }, "checkout"],
+  ["checkout/prod/stripe", { api_key: "c", currency: "usd" }, "checkout"],
   ["ci/registry", { token: "abc" }, "builds"],
 ];
 
@@ -38,6 +42,7 @@ async function fill(cluster: TestCluster): Promise<void> {
     await put(`secret/metadata/${path}`, { custom_metadata: { owner } });
   }
   await put("secret/metadata/shop/payments", { custom_metadata: { owner: "payments", expires: inDays(20) } });
+  await put("secret/metadata/ci/registry", { custom_metadata: { owner: "builds", expires: inDays(-2) } });
   await put("sys/auth/staff", { type: "userpass", config: { listing_visibility: "unauth" } });
   for (const name of ["ann", "bob", "carol"]) {
     await put(`auth/staff/users/${name}`, {
@@ -90,13 +95,12 @@ async function open(
   browser: Browser,
   cluster: TestCluster,
   look: { colorScheme: "light" | "dark"; viewport: { width: number; height: number } },
-  token = cluster.rootToken,
 ): Promise<Page> {
   const page = await browser.newPage(look);
   page.setDefaultTimeout(TIMEOUT_MS);
   await page.goto(`${cluster.node(0).address}/ui/`);
   await page.getByRole("button", { name: "Token", exact: true }).click();
-  await page.getByLabel("Token", { exact: true }).fill(token);
+  await page.getByLabel("Token", { exact: true }).fill(cluster.rootToken);
   await page.getByLabel("Stay logged in").check();
   await page.getByRole("button", { name: "Log in" }).click();
   await page.getByRole("navigation", { name: "Areas" }).waitFor();
@@ -110,6 +114,7 @@ const PHONE = { width: 390, height: 760 };
 const LOAD_MS = 30_000;
 
 mkdirSync(FOLDER, { recursive: true });
+using logs = mkdtempDisposableSync(join(tmpdir(), "coffer-pictures-"));
 await using cluster = await startCluster({ nodes: 3, config: "ui = true" });
 await fill(cluster);
 const browser = await startBrowser();
@@ -150,7 +155,7 @@ while (Date.now() < endsAtMs) {
 }
 await keep(browser, page, "cluster");
 await at("");
-await page.getByRole("region", { name: "First steps" }).waitFor();
+await page.getByText("First steps").click();
 await keep(browser, page, "first-steps");
 await at("access/tokens");
 await page.getByText("Active tokens").waitFor();
@@ -159,6 +164,11 @@ await keep(browser, page, "tokens");
 await at("cluster/ending/");
 await page.getByRole("link", { name: /^aws/ }).waitFor();
 await keep(browser, page, "ending");
+await at("secrets/secret/checkout/");
+await page.getByRole("button", { name: "Compare environments" }).click();
+await page.getByRole("button", { name: "Compare", exact: true }).click();
+await page.getByText("Secrets compared").waitFor();
+await keep(browser, page, "environments");
 await at("secrets/secret/shop/payments");
 await page.getByRole("button", { name: "Share once" }).click();
 await page.getByRole("button", { name: "Create the link" }).click();
@@ -169,23 +179,22 @@ await guest.goto(link);
 await guest.getByRole("button", { name: "Show it now" }).waitFor();
 await keep(browser, guest, "shared");
 const login = await root.put("/v1/auth/staff/login/ann", { password: "ann-1234" });
-const ann = await open(
-  browser,
-  cluster,
-  { colorScheme: "light", viewport: WIDE },
-  login.json.auth.client_token,
-);
-await ann.goto(`${cluster.node(0).address}/ui/secrets/secret/shop/`);
-await ann.getByRole("button", { name: "Pin secret/shop/payments" }).click();
-for (const name of ["search", "mail"]) {
-  await ann.getByRole("link", { name, exact: true }).click();
-  await ann.getByRole("heading", { level: 1, name }).waitFor();
-  await ann.getByText("Version 1,").waitFor();
-  await ann.getByLabel("Folders above").getByText("shop").click();
-}
-await ann.getByRole("link", { name: "Coffer" }).click();
-await ann.getByRole("region", { name: "Changed by others" }).waitFor();
-await keep(browser, ann, "home");
+const request = {
+  paths: ["secret/data/checkout/prod/stripe"],
+  reason: "Refunds fail since the last release",
+};
+const asked = await root
+  .with({ token: login.json.auth.client_token })
+  .put("/v1/identity/access/own", request);
+await at(`access/requests/${asked.expect(200).data.id}`);
+await page.getByText("In no group.").waitFor();
+await keep(browser, page, "approval");
+await root.put("/v1/sys/audit/file", { type: "file", options: { file_path: join(logs.path, "audit.log") } });
+await root.with({ token: login.json.auth.client_token }).get("/v1/secret/data/checkout/prod/stripe");
+await at("");
+await page.getByRole("region", { name: "Overdue" }).waitFor();
+await page.getByRole("region", { name: "Denied in the last 24 hours" }).waitFor();
+await keep(browser, page, "home");
 const phone = await open(browser, cluster, { colorScheme: "dark", viewport: PHONE });
 await phone.goto(`${cluster.node(0).address}/ui/secrets/secret/shop/payments`);
 await phone.getByText("Version 2,").waitFor();
