@@ -138,19 +138,20 @@ function show(schedule: Schedule | undefined): Response | undefined {
   };
 }
 
-async function save({ fields, transaction }: WriteCall, dataDirectory: string): Promise<undefined> {
+async function save(call: WriteCall, dataDirectory: string): Promise<undefined> {
+  const { fields, transaction } = call;
   const { name = "" } = fields;
   const names = await transaction.children(SCHEDULES, { limit: MAX_SCHEDULES });
   if (!names.includes(name) && names.length >= MAX_SCHEDULES)
     throwInvalid(`the limit of ${MAX_SCHEDULES} schedules is reached`);
   const stored = await storedSchedules(transaction);
   const loading = stored.find(({ schedule }) => schedule.autoload_enabled)?.name;
-  if (fields.autoload_enabled && (loading ?? name) !== name)
-    throwInvalid(`autoload_enabled: already enabled for the schedule ${loading}`);
+  if (fields.autoload_enabled && loading !== undefined && loading !== name)
+    throwInvalid(`autoload_enabled: already enabled for ${otherSchedule(call, loading)}`);
   const schedule = scheduleOf(withKeptSecrets(fields, transaction.read(scheduleRecord, scheduleKey(name))));
   if (schedule.storage_type === "local") await requireOutsideData(schedule.path_prefix, dataDirectory);
   else bucketOf(schedule);
-  await requireOwnLocation({ name, schedule }, stored);
+  await requireOwnLocation(call, { name, schedule }, stored);
   transaction.write(scheduleRecord, scheduleKey(name), schedule);
   const status = transaction.read(statusRecord, statusKey(name)) ?? NO_STATUS;
   transaction.write(statusRecord, statusKey(name), { ...status, dueMs: 0 });
@@ -174,6 +175,7 @@ function withKeptSecrets(fields: WriteCall["fields"], before: Schedule | undefin
 
 /** Schedules that already share a location, as 0.1.0 allowed, can still be updated. */
 async function requireOwnLocation(
+  call: WriteCall,
   { name, schedule }: Omit<NamedSchedule, "status">,
   stored: readonly NamedSchedule[],
 ): Promise<void> {
@@ -182,8 +184,15 @@ async function requireOwnLocation(
   // A stored schedule with invalid settings writes nowhere.
   for (const one of stored)
     if ((await locationOf(one.schedule).catch(() => "")) === location) sharing.push(one.name);
-  if (sharing.length > 0 && !sharing.includes(name))
-    throwInvalid(`file_prefix: the schedule ${sharing[0]} already uses this prefix in the same location`);
+  const [other] = sharing;
+  if (other !== undefined && !sharing.includes(name))
+    throwInvalid(`file_prefix: ${otherSchedule(call, other)} already uses this prefix in the same location`);
+}
+
+/** Names it only to a caller who may read it. */
+function otherSchedule({ requests }: WriteCall, name: string): string {
+  const path = `sys/storage/raft/snapshot-auto/config/${name}`;
+  return requests.check({ operation: "read", path }) ? `the schedule ${name}` : "another schedule";
 }
 
 function scheduleOf(fields: FieldValues<typeof FIELDS>): Schedule {

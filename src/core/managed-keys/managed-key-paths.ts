@@ -128,7 +128,11 @@ async function removeKey(mounts: Mounts, call: SystemWriteCall<typeof MANAGED_KE
   if (!record) return;
   const all = await mounts.all(transaction, request.namespace);
   const user = all.find(({ config }) => allowedManagedKeys(config).includes(record.name));
-  if (user) throwInvalid(`the managed key is in allowed_managed_keys of ${user.path}: remove it there first`);
+  if (user) {
+    const isReadable = call.requests.check({ operation: "read", path: `sys/mounts/${user.path}tune` });
+    const mount = isReadable ? user.path : "a mount";
+    throwInvalid(`the managed key is in allowed_managed_keys of ${mount}: remove it there first`);
+  }
   if (record.anyMount)
     call.warn(
       "Issuers and transit keys that use this managed key fail until you create it again with the same name",

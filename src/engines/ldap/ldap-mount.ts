@@ -155,10 +155,12 @@ export function requireFree(
 ): void {
   for (const key of keysOf(account)) {
     const known = cachedStorage.read(ownerRecord, key);
-    if (known && known.owner !== owner)
-      throwInvalid(
-        `${JSON.stringify(account.username)} is already managed by the secrets engine, in ${known.owner}`,
-      );
+    if (!known || known.owner === owner) continue;
+    // Only the folder: the caller may not be allowed to read that role or library set.
+    const [folder] = known.owner.split("/", 1);
+    throwInvalid(
+      `${JSON.stringify(account.username)} is already managed by the secrets engine, in ${folder}/`,
+    );
   }
 }
 

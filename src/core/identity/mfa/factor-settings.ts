@@ -93,11 +93,10 @@ export async function requireUnused(
     const user = enforcements.find(({ methodIds }) => methodIds.includes(id));
     if (!user) continue;
     const path = `identity/mfa/login-enforcement/${user.name}`;
-    const isVisible =
-      place.namespace === request.namespace || requests.check({ operation: "read", path, namespace: place });
-    const name = isVisible
+    const where = place.namespace === request.namespace ? "" : " in a child namespace";
+    const name = requests.check({ operation: "read", path, namespace: place })
       ? `login enforcement ${JSON.stringify(user.name)}`
-      : "a login enforcement in a child namespace";
+      : `a login enforcement${where}`;
     throwInvalid(`${name} uses this method: change it first`);
   }
 }

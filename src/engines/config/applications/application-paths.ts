@@ -78,12 +78,8 @@ async function removeApplication(_mount: ConfigMount, call: WriteCall<typeof fie
   const { cachedStorage } = call;
   const { application = "" } = call.fields;
   if (!applications.find(cachedStorage, application)) return;
-  const [namespace] = await listDefinitions(cachedStorage, application, 1);
-  if (namespace !== undefined) {
-    throwInvalid(
-      `the application still has namespaces, such as ${namespace}: delete namespaces/${application}/… first`,
-    );
-  }
+  if ((await listDefinitions(cachedStorage, application, 1)).length > 0)
+    throwInvalid(`the application still has namespaces: delete namespaces/${application}/… first`);
   const keys = accessKeysOf(application);
   for (const name of await keys.list(cachedStorage)) keys.delete(cachedStorage, name);
   await forgetClusters(cachedStorage, application);

@@ -190,3 +190,11 @@ test("capabilities of a merged entity's ID require read on the entity that it wa
   };
   assert.deepEqual([await statusWith(old), await statusWith("*")], [403, 200]);
 });
+
+test("deleting an MFA method does not name an unreadable enforcement that uses it", async () => {
+  const { method_id: id } = (await put("identity/mfa/method/totp", { issuer: "coffer" })).json.data;
+  await put("identity/mfa/login-enforcement/hidden", { mfa_method_ids: [id], auth_method_types: ["ldap"] });
+  const client = await clientWith({ methods: 'path "identity/mfa/method/*" { capabilities = ["delete"] }' });
+  const { errors } = (await client.delete(`/v1/identity/mfa/method/totp/${id}`)).expect(400).json;
+  assert.deepEqual(errors, ["a login enforcement uses this method: change it first"]);
+});
