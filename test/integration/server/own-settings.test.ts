@@ -1,6 +1,10 @@
 // The contract about what is read back, for the settings of the server itself: those below sys, identity and auth/token.
 import assert from "node:assert/strict";
+import { mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
+import { schedulePaths } from "#backup/schedule/schedule-paths.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { ownPaths } from "#test/security/written-fields.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
@@ -28,6 +32,7 @@ function clientOf({ root }: UnsealedServer): Client & FormClient {
 }
 
 async function faultsOf(check: (client: Client & FormClient, subject: EngineSubject) => Promise<string[]>) {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "coffer-forms-"));
   await using server = await UnsealedServer.start({ tls: false });
   const made = async (path: string, body: object) =>
     (await server.root.put(`/v1/${path}`, body)).expect(200, 204);
@@ -70,9 +75,14 @@ async function faultsOf(check: (client: Client & FormClient, subject: EngineSubj
     await service("duo", { secret_key: "s", integration_key: "i", api_hostname: "duo.example" }),
     await service("okta", { org_name: "o", api_token: "t" }),
     await service("pingid", { settings_file_base64: btoa(pingid) }),
+    [
+      "storage/raft/snapshot-auto/config/:name",
+      { body: { storage_type: "local", interval: "24h", path_prefix: folder.path, local_max_space: 1e9 } },
+    ],
   ]);
   const faults: string[] = [];
-  for (const [mount, paths] of Object.entries(await ownPaths())) {
+  const { sys = [], ...others } = await ownPaths();
+  for (const [mount, paths] of Object.entries({ ...others, sys: [...sys, ...schedulePaths("")] })) {
     const engine = {
       type: mount.replace("auth/", ""),
       kind: mount.startsWith("auth/") ? "auth" : "secret",

@@ -47,7 +47,3 @@ export function labelOf({ name, type }: ApiNameProps): string {
 export function labelFor(props: ApiNameProps): { label: string; apiName: string } {
   return { label: labelOf(props), apiName: props.name };
 }
-
-export function ApiName(props: ApiNameProps) {
-  return <span title={props.name}>{labelOf(props)}</span>;
-}

@@ -214,14 +214,22 @@ function NewToken() {
         <div class="fields">
           <NamesField
             label={t.policies}
+            apiName="policies"
             names={input.policies}
             onNames={(policies) => set({ policies })}
             options={useKnownNames(POLICY_NAMES)}
           />
-          <Field label={t.lifetime} {...partOf("ttl")} hint={t.asDuration} />
-          <Field label={t.displayName} {...partOf("name")} />
-          <Field label={t.uses} type="number" min={0} {...partOf("uses")} hint={t.usesHint} />
-          <Choice label={t.type} {...partOf("type")} options={TYPES} />
+          <Field label={t.lifetime} apiName="ttl" {...partOf("ttl")} hint={t.asDuration} />
+          <Field label={t.displayName} apiName="display_name" {...partOf("name")} />
+          <Field
+            label={t.uses}
+            apiName="num_uses"
+            type="number"
+            min={0}
+            {...partOf("uses")}
+            hint={t.usesHint}
+          />
+          <Choice label={t.type} apiName="type" {...partOf("type")} options={TYPES} />
         </div>
         <Check label={t.orphan} isOn={input.isOrphan} onChange={(isOrphan) => set({ isOrphan })} />
       </SubmitForm>

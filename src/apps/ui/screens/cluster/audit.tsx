@@ -11,7 +11,7 @@ import { Panel } from "../../parts/panel.tsx";
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
-import { ApiName } from "../../texts/api-name.tsx";
+import { labelFor } from "../../texts/api-name.tsx";
 import { fill, t } from "../../texts/texts.ts";
 
 interface Device {
@@ -90,7 +90,7 @@ function NewDevice({ onDone }: { onDone(): void }) {
           <Choice label={t.type} value={type} options={TYPES} onValue={setType} />
           <Field label={t.name} value={path} onValue={setPath} required isCode />
         </div>
-        <Field label={<ApiName name={KINDS[type]} />} value={target} onValue={setTarget} required isCode />
+        <Field {...labelFor({ name: KINDS[type] })} value={target} onValue={setTarget} required isCode />
       </SubmitForm>
     </Panel>
   );

@@ -1,11 +1,12 @@
 // The last step of setting up a brokered service: its policies, and the command that uses it.
-import { brokerPolicies, DEFAULT_MOUNT } from "#lib/base/broker-policies.ts";
+import { brokerPolicies, DEFAULT_MOUNT, usePolicyOf } from "#lib/base/broker-policies.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { namespaceFor, send } from "../../api/client.ts";
 import { textOf } from "../../api/json.ts";
 import { dataAt, hasStatus, unless } from "../../api/read.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { CopyButton } from "../../parts/copy.tsx";
+import { useMay } from "../../parts/may.tsx";
 import { Failure } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { PolicyLinks } from "../../parts/policy-links.tsx";
@@ -22,11 +23,15 @@ async function readPolicy(name: string): Promise<string | undefined> {
 
 export function ServiceUse({ mount, name }: PartProps) {
   const at = mount.slice(0, -1);
+  const mayRead = useMay(["read"], POLICIES + usePolicyOf(name));
   const {
     value: policies,
     error,
     reload,
-  } = useLoaded(() => brokerPolicies(at, name, readPolicy), [mount, name]);
+  } = useLoaded(
+    async () => (mayRead ? brokerPolicies(at, name, readPolicy) : undefined),
+    [mount, name, mayRead],
+  );
   const missing = policies?.filter(({ isMissing }) => isMissing) ?? [];
   const create = async (): Promise<void> => {
     // With cas, a policy that was created in the meantime is not replaced.
@@ -40,7 +45,7 @@ export function ServiceUse({ mount, name }: PartProps) {
     `-service=${name}`,
   ];
   const command = `coffer broker run ${flags.flatMap((flag) => (flag ? shellWord(flag) : [])).join(" ")} -- PROGRAM`;
-  const [use = `broker-use-${name}`, , run = "broker-run"] = policies?.map((one) => one.name) ?? [];
+  const [use = usePolicyOf(name), , run = "broker-run"] = policies?.map((one) => one.name) ?? [];
   return (
     <Panel title={t.brokerUse}>
       {!hasStatus(error, 403) && <Failure error={error} />}

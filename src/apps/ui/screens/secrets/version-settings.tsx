@@ -38,11 +38,24 @@ export function VersionFields({ value, onValue, maxHint }: VersionFieldsProps) {
   return (
     <>
       <div class="pair">
-        <Field label={t.maxVersions} type="number" min={0} {...partOf("maxVersions")} hint={maxHint} />
-        <Field label={t.deleteAfter} {...partOf("deleteAfter")} hint={t.deleteAfterHint} />
+        <Field
+          label={t.maxVersions}
+          apiName="max_versions"
+          type="number"
+          min={0}
+          {...partOf("maxVersions")}
+          hint={maxHint}
+        />
+        <Field
+          label={t.deleteAfter}
+          apiName="delete_version_after"
+          {...partOf("deleteAfter")}
+          hint={t.deleteAfterHint}
+        />
       </div>
       <Check
         label={t.casRequired}
+        apiName="cas_required"
         isOn={value.casRequired}
         onChange={(casRequired) => onValue({ ...value, casRequired })}
       />
