@@ -3,10 +3,10 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { type KeySetPlace, requirePublicKeys, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
-import { keepFlag, keptOnRequest } from "#sdk/framework/stored-secret.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
 import { object, objects, pemList, textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { keepFlag, keptOnRequest } from "#sdk/logical/fields/keep-flag.ts";
 import { boolean, ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { namesSet, type Response } from "#sdk/logical/response.ts";

@@ -13,6 +13,7 @@ const KNOWN: readonly Known[] = [
   ...ACCESS_DIFFERENCES,
   ...CERTIFICATE_DIFFERENCES,
   { line: /^\.mount_type = /, why: "Vault 1.16 and later name the mount's type" },
+  { line: /^\.secrets_set\b/, why: "Coffer lists the stored write-only secrets, outside of the data" },
   { line: /^(\.data)?\.(openapi\.|help = |id = ".*"$)/, step: /help=1/, why: "each describes itself" },
   {
     step: / sys\/(seal-status|unseal|init)/,

@@ -1,5 +1,7 @@
 // The search index: names, descriptions and custom metadata of everything that the session may read, but
 // never values.
+
+import type { ListDescription } from "#sdk/logical/description.ts";
 import { ApiError, send } from "../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../api/json.ts";
 import { fetchList } from "../api/read.ts";
@@ -7,13 +9,13 @@ import { pathsOf } from "../screens/api/description.ts";
 import { itemOf } from "../screens/api/match.ts";
 import type { ApiPath } from "../screens/api/open-api.ts";
 import { aboutMount } from "../screens/mounts/about.ts";
-import { type MountPage, mountPageOf } from "../screens/mounts/mount-pages.ts";
 import { isKv } from "../screens/secrets/kv.ts";
 import { isAllowed } from "../state/capabilities.ts";
 import { loadMountsInBackground, type Mount, mounts } from "../state/mounts.ts";
 import { secretsInPolicies } from "../state/names-from-policies.ts";
 import { Store } from "../state/store.ts";
 import { labelOf } from "../texts/api-name.tsx";
+import { descriptionOf } from "../texts/catalog.ts";
 import { t } from "../texts/texts.ts";
 import type { ItemKind, NameGroup } from "./find.ts";
 
@@ -83,8 +85,8 @@ class IndexUpdate {
       secrets.then(() => this.#namedByPolicies(all)),
     ]);
     await this.#lists(all);
-    for (const mount of all.filter((one) => mountPageOf(one))) {
-      await this.#settings(mount, areaOf(mount), mountPageOf(mount));
+    for (const mount of all.filter((one) => listsOf(one).length > 0)) {
+      await this.#settings(mount, areaOf(mount), listsOf(mount));
       if (mount.type === "pki") await this.#certificates(mount.path);
     }
     this.#described = undefined;
@@ -120,22 +122,23 @@ class IndexUpdate {
   /** Roles, users and keys with their lists. Generated objects have IDs instead of names. */
   async #lists(all: readonly Mount[]): Promise<void> {
     const lists = all.flatMap((mount) =>
-      (mountPageOf(mount)?.lists ?? []).map(({ folder, tell }) => {
+      listsOf(mount).map(({ folder, newText }) => {
         const path = mount.path + folder;
-        return { path, isLong: tell !== undefined, to: `${areaOf(mount)}${path}/` };
+        return { path, isGenerated: newText === undefined, to: `${areaOf(mount)}${path}/` };
       }),
     );
     const mayList = await Promise.all(lists.map(({ path }) => isAllowed(path, ["list"])));
     const open = lists.filter((_, at) => mayList[at]);
     // One after another: names and the visible screen have priority.
-    for (const { path, to, isLong } of open) if (!isLong) await this.#list("part", path, to, `${path}/`);
+    for (const { path, to, isGenerated } of open)
+      if (!isGenerated) await this.#list("part", path, to, `${path}/`);
   }
 
   /** A mount's settings and lists, which are also found by the fields of their forms. */
   async #settings(
     { path: base, type }: Pick<Mount, "path" | "type">,
     area: string,
-    page?: MountPage,
+    lists: readonly ListDescription[] = [],
   ): Promise<void> {
     await ignoringRejections(async () => {
       const paths = await pathsOf(base);
@@ -143,7 +146,7 @@ class IndexUpdate {
         const { template, read, write, list } = one;
         if (template.includes("{") || !(list ?? (read && write))) return [];
         const path = template.replace(/\/$/, "");
-        const summary = page?.lists.find(({ folder }) => folder === path)?.title ?? one.summary;
+        const summary = lists.find(({ folder }) => folder === path)?.title ?? one.summary;
         const isList = list !== undefined;
         const terms = termsOf((isList && itemOf(paths, path)) || one, type);
         return [
@@ -278,6 +281,10 @@ async function ignoringRejections(read: () => Promise<void>, miss?: () => unknow
     if (!(error instanceof ApiError)) throw error;
     if (error.status === 0 || error.status >= 500) miss?.();
   }
+}
+
+function listsOf({ type, kind }: Mount): readonly ListDescription[] {
+  return descriptionOf(type, kind)?.lists ?? [];
 }
 
 function areaOf({ kind }: Mount): string {
