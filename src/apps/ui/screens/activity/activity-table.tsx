@@ -13,7 +13,8 @@ const ACTIONS: Readonly<Record<Activity["kind"], string>> = {
   compare: t.actionCompare,
 };
 
-function actionText({ kind, isAboutDetails }: Activity): string {
+function actionText({ kind, path, isAboutDetails }: Activity): string {
+  if (kind === "read" && path.endsWith("/")) return t.actionList;
   return kind === "read" && isAboutDetails ? t.actionReadMetadata : ACTIONS[kind];
 }
 

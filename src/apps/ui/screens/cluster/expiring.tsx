@@ -95,7 +95,7 @@ const CHANGED_COLUMN = timeColumn<{ changed: string }>(
   ({ changed }) => agoText(changed),
 );
 
-export function linkColumn<T>(title: string, name: (item: T) => string, to: (item: T) => string): Column<T> {
+function linkColumn<T>(title: string, name: (item: T) => string, to: (item: T) => string): Column<T> {
   const cell = (item: T) => (
     <Link to={to(item)} class="code">
       {name(item)}
@@ -156,7 +156,7 @@ function ExpiringTables({ found: { items, checked }, secrets }: ExpiringListProp
   );
 }
 
-export function Deadline({ ends }: Pick<ExpiringItem, "ends">) {
+function Deadline({ ends }: Pick<ExpiringItem, "ends">) {
   const left = Date.parse(ends) - Date.now();
   return <span class={`tag ${left < 0 ? "bad" : left < SOON_MS ? "soon" : ""}`}>{whenText(ends)}</span>;
 }

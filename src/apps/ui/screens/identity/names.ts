@@ -1,7 +1,7 @@
 // Maps the IDs of entities and groups to names, since the API refers to them by ID only.
 
 import { isObject, type JsonObject, listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
-import { fetchList, listAt } from "../../api/read.ts";
+import { fetchList } from "../../api/read.ts";
 import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { byName } from "../../texts/texts.ts";
@@ -45,7 +45,7 @@ export async function infoOf(
   path: string,
   query: Readonly<Record<string, string>> = {},
 ): Promise<JsonObject> {
-  return objectOf((await listAt(path, query)).key_info);
+  return objectOf((await fetchList({ method: "LIST", path, query, isQuiet: true }, sendIfAllowed)).key_info);
 }
 
 export async function listIdentities(kind: Kind, isQuiet: boolean): Promise<readonly Identity[]> {

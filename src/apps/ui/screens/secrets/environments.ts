@@ -10,7 +10,7 @@ import { isSame } from "./merge-edits.ts";
 import { listAll } from "./names.ts";
 
 /** A number: the first environment that has the same value, which may be this one. */
-export type Cell = number | "missing" | "denied";
+type Cell = number | "missing" | "denied";
 
 export interface ComparedKey {
   /** Relative to each environment; empty if the environments are secrets. */
