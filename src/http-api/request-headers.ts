@@ -78,7 +78,8 @@ function pick(picked: PickedHeaders, name: string, value: string): void {
       if (picked.bearer === undefined && value.startsWith(BEARER)) picked.bearer = value.slice(BEARER.length);
       break;
     case "x-vault-namespace":
-      picked.namespace = single(picked.namespace, name, value);
+      // Vault's `events subscribe` command sends the same value twice.
+      if (picked.namespace !== value) picked.namespace = single(picked.namespace, name, value);
       break;
     case "x-vault-wrap-ttl":
       picked.wrapTtl = single(picked.wrapTtl, name, value);
