@@ -46,6 +46,8 @@ export interface ManagedKeysOptions {
   readonly status: Pick<NodeStatus, "role">;
   readonly transactor: Transactor;
   readonly logger: Logger;
+  /** Why this cluster is on hold as a restored copy; `undefined`: it is not. */
+  copyReason(): string | undefined;
 }
 
 interface KeyOwner {
@@ -134,6 +136,9 @@ class TokenKey implements ManagedKey {
           "upstream_failed",
           `the key ${JSON.stringify(label)} has been used but is missing from the token: restore it, or configure a new key_label`,
         );
+      // The original cluster may share the HSM, and would use the new key.
+      const held = this.#options.copyReason();
+      if (held !== undefined) throwInvalid(`cannot generate the key ${JSON.stringify(label)}: ${held}`);
       // Two nodes could each generate a key with this label, which would make both unusable.
       if (this.#options.status.role !== "leader")
         throw new VaultError("standby", "not executed: only the leader generates managed keys");
@@ -144,7 +149,7 @@ class TokenKey implements ManagedKey {
         });
     }
     const jwk = await this.#ask("publicKey", this.#address);
-    await this.#recordExistence();
+    await (mayBeMade ? this.#recordExistence() : this.#recordIfLeader());
     return jwk;
   }
 
@@ -153,13 +158,22 @@ class TokenKey implements ManagedKey {
     return used?.labels.includes(this.#record.keyLabel) ?? false;
   }
 
+  /** Also without `allow_generate_key`, which may be turned on after the key is lost. */
   async #recordExistence(): Promise<void> {
-    const { keyLabel, mayBeMade } = this.#record;
-    if (!mayBeMade || this.#hasExisted()) return;
+    const { keyLabel } = this.#record;
+    if (this.#hasExisted()) return;
     await this.#options.transactor.run((transaction) => {
       const labels = transaction.read(usedLabelsRecord, this.#labelsKey)?.labels ?? [];
       if (!labels.includes(keyLabel))
         transaction.write(usedLabelsRecord, this.#labelsKey, { labels: [...labels, keyLabel] });
+    });
+  }
+
+  /** A failed write must not fail a request that only uses the key. */
+  async #recordIfLeader(): Promise<void> {
+    if (this.#options.status.role !== "leader") return;
+    await this.#recordExistence().catch((error: unknown) => {
+      if (!(error instanceof VaultError)) throw error;
     });
   }
 
@@ -199,10 +213,8 @@ class TokenKey implements ManagedKey {
 
   async #use(verb: "Sign" | "Decrypt", mechanism: Mechanism, data: Uint8Array): Promise<Uint8Array> {
     const result = await this.#ask("use", { verb, key: this.#address, mechanism, data });
-    // Covers keys that earlier releases generated. A standby cannot write, and still returns the result.
-    await this.#recordExistence().catch((error: unknown) => {
-      if (!(error instanceof VaultError)) throw error;
-    });
+    // Covers keys that earlier releases generated.
+    await this.#recordIfLeader();
     return result;
   }
 

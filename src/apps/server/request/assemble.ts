@@ -71,7 +71,8 @@ export function assemble(options: AssembleOptions): ServerServices {
   const policies = new Policies({ cache, store, barrier, logger: logger.named("policy"), logTimeMs });
   const mounts = createMounts(thread, catalog);
   const passwords = new PasswordPolicies({ cache, random: secureRandom });
-  const managedKeys = new ManagedKeys(thread);
+  const copyReason = (): string | undefined => effectServices.effectsOwner.copyReason();
+  const managedKeys = new ManagedKeys({ ...thread, copyReason });
   const plugins = new PluginRegistry({ cache, programs: options.plugins });
   const databases = databasePrograms(plugins, options.plugins);
   const router = new Router({

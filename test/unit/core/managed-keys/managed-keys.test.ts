@@ -18,7 +18,7 @@ function keyOf(
   settings: object,
   respond: (use: KeyUse, operation: OperationName) => unknown,
   id = "1",
-  role: Role = "leader",
+  { role = "leader", held }: { role?: Role; held?: string } = {},
 ) {
   const record = managedKeySettings.after({ ...managedKeySettings.first, id, name: "k" }, settings);
   const callHsm = (async (_library, { argument, operation }) =>
@@ -29,6 +29,7 @@ function keyOf(
     logger: SILENT_LOGGER,
     status: { role },
     callHsm,
+    copyReason: () => held,
   }).open(record, { namespace: "root" });
 }
 
@@ -54,25 +55,33 @@ test("settings that no token understands are refused", () => {
     assert.throws(() => keyOf(settings, () => undefined), reason);
 });
 
-test("a standby never generates a missing key", async () => {
-  const operations: OperationName[] = [];
-  const settings = { key_label: "standby", mechanism: "0x1041", allow_generate_key: true };
-  const respond = (_use: KeyUse, operation: OperationName) => {
-    operations.push(operation);
-    return [];
-  };
-  await assert.rejects(keyOf(settings, respond, "standby", "follower").publicJwk(), /only the leader/);
-  assert.deepEqual(operations, ["find"]);
-});
+for (const [title, node, reason] of [
+  ["a standby", { role: "follower" }, /only the leader/],
+  ["a restored copy on hold", { held: "on hold" }, /cannot generate the key "standby": on hold/],
+] as const)
+  test(`${title} never generates a missing key`, async () => {
+    const operations: OperationName[] = [];
+    const settings = { key_label: "standby", mechanism: "0x1041", allow_generate_key: true };
+    const respond = (_use: KeyUse, operation: OperationName) => {
+      operations.push(operation);
+      return [];
+    };
+    await assert.rejects(keyOf(settings, respond, "standby", node).publicJwk(), reason);
+    assert.deepEqual(operations, ["find"]);
+  });
 
 test("a missing key is made only where its settings allow that", async () => {
   for (const allow_generate_key of [false, true]) {
     const asked: OperationName[] = [];
     const settings = { key_label: "k", mechanism: "0x1041", allow_generate_key };
-    const key = keyOf(settings, (_use, operation) => {
-      asked.push(operation);
-      return operation === "find" ? [] : {};
-    });
+    const key = keyOf(
+      settings,
+      (_use, operation) => {
+        asked.push(operation);
+        return operation === "find" ? [] : {};
+      },
+      `allowed-${allow_generate_key}`,
+    );
     await key.publicJwk();
     assert.equal(asked.includes("make"), allow_generate_key);
   }
@@ -98,6 +107,18 @@ for (const firstUse of ["publicJwk", "sign"] as const)
     await labeled("next").publicJwk();
     assert.deepEqual(generated, ["next"]);
   });
+
+test("turning on allow_generate_key does not replace a key that was lost before", async () => {
+  const keyWith = (allow_generate_key: boolean, found: object[]) =>
+    keyOf(
+      { key_label: "ca", mechanism: "1", allow_generate_key },
+      (_use, operation) => (operation === "find" ? found : {}),
+      "later",
+    );
+  await keyWith(false, [{}]).publicJwk();
+  await core.get("sys/mounts");
+  await assert.rejects(keyWith(true, []).publicJwk(), /has been used but is missing from the token/);
+});
 
 test("usages may not deny what the mechanism does", () => {
   const [ecdsa, oaep] = [{ mechanism: "0x1041" }, { mechanism: "0x0009" }];
