@@ -67,7 +67,9 @@ export async function restoreMount(
     const { result: renamed } = await transactor.run(
       async (transaction) => {
         await removal.finishRecovery(transaction, namespace, entry);
-        transaction.emitEvent(by.event);
+        // Any secret may have changed, and its readers may not receive the mount's event.
+        if (entry.kind === "secret") transaction.emitEventGap();
+        else transaction.emitEvent(by.event);
         return recoverLimits(reader, transaction, entry);
       },
       { request, accessor: by.accessor },

@@ -23,6 +23,7 @@ import type { RecordKind } from "#sdk/logical/record.ts";
 import type { Check, Proposal, ProposalId } from "#storage/consensus.ts";
 import { isOutsideKeyring } from "#storage/key-areas.ts";
 import type { KvReader, Write } from "#storage/kv-store.ts";
+import { UNANNOUNCED } from "#storage/shared/event-ring.ts";
 import { type EventRecord, encodeEvents } from "./event-record.ts";
 import { REQUEST_NOTE, WriteNote, type WriteOrigin } from "./write-note.ts";
 
@@ -58,6 +59,7 @@ export class Transaction {
   /** Writes that bypass the keyring: plaintext ones, and those under the root key. */
   #sealed: Map<string, Uint8Array> | undefined;
   #events: EventRecord[] | undefined;
+  #hasEventGap = false;
   #reads = 0;
   /** The record that was read last, because an existence check and its handler read the same one. */
   #lastKey: string | undefined;
@@ -186,6 +188,11 @@ export class Transaction {
     this.#events.push(event);
   }
 
+  /** For changes that have no events: the commit tells every subscriber that it has missed some. */
+  emitEventGap(): void {
+    this.#hasEventGap = true;
+  }
+
   keys(prefix: string, limit: number, after?: string): Promise<string[]> {
     this.#reads += 2;
     return this.#store.keys({ prefix, limit, after });
@@ -212,7 +219,7 @@ export class Transaction {
     for (const [key, value] of this.#writes ?? [])
       writes.push({ key, value: value && this.#barrier.encrypt(key, value) });
     for (const [key, value] of this.#sealed ?? []) writes.push({ key, value });
-    const events = this.#events && encodeEvents(this.#events);
+    const events = this.#hasEventGap ? UNANNOUNCED : this.#events && encodeEvents(this.#events);
     const note = this.note?.of({ after: this.#writes ?? new Map(), before: (key) => this.#stored(key) });
     const request = note && this.#barrier.encrypt(REQUEST_NOTE, utf8(JSON.stringify(note)));
     return { epoch: this.epoch, checks, writes, id, events, request, extraBytes: this.extraBytes };

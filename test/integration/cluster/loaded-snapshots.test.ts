@@ -143,6 +143,14 @@ test("what was deleted since yesterday comes back: versions, a folder, a policy 
   assert.equal(verified.data.valid, true);
 });
 
+test("subscribers learn that they missed the changes of a recovered secrets engine", async () => {
+  (await client.delete("/v1/sys/mounts/keys")).expect(204);
+  const poll = (query: string) => client.get(`/v1/sys/events/subscribe/kv*?${query}`);
+  const { cursor } = (await poll("wait=0")).expect(200).data;
+  await succeeds("recover sys/mounts/keys");
+  assert.equal((await poll(`wait=5&cursor=${cursor}`)).status, 410);
+});
+
 test("the rights are those of today: to recover is neither to read nor to write, and a policy can keep readers out", async () => {
   const id = await loadedId();
   const recovers = await tokenFor('path "old/plain" { capabilities = ["recover"] }');
