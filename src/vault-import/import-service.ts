@@ -24,6 +24,7 @@ import {
 } from "#storage/snapshot/state-content.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
 import { DamagedEntryError, type StoredVault } from "#vault-import/reader/stored-vault.ts";
+import { lostLimits } from "./content/server-limits.ts";
 import { ImportProgress, progressAt } from "./import-progress.ts";
 import { ImportReport } from "./import-report.ts";
 import { clusterIdOf, importVault } from "./import-vault.ts";
@@ -116,6 +117,7 @@ export class ImportService {
       const vault = earlier ? source.vault : source.vault.whole;
       const core = StagedCore.of({ thread, staged, assemble, earlier });
       await importVault({ core, vault, report }, source.choice);
+      for (const lost of lostLimits(received.keys.limits, thread, source.choice)) report.obstacle(lost);
       // The report may hold transient failures, such as those caused by losing leadership.
       progress.check();
       if (isWhole) await this.#remember(core, { id, vault, index: source.index, changed: earlier });

@@ -14,6 +14,7 @@ import {
 } from "#vault-import/reader/root-key.ts";
 import { EntryReader } from "#vault-import/reader/snapshot-entries.ts";
 import { StoredVault } from "#vault-import/reader/stored-vault.ts";
+import type { OldLimits } from "../content/server-limits.ts";
 import { type GivenChoice, type ImportChoice, readChoice } from "../import-choice.ts";
 import type { ImportProgress } from "../import-progress.ts";
 import { type OpenSeal, rootKeyOfSeal } from "./old-seal.ts";
@@ -32,6 +33,7 @@ interface ImportKeys extends GivenChoice {
   readonly since?: boolean;
   /** With `entries`: the Raft index of the data, if it has one. */
   readonly index?: number;
+  readonly limits?: OldLimits;
 }
 
 const MAX_KEYS_BYTES = 64 * 1024;

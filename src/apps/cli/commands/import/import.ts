@@ -21,7 +21,7 @@ import { type OldConfig, readOldConfig } from "./old-config.ts";
 
 const flags = {
   config: textFlag(
-    "Configuration file of the old server, or its configuration directory. The import uses its storage and seal blocks.",
+    "Configuration file of the old server, or its configuration directory. The import uses its storage and seal blocks, and checks its lease TTLs and user lockouts.",
   ),
   share: textsFlag(
     "Unseal key of the old server, or @FILE with one key per line or the output of `operator init`. If omitted, the command prompts for the keys.",
@@ -82,7 +82,7 @@ export const importData = defineCommand({
       ? await sealIn(call.flags.seal)
       : call.flags.share.length === 0 && config?.seal;
     const keys = seal ? { seal } : { shares: await sharesOf(call) };
-    const plan = await prepare(call, source, keys);
+    const plan = await prepare(call, source, { ...keys, ...(config && { limits: config.limits }) });
     const { id, obstacles } = plan;
     await printPlan(call, plan);
     if (typeof id !== "string") {

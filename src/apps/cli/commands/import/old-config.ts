@@ -1,4 +1,4 @@
-// Reads the storage and the seals from the configuration of the old server.
+// Reads the storage, seals and limits from the configuration of the old server.
 import { parseSources, readConfigSources } from "#config/files/config-sources.ts";
 import { nodeFiles } from "#config/files/file-access.ts";
 import type { HclObject, HclValue } from "#lib/base/hcl/ast.ts";
@@ -13,6 +13,11 @@ export interface OldConfig {
   readonly storage: { readonly type: string; readonly settings: StorageSettings } | undefined;
   /** The seal blocks alone, as JSON; `undefined`: the server needs unseal keys. */
   readonly seal: string | undefined;
+  /** Settings that restrict clients, for the cluster to compare with its own. */
+  readonly limits: {
+    readonly ttls: Readonly<Record<string, string>>;
+    readonly lockouts: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  };
 }
 
 /** @param path of a file or directory @throws CliError */
@@ -37,7 +42,17 @@ function configIn(object: HclObject): OldConfig {
     .blocks("seal", 1)
     .map(({ labels: [type = ""], object: block }) => ({ type, settings: textsIn(block) }))
     .filter(({ type, settings }) => type !== "shamir" && settings.get("disabled") !== "true");
+  const ttls = [...textsIn(object)].filter(([name]) => /^(?:default|max)_lease_ttl$/.test(name));
+  const lockouts = new Map<string, Record<string, string>>();
+  for (const {
+    labels: [label = ""],
+    object: block,
+  } of reader.blocks("user_lockout", 1)) {
+    const method = label.toLowerCase();
+    lockouts.set(method, { ...lockouts.get(method), ...Object.fromEntries(textsIn(block)) });
+  }
   return {
+    limits: { ttls: Object.fromEntries(ttls), lockouts: Object.fromEntries(lockouts) },
     storage: storage && { type: storage.labels[0] ?? "", settings: textsIn(storage.object) },
     seal:
       seals.length === 0

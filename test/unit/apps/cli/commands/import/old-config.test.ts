@@ -29,6 +29,18 @@ test("the configuration of an old server names its storage, and its seals are al
   assert.deepEqual(JSON.parse(seal), { seal: [{ transit: { address: "https://peer:8200" } }] });
 });
 
+test("lease TTLs and user lockouts are sent for comparison", () => {
+  const { limits } = configOf(`
+    max_lease_ttl = "1h"
+    default_lease_ttl = 600
+    api_addr = "https://vault:8200"
+    user_lockout "LDAP" { lockout_threshold = "2" }`);
+  assert.deepEqual(limits, {
+    ttls: { max_lease_ttl: "1h", default_lease_ttl: "600" },
+    lockouts: { ldap: { lockout_threshold: "2" } },
+  });
+});
+
 test("a server with unseal keys has no seal to pass on", () => {
   assert.equal(configOf('backend "file" { path = "/data" }').seal, undefined);
 });
