@@ -66,8 +66,8 @@ async function waitUntilHealthy(context: DriverContext, deadlineMs: number): Pro
 
 export async function stepDown({ requester, begin }: DriverContext): Promise<void> {
   using _fault = begin("step-down", "step-down of the leader");
-  const request = { method: "PUT", path: "sys/step-down", namespace: "" };
-  // Sent once: a repetition could depose the next leader too.
+  const request = { method: "POST", path: "sys/step-down", namespace: "" };
+  // Sent once, and as a POST, which proxies do not resend: a repetition could depose the next leader too.
   const result = await requester.send(0, request);
   if (result.status !== 204 && result.status !== 200) throw failure(request, result);
 }

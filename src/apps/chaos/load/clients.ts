@@ -95,7 +95,9 @@ export class Clients {
 function settle(step: Step, result: Result, place: string): { result: Result; effect: Effect | undefined } {
   if (result.outcome !== "completed") {
     step.fail?.(result, place);
-    return { result, effect: result.outcome === "not executed" ? undefined : step.intendedEffect };
+    // If a proxy resent a DELETE, the rejection applies only to the last copy.
+    const hasNoEffect = result.outcome === "not executed" && step.request.method !== "DELETE";
+    return { result, effect: hasNoEffect ? undefined : step.intendedEffect };
   }
   try {
     return { result, effect: step.settle(result, place) };

@@ -6,13 +6,26 @@ import { type Register, Registers } from "./register.ts";
 import { type Effect, expectStatus, type Load, readOf, type Step } from "./step.ts";
 
 const SLOTS = 3;
-const MAX_WRITES = 40;
+/** The first policies are deleted sooner, so that a short run tests deletion too. */
+const WRITES = { first: 2, max: 40 };
 /** The token has this many policies before they exist. Later ones are only read as text. */
 const ATTACHED = 500;
 
+interface PolicyRegister extends Register {
+  /** The number of writes before its deletion. */
+  readonly lifetime: number;
+  /** Writes that are in flight, or whose outcome is unknown. */
+  unsettled: number;
+}
+
 export class PolicyLoad implements Load {
   readonly weight = 10;
-  readonly #registers = new Registers<Register>(MAX_WRITES, (index) => ({ key: nameOf(index), values: [] }));
+  readonly #registers = new Registers<PolicyRegister>(Number.POSITIVE_INFINITY, (index) => ({
+    key: nameOf(index),
+    values: [],
+    lifetime: Math.min(WRITES.max, WRITES.first + index),
+    unsettled: 0,
+  }));
   #token = "";
   #values = 0;
 
@@ -26,7 +39,10 @@ export class PolicyLoad implements Load {
   next(_client: number, random: SeededRandom): Step {
     const register = this.#registers.at(random.below(SLOTS));
     if (random.chance(0.5)) return random.chance(0.3) ? readText(register) : this.#readEffect(register);
-    return this.#change(register, random.chance(0.15) ? 0 : ++this.#values);
+    if (register.values.length < register.lifetime) return this.#change(register, ++this.#values);
+    register.isRetired = true;
+    // A proxy may resend a DELETE. That is harmless only if no write can take effect between the copies.
+    return register.unsettled === 0 ? this.#change(register, 0) : this.#readEffect(register);
   }
 
   finalReads(): Step[] {
@@ -34,20 +50,25 @@ export class PolicyLoad implements Load {
   }
 
   /** @param value 0 deletes the policy */
-  #change(register: Register, value: number): Step {
+  #change(register: PolicyRegister, value: number): Step {
     const { key } = register;
     const intendedEffect: Effect = { key, kind: "write", expected: 0, value };
     const path = `sys/policies/acl/${key}`;
     const policy = `path "${key}/${value}" { capabilities = ["read"] }`;
     if (value !== 0) register.values.push(value);
+    register.unsettled++;
     return {
       name: value === 0 ? "policy delete" : "policy write",
       check: "configuration",
-      request: value === 0 ? { method: "DELETE", path } : { method: "PUT", path, json: { policy } },
+      request: value === 0 ? { method: "DELETE", path } : { method: "POST", path, json: { policy } },
       intendedEffect,
       settle: (result) => {
         expectStatus(result, 200, 204);
+        register.unsettled--;
         return intendedEffect;
+      },
+      fail: ({ outcome }) => {
+        if (outcome === "not executed") register.unsettled--;
       },
       followUp: () => this.#readEffect(register),
     };

@@ -4,6 +4,8 @@ export interface Register {
   readonly key: string;
   /** All values that were sent, whatever the outcome. */
   readonly values: number[];
+  /** Set to have it replaced before it reaches the maximum number of writes. */
+  isRetired?: boolean;
 }
 
 /**
@@ -26,7 +28,7 @@ export class Registers<R extends Register> {
 
   at(slot: number): R {
     const current = this.#slots.get(slot);
-    if (current && current.values.length < this.#maxWrites) return current;
+    if (current && !current.isRetired && current.values.length < this.#maxWrites) return current;
     const fresh = this.#create(this.all.length);
     this.#slots.set(slot, fresh);
     this.all.push(fresh);

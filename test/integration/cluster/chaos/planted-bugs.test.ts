@@ -17,7 +17,7 @@ before(async () => {
 });
 after(() => server[Symbol.asyncDispose]());
 
-async function violationsOf(check: CheckName, bug: Bug): Promise<string> {
+async function runWith(bug: Bug): ReturnType<typeof runCommand> {
   const stop = new AbortController();
   let wrong = 0;
   await using proxy = await startFaultyProxy(server.address, async (request, forward) => {
@@ -29,7 +29,11 @@ async function violationsOf(check: CheckName, bug: Bug): Promise<string> {
   const namespace = `bug-${++runs}`;
   await runCommand(`namespace create ${namespace}`, { environment });
   const line = `chaos -namespace=${namespace} -rate=300 -format=json`;
-  const { code, stdout, stderr } = await runCommand(line, { environment, interrupted: stop.signal });
+  return await runCommand(line, { environment, interrupted: stop.signal });
+}
+
+async function violationsOf(check: CheckName, bug: Bug): Promise<string> {
+  const { code, stdout, stderr } = await runWith(bug);
   assert.equal(code, 3, stdout + stderr);
   const checks: { name: string; violations: string[] }[] = JSON.parse(stdout).checks;
   return checks.find(({ name }) => name === check)?.violations.join("\n") ?? "";
@@ -104,7 +108,7 @@ describe("chaos catches", { concurrency: 3 }, () => {
 
   test("a policy change that is not in force", async () => {
     const bug: Bug = async ({ line }) =>
-      /^PUT .*\/policies\//.test(line) ? { status: 204, body: "" } : undefined;
+      /^POST .*\/policies\//.test(line) ? { status: 204, body: "" } : undefined;
     assert.match(await violationsOf("configuration", bug), /returned "absent", after policy write/);
   });
 
@@ -116,4 +120,15 @@ describe("chaos catches", { concurrency: 3 }, () => {
     };
     assert.match(await violationsOf("events", bug), /missed probe write/);
   });
+});
+
+test("a proxy that resends PUT and DELETE requests causes no violation", async () => {
+  const { stdout } = await runWith(async ({ line }, forward) => {
+    if (!/^(PUT|DELETE) .*\/policies\//.test(line)) return undefined;
+    // The first copy is executed, and the client gets the rejection of the second.
+    await forward();
+    return { status: 503, body: '{"errors":["no leader"]}' };
+  });
+  const { checks } = JSON.parse(stdout);
+  assert.equal(checks.find(({ name }: { name: string }) => name === "configuration").status, "passed");
 });
