@@ -2,7 +2,9 @@
 // values, tokens and accessors stay in the log, even with `log_raw`.
 import { isKvType } from "#sdk/logical/kv-type.ts";
 
-/** `login` includes failed logins. `compare`: read for a comparison with a snapshot, which returns no value. */
+/**
+ * `login` includes failed logins. `compare`: read for a comparison with a snapshot, which returns no value.
+ */
 type Deed = "read" | "write" | "delete" | "login" | "compare";
 
 /** The fields by which similar requests are grouped. */

@@ -129,8 +129,8 @@ export function newAlias(
 }
 
 /**
- * The entity without its aliases on disabled auth methods, which a job deletes only after all of their tokens.
- * External groups and templates lapse with the alias.
+ * The entity without its aliases on disabled auth methods, which a job deletes only after all of their
+ * tokens. External groups and templates lapse with the alias.
  */
 export function withEnabledAliases(entity: Entity, isDisabled: (mountUuid: string) => boolean): Entity {
   const aliases = entity.aliases.filter(({ mountUuid }) => !isDisabled(mountUuid));

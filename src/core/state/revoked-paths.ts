@@ -10,7 +10,9 @@ import type { Transaction } from "./transaction.ts";
 const AUTH = "auth/";
 const LOGIN = "/login/";
 const FOLDER = "revoked-path/";
-/** For other paths, whose only tokens are wrapping tokens. These outlive their mount, so it has other marks. */
+/**
+ * For other paths, whose only tokens are wrapping tokens. These outlive their mount, so it has other marks.
+ */
 const WRAPPING_FOLDER = "revoked-wrapping/";
 /** Bounds the reads for one wrapping token. Only the job revokes those below a deeper prefix. */
 const MAX_WRAPPING_DEPTH = 32;

@@ -1,5 +1,5 @@
-// Limits in the old server's configuration file restrict its clients, but are not part of its data. The import
-// stops if this cluster's configuration is less strict.
+// Limits in the old server's configuration file restrict its clients, but are not part of its data. The
+// import stops if this cluster's configuration is less strict.
 import type { DefaultLockouts } from "#core/lockout/lockout-rule.ts";
 import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { parseDurationSeconds } from "#lib/base/duration.ts";

@@ -1,8 +1,8 @@
 // CSV (RFC 4180) for spreadsheets.
 
 /**
- * Where a spreadsheet would start a formula. Depending on its locale, it also splits cells at semicolons, tabs
- * and line breaks within quotes.
+ * Where a spreadsheet would start a formula. Depending on its locale, it also splits cells at semicolons,
+ * tabs and line breaks within quotes.
  */
 const FORMULA = /(^|[;\t\r\n])(?=[\s"]*[=+\-@＝＋－＠])/g;
 

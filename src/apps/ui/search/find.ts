@@ -117,7 +117,9 @@ function findSimilar(groups: readonly NameGroup[], typed: string): Found {
   return count === 0 ? NOTHING : { items: best.map(itemOf), count, groups: [], isSimilar: true };
 }
 
-/** Matches the word with one wrong, missing, extra or swapped letter. Digits tell names apart, so they stay. */
+/**
+ * Matches the word with one wrong, missing, extra or swapped letter. Digits tell names apart, so they stay.
+ */
 function withOneTypo(word: string): RegExp {
   const letters = [...word].map((letter) => letter.replace(/[$()*+.?[\\\]^{|}]/, "\\$&"));
   const isExact = word.length < TYPO_LENGTHS.min || word.length > TYPO_LENGTHS.max || /\d/.test(word);

@@ -89,7 +89,9 @@ interface RowProps {
   onRemove(): void;
 }
 
-/** Screen readers tell the rows apart by their number. The labels of the first row are the column headings. */
+/**
+ * Screen readers tell the rows apart by their number. The labels of the first row are the column headings.
+ */
 function numbered(label: string, number: number): string {
   return number === 1 ? label : `${label} ${number}`;
 }
