@@ -178,11 +178,11 @@ function formsOf(
   return field ? [[value]] : [[value], itemsIn(value)];
 }
 
-/** All strings that the value may be interpreted as. */
+/** All strings that the value may be interpreted as. Handlers may trim it, or split it into items. */
 function textsIn(value: JsonValue | undefined): string[] {
   if (Array.isArray(value)) return value.flatMap((item) => plainText(item) ?? []);
   const text = plainText(value);
   if (text === undefined) return [];
   const items = itemsIn(text);
-  return items.length === 1 && items[0] === text ? items : [text].concat(items);
+  return items.length === 1 && items[0] === text ? items : [text, text.trim()].concat(items);
 }

@@ -12,7 +12,7 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type Place, TEMPLATES } from "./templates.ts";
 
 const HOST = /^(\*\.[a-z0-9-]+\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:\d{1,5})?$/;
-const METHOD = /^[A-Z]{1,20}$/;
+const METHOD = /^[A-Za-z]{1,20}$/;
 const PLACES: readonly string[] = ["header", "basic", "query", "path", "aws"] satisfies Place[];
 const CREDENTIAL = "{credential}";
 
@@ -41,7 +41,8 @@ export const serviceFields = {
     },
   ),
   methods: setting("methods", narrowing(caseless(textList("Allowed HTTP methods. Default: all."))), {
-    take: (methods) => allMatch(inUpperCase(methods), METHOD, "methods: expected names such as GET"),
+    // Validated first: some non-ASCII letters become ASCII in uppercase, which policies would not match.
+    take: (methods) => inUpperCase(allMatch(methods, METHOD, "methods: expected names such as GET")),
   }),
   paths: setting(
     "paths",
