@@ -65,6 +65,11 @@ class AclOfOtherNamespace implements Acl {
     return own !== undefined && this.#acl.denies?.(own, allowed && this.#pathInOwn(allowed)) === true;
   }
 
+  breaksConstraint(question: AclQuestion): boolean {
+    const path = this.#pathInOwn(question.path);
+    return path !== undefined && this.#acl.breaksConstraint?.({ ...question, path }) === true;
+  }
+
   perGrant(): readonly Acl[] {
     return this.#acl.perGrant?.().map((one) => aclIn(one, this.#own, this.#requested)) ?? [this];
   }

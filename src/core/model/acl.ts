@@ -41,6 +41,8 @@ export interface Acl {
    * @param allowed a rule that also matches this path is ignored: a more specific one has overridden it
    */
   denies?(path: string, allowed?: string): boolean;
+  /** Whether the request breaks a parameter or wrapping constraint of its rule. Absent: there are none. */
+  breaksConstraint?(question: AclQuestion): boolean;
   /**
    * This ACL, with `denies` extended by the deny rules of the grants that a request uses. Absent: no grants.
    * @param suffices whether the request is allowed with only one of the grants

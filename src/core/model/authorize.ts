@@ -63,7 +63,6 @@ function deniedPath(check: AccessCheck, principal = actingPrincipal(check)): str
   if (principal?.kind === "delegated" && dependsOnCaller(route)) return path;
   if (access === "none") return undefined;
   if (!principal || access === "node") return path;
-  if (access === "self") return isSelfServiceAllowed(principal, request) ? undefined : path;
   const match = operation === "help" || !findDeclared(route, request) ? undefined : route?.match;
   const question: AclQuestion = {
     operation: request.recovery ? "recover" : operation,
@@ -74,6 +73,7 @@ function deniedPath(check: AccessCheck, principal = actingPrincipal(check)): str
     needsSudo: access === "sudo",
   };
   if (request.isWithoutBody) question.isWithoutBody = true;
+  if (access === "self") return isSelfServiceAllowed(principal, request, question) ? undefined : path;
   if (operation === "recover" && !request.recovery) question.startsRecovery = true;
   if (!principal.acl.allows(question) && !isPermittedByOtherPath(principal.acl, question, match?.path))
     return path;
@@ -120,11 +120,20 @@ function isPermittedByOtherPath(
   return acl.denies?.(question.path) !== true && acl.allows({ ...question, operation: "update", path });
 }
 
-/** No policy is needed, but deny rules apply, and a token is confined to its namespace and descendants. */
-function isSelfServiceAllowed({ acl, entry }: Principal, { path, namespacePath = "" }: Request): boolean {
+/**
+ * No policy is needed, but deny rules and constraints apply, and a token is confined to its namespace and
+ * descendants.
+ */
+function isSelfServiceAllowed(
+  { acl, entry }: Principal,
+  { path, namespacePath = "" }: Request,
+  question: AclQuestion,
+): boolean {
   return (
     namespacePath.startsWith(entry.namespacePath ?? "") &&
-    [path, withoutLastSlashes(path)].every((one) => acl.denies?.(one) !== true)
+    [path, withoutLastSlashes(path)].every(
+      (one) => !acl.denies?.(one) && !acl.breaksConstraint?.({ ...question, path: one }),
+    )
   );
 }
 

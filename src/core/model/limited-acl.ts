@@ -51,6 +51,10 @@ export class LimitedAcl implements Acl {
     return [this.limited, this.full].flatMap((acl) => acl.otherCases?.(path) ?? []);
   }
 
+  breaksConstraint(question: AclQuestion): boolean {
+    return [this.limited, this.full].some((acl) => acl.breaksConstraint?.(question));
+  }
+
   denies(path: string, allowed?: string): boolean {
     return [this.limited, this.full].some((acl) => acl.denies?.(path, allowed));
   }

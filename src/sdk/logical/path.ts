@@ -15,7 +15,7 @@ import type { Bearer, ClientCredential, SubRequests } from "./sub-requests.ts";
 /**
  * Who may call a path:
  * - `token`: a token whose policies have the capability; `sudo`: they must also have `sudo`.
- * - `self`: any valid token of this or a parent namespace, unless a policy denies the path.
+ * - `self`: any valid token of this or a parent namespace, unless a policy denies or constrains the request.
  * - `node`: cluster members only. No token is accepted, not even a root token.
  * - `none`: anyone.
  */

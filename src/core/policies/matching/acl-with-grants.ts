@@ -57,6 +57,10 @@ export class AclWithGrants implements Acl {
     return this.#used.length > 0 && this.#used.every(({ acl }) => acl.denies?.(path, allowed));
   }
 
+  breaksConstraint(question: AclQuestion): boolean {
+    return this.own.breaksConstraint(question);
+  }
+
   otherCases(path: string): readonly string[] {
     return this.#all.flatMap((acl) => acl.otherCases?.(path) ?? []);
   }

@@ -110,6 +110,12 @@ export class CompiledAcl implements Acl {
     return !(rule && allowed.startsWith(rule.stem) && matchesAfterStem(rule, allowed));
   }
 
+  breaksConstraint(question: AclQuestion): boolean {
+    if (question.operation === "help" || question.isWithoutBody) return false;
+    const constraints = this.#forList(question.path)?.constraints;
+    return constraints !== undefined && !meetsConstraints(constraints, question);
+  }
+
   otherCases(path: string): readonly string[] {
     return otherCases(this, path);
   }
