@@ -210,3 +210,13 @@ test("a folder summary has only secrets that the caller may both list and read t
   assert.deepEqual(await names("team-1/app/", "unlisted"), []);
   assert.deepEqual(await names("team-1/app/", "none"), []);
 });
+
+test("a rule's constraints apply to the search, also with a trailing slash", async () => {
+  const brief = `path "${PATH}" {\n capabilities = ["read"]\n denied_parameters = { limit = [] }\n}`;
+  const core = await manyMounts({ policyTexts: { brief } });
+  const token = (await core.post("auth/token/create", { policies: ["brief"] })).auth.client_token;
+  const statusOf = async (path: string, query: Record<string, string>) =>
+    (await core.request({ method: "GET", path, query, token })).status;
+  for (const path of [PATH, `${PATH}/`])
+    assert.deepEqual([await statusOf(path, {}), await statusOf(path, { limit: "1" })], [200, 403]);
+});

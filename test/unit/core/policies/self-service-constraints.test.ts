@@ -54,11 +54,3 @@ test("limit_identity_policies does not drop the constraints of the entity's poli
   const token = await company.child({ policies: ["default"], limit_identity_policies: true }, parent);
   assert.deepEqual(await statusesOf(company, token), [403, 200]);
 });
-
-test("constraints apply to the search, also with a trailing slash", async () => {
-  const { core, dora, setPolicy } = await aCompany();
-  const path = "sys/internal/ui/secrets";
-  const statusOf = async (target: string) => (await core.get(target, dora)).status;
-  await setPolicy("uses", rule(path, 'min_wrapping_ttl = "1m"', "read"));
-  assert.deepEqual([await statusOf(path), await statusOf(`${path}/`)], [403, 403]);
-});
