@@ -96,3 +96,34 @@ test("a comparison is not listed as a read of the secret", { skip }, async () =>
   const { events } = (await root.get("/v1/sys/internal/ui/activity?path=secret/kept")).expect(200).data;
   assert.deepEqual([...new Set(events.map(({ kind }: { kind: string }) => kind))], ["compare"]);
 });
+
+test("a secret that was created again after the comparison is not overwritten", { skip }, async () => {
+  (await root.delete("/v1/secret/metadata/shop/a")).expect(204);
+  await press("Compare");
+  await row(/secret\/data\/shop\/a deleted since/);
+  await write("shop/a", "today");
+  await press("Recover");
+  await shown("secret/data/shop/a: exists already");
+  assert.equal(await read("shop/a"), "today");
+});
+
+test("in a namespace, its own secrets are compared and recovered", { skip }, async () => {
+  await press("Unload the snapshot");
+  (await root.put("/v1/sys/namespaces/team", {})).expect(200);
+  (await root.put("/v1/team/sys/mounts/secret", { type: "kv" })).expect(204);
+  (await root.put("/v1/team/secret/kept", { at: "team" })).expect(204);
+  await open("cluster/");
+  const file = await downloadedBy(() => press("Download a snapshot", panel("Snapshots")));
+  (await root.delete("/v1/team/sys/mounts/secret")).expect(204);
+  await page().goto(`${at("secrets/secret/kept")}?namespace=team`);
+  await logIn(page(), "root");
+  await page().getByRole("link", { name: "Look in a snapshot" }).click();
+  await chooseFile("Upload a snapshot", { name: "team.snap", text: file });
+  await press("Recover");
+  await shown(/^sys\/mounts\/secret was recovered/);
+  (await root.delete("/v1/team/secret/kept")).expect(204);
+  await press("Compare");
+  await press("Recover");
+  await shown(/^secret\/kept was recovered/);
+  assert.deepEqual((await root.get("/v1/team/secret/kept")).expect(200).data, { at: "team" });
+});

@@ -9,6 +9,7 @@ import { Field, Form } from "../../parts/field.tsx";
 import { Failure, messageOf, Notice } from "../../parts/notice.tsx";
 import { ProgressBar } from "../../parts/progress-bar.tsx";
 import { type Column, Table } from "../../parts/table.tsx";
+import { namespace } from "../../state/namespace.ts";
 import { place } from "../../state/place.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { useTransfer } from "../../state/use-transfer.ts";
@@ -46,21 +47,38 @@ function comparedPath(typed: string): string {
 }
 
 async function compare(id: string, path: string): Promise<Compared> {
-  const { data } = await send({ method: "GET", path: `${LOADED}/${id}/compare`, query: { path } });
-  const deleted = (one: string): Difference => ({ path: one, text: t.deletedSince, way: "recover" });
+  // Snapshots belong to the root namespace, so the paths of the request and the response start there.
+  const query = { path: namespace.value + path };
+  const relative = (one: string): string => one.slice(namespace.value.length);
+  const { data } = await send({ method: "GET", path: `${LOADED}/${id}/compare`, query });
+  const deleted = (one: string): Difference => ({
+    path: relative(one),
+    text: t.deletedSince,
+    way: "recover",
+  });
   if (data.deleted_mount) return { path, all: [deleted(textOf(data.deleted_mount))], isWhole: true };
   const listed = (given: unknown, text: string): Difference[] =>
     Object.entries(objectOf(given)).map(([one, names]) => ({
-      path: one,
+      path: relative(one),
       text: fill(text, { names: listOf(names).join(", ") }),
     }));
   const all = [
     ...textsOf(data.deleted).map(deleted),
     ...listed(data.changed, t.changedSince).map((one): Difference => ({ ...one, way: "replace" })),
     ...listed(data.lost_versions, t.versionsLostSince),
-    ...textsOf(data.added).map((one) => ({ path: one, text: t.newSince })),
+    ...textsOf(data.added).map((one) => ({ path: relative(one), text: t.newSince })),
   ];
   return { path, all, isWhole: data.is_complete !== false };
+}
+
+/** The rows on the screen can be hours old, and a recovery overwrites what was created in the meantime. */
+async function outdated(id: string, path: string, rows: readonly Difference[]): Promise<ReadonlySet<string>> {
+  const deletedIn = (all: readonly Difference[]): Set<string> =>
+    new Set(all.filter(({ way }) => way === "recover").map((one) => one.path));
+  const expected = deletedIn(rows);
+  if (expected.size === 0) return expected;
+  const current = deletedIn((await compare(id, path)).all);
+  return new Set([...expected].filter((one) => !current.has(one)));
 }
 
 const COLUMNS: readonly Column<Difference>[] = [
@@ -85,11 +103,14 @@ function useRecovery(id: string) {
     });
   const recover = (rows: readonly Difference[]): Promise<void> =>
     transfer(async ({ signal, progress }) => {
-      const [done, failures] = [[] as string[], [] as string[]];
-      for (const { path } of rows) {
+      const skipped = await outdated(id, found?.path ?? "", rows);
+      const done: string[] = [];
+      const failures = [...skipped].map((path) => `${path}: ${t.existsAlready}`);
+      for (const { path } of rows.filter((one) => !skipped.has(one.path))) {
         if (signal.aborted) break;
         const command = `vault recover ${shellWord(path)}`;
-        await send({ method: "POST", path, query: { recover_snapshot_id: id }, command }).then(
+        const query = { recover_snapshot_id: id };
+        await send({ method: "POST", path, at: namespace.value, query, command }).then(
           () => done.push(path),
           (error: unknown) => failures.push(`${path}: ${messageOf(error)}`),
         );

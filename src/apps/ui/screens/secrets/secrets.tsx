@@ -9,6 +9,7 @@ import { place } from "../../state/place.ts";
 import { useStore } from "../../state/store.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
+import { LookInSnapshot } from "../cluster/recover.tsx";
 import { MountScreen, NotMounted } from "../mounts/mount-screen.tsx";
 import { Engines, keptMounts, rightToWrite, writableMounts } from "./engines.tsx";
 import { Folder } from "./folder.tsx";
@@ -58,7 +59,15 @@ export function Secrets({ segments }: { segments: readonly string[] }) {
   if (error && !all) return <Failure error={error} />;
   if (!all) return <Waiting />;
   if (path === "") return <Engines all={all} />;
-  if (!found) return <NotMounted path={path} area={AREA} />;
+  if (!found)
+    return (
+      <>
+        <NotMounted path={path} area={AREA} />
+        <div class="row">
+          <LookInSnapshot path={path} />
+        </div>
+      </>
+    );
   const [mount, rest] = found;
   if (!isKv(mount)) return <MountScreen mount={mount} rest={rest} area={AREA} />;
   if (rest === "" || rest.endsWith("/")) return <Folder key={path} mount={mount} folder={rest} />;
