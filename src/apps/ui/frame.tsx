@@ -1,5 +1,6 @@
 // The layout after login: navigation, search, session, and the screen for the current URL.
 import { Fragment } from "preact";
+import { useEffect, useRef } from "preact/hooks";
 import { joinedLater } from "./api/nodes.ts";
 import { keepForReload, session } from "./api/session.ts";
 import { Account, OF_EACH_SCREEN } from "./parts/account.tsx";
@@ -117,8 +118,10 @@ function Sidebar({ area, path }: { area: Area; path: string }) {
   const offered = useOffered(AREAS);
   const pages = useOffered(area.pages ?? NO_PAGES);
   const page = pages.find(({ to = "" }) => `${path}/`.startsWith(to.replace(/name\/$/, "")));
+  const nav = useRef<HTMLElement>(null);
+  useEffect(() => centerTab(nav.current?.querySelector(".pages [aria-current]")), [page]);
   return (
-    <nav class="areas" aria-label={t.areas}>
+    <nav ref={nav} class="areas" aria-label={t.areas}>
       {AREAS.filter((one) => one === area || offered.includes(one)).map(({ to, text, icon }) => (
         <Fragment key={to}>
           <Link to={to} isCurrent={to === area.to && !page} class={to === area.to ? "open" : ""}>
@@ -139,6 +142,12 @@ function Sidebar({ area, path }: { area: Area; path: string }) {
       ))}
     </nav>
   );
+}
+
+/** On a phone, the pages are a row that scrolls sideways. */
+function centerTab(tab: HTMLElement | null | undefined): void {
+  const row = tab?.parentElement;
+  if (row) row.scrollLeft = tab.offsetLeft - (row.clientWidth - tab.offsetWidth) / 2;
 }
 
 const NO_PAGES: readonly Destination[] = [];

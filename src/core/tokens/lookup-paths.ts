@@ -189,10 +189,14 @@ function describe(entry: TokenEntry, usedAtMs: number | undefined): JsonObject {
     entity_id: entry.entityId,
     path: entry.path,
     policies: entry.policies,
-    // Auth methods record their role in the metadata, under either name.
-    role: entry.role || entry.metadata?.role_name || entry.metadata?.role || "",
+    role: roleOf(entry),
     issue_time: formatRfc3339(entry.createdAtMs),
     expire_time: entry.expiresAtMs === 0 ? null : formatRfc3339(entry.expiresAtMs),
     last_use_time: usedAtMs === undefined ? null : formatRfc3339(usedAtMs),
   };
+}
+
+/** Auth methods record their role in the metadata. For other tokens, the creator chooses the metadata. */
+function roleOf({ role, path, metadata }: TokenEntry): string {
+  return role || (path.startsWith("auth/token/") ? "" : metadata?.role_name || metadata?.role || "");
 }

@@ -105,12 +105,17 @@ export function PickList<T extends PickItem>(props: PickListProps<T>) {
   );
 }
 
+/** Shorter words occur by chance in random keys, such as accessors. */
+const MIN_KEY_PART = 6;
+
 /** Sorts by name only when the list is complete, or rows would jump with each page. */
 function matching<T extends PickItem>({ items = [], isWhole }: Pages<T>, typed: string): readonly T[] {
   const wanted = typed.toLowerCase().split(/\s+/);
   const found = items.filter(({ key, name, more, words = "" }) => {
-    const text = `${key} ${name} ${more} ${words}`.toLowerCase();
-    return wanted.every((word) => text.includes(word));
+    const text = `${name} ${more} ${words}`.toLowerCase();
+    return wanted.every(
+      (word) => text.includes(word) || (word.length >= MIN_KEY_PART && key.toLowerCase().includes(word)),
+    );
   });
   return isWhole ? found.sort((a, b) => byName(a.name, b.name)) : found;
 }

@@ -156,4 +156,46 @@ test("on a phone the last use of a token can be read, too", { skip }, async () =
   await phone.close();
 });
 
+test("metadata that a token's creator chose is not its role", { skip }, async () => {
+  const { auth } = await put("auth/token/create", { meta: { role_name: "ci", role: "ci" } });
+  const { data } = (await root.get("/v1/auth/token/accessors?list=true&detailed=true")).expect(200);
+  assert.equal(data.key_info[auth.accessor].role, "");
+});
+
+test("a list that ends with a full page is filtered, and short words do not match accessors", {
+  skip,
+}, async () => {
+  const keys = Array.from({ length: 1000 }, (_, at) => `xCi${1000 + at}`);
+  const info = keys.map((key, at) => [
+    key,
+    { display_name: at === 0 ? "ci" : "web", path: "auth/token/create" },
+  ]);
+  const other = await place.anotherPage();
+  await other.route("**/auth/token/accessors?*", (route) =>
+    route.request().url().includes("after=")
+      ? route.fulfill({ status: 404, json: { errors: [] } })
+      : route.fulfill({ json: { data: { keys, key_info: Object.fromEntries(info) } } }),
+  );
+  await other.goto(at("access/tokens"));
+  await logIn(other, "root");
+  const tokens = panel("Active tokens", other);
+  await tokens.getByLabel(/^Filter/).fill("ci");
+  await tokens.getByPlaceholder("Filter names (1,000)").waitFor();
+  assert.deepEqual(await tokens.locator("a.code").allTextContents(), ["ci"]);
+  await tokens.getByLabel(/^Filter/).fill("xCi1500");
+  await row(/web token/, tokens);
+  await other.close();
+});
+
+test("on a phone the tab of the current page is in view", { skip }, async () => {
+  const phone = await place.anotherPage();
+  await phone.setViewportSize({ width: 375, height: 740 });
+  await phone.goto(at("access/namespaces/"));
+  await logIn(phone, "root");
+  await phone.waitForFunction(
+    'document.querySelector(".pages [aria-current]")?.getBoundingClientRect().right <= 375',
+  );
+  await phone.close();
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

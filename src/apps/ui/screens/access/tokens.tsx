@@ -2,6 +2,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
+import { fetchList } from "../../api/read.ts";
 import { Head } from "../../parts/crumbs.tsx";
 import { Check, Choice, Field, fieldsFor } from "../../parts/field.tsx";
 import { AddButton, May } from "../../parts/may.tsx";
@@ -56,7 +57,7 @@ async function readPart(
   isMeant = (_info: JsonObject) => true,
 ): Promise<PartOfList<ListedToken>> {
   const query = { detailed: "true", limit: String(PAGE), ...(after !== "" && { after }) };
-  const { data } = await send({ method: "LIST", path: PATH, query });
+  const data = await fetchList({ method: "LIST", path: PATH, query });
   const keys = textsOf(data.keys);
   const info = objectOf(data.key_info);
   return {
