@@ -74,3 +74,9 @@ test("a date range includes its last day", { skip }, async () => {
   await press("Show");
   await shown("Nothing was found.");
 });
+
+test("the filters follow a link", { skip }, async () => {
+  await page().getByRole("navigation", { name: "Areas" }).getByRole("link", { name: "Activity" }).click();
+  await row(/ann Read secret\/shop\/mail OK/);
+  assert.equal(await page().getByLabel("What", { exact: true }).inputValue(), "");
+});

@@ -62,4 +62,20 @@ test("a refused folder leads to the rule, to a request, and after a colleague's 
   await shown("total");
 });
 
+test("a denial by another approver is shown before it can be overridden", { skip }, async () => {
+  const wish = { paths: ["secret/data/hr"], reason: "audit" };
+  const { id } = (
+    await root.with({ token: await person("finn", "own") }).put("/v1/identity/access/own", wish)
+  ).expect(200).data;
+  const other = await place.anotherPage();
+  await other.goto(at(`access/requests/${id}`));
+  await logIn(other, await person("lena", "lead"));
+  await shown("finn asks to read", other);
+  const path = `/v1/identity/access/request/${id}`;
+  (await root.put(path, { decision: "deny", note: "not this week" })).expect(200, 204);
+  await press("Allow", other);
+  await shown("not this week", other);
+  assert.equal((await root.get(path)).expect(200).data.state, "denied");
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -34,6 +34,11 @@ export function RequestCard({ path, isOwn = false }: { path: string; isOwn?: boo
   const { state } = value;
   const name = textOf(value.entity_name);
   const hasGrant = (state === "granted" || state === "stopped") && value.expire_time !== null;
+  const decide = async (body: JsonObject): Promise<void> => {
+    // If another approver decided in the meantime, show that instead of overriding it.
+    if (body.decision === "grant" && (await load()).state !== state) reload();
+    else await change(body);
+  };
   const revoke = async (): Promise<void> => {
     const question = fill(t.accessRevokeQuestion, { name, paths: pathsText(value) });
     if (hasGrant && !(await confirmed(question, t.revoke))) return;
@@ -47,7 +52,7 @@ export function RequestCard({ path, isOwn = false }: { path: string; isOwn?: boo
         {(hasGrant || (isOwn && state === "open")) && (
           <ActionButton class="danger" text={isOwn ? t.accessWithdraw : t.revoke} act={revoke} />
         )}
-        {!isOwn && state !== "granted" && <Decision isOpen={state === "open"} onDecide={change} />}
+        {!isOwn && state !== "granted" && <Decision isOpen={state === "open"} onDecide={decide} />}
       </section>
     </>
   );

@@ -1,5 +1,5 @@
 // Cluster-wide activity. The filters are in the URL, so that a search can be shared.
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { Check, Choice, Field, Form, fieldsFor } from "../../parts/field.tsx";
@@ -54,7 +54,7 @@ export function ActivityScreen() {
   return (
     <>
       <Head title={t.activity} above={[[t.cluster, "cluster/"]]} text={t.activityHint} />
-      <Filters key={filter.path + filter.person} filter={filter} />
+      <Filters filter={filter} />
       <section class="panel" aria-label={t.activity}>
         <ActivityExport key={query.toString()} {...asked} />
         <ActivityList {...asked} />
@@ -65,6 +65,8 @@ export function ActivityScreen() {
 
 function Filters({ filter }: { filter: Filter }) {
   const [typed, setTyped] = useState(filter);
+  // Links and the Back button also change the filter.
+  useLayoutEffect(() => setTyped(filter), [JSON.stringify(filter)]);
   /** The focus stays where it is. */
   const show = (next: Filter): void => {
     const { activeElement } = document;
