@@ -30,8 +30,10 @@ test("the sidebar has only the areas and pages that the token can use", { skip }
   await put("sys/policies/acl/developer", { policy: POLICY });
   await put("sys/auth/staff", { type: "userpass" });
   await put("auth/staff/users/dora", { password: "dora-1234", token_policies: "developer" });
-  await put("secret/data/shop/dev/db", { data: { host: "a", password: "1", debug: "on" } });
-  await put("secret/data/shop/staging/db", { data: { host: "a", password: "2" } });
+  await put("secret/data/shop/dev/db", {
+    data: { host: "a", password: "1", debug: "on", pool: { min: 1, max: 2 } },
+  });
+  await put("secret/data/shop/staging/db", { data: { host: "a", password: "2", pool: { max: 2, min: 1 } } });
   await put("secret/data/shop/prod/db", { data: { host: "b", password: "3" } });
   const { auth } = (await put("auth/staff/login/dora", { password: "dora-1234" })).json;
   page().on("response", (response) => response.status() === 403 && denied.push(response.url()));
@@ -66,6 +68,7 @@ test("environments are compared key by key, as far as they may be read", { skip 
   await row(/^db debug set missing no access$/);
   await row(/^db host set same as dev\/ no access$/);
   await row(/^db password set different no access$/);
+  await row(/^db pool set same as dev\/ no access$/);
   assert.deepEqual(denied, []);
   assert.deepEqual(await axeFindings(page()), []);
 });
@@ -106,6 +109,15 @@ test("an imported .env file gets the name that the user enters, and a duplicate 
   await press("Import 1");
   await shown(/^Imported: 1/);
   assert.deepEqual((await root.get("/v1/secret/data/shop/dev/web")).expect(200).data.data, { A: "2" });
+});
+
+test("long names in an import fit a phone", { skip }, async () => {
+  const size = page().viewportSize() ?? assert.fail("no viewport");
+  await page().setViewportSize({ width: 375, height: 740 });
+  await chooseFile("Choose a file", { name: "long.env", text: `${"A".repeat(80)}=1\n` });
+  await shown("A".repeat(80));
+  assert.equal(await page().evaluate("document.documentElement.scrollWidth"), 375);
+  await page().setViewportSize(size);
 });
 
 test("Escape asks before it discards the reason of a request for write access", { skip }, async () => {

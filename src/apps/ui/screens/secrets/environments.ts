@@ -1,12 +1,11 @@
 // Compares sibling folders or secrets, such as dev, staging and prod, key by key.
 import { forEachParallel } from "../../api/concurrency.ts";
-import type { JsonObject } from "../../api/json.ts";
+import { isObject, type JsonObject } from "../../api/json.ts";
 import { unless } from "../../api/read.ts";
 import { isAllowedNow } from "../../state/capabilities.ts";
 import type { Mount } from "../../state/mounts.ts";
 import { byName } from "../../texts/texts.ts";
 import { readSecret, valuesPath } from "./kv.ts";
-import { isSame } from "./merge-edits.ts";
 import { listAll } from "./names.ts";
 
 /** A number: the first environment that has the same value, which may be this one. */
@@ -61,13 +60,21 @@ export async function compareSecrets(
   return secrets.flatMap((secret) => rows.get(secret) ?? []);
 }
 
+/** Equal for equal values, whatever the order of their members. */
+function canonical(value: unknown): string {
+  return JSON.stringify(value, (_, one: unknown) =>
+    isObject(one) ? Object.fromEntries(Object.entries(one).sort(([a], [b]) => (a < b ? -1 : 1))) : one,
+  );
+}
+
 function keysOf(secret: string, contents: readonly Content[]): readonly ComparedKey[] {
   const keys = new Set(contents.flatMap((one) => (typeof one === "string" ? [] : Object.keys(one))));
   const cellOf = (content: Content, key: string): Cell => {
     if (typeof content === "string") return content;
     if (!Object.hasOwn(content, key)) return "missing";
+    const value = canonical(content[key]);
     return contents.findIndex(
-      (other) => typeof other !== "string" && Object.hasOwn(other, key) && isSame(other[key], content[key]),
+      (other) => typeof other !== "string" && Object.hasOwn(other, key) && canonical(other[key]) === value,
     );
   };
   return (keys.size > 0 ? [...keys].sort(byName) : [""]).map((key) => ({
