@@ -46,16 +46,16 @@ const add = defineCommand({
     const given = await readDataArguments(call.terminal, call.args.slice(1));
     const policies = await missingPolicies(call, mount, name);
     await enable(call, mount, { type: "broker" });
-    const before = (await call.read("", `${mount}/services/${name}`).catch(ignoreFailure))?.data;
-    // A template would replace the hosts of an existing service that only shares its name.
-    const template = call.flags.template ?? (before ? undefined : await knownTemplate(call, mount, name));
+    const stored = await storedService(call, mount, name);
+    const template =
+      call.flags.template ?? given.template ?? (await inferredTemplate(call, { mount, name }, stored));
     const settings: JsonObject = { ...(template !== undefined && { template }), ...given };
-    const service = { mount, name, settings, before: before ?? {} };
+    const service = { mount, name, settings, before: typeof stored === "object" ? stored : {} };
     if (given.source === undefined) {
       const credential = await askCredential(call, name, isForAws(service));
       await enable(call, CREDENTIALS, { type: "kv", options: { version: "2" } });
       await writeWithCredential(call, service, credential);
-    } else await writeService(call, service);
+    } else await writeService(call, withoutTypedField(service));
     for (const [created, policy] of policies) {
       await call.post(`Error writing the policy ${created}`, `sys/policies/acl/${created}`, { policy });
       if (created.includes("@")) call.say(`Created the policy ${created} for ${mount}/`);
@@ -87,10 +87,35 @@ async function enable(call: AddCall, path: string, body: JsonObject): Promise<vo
   call.say(`Enabled ${path}/`);
 }
 
-/** @returns `undefined` for a custom API */
-async function knownTemplate(call: AddCall, mount: string, name: string): Promise<string | undefined> {
+type StoredService = JsonObject | "missing" | "denied";
+
+async function storedService(call: AddCall, mount: string, name: string): Promise<StoredService> {
+  try {
+    return (
+      (await call.read(`Error reading the service ${name}`, `${mount}/services/${name}`))?.data ?? "missing"
+    );
+  } catch (error) {
+    if (isRejection(error)) return "denied";
+    throw error;
+  }
+}
+
+/**
+ * Only for a new service: a template would replace the hosts of an existing one that only shares its name.
+ * @returns `undefined` for a custom API @throws CliError
+ */
+async function inferredTemplate(
+  call: AddCall,
+  { mount, name }: Pick<NewService, "mount" | "name">,
+  stored: StoredService,
+): Promise<string | undefined> {
+  if (typeof stored === "object") return undefined;
   const { data } = (await call.list("Error listing service templates", `${mount}/templates`)) ?? {};
-  return Array.isArray(data?.keys) && data.keys.includes(name) ? name : undefined;
+  if (!textsOf(data?.keys).includes(name)) return undefined;
+  if (stored === "missing") return name;
+  throw new CliError(
+    `You may not read the service ${name}, which may already exist: pass -template=${name} to use the template's hosts, or -template= to keep the service's hosts`,
+  );
 }
 
 export const group: CommandGroup = {
@@ -118,6 +143,14 @@ function isForAws({ settings, before }: NewService): boolean {
   const { place, template } = settings;
   if (place !== undefined) return place === "aws";
   return template && template !== before.template ? template === "aws" : before.place === "aws";
+}
+
+/** The field name of a typed credential does not apply to another source. */
+function withoutTypedField(service: NewService): NewService {
+  const { settings, before } = service;
+  const isOwn = (source: unknown): boolean => textOf(source).startsWith(`${CREDENTIALS}/`);
+  const isStale = isOwn(before.source) && !isOwn(settings.source);
+  return isStale ? { ...service, settings: { source_field: "", ...settings } } : service;
 }
 
 async function writeService(call: Call<FlagSet>, { mount, name, settings }: NewService): Promise<void> {
