@@ -83,19 +83,34 @@ function variablesOf({
 /** Makes git send the placeholder without a prompt or credential helper, and use HTTPS instead of SSH. */
 function gitVariables(environment: Environment, services: readonly UsableService[]): Environment {
   const before = Number(environment.GIT_CONFIG_COUNT) || 0;
-  const settings = services.filter(isForGit).flatMap(({ hosts, placeholder }) => {
+  const settings = [...gitPlaceholders(services)].flatMap(([host, placeholder]) => {
     const header = `Authorization: Basic ${Buffer.from(`x-access-token:${placeholder}`).toString("base64")}`;
-    return hosts.filter(isHostOfGit).flatMap((host) => [
+    return [
       [`http.https://${host}/.extraHeader`, header],
       [`url.https://${host}/.insteadOf`, `git@${host}:`],
       [`url.https://${host}/.insteadOf`, `ssh://git@${host}/`],
-    ]);
+    ];
   });
   const numbered = settings.flatMap(([key, value], at) => [
     [`GIT_CONFIG_KEY_${before + at}`, key],
     [`GIT_CONFIG_VALUE_${before + at}`, value],
   ]);
   return { ...Object.fromEntries(numbered), GIT_CONFIG_COUNT: String(before + settings.length) };
+}
+
+/** One per host. Services whose variables are in effect come first, so that Git uses the same account. */
+function gitPlaceholders(services: readonly UsableService[]): ReadonlyMap<string, string> {
+  const values = new Map(services.flatMap(variablesOf));
+  const isOverridden = (service: UsableService): boolean =>
+    variablesOf(service).some(([name, value]) => values.get(name) !== value);
+  const { inEffect = [], overridden = [] } = Object.groupBy(services.filter(isForGit), (service) =>
+    isOverridden(service) ? "overridden" : "inEffect",
+  );
+  const placeholders = new Map<string, string>();
+  for (const { hosts, placeholder } of [...inEffect, ...overridden])
+    for (const host of hosts.filter(isHostOfGit))
+      if (!placeholders.has(host)) placeholders.set(host, placeholder);
+  return placeholders;
 }
 
 function isForGit({ place }: UsableService): boolean {
@@ -105,6 +120,18 @@ function isForGit({ place }: UsableService): boolean {
 /** Skips API-only hosts, which would bloat the environment. */
 function isHostOfGit(host: string): boolean {
   return !/^(?:api|uploads?|registry|\*)\./.test(host);
+}
+
+/** Variables that several services set, each with the names of those services. The last one is in effect. */
+export function sharedVariables(
+  services: ReadonlyMap<string, UsableService>,
+): readonly (readonly [variable: string, services: readonly string[]])[] {
+  const all = [...services].flatMap(([name, { variables }]) =>
+    [...new Set(variables)].map((variable) => ({ variable, name })),
+  );
+  return [...Map.groupBy(all, ({ variable }) => variable)]
+    .filter(([, owners]) => owners.length > 1)
+    .map(([variable, owners]) => [variable, owners.map(({ name }) => name)]);
 }
 
 const SECRET_NAME = /(?:TOKEN|SECRET|PASSWORD|(?:API|ACCESS|PRIVATE)_?KEY)$/i;

@@ -60,6 +60,14 @@ test("settings of git that are there already stay", () => {
   assert.equal(environment.GIT_CONFIG_KEY_1, "http.https://github.com/.extraHeader");
 });
 
+test("Git uses the same service as the variable that two services set", () => {
+  const environment = programEnvironment({}, [github, { ...github, placeholder: "ghp_work" }], access);
+  assert.deepEqual(
+    [environment.GITHUB_TOKEN, environment.GIT_CONFIG_COUNT, environment.GIT_CONFIG_VALUE_0],
+    ["ghp_work", "3", `Authorization: Basic ${btoa("x-access-token:ghp_work")}`],
+  );
+});
+
 for (const hasTls of [false, true]) {
   test(`a relay brings a program without a token to a shared proxy, with${hasTls ? "" : "out"} TLS`, async () => {
     const api: Api = ({ headers }, outgoing) => void outgoing.end(String(headers["x-n"]));

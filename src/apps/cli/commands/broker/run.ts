@@ -12,6 +12,7 @@ import {
   hostsPastProxy,
   programEnvironment,
   secretsLeftIn,
+  sharedVariables,
   type UsableService,
 } from "#apps/broker/program/program-environment.ts";
 import { Relay } from "#apps/broker/program/relay.ts";
@@ -93,12 +94,17 @@ export const run = defineCommand({
       : await startOwnProxy(stack, { mount, client: (await ownToken(proxyToken)).client }, options);
     const files = await writeAuthorities(stack, [furtherCa, await brokerAuthority(call, mount)]);
     const given = programEnvironment(environment, [...services.values()], { port, ...files });
-    warnOf(call, given, [...services.values()]);
+    warnOf(call, given, services);
     return await runProgram(call.args, { environment: given });
   },
 });
 
-function warnOf(call: RunCall, given: Environment, services: readonly UsableService[]): void {
+function warnOf(call: RunCall, given: Environment, byName: ReadonlyMap<string, UsableService>): void {
+  const services = [...byName.values()];
+  for (const [variable, names] of sharedVariables(byName))
+    call.warn(
+      `Warning: ${variable} is set by several services (${names.join(", ")}): using ${names.at(-1)}. Select one with -service.`,
+    );
   for (const { variables, placeholder } of services)
     for (const problem of variables.flatMap((name) => variableProblem(name, placeholder) ?? []))
       call.warn(`Warning: a service's variable was not set: ${problem}.`);

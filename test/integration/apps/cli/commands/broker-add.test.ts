@@ -12,6 +12,8 @@ import { runCommand } from "#test/run-command.ts";
 async function aServer(held?: readonly string[]) {
   const { core } = await leasingCore({ engines: [brokerEngine, kvEngine] });
   const policies = new Map<string, string>();
+  /** The status to return, by URL path. */
+  const failingReads = new Map<string, number>();
   const vault = await FakeVault.start(({ method, url, body, headers }, response) => {
     const { pathname, searchParams } = new URL(url, "http://localhost");
     const [, isPolicies, name] =
@@ -22,6 +24,8 @@ async function aServer(held?: readonly string[]) {
       return policies.has(name)
         ? { json: { data: { policy: policies.get(name) } } }
         : { status: 404, json: { errors: [] } };
+    const status = method === "GET" && failingReads.get(pathname);
+    if (status) return { status, json: { errors: ["failed"] } };
     if (held && pathname.endsWith("/lookup-self")) return { json: { data: { policies: held } } };
     const token = String(headers["x-vault-token"]);
     const request = {
@@ -44,6 +48,7 @@ async function aServer(held?: readonly string[]) {
     core,
     vault,
     policies,
+    failingReads,
     run,
     async add(words: string, credential: string) {
       const { code, stderr } = await run(`add ${words}`, credential);
@@ -137,4 +142,37 @@ test("a new credential does not apply the template that has the service's name",
   await server.add("github", "new");
   const { hosts, methods } = (await server.core.get("broker/services/github")).data;
   assert.deepEqual({ hosts, methods }, { hosts: ["git.example"], methods: ["GET"] });
+});
+
+test("a service that cannot be read keeps its hosts", async () => {
+  await using server = await aServer();
+  await server.add("-template= github hosts=git.example", "old");
+  const hosts = async () => (await server.core.get("broker/services/github")).data.hosts;
+  for (const [status, message] of [
+    [501, /Error reading the service github/],
+    [403, /pass -template=github/],
+  ] as const) {
+    server.failingReads.set("/v1/broker/services/github", status);
+    assert.match((await server.run("add github", "new")).stderr, message);
+    assert.deepEqual(await hosts(), ["git.example"]);
+  }
+  await server.add("-template= github", "new");
+  assert.deepEqual(await hosts(), ["git.example"]);
+});
+
+test("a service can change from a typed credential to an existing secret", async () => {
+  await using server = await aServer();
+  await server.add("shop hosts=h.example", "typed");
+  await server.add("shop source=secret/data/shop", "");
+  assert.equal((await server.core.get("broker/services/shop")).data.source_field, "");
+});
+
+test("broker run names the services that set the same variable", async () => {
+  await using server = await aServer();
+  for (const name of ["home", "work"]) await server.add(`${name} hosts=h.example variables=H_KEY`, "key");
+  assert.match(
+    (await server.run("run -- true")).stderr,
+    /H_KEY is set by several services \(home, work\): using work/,
+  );
+  assert.doesNotMatch((await server.run("run -service=home -- true")).stderr, /H_KEY/);
 });
