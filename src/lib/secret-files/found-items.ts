@@ -30,7 +30,7 @@ export class FoundItems {
     const filled = [...values].filter(([, value]) => value !== undefined && value !== null && value !== "");
     const isReference = (value: unknown): boolean => KEEPASS_REFERENCE.test(textOf(value));
     const data = valuesByName(filled.filter(([, value]) => !isReference(value)));
-    const names = [withoutPassword(title), hostOf(data.url), textOf(data.username)];
+    const names = [withoutCredentials(title), hostOf(data.url), textOf(data.username)];
     const name = names.map(segment).find(Boolean) ?? "secret";
     for (const [key, value] of filled)
       if (isReference(value)) this.leaveOut(`${name}: ${key}`, "not supported");
@@ -52,7 +52,7 @@ export class FoundItems {
   }
 
   leaveOut(name: string, why: LeftOut["why"]): void {
-    this.#leftOut.push({ name: withoutPassword(name), why });
+    this.#leftOut.push({ name: withoutCredentials(name), why });
   }
 
   get file(): SecretFile {
@@ -105,9 +105,15 @@ function segment(name: string): string {
   return /^\.{1,2}$/.test(plain) ? "" : plain;
 }
 
-/** Password managers use an entry's URL as its default title. */
-function withoutPassword(title: string): string {
-  return title.replace(/:\/\/[^/:@\s]*:[^/\s]+@/g, "://");
+const PLAIN_ORIGIN = /^[\w.-]*(?::\d+)?\/?:?$/;
+const CREDENTIAL_SETTING = /[;?& ]?(?:password|pwd|secret|token|key)=/i;
+
+/** Password managers use an entry's URL as its default title, and any part but the host may be a secret. */
+function withoutCredentials(title: string): string {
+  const shortened = title.replace(/(?<=:\/\/)\S+/g, (rest) =>
+    PLAIN_ORIGIN.test(rest) ? rest : hostOf(rest),
+  );
+  return shortened.split(CREDENTIAL_SETTING, 1)[0] ?? "";
 }
 
 /** Without the credentials that a URL or connection string may contain. */

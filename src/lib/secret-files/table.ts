@@ -18,7 +18,8 @@ type Pair = readonly [name: string, value: string];
 const RECYCLE_BIN =
   /^[^/]*\/(Recycle Bin|Papierkorb|Corbeille|Papelera(?: de reciclaje)?|Cestino|Lixeira|Reciclagem|Prullenbak|Kosz|Koš|Kôš|Papperskorg|Papirkurv|Roskakori|Lomtár|Coș de gunoi|Geri Dönüşüm Kutusu|Корзина|Смітник|Кошик|휴지통|ごみ箱|ゴミ箱|回收站|回收桶)(\/|$)/i;
 
-const URL_WITH_PASSWORD = /:\/\/[^/:@]*:[^/@]+@/;
+/** A long username is probably a token. */
+const URL_WITH_PASSWORD = /:\/\/(?:[^/:@]*:[^/@]+|[^/:@]{20,})@/;
 const CARD_NUMBER = /^(\d[ -]?){13,19}$/;
 
 /** The first line of a PEM block, or a full line of wrapped base64. */
