@@ -187,17 +187,22 @@ function quotedAt(text: string, start: number): Value {
   return { text: quote === "'" ? inner : unescaped(inner), end };
 }
 
-/** Backslashes that start no escape are kept. Next to those, `\t` may as well be part of `C:\Users\tom`. */
+/**
+ * Backslashes that start no escape are kept. Next to those, `\t` may as well be part of `C:\Users\tom`.
+ * A shell removes a backslash and the line break after it, while dotenv libraries keep both.
+ */
 function unescaped(inner: string): string | undefined {
+  let hasContinuation = false;
   let hasControl = false;
   let hasLiteral = /^[A-Za-z]:\\[^\\"$`]/.test(inner);
   const text = inner.replace(/\\([\s\S])/g, (whole, letter: string) => {
     if ('\\"$`'.includes(letter)) return letter;
+    if (letter === "\n") hasContinuation = true;
     if (ESCAPES[letter]) hasControl = true;
     else hasLiteral = true;
     return ESCAPES[letter] ?? whole;
   });
-  return hasControl && hasLiteral ? undefined : text;
+  return hasContinuation || (hasControl && hasLiteral) ? undefined : text;
 }
 
 const PLAIN = /^[\w@%+:,./-]*$/;

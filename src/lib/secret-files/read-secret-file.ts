@@ -35,6 +35,9 @@ interface Given extends ReadOptions {
 /** The start of an INI or TOML section. */
 const SECTION = /^[ \t]*\[\[?[A-Za-z_][^\n[\]]*\]\]?[ \t]*(?:[#;]|$)/m;
 
+/** Escapes, trailing comments and lists of INI, TOML and Terraform, which `.env` rules would keep as text. */
+const NOT_DOTENV = /\\[bfuU]|\S[ \t]+(?:;|\/\/)|=[ \t]*\[/;
+
 /** Lets callers reject a file before they load it. @throws UnreadableFile */
 export function checkFileSize(bytes: number): void {
   checkLimit(bytes, LIMITS.archive);
@@ -99,6 +102,8 @@ function formatOf(name: string, text: string): TextFormat {
   if (/\.jsonc?$/.test(name) && /^\s*\/[/*]/.test(text)) return "json";
   // Java has other rules for backslashes, quotes, comments and trailing spaces.
   if (name.endsWith(".properties") && (/\\|=[ \t]*["']|\S[ \t]+#/.test(text) || hasTrailingSpace(text)))
+    throw new AmbiguousFile("format", ["env"]);
+  if (/\.(?:ini|toml|tfvars)$/.test(name) && NOT_DOTENV.test(text) && !SECTION.test(text))
     throw new AmbiguousFile("format", ["env"]);
   if (/\.ya?ml$/.test(name)) return "yaml";
   if (/\.[ct]sv$/.test(name) || DELIMITER_LINE.test(text)) return "csv";
