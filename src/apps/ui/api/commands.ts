@@ -57,9 +57,15 @@ export function asCommand(request: RepeatableRequest, namespace = ""): string {
     : line;
 }
 
+/** In `key=value`, the CLI reads `@name` from a file and `-` from standard input, and unescapes `\@`. */
+function namesInput(value: unknown): boolean {
+  return typeof value === "string" && /^(?:\\?@|-$)/.test(value);
+}
+
 function commandOf({ method, path, query, body, open, wrapTtl, command }: RepeatableRequest): string {
   // The `vault` program has no command for SCAN.
   if (command !== undefined || method === "SCAN") return command ?? "";
+  if (Object.values(query ?? {}).some(namesInput)) return "";
   const flags = wrapTtl === undefined ? [] : [shellWord(`-wrap-ttl=${wrapTtl}`)];
   const words = ["vault", WORDS[method], ...flags, shellWord(path)];
   for (const [name, value] of Object.entries(query ?? {})) words.push(shellWord(`${name}=${value}`));
@@ -67,7 +73,7 @@ function commandOf({ method, path, query, body, open, wrapTtl, command }: Repeat
   const given = shownBody({ body, open });
   const fields = Object.entries(given);
   if (fields.length === 0) words.splice(2, 0, "-f");
-  if (fields.some(([, value]) => typeof value === "object")) {
+  if (fields.some(([, value]) => typeof value === "object" || namesInput(value))) {
     return `echo ${shellWord(JSON.stringify(given))} | ${words.join(" ")} -`;
   }
   for (const [name, value] of fields) words.push(shellWord(`${name}=${textOf(value)}`));

@@ -1,0 +1,15 @@
+// Commands that the web UI shows must send what the form sends.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { asCommand } from "#apps/ui/api/commands.ts";
+
+test("a value that the CLI would read from a file or standard input is sent as JSON", () => {
+  for (const description of ["@team", "-", "\\@team"]) {
+    const command = asCommand({ method: "POST", path: "sys/mounts/a/tune", body: { description } });
+    assert.equal(command, `echo '${JSON.stringify({ description })}' | vault write sys/mounts/a/tune -`);
+  }
+});
+
+test("a query that the CLI would read from a file has no CLI command", () => {
+  assert.equal(asCommand({ method: "GET", path: "sys/internal/ui/secrets", query: { text: "@team" } }), "");
+});
