@@ -157,8 +157,9 @@ async function save(call: WriteCall, dataDirectory: string): Promise<undefined> 
   transaction.write(statusRecord, statusKey(name), { ...status, dueMs: 0 });
 }
 
-/** Settings that decide where a secret is sent, or whose it is. */
-const DESTINATION = /endpoint|disable_tls|environment|account_name|access_key_id/;
+/** Settings that decide where a secret is sent, or whose it is. Region and bucket can be part of the host. */
+const DESTINATION =
+  /endpoint|disable_tls|environment|region|bucket|container|path_style|account_name|access_key_id/;
 
 function withKeptSecrets(fields: WriteCall["fields"], before: Schedule | undefined): WriteCall["fields"] {
   const sent: Readonly<Record<string, unknown>> = fields;

@@ -115,7 +115,7 @@ for (const [name, check] of [
   });
 }
 
-test("a snapshot schedule keeps its secret on request, but only for the same endpoint", async () => {
+test("a snapshot schedule keeps its secret on request, but only for the same bucket", async () => {
   await using server = await UnsealedServer.start({ tls: false });
   const path = "/v1/sys/storage/raft/snapshot-auto/config/bucket";
   const settings = {
@@ -130,7 +130,10 @@ test("a snapshot schedule keeps its secret on request, but only for the same end
   (await server.root.put(path, { ...settings, aws_secret_access_key: "stored" })).expect(204);
   (await server.root.put(path, { ...keeping, retain: 2 })).expect(204);
   assert.deepEqual((await server.root.get(path)).json.secrets_set, ["aws_secret_access_key"]);
-  (await server.root.put(path, { ...keeping, aws_s3_endpoint: `${server.process.address}/other` })).expect(
-    400,
-  );
+  for (const moved of [
+    { aws_s3_endpoint: `${server.process.address}/other` },
+    { aws_s3_bucket: "other" },
+    { aws_s3_region: "us-west-2" },
+  ])
+    assert.match((await server.root.put(path, { ...keeping, ...moved })).text, /kept only for the same/);
 });
