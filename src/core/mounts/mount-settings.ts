@@ -72,6 +72,12 @@ export function newSettings(given: JsonObject): MountConfig {
   return withSettings(DEFAULT_MOUNT_CONFIG, given);
 }
 
+/** @param before absent for a new mount */
+export function withListingTime(config: MountConfig, nowMs: number, before?: MountConfig): MountConfig {
+  if (config.listingVisibility !== "unauth") return config;
+  return { ...config, listedAtMs: before?.listingVisibility === "unauth" ? (before.listedAtMs ?? 0) : nowMs };
+}
+
 /** Changes the given settings and keeps the others. @throws VaultError invalid_request naming the field */
 export function withSettings(config: MountConfig, settings: JsonObject): MountConfig {
   return {

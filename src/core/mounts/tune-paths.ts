@@ -16,7 +16,7 @@ import type { MountedPlugin } from "../state/mounted-plugin.ts";
 import { requireManagedKeysAt } from "./managed-key-rules.ts";
 import { eventOfMount, shownPath, tuneInfo } from "./mount-info.ts";
 import { pathAndAbove } from "./mount-names.ts";
-import { listWarnings, withSettings } from "./mount-settings.ts";
+import { listWarnings, withListingTime, withSettings } from "./mount-settings.ts";
 import type { MountUpgrade } from "./mount-upgrade.ts";
 import type { Mounts } from "./mounts.ts";
 import { requireBuiltinVersion } from "./plugins/catalog-paths.ts";
@@ -100,9 +100,10 @@ export function writeTuning(
   if (!entry) throwInvalid(`tune of path "${path}" failed: no mount entry found`);
   requireOwnPath(call, path, entry);
   const settings = settingsOf(call.request.parameters);
+  const config = tunedConfig(entry, settings, mounts.hasLockout(entry));
   const changed: MountEntry = {
     ...entry,
-    config: tunedConfig(entry, settings, mounts.hasLockout(entry)),
+    config: withListingTime(config, call.transaction.nowMs, entry.config),
     description: typeof settings.description === "string" ? settings.description : entry.description,
     options: mergedOptions(entry, call.request.parameters.get("options")),
     ...(entry.plugin &&

@@ -62,7 +62,10 @@ export function uiMountsPaths(mounts: Mounts, needs: UiMountDependencies): AnyPa
 
 async function visible(mounts: Mounts, call: SystemReadCall): Promise<Response> {
   const shown = { auth: {} as Record<string, JsonObject>, secret: {} as Record<string, JsonObject> };
-  for (const { entry, isReachable } of await shownMounts(mounts, call)) {
+  // The web UI preselects the first login tab, which a newly listed method must not take over.
+  const listedAt = ({ entry }: ShownMount): number => (entry.kind === "auth" && entry.config.listedAtMs) || 0;
+  const all = (await shownMounts(mounts, call)).sort((a, b) => listedAt(a) - listedAt(b));
+  for (const { entry, isReachable } of all) {
     const { kind, type } = entry;
     shown[kind][shownPath(entry)] = isReachable
       ? mountInfo(entry, mounts.isMountable(kind, type), mounts.setTtlsOf(entry))

@@ -31,6 +31,8 @@ export interface MountConfig {
   auditNonHmacRequestKeys: readonly string[];
   auditNonHmacResponseKeys: readonly string[];
   listingVisibility: "" | "hidden" | "unauth";
+  /** When `listingVisibility` became "unauth", which orders the login tabs. Absent: before all others. */
+  listedAtMs?: number;
   passthroughRequestHeaders: readonly string[];
   allowedResponseHeaders: readonly string[];
   /** Auth mounts only. */
