@@ -19,8 +19,9 @@ export async function buildPage(root: string, folder: string): Promise<PageBuild
     entryPoints: {
       page: "src/apps/ui/page.tsx",
       style: "src/apps/ui/styles/style.css",
-      // Loaded by the page when somebody imports a file.
+      // Loaded by the page when a user imports a file or runs a command.
       "read-secret-file": "src/lib/secret-files/read-secret-file.ts",
+      "typed-command": "src/apps/ui/screens/tools/typed-command.ts",
       // Only the screen with the charts loads them: they would be a seventh of the page.
       uplot: "uplot",
     },

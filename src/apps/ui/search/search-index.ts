@@ -148,7 +148,10 @@ class IndexUpdate {
         const path = template.replace(/\/$/, "");
         const summary = lists.find(({ folder }) => folder === path)?.title ?? one.summary;
         const isList = list !== undefined;
-        const terms = termsOf((isList && itemOf(paths, path)) || one, type);
+        // A PKI role's page also has the form that issues certificates.
+        const issuing = paths.filter((other) => path === "roles" && other.template === "issue/{role}");
+        const forms = [(isList && itemOf(paths, path)) || one, ...issuing];
+        const terms = forms.map((form) => termsOf(form, type)).join("");
         return [
           {
             path,

@@ -20,8 +20,8 @@ import {
 export const nameFields = {
   common_name: text("Common name of the subject. Also added as a SAN, unless exclude_cn_from_sans is set."),
   alt_names: nameList("Additional DNS and email subject alternative names (SANs)."),
-  ip_sans: textList("Addresses."),
-  uri_sans: textList("URIs."),
+  ip_sans: textList("IP addresses that the certificate is valid for."),
+  uri_sans: textList("URIs that the certificate is valid for, such as a SPIFFE ID."),
   other_sans: textList("Other SANs, like 1.3.6.1.4.1.311.20.2.3;UTF8:ann@example.org."),
   exclude_cn_from_sans: boolean("Do not add the common name to the SANs."),
   serial_number: text("Attribute serialNumber of the subject; not the serial number of the certificate."),

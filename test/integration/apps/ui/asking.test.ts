@@ -78,4 +78,17 @@ test("a denial by another approver is shown before it can be overridden", { skip
   assert.equal((await root.get(path)).expect(200).data.state, "denied");
 });
 
+test("withdrawing a request asks first", { skip }, async () => {
+  const token = await person("gus", "own");
+  const wish = { paths: ["secret/data/hr"], reason: "audit" };
+  const { id } = (await root.with({ token }).put("/v1/identity/access/own", wish)).expect(200).data;
+  const other = await place.anotherPage();
+  await other.goto(at("access/requests/"));
+  await logIn(other, token);
+  await other.getByRole("link", { name: /\/hr/ }).click();
+  await press("Withdraw", other);
+  await shown(/^Withdraw your request for .*\/hr\?$/, other.getByRole("dialog"));
+  assert.equal((await root.get(`/v1/identity/access/request/${id}`)).expect(200).data.state, "open");
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -62,6 +62,7 @@ test("a missing secret leads to the scheduled snapshots, and its folder is recov
   skip,
 }, async () => {
   await press("Unload the snapshot");
+  await agree("Unload the snapshot");
   for (const name of ["shop/a", "shop/b", "shop/c"]) await write(name, "first");
   const schedule = { interval: "24h", storage_type: "local", path_prefix: folder, local_max_space: 1e9 };
   (await root.put("/v1/sys/storage/raft/snapshot-auto/config/daily", schedule)).expect(200, 204);
@@ -109,6 +110,7 @@ test("a secret that was created again after the comparison is not overwritten", 
 
 test("in a namespace, its own secrets are compared and recovered", { skip }, async () => {
   await press("Unload the snapshot");
+  await agree("Unload the snapshot");
   (await root.put("/v1/sys/namespaces/team", {})).expect(200);
   (await root.put("/v1/team/sys/mounts/secret", { type: "kv" })).expect(204);
   (await root.put("/v1/team/secret/kept", { at: "team" })).expect(204);

@@ -6,6 +6,7 @@ import { axeFindings } from "#test/browser/axe.ts";
 import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn, labelled } from "#test/browser/hands.ts";
 import { openNamespace } from "#test/browser/server-with-page.ts";
+import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
 import { ADMIN, Slapd, slapdMissing } from "#test/ldap/slapd.ts";
 import { CLIENT, TestProvider } from "#test/oidc/test-provider.ts";
 
@@ -170,6 +171,79 @@ test("a generated form names what it revokes and asks first", { skip }, async ()
   await panel("Response").waitFor();
 });
 
+test("a role shows its stored values whatever its name is", { skip }, async () => {
+  await put("pki/roles/backup", { allowed_domains: "backup.example" });
+  await open("secrets/pki/roles/backup");
+  await shown("backup.example", panel("Settings"));
+});
+
+test("saving does not restore access that was removed while the form was open", { skip }, async () => {
+  const { id } = (await put("identity/entity", { name: "bob", policies: ["admin"] })).data;
+  await open(`access/identity/entity/id/${id}`);
+  await press("Change");
+  await fill(page(), { metadata: "team=shop" });
+  await put(`identity/entity/id/${id}`, { policies: [], disabled: true });
+  await press("Save");
+  await page().getByRole("button", { name: "Change", exact: true }).waitFor();
+  const { policies, disabled, metadata } = await read(`identity/entity/id/${id}`);
+  assert.deepEqual([policies, disabled, metadata], [[], true, { team: "shop" }]);
+});
+
+test("metadata that requires check-and-set can be saved", { skip }, async () => {
+  await put("secret/metadata/apps/stripe", { metadata_cas_required: true });
+  await open("secrets/secret/apps/stripe");
+  await press("Change", panel("Metadata"));
+  await fill(page(), { max_versions: "20" });
+  await press("Save");
+  await panel("Metadata").getByRole("button", { name: "Change" }).waitFor();
+  assert.equal((await read("secret/metadata/apps/stripe")).max_versions, 20);
+});
+
+test("a database test changes no setting, and passes only after a login", {
+  skip: skip || postgresqlMissing(),
+}, async () => {
+  await using server = await Postgresql.start();
+  await put("sys/mounts/database", { type: "database" });
+  await put("database/config/main", { ...server.config, verify_connection: false });
+  await openMount("secrets/database/config/main");
+  await press("Test");
+  await shown("The login works.");
+  assert.equal((await read("database/config/main")).verify_connection, false);
+  const { plugin_name, connection_url } = server.config;
+  await put("database/config/own", { plugin_name, connection_url, self_managed: true });
+  await open("secrets/database/config/own");
+  await page().getByRole("heading", { level: 1, name: "own" }).waitFor();
+  await press("Test");
+  await shown("Create a role to test the connection.");
+});
+
+test("a form asks before it replaces settings that it cannot read", { skip }, async () => {
+  await put("sys/policies/acl/blind", {
+    policy: 'path "auth/kubernetes/config" { capabilities = ["update"] }',
+  });
+  const { client_token } = (await put("auth/token/create", { policies: ["blind"] })).auth;
+  const other = await place.anotherPage();
+  await other.goto(at("access/auth/kubernetes/config"));
+  await logIn(other, client_token);
+  await fill(other, { kubernetes_host: "https://127.0.0.1:2" });
+  await press("Save", other);
+  await shown("auth/kubernetes/config could not be read.", other.getByRole("dialog"));
+  assert.equal((await read("auth/kubernetes/config")).kubernetes_host, "https://127.0.0.1:1");
+  await other.close();
+});
+
+test("a newly listed auth method does not take over the preselected login tab", { skip }, async () => {
+  (await root.delete("/v1/sys/auth/ldap")).expect(204);
+  await put("sys/auth/ldap", { type: "ldap" });
+  await put("sys/auth/oidc/tune", { listing_visibility: "unauth" });
+  await put("sys/auth/contractors", { type: "userpass", config: { listing_visibility: "unauth" } });
+  await put("sys/auth/oidc/tune", { description: "" });
+  const other = await place.anotherPage();
+  await other.goto(at(""));
+  assert.equal(await other.getByRole("button", { pressed: true }).innerText(), "oidc");
+  await other.close();
+});
+
 test("an OIDC client is not created for a mistyped group", { skip }, async () => {
   await open("access/identity/oidc/");
   await press("New application");
@@ -190,6 +264,7 @@ test("search finds standard terms, field names, certificates and names with a ty
     ["bind dn", "auth/ldap/config"],
     ["token reviewer jwt", "auth/kubernetes/config"],
     ["redirect uris", "auth/oidc/role/"],
+    ["subject alternative names", "pki/roles/"],
     ["shop.example", "shop.example.com"],
     ["strpie", "secret/apps/stripe"],
   ] as const) {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { isDestructive } from "#apps/ui/screens/api/destructive.ts";
+import { isDestructive, isStored } from "#apps/ui/screens/api/destructive.ts";
 import { pathsIn } from "#apps/ui/screens/api/open-api.ts";
 import { openApiOf } from "#core/help/open-api.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -31,19 +31,54 @@ test("a generated form asks before each write that is declared to remove data", 
 
 test("it also asks before replacing keys or moving data, but not before creating something", () => {
   const asked = new Set(declared.filter(asks).map(({ pattern }) => pattern));
-  for (const pattern of ["rotate-root/:name", "keys/:name/trim", "entity/merge", "remount", "seal"])
+  for (const pattern of [
+    "rotate-root/:name",
+    "keys/:name/trim",
+    "entity/merge",
+    "remount",
+    "seal",
+    "site/take-over",
+    "leases/release",
+  ])
     assert.ok(asked.has(pattern), pattern);
   for (const pattern of ["issue/:role", "encrypt/:name", "role/:role_name/secret-id", "unseal", "create"])
     assert.ok(!asked.has(pattern), pattern);
 });
 
+function isReadOnOpen(path: AnyPath<unknown>): boolean {
+  return pathsIn(openApiOf([{ base: "/", parameters: [], paths: [path] }])).some(isStored);
+}
+
+test("opening a page does not generate credentials or rebuild anything", () => {
+  const acting = declared.filter((path) => path.operations.read?.writes && isReadOnOpen(path));
+  // They check a connection, need more parameters, or generate their key only once.
+  assert.deepEqual(acting.map(({ pattern }) => pattern).sort(), [
+    "ca",
+    "check",
+    "oidc/callback",
+    "oidc/provider/:name/authorize",
+    "wrapping/pubkey",
+    "wrapping_key",
+  ]);
+});
+
+test("each form that can show stored values reads them first", () => {
+  const settings = declared.filter(({ operations: { read, update } }) => update && read && !read.writes);
+  assert.deepEqual(
+    settings.filter((path) => !isReadOnOpen(path)).map(({ pattern }) => pattern),
+    ["code/:name"],
+  );
+});
+
 const SOURCES = join(import.meta.dirname, "../../../../src/apps/ui");
-const DESTROYS = /method: "DELETE"|"POST" \| "DELETE"|path: [`"][^`"]*(revoke|destroy|rotate)/;
+const DESTROYS = /method: "DELETE"|"POST" \| "DELETE"|path: [`"][^`"]*(revoke|destroy|rotate)/g;
+/** In characters. */
+const NEAR = 450;
 
 /** Files that send such a request without a question of their own. */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
   "api/session.ts": "the menu item says that it revokes the user's own token",
-  "screens/access/access-requests.tsx": "a withdrawn request can be made again",
+  "screens/access/request-card.tsx": "asks before it calls the function that sends",
   "screens/mounts/setup-test.tsx": "revokes only what its test created",
   "screens/secrets/kv.ts": "its callers ask",
   "screens/tools/typed-command.ts": "command-line.tsx asks",
@@ -52,7 +87,11 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
 test("each screen that deletes, revokes or rotates has a question", () => {
   const silent = globSync("{api,parts,screens}/**/*.{ts,tsx}", { cwd: SOURCES }).filter((file) => {
     const text = readFileSync(join(SOURCES, file), "utf8");
-    return DESTROYS.test(text) && !/confirmed\(|question=/.test(text) && !(file in EXCEPTIONS);
+    // A question must come shortly before the request, or in the list that sends it.
+    const unasked = [...text.matchAll(DESTROYS)].filter(
+      ({ index }) => !text.slice(Math.max(0, index - NEAR), index).includes("confirmed("),
+    );
+    return unasked.length > 0 && !text.includes("question=") && !(file in EXCEPTIONS);
   });
   assert.deepEqual(silent, []);
 });

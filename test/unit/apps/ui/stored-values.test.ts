@@ -6,6 +6,7 @@ import {
   bodyOf,
   changedFields,
   droppedSecrets,
+  rebased,
   type Typed,
   typedOf,
 } from "#apps/ui/screens/api/field-values.ts";
@@ -49,4 +50,19 @@ test("a repeated claim allows each of its values", () => {
 test("other maps reject a repeated key", () => {
   const input = form([field("metadata", "object")], {}, { metadata: "team=a\nteam=b" });
   assert.throws(() => bodyOf(input), { field: "metadata", reason: "nameTwice", subject: "team" });
+});
+
+const ROLE = [field("policies", "array"), field("note", "string")];
+
+test("saving keeps what another user changed while the form was open", () => {
+  const input = form(ROLE, { policies: ["admin", "app"], note: "" }, { note: "mine" });
+  assert.deepEqual(bodyOf(rebased(input, { policies: ["app"], note: "" })), {
+    policies: ["app"],
+    note: "mine",
+  });
+});
+
+test("a field that both users changed is not saved", () => {
+  const input = form(ROLE, { policies: ["admin"] }, { policies: "admin\napp" });
+  assert.throws(() => rebased(input, { policies: [] }), { field: "policies", reason: "changedMeanwhile" });
 });

@@ -40,8 +40,14 @@ export function RequestCard({ path, isOwn = false }: { path: string; isOwn?: boo
     else await change(body);
   };
   const revoke = async (): Promise<void> => {
-    const question = fill(t.accessRevokeQuestion, { name, paths: pathsText(value) });
-    if (hasGrant && !(await confirmed(question, t.revoke))) return;
+    const question = hasGrant ? t.accessRevokeQuestion : t.accessWithdrawQuestion;
+    if (
+      !(await confirmed(
+        fill(question, { name, paths: pathsText(value) }),
+        hasGrant ? t.revoke : t.accessWithdraw,
+      ))
+    )
+      return;
     await change(isOwn ? undefined : { decision: "deny" });
   };
   return (

@@ -1,15 +1,28 @@
-// Recognizes writes that destroy something, since only DELETE says so by its method.
+// Recognizes writes that destroy something and reads that create something: their methods do not say so.
 import type { ApiPath } from "./open-api.ts";
 
 const VERBS =
   /\b(delete|destroy|revoke|remove|rotate|tidy|trim|seal|restore|merge|remount|replace|rollback|rekey|promote|demote|take-over|step-down|lock)\b(?!-)|\b(revoke|rotate|remove)-/i;
 
+/** Destructive actions whose status can be read. */
+const WITH_STATUS = /(take-over|leases\/release|keyid\/.*)$/;
+
 /** @param text a path or the summary of an operation */
 export function namesDestruction(text: string): boolean {
-  return VERBS.test(text);
+  return VERBS.test(text) || WITH_STATUS.test(text);
 }
 
-/** Paths that can be read store settings, and their forms list the changes instead. */
+/** Other paths that can be read store settings, and their forms list the changes instead. */
 export function isDestructive({ template, write = "", read }: ApiPath): boolean {
-  return read === undefined && namesDestruction(`${template} ${write}`);
+  return WITH_STATUS.test(template) || (read === undefined && namesDestruction(`${template} ${write}`));
+}
+
+/** Matches templates, not paths: a role may be named "backup". */
+const READ_ACTS =
+  /(^|\}\/)((static-)?(creds|sts|issue|sign|export|backup|login|token|code|datakey|random)(\/|$)|key(\/\{name\})?$)|\/(backup|rotate(-delta)?)$/;
+
+/** Whether a read only returns what is stored. Other reads are sent only on request. */
+export function isStored({ template, read, write, delete: remove }: ApiPath): boolean {
+  const isObject = write !== undefined || remove !== undefined || !template.includes("{");
+  return read !== undefined && isObject && !READ_ACTS.test(template);
 }

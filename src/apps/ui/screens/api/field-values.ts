@@ -59,7 +59,7 @@ export interface Sent {
 export class InputError extends Error {
   readonly field: string;
   /** The key of the UI text, and the name that it shows. */
-  readonly reason: "notJson" | "nameTwice";
+  readonly reason: "notJson" | "nameTwice" | "changedMeanwhile";
   readonly subject: string;
 
   constructor(field: string, reason: InputError["reason"], subject = field) {
@@ -92,6 +92,23 @@ export function changedFields({ fields, typed, before }: Sent): readonly ApiFiel
   // A checkbox without a stored value is off.
   const plain = ({ type }: ApiField, text = ""): string => (type === "boolean" ? text || "false" : text);
   return fields.filter((field) => plain(field, typed[field.name]) !== plain(field, before[field.name]));
+}
+
+/**
+ * The user's changes, applied to the object as it is stored now, so that saving does not undo those of others.
+ *
+ * @throws InputError if another user changed one of the same fields
+ */
+export function rebased(input: Sent, stored: JsonObject): Sent {
+  const before = typedOf(input.fields, stored);
+  const typed = { ...before };
+  for (const { name } of changedFields(input)) {
+    const value = input.typed[name] ?? "";
+    if (before[name] !== input.before[name] && before[name] !== value)
+      throw new InputError(name, "changedMeanwhile");
+    typed[name] = value;
+  }
+  return { ...input, typed, before, stored };
 }
 
 /** Write-only secrets that saving would delete. */

@@ -16,6 +16,7 @@ import { announceChange, type Loaded, useChanges, useLoaded } from "../../state/
 import { fill, t } from "../../texts/texts.ts";
 import { isKv } from "../secrets/kv.ts";
 import { Collection } from "./collection.tsx";
+import { isStored } from "./destructive.ts";
 import { storedIn } from "./field-values.ts";
 import { filled, itemOf, knownPart, type Match } from "./match.ts";
 import type { ApiPath } from "./open-api.ts";
@@ -36,15 +37,11 @@ interface PathPageProps {
   next?: ComponentChildren;
 }
 
-/** Paths whose read creates something new, so they are read only on request. */
-const MAKES = /(^|\/)(static-)?(creds|sts|issue|sign|export|backup|login|token|code|datakey|random)(\/|$)/;
-
 export function PathPage({ mount, type, paths, found, base, children, next }: PathPageProps) {
   const { path, values, isComplete } = found;
   const item = itemOf(paths, path.template);
   const address = isComplete ? filled(path.template, values) : undefined;
-  const isStored = path.write !== undefined || path.delete !== undefined || !path.template.includes("{");
-  const readsAtOnce = path.read !== undefined && address !== undefined && isStored && !MAKES.test(address);
+  const readsAtOnce = address !== undefined && isStored(path);
   const stored = useLoaded(
     // A 404 means that it does not exist yet: the form creates it.
     async () => (readsAtOnce ? unless([404], send({ method: "GET", path: mount + address })) : undefined),
@@ -134,7 +131,7 @@ function Stored(props: StoredProps) {
       path={changing}
       values={values}
       stored={data}
-      {...(path.read !== undefined && { title: t.settings, action: t.save })}
+      {...(isStored(path) && { title: t.settings, action: t.save })}
       {...(data && { onCancel: () => setChanging(false) })}
       onSent={({ status }) => {
         announceChange();

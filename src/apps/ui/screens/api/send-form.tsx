@@ -1,8 +1,9 @@
 // The form for an operation, filled with the stored values.
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { ApiError, type ApiResponse, send } from "../../api/client.ts";
+import { type ApiResponse, send } from "../../api/client.ts";
 import { isObject, type JsonObject } from "../../api/json.ts";
+import { hasStatus, unless } from "../../api/read.ts";
 import { type Change, Changes } from "../../parts/changes.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
@@ -10,11 +11,11 @@ import { Failure, messageOf, Notice } from "../../parts/notice.tsx";
 import { usePlannedRequest } from "../../parts/shell.tsx";
 import { SubmitRow } from "../../parts/submit-form.tsx";
 import { useUnsaved } from "../../state/unsaved.ts";
-import { useAction } from "../../state/use-loaded.ts";
+import { announceChange, useAction } from "../../state/use-loaded.ts";
 import { labelFor, labelOf } from "../../texts/api-name.tsx";
 import { fill, t } from "../../texts/texts.ts";
 import { withApiSource } from "../mounts/broker-source.tsx";
-import { isDestructive } from "./destructive.ts";
+import { isDestructive, isStored } from "./destructive.ts";
 import { firstConnection, following } from "./field-follow.ts";
 import { firstOf, groupsOf } from "./field-groups.ts";
 import { FieldGroups } from "./field-input.tsx";
@@ -25,7 +26,9 @@ import {
   fieldNamedBy,
   type Sent as Input,
   InputError,
+  rebased,
   secretsAtRisk,
+  storedIn,
   type Typed,
   typedOf,
 } from "./field-values.ts";
@@ -43,7 +46,7 @@ export interface SendFormProps {
   path: ApiPath;
   values: Readonly<Record<string, string>>;
   stored: JsonObject | undefined;
-  /** Creates a new object, and never overwrites an existing one. */
+  /** Creates a new object, so the request can be repeated. */
   makesNew?: boolean | undefined;
   /** Replaces the server's name for the operation. */
   title?: string | undefined;
@@ -112,13 +115,12 @@ export function SendForm(props: SendFormProps) {
   const submit = (): Promise<void> =>
     run(async () => {
       if (address === undefined) throw new Error(t.nameMissing);
-      if (props.makesNew && (await isTaken(mount + address))) {
-        throw new Error(fill(t.isThere, { name: address }));
-      }
+      if (!stored && isStored(path) && !(await mayCreate(mount, address))) return;
       if (!(await confirmLoss(props, input, address))) return;
+      const body = bodyOf(await current(path, mount + address, input));
       // Writing settings is idempotent. Other actions may create something each time.
       const isRepeatable = wrapTtl === undefined && (stored !== undefined || props.makesNew === true);
-      const given = await send({ ...request(), isRepeatable });
+      const given = await send({ ...request(), body, isRepeatable });
       setResponse(given);
       markSent();
       onSent?.(given, address);
@@ -202,13 +204,30 @@ function isOpen({ name, isSensitive }: ApiField): boolean {
   return !isSensitive && !HOLDS_SECRETS.test(name);
 }
 
-/** A path can be writable without being readable. */
-async function isTaken(path: string): Promise<boolean> {
+/** A form without stored values could replace an object that it does not show. @throws Error if one exists */
+async function mayCreate(mount: string, name: string): Promise<boolean> {
+  const path = mount + name;
   try {
     await send({ method: "GET", path, isQuiet: true });
-    return true;
   } catch (error) {
-    if (error instanceof ApiError && error.status !== 0) return false;
+    if (hasStatus(error, 0)) throw error;
+    // Some engines respond with 400 if they are not configured.
+    return hasStatus(error, 400, 404) || confirmed(fill(t.unreadQuestion, { path }), t.save);
+  }
+  throw new Error(fill(t.isThere, { name }));
+}
+
+/** Reads the object again, since it may have changed while the form was open. */
+async function current({ read }: ApiPath, path: string, input: Input): Promise<Input> {
+  // A path without a read, such as a key's `config`, changes only the fields that it gets.
+  if (!input.stored || read === undefined) return { ...input, stored: undefined };
+  try {
+    const found = await unless([404], send({ method: "GET", path, isQuiet: true }));
+    if (!found) throw new Error(fill(t.changedMeanwhile, { name: path }));
+    return rebased(input, storedIn(found));
+  } catch (error) {
+    // The next form starts with the current values.
+    if (error instanceof InputError) announceChange();
     throw error;
   }
 }

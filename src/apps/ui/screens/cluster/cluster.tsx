@@ -156,6 +156,13 @@ export const OF_CLUSTER: readonly Destination[] = [
     isOfRoot: true,
   },
   {
+    text: "otherCluster",
+    icon: "cluster",
+    to: "cluster/",
+    needs: { at: `${ARCHIVE}-force`, to: ["write"] },
+    isOfRoot: true,
+  },
+  {
     text: "snapshotSchedules",
     icon: "folder",
     to: "cluster/sys/storage/raft/snapshot-auto/config/",

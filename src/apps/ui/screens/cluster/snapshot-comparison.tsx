@@ -134,7 +134,11 @@ export function SnapshotComparison({ loaded, onUnloaded }: { loaded: LoadedSnaps
   // The button that had the focus is gone.
   useEffect(() => void (outcome.done && report.current?.focus()), [outcome]);
   const unload = () =>
-    unloading.run(() => send({ method: "DELETE", path: `${LOADED}/${id}` }).then(onUnloaded));
+    unloading.run(async () => {
+      if (!(await confirmed(t.unloadQuestion, t.unloadSnapshot))) return;
+      await send({ method: "DELETE", path: `${LOADED}/${id}` });
+      onUnloaded();
+    });
   return (
     <section class="panel" aria-label={t.compare}>
       <p class="muted">

@@ -77,8 +77,11 @@ function WhoMayLogIn({ name, assignments }: { name: string; assignments: readonl
     [own],
   );
   const all = { group: useIdentities("group").value, entity: useIdentities("entity").value };
-  const change = async (kind: Kind, ids: readonly string[]): Promise<void> => {
-    const body = { [FIELDS[kind]]: ids };
+  const change = async (kind: Kind, id: string, isMember: boolean): Promise<void> => {
+    // The list on the screen may be outdated.
+    const stored = own === undefined ? {} : await dataAt(`${OIDC}assignment/${own}`);
+    const others = textsOf(stored[FIELDS[kind]]).filter((one) => one !== id);
+    const body = { [FIELDS[kind]]: isMember ? [...others, id] : others };
     if (own === undefined) {
       const assignments = [await assign(name, body)];
       await send({ method: "POST", path: `${OIDC}client/${name}`, body: { assignments } });
@@ -99,13 +102,8 @@ function WhoMayLogIn({ name, assignments }: { name: string; assignments: readonl
         all={all[kind]}
         at={`${OIDC}assignment/${own ?? name}`}
         addLabel={kind === "group" ? t.groupName : t.entityName}
-        add={(id) => change(kind, [...ids, id])}
-        remove={(id) =>
-          change(
-            kind,
-            ids.filter((one) => one !== id),
-          )
-        }
+        add={(id) => change(kind, id, true)}
+        remove={(id) => change(kind, id, false)}
       />
     );
   });

@@ -73,6 +73,10 @@ interface EntitySettingsProps {
 export function IdentitySettings({ kind, data, onChange }: EntitySettingsProps) {
   const [isChanging, setChanging] = useState(false);
   const id = textOf(data.id);
+  const close = (): void => {
+    setChanging(false);
+    onChange(id);
+  };
   if (isChanging) {
     return (
       <ActionForm
@@ -84,11 +88,8 @@ export function IdentitySettings({ kind, data, onChange }: EntitySettingsProps) 
         hidden={HIDDEN}
         title={t.settings}
         action={t.save}
-        onSent={() => {
-          setChanging(false);
-          onChange(id);
-        }}
-        onCancel={() => setChanging(false)}
+        onSent={close}
+        onCancel={close}
       />
     );
   }

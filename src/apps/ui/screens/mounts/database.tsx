@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
-import { numberOf, textOf } from "../../api/json.ts";
+import { numberOf, objectOf, textOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { Button } from "../../parts/button.tsx";
@@ -22,7 +22,14 @@ export function DatabaseTest({ mount, name }: PartProps) {
   const test = (): Promise<void> =>
     run(async () => {
       setFine(false);
-      await send({ method: "POST", path: `${mount}config/${name}`, body: { verify_connection: true } });
+      const path = `${mount}config/${name}`;
+      const stored = await dataAt(path);
+      // It has no password: only its static roles log in.
+      if (objectOf(stored.connection_details).self_managed) throw new Error(t.testNeedsRole);
+      const save = (verify_connection: boolean) =>
+        send({ method: "POST", path, body: { verify_connection } });
+      await save(true);
+      if (stored.verify_connection === false) await save(false);
       setFine(true);
     });
   return (

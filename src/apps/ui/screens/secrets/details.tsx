@@ -39,9 +39,9 @@ export function Details({ mount, path, metadata, onChange }: DetailsProps) {
           mount={mount}
           path={path}
           metadata={metadata}
-          onDone={(isChanged) => {
+          onDone={() => {
             setEditing(false);
-            if (isChanged) onChange();
+            onChange();
           }}
         />
       ) : (
@@ -65,23 +65,23 @@ export function Details({ mount, path, metadata, onChange }: DetailsProps) {
   );
 }
 
-function DetailsForm({
-  mount,
-  path,
-  metadata,
-  onDone,
-}: Omit<DetailsProps, "onChange"> & { onDone(isChanged: boolean): void }) {
+function DetailsForm({ mount, path, metadata, onDone }: Omit<DetailsProps, "onChange"> & { onDone(): void }) {
   const [rows, setRows] = useState<readonly Entry[]>(() => [...entriesOf(metadata.custom), newEntry()]);
   const [versions, setVersions] = useState({ ...metadata, maxVersions: String(metadata.maxVersions) });
   const [isChanged, setChanged] = useState(false);
   useUnsaved(isChanged);
   const submit = async (): Promise<void> => {
-    const body = { custom_metadata: dataOf(rows), ...versionSettingsBody(versions) };
+    // Rejected if another user changed the metadata after the form was opened.
+    const body = {
+      custom_metadata: dataOf(rows),
+      ...versionSettingsBody(versions),
+      metadata_cas: versions.revision,
+    };
     await send({ method: "POST", path: `${mount.path}metadata/${path}`, body, isRepeatable: true });
-    onDone(true);
+    onDone();
   };
   return (
-    <SubmitForm submit={t.save} onSubmit={submit} onCancel={() => onDone(false)} isOpened>
+    <SubmitForm submit={t.save} onSubmit={submit} onCancel={onDone} isOpened>
       <p class="hint">{t.customHint}</p>
       <Rows
         rows={rows}

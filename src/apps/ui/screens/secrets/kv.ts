@@ -30,6 +30,8 @@ export interface Secret {
 
 export interface Metadata {
   readonly current: number;
+  /** Counts the changes of the metadata. */
+  readonly revision: number;
   readonly created: string;
   readonly updated: string;
   readonly maxVersions: number;
@@ -177,6 +179,7 @@ function metadataOf(data: JsonObject): Metadata {
   });
   return {
     current: numberOf(data.current_version),
+    revision: numberOf(data.current_metadata_version),
     created: textOf(data.created_time),
     updated: textOf(data.updated_time),
     maxVersions: numberOf(data.max_versions),

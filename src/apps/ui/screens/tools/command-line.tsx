@@ -15,7 +15,19 @@ import { namesDestruction } from "../api/destructive.ts";
 import { ValuesView } from "../api/values-view.tsx";
 import { isKv } from "../secrets/kv.ts";
 import { ValueList } from "../secrets/secret-values.tsx";
-import { CommandError, commandOf, type TypedCommand } from "./typed-command.ts";
+import type { TypedCommand } from "./typed-command.ts";
+
+/** Built from typed-command.ts (scripts/build/build-ui.ts), and loaded on first use. */
+const PARSER = "/ui/typed-command.js";
+
+async function parse(line: string, mounts: readonly Mount[]): Promise<TypedCommand> {
+  const { CommandError, commandOf } = (await import(PARSER)) as typeof import("./typed-command.ts");
+  try {
+    return commandOf(line, mounts);
+  } catch (error) {
+    throw error instanceof CommandError ? new Error(fill(t[error.reason], error.values)) : error;
+  }
+}
 
 interface Done {
   /** The same line can occur twice. */
@@ -60,7 +72,7 @@ function Lines() {
   const submit = (): Promise<void> =>
     run(async () => {
       const mounts = await knownMounts();
-      const command = commandOf(typed, mounts);
+      const command = await parse(typed, mounts);
       typedBefore.unshift(typed);
       back.current = 0;
       const { request } = command;
@@ -86,7 +98,7 @@ function Lines() {
           <Output key={one.number} done={one} />
         ))}
       </div>
-      <Failure error={error instanceof CommandError ? fill(t[error.reason], error.values) : error} />
+      <Failure error={error} />
       <form
         class="row"
         onSubmit={(event) => {
