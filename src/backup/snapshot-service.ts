@@ -79,7 +79,10 @@ export class SnapshotService implements SnapshotPort {
     }
   }
 
-  async restore(archive: AsyncIterable<Uint8Array>, { isForced }: RestoreOptions): Promise<void> {
+  async restore(
+    archive: AsyncIterable<Uint8Array>,
+    { isForced, authorizeAgain }: RestoreOptions,
+  ): Promise<void> {
     const { data, thread, verifier, membership } = this.#options;
     // Older members cannot read this archive version, and would keep records that they do not know.
     requireUpgraded(membership.withoutImports());
@@ -93,6 +96,8 @@ export class SnapshotService implements SnapshotPort {
       if (!isForced && !thread.barrier.withRootKey((key) => isSealOfSums(key, sums, sealedSums)))
         throw ofOtherKeys();
       await this.#requireRoom(stateBytes);
+      await staging.flush();
+      authorizeAgain();
     } catch (error) {
       await staging.discard();
       throw error instanceof ArchiveError ? rejectionOf(error) : error;

@@ -32,8 +32,8 @@ export function importPaths(service: ImportService): AnyPath<unknown>[] {
           if (!data) throw new VaultError("not_found", "import not found");
           return { data };
         }),
-        update: systemReads(async ({ fields, request }) => {
-          await service.finish(fields.id ?? "", request);
+        update: systemReads(async (call) => {
+          await service.finish(call.fields.id ?? "", call.request, () => call.authorizeAgain());
         }),
         delete: systemReads(async ({ fields }) => {
           await service.discard(fields.id ?? "");

@@ -71,6 +71,12 @@ interface Undo {
   distribute?: () => Promise<void>;
 }
 
+interface CommitOptions {
+  readonly request: Caller;
+  readonly undo: Undo;
+  authorizeAgain(): void;
+}
+
 export class ImportService {
   readonly #options: ImportServiceOptions;
   readonly #plans: PlanDirectories;
@@ -155,15 +161,18 @@ export class ImportService {
     return await changesSincePlan({ thread, mounts: this.#mounts, staged, base });
   }
 
-  /** Commits the converted data, or deletes it on failure. @throws VaultError */
-  async finish(id: string, request: Caller): Promise<void> {
+  /**
+   * Commits the converted data, or deletes it on failure.
+   * @param authorizeAgain called just before the commit, which may come minutes later @throws VaultError
+   */
+  async finish(id: string, request: Caller, authorizeAgain: () => void): Promise<void> {
     requireUpgraded(this.#options.outdatedMembers());
     const undo: Undo = {};
     try {
       await using staged = await this.#open(id, true);
       if (staged.getRaw(IMPORTED_KEY) !== undefined)
         undo.keep = await this.#kept.keep(id, this.#plans.path(id, "source"));
-      await this.#commit(id, staged, { request, undo });
+      await this.#commit(id, staged, { request, undo, authorizeAgain });
     } catch (error) {
       // If the commit may have succeeded, the next import needs the entries.
       if (!(error instanceof VaultError && error.code === "outcome_unknown")) await undo.keep?.();
@@ -181,12 +190,16 @@ export class ImportService {
   async #commit(
     id: string,
     staged: LevelStore,
-    { request, undo }: { readonly request: Caller; readonly undo: Undo },
+    { request, undo, authorizeAgain }: CommitOptions,
   ): Promise<void> {
     const { thread, maxEntryBytes } = this.#options;
     using progress = this.#progressOf(id, request);
     await using base = await this.#open(id, true, BASE);
-    const guard: CheckedCommit = (commit) => commitIfCurrent(thread, { staged, base }, commit);
+    const guard: CheckedCommit = (commit) =>
+      commitIfCurrent(thread, { staged, base }, (checks) => {
+        authorizeAgain();
+        return commit(checks);
+      });
     if (await commitIfSmall(thread, staged, { maxEntryBytes, guard })) return;
     progress.begin("distributing", await sizeOfFiles(this.#plans.path(id)));
     const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes });

@@ -65,7 +65,7 @@ export interface TokenService {
    * The current state of a principal whose request has been charged a use. Other requests may have used up
    * the token since. @throws VaultError permission_denied
    */
-  refresh(charged: Principal, at: Presented): Principal;
+  refresh(charged: Principal, at: Presented, nowMs: number): Principal;
   /** Called after the request that took the last use. */
   retire(identified: Principal): MaybePromise<void>;
   /** Issues a login's token in its transaction. May wait for the user to approve an MFA push. */

@@ -27,6 +27,11 @@ export interface SystemAccess {
   /** The same without access grants, which the caller may not pass on. */
   readonly ownAcl: Acl | undefined;
   readonly needsSudo: boolean;
+  /**
+   * Authorizes the request on the current state. A long-running handler calls it before it acts outside
+   * `transaction`, since the caller may have lost access. @throws VaultError
+   */
+  authorizeAgain(): void;
   /** Adds a new token to the response. */
   mint(token: NonNullable<CoreResponse["auth"]>): void;
   /** Adds a lease to the response. */

@@ -48,7 +48,13 @@ import { type AuthorizedRequest, authorizeRequest } from "./authorize-request.ts
 import { CoreCall, HandlerCall, type HandlerCallParts } from "./handler-call.ts";
 import { LoginLockout } from "./login-lockout.ts";
 import { responseOfEngine } from "./passed-headers.ts";
-import { callParts, type RoutedRequest, requireAuthority, routedAgain } from "./routed-request.ts";
+import {
+  authorizeAgain,
+  callParts,
+  type RoutedRequest,
+  requireAuthority,
+  routedAgain,
+} from "./routed-request.ts";
 
 export interface AttemptDependencies {
   cache: StateCache;
@@ -144,6 +150,10 @@ export class Attempt {
   identifyAgain(): Principal | undefined {
     const { request, route, principal } = routedAgain(this.#dependencies, this.#routed);
     return actingPrincipal({ request, route, principal, operation: this.operation });
+  }
+
+  authorizeAgain(): void {
+    authorizeAgain(this.#dependencies, this.#routed, this.operation);
   }
 
   /** For a login by name. All attempts of the request share it. */

@@ -37,7 +37,7 @@ export interface HandlerCallParts {
   readonly credentials: Credentials;
   /** Absent: a dry run. */
   readonly dispatcher: Dispatcher | undefined;
-  readonly attempt: Pick<Requester, "identifyAgain">;
+  readonly attempt: Pick<Requester, "identifyAgain"> & Pick<SystemAccess, "authorizeAgain">;
   readonly snapshot: DataSource | undefined;
   readonly warnings: string[];
 }
@@ -150,6 +150,10 @@ export class CoreCall extends HandlerCall implements SystemAccess {
 
   get requests(): Requests {
     return SubRequestDispatcher.ofCaller(parentOf(this.#parts), requesterOf(this.#parts));
+  }
+
+  authorizeAgain(): void {
+    this.#parts.attempt.authorizeAgain();
   }
 
   mint(token: NonNullable<CoreResponse["auth"]>): void {

@@ -1,7 +1,9 @@
 // A request with its route and principal, and what each attempt at it derives from them.
 import { invalidToken } from "#lib/base/permission-denied.ts";
+import type { Operation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
+import { authorize } from "../model/authorize.ts";
 import type { CoreResponse } from "../model/core-response.ts";
 import type { Dispatcher, Requester, RequestRestrictions } from "../model/dispatcher.ts";
 import type { Principal } from "../model/principal.ts";
@@ -54,7 +56,31 @@ export function tokenAgain(
 ): Principal {
   return token.entry.usesLeft === 0
     ? tokens.identify(presented, logTimeMs())
-    : tokens.refresh(token, presented);
+    : tokens.refresh(token, presented, logTimeMs());
+}
+
+/** For work outside the request's transaction, which no commit condition protects. @throws VaultError */
+export function authorizeAgain(services: Services, routed: RoutedRequest, operation: Operation): void {
+  services.cache.refresh();
+  const { principal } = routedAgain(services, routed);
+  // Once its record is gone, a used-up token cannot be told from a revoked one.
+  if (principal?.kind === "token" && principal.entry.type === "service" && !principal.stored)
+    throw invalidToken("it was used up");
+  authorize({ request: routed.request, route: routed.route, principal, operation });
+}
+
+/** The client decides how long a streamed body takes, so each part and its end are authorized on arrival. */
+function withAuthorizedBody(request: Request, attempt: HandlerCallParts["attempt"]): Request {
+  const { rawBody } = request;
+  if (!rawBody) return request;
+  async function* authorized(body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+    for await (const part of body) {
+      attempt.authorizeAgain();
+      yield part;
+    }
+    attempt.authorizeAgain();
+  }
+  return { ...request, rawBody: { [Symbol.asyncIterator]: () => authorized(rawBody) } };
 }
 
 /** The commit requires mount, token and policies to be unchanged. Engines cannot bypass this. */
@@ -90,7 +116,7 @@ export function callParts(
   const transaction = snapshot ? snapshot.transaction() : live;
   return {
     request: isCoreMount(kind, type)
-      ? request
+      ? withAuthorizedBody(request, attempt)
       : requestForEngine(request, config, route?.match?.path.requestHeaders),
     principal,
     mount,

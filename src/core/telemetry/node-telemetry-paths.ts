@@ -1,7 +1,7 @@
 // A node's metrics, logs and state, served locally. Every path needs a token, unless a listener allows
 // metrics or in-flight requests without one.
 import type { LogFormat } from "#lib/base/log-line.ts";
-import { throwInvalid } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -68,16 +68,31 @@ function monitorPath(telemetry: TelemetryService): AnyPath<unknown> {
   });
 }
 
-async function monitor(
-  telemetry: TelemetryService,
-  { fields }: SystemReadCall<typeof FIELDS>,
-): Promise<Response> {
+async function monitor(telemetry: TelemetryService, call: SystemReadCall<typeof FIELDS>): Promise<Response> {
+  const { fields } = call;
   const word = fields.log_level ?? "";
   const level = logLevelOf(word);
   // As in Vault, sys/monitor does not accept "notice".
   if (level === undefined || word.toLowerCase().trim() === "notice") throwInvalid("unknown log level");
-  const body = await telemetry.monitor(level, requireFormat(fields.log_format));
-  return { raw: { contentType: "text/plain; charset=utf-8", body } };
+  const lines = await telemetry.monitor(level, requireFormat(fields.log_format));
+  return {
+    raw: { contentType: "text/plain; charset=utf-8", body: lines.pipeThrough(whileAuthorized(call)) },
+  };
+}
+
+/** Closes the stream before the first line that the caller may no longer read. */
+function whileAuthorized(call: SystemReadCall<typeof FIELDS>): TransformStream<Uint8Array, Uint8Array> {
+  return new TransformStream({
+    transform(line, controller) {
+      try {
+        call.authorizeAgain();
+        controller.enqueue(line);
+      } catch (error) {
+        if (!(error instanceof VaultError)) throw error;
+        controller.terminate();
+      }
+    },
+  });
 }
 
 function requireFormat(word: string | undefined): LogFormat {

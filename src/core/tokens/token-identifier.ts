@@ -110,10 +110,13 @@ export class TokenIdentifier {
   }
 
   /** A token that has since been used up and removed still serves the requests that consumed its uses. */
-  refresh({ entry }: Principal, { namespacePath = "" }: Presented): Principal {
+  refresh({ entry }: Principal, { connection, namespacePath = "" }: Presented, nowMs: number): Principal {
     const key = tokenKey(entry.name);
     const current = this.#knownAt(key, this.#options.cache.read(tokenRecord, key));
     if (current?.entry.revoking && !current.entry.isLastUse) throw invalidToken("being revoked");
+    // Only the use limit is waived: the token may have expired, or been revoked by path or with an ancestor.
+    const { revoking: _retired, ...latest } = current?.entry ?? entry;
+    this.#requireUsable(knownOf({ ...latest, isLastUse: false }, undefined), connection, nowMs);
     const stored = current?.entry.revoking ? undefined : current?.stored;
     return this.#withRules(knownOf(entry, stored)).in(namespacePath);
   }

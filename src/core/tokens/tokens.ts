@@ -154,8 +154,8 @@ export class Tokens implements TokenService {
     return !this.#options.barrier.isSealed && this.#identifier.countsUses(token);
   }
 
-  refresh(charged: Principal, at: Presented): Principal {
-    return this.#identifier.refresh(charged, at);
+  refresh(charged: Principal, at: Presented, nowMs: number): Principal {
+    return this.#identifier.refresh(charged, at, nowMs);
   }
 
   /** Has all permissions. Only for the staged core of an import, which no client reaches. */

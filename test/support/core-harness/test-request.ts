@@ -11,6 +11,7 @@ export interface TestRequest {
   /** Without `v1/`. A list gets its trailing slash. */
   path: string;
   body?: Readonly<Record<string, unknown>>;
+  rawBody?: AsyncIterable<Uint8Array>;
   query?: Readonly<Record<string, string | readonly string[]>>;
   /** Default: the root token; `null`: none. */
   token?: string | null | undefined;
@@ -52,6 +53,7 @@ export function asRequest(test: TestRequest, rootToken: string): Request {
     namespace: "root",
     ...(test.namespace && { givenNamespace: test.namespace }),
     parameters: parametersOf(test),
+    ...(test.rawBody && { rawBody: test.rawBody }),
     ...(test.target !== undefined && { target: test.target }),
     token: token === null ? undefined : Secret.ofText(token),
     connection: {

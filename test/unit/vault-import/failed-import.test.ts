@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { Outcome, Proposal } from "#storage/consensus.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { CLAIM_KEY } from "#storage/snapshot/restore-progress.ts";
@@ -14,6 +15,7 @@ import { IMPORT_STORE } from "#vault-import/source/received-vault.ts";
 import { IMPORTED_KEY } from "#vault-import/staged/earlier-import.ts";
 
 const ID = "0123456789abcdef";
+const staysAuthorized = (): void => {};
 
 /** A node with a converted import in its data directory. */
 async function aPlan(t: TestContext, propose: (proposal: Proposal) => Outcome) {
@@ -70,7 +72,10 @@ async function aPlan(t: TestContext, propose: (proposal: Proposal) => Outcome) {
 test("a full disk gets back what a failed import has taken", async (t) => {
   const { service, status, files } = await aPlan(t, () => ({ kind: "not-leader" }) as Outcome);
   status.diskRoom = 1;
-  await assert.rejects(service.finish(ID, {}), /not imported: the disk of node n1 .* is full/);
+  await assert.rejects(
+    service.finish(ID, {}, staysAuthorized),
+    /not imported: the disk of node n1 .* is full/,
+  );
   assert.deepEqual(files(), []);
 });
 
@@ -81,7 +86,7 @@ test("the files go before the entries of the log, for whose deletion a full disk
     if (writes.every(({ value }) => value === undefined)) filesAtDeletion.push(files().length);
     return (++proposals === 1 ? { kind: "committed", version: 1 } : { kind: "not-leader" }) as Outcome;
   });
-  await assert.rejects(service.finish(ID, {}), /no longer the leader/);
+  await assert.rejects(service.finish(ID, {}, staysAuthorized), /no longer the leader/);
   assert.deepEqual([filesAtDeletion.at(-1), files()], [0, []]);
 });
 
@@ -90,5 +95,18 @@ test("an import stops when another node becomes the active one", async (t) => {
     status.openLeaderTerm = 2;
     return { kind: "committed", version: 1 };
   });
-  await assert.rejects(service.finish(ID, {}), /another node became active; import again/);
+  await assert.rejects(service.finish(ID, {}, staysAuthorized), /another node became active; import again/);
+});
+
+test("an import is discarded if its caller loses access while the data is distributed", async (t) => {
+  let isRevoked = false;
+  const { service, files } = await aPlan(t, () => {
+    isRevoked = true;
+    return { kind: "committed", version: 1 };
+  });
+  const authorizeAgain = (): void => {
+    if (isRevoked) throw new VaultError("permission_denied", "permission denied");
+  };
+  await assert.rejects(service.finish(ID, {}, authorizeAgain), /permission denied/);
+  assert.deepEqual(files(), []);
 });

@@ -22,6 +22,8 @@ export interface SnapshotPort {
 export interface RestoreOptions {
   /** Accepts an archive that was created under another root key. */
   readonly isForced: boolean;
+  /** Called just before the data is replaced. @throws VaultError if the caller has lost access */
+  authorizeAgain(): void;
 }
 
 const SAVE = {
@@ -61,8 +63,8 @@ export function archiveResponse(body: ReadableStream<Uint8Array>): Response {
 }
 
 function restores(snapshots: SnapshotPort, isForced: boolean) {
-  return systemReads(async ({ request }) => {
-    await snapshots.restore(bodyOf(request), { isForced });
+  return systemReads(async (call) => {
+    await snapshots.restore(bodyOf(call.request), { isForced, authorizeAgain: () => call.authorizeAgain() });
     return undefined;
   });
 }
