@@ -121,7 +121,8 @@ export class ChaosRun {
     const begin = (name: string, description: string): Disposable => this.#begin(name, description);
     const fail = (problem: string): void => void this.#problems.push(problem);
     try {
-      const driving = driver({ requester: this.#control, history, interrupted, begin, fail });
+      const leaders = this.#leaders;
+      const driving = driver({ requester: this.#control, history, leaders, interrupted, begin, fail });
       await Promise.race([driving.catch((error) => this.#findings.errors.push(messageOf(error))), running]);
       await this.#outlastOutage();
     } finally {

@@ -1,3 +1,4 @@
+import type { LeaderChange } from "../cluster-watch.ts";
 import type { RunHistory } from "../history/run-history.ts";
 import type { Requester } from "../requester.ts";
 
@@ -11,6 +12,8 @@ export interface FaultRecord {
 export interface DriverContext {
   readonly requester: Requester;
   readonly history: RunHistory;
+  /** The leaders observed so far. It grows during the run. */
+  readonly leaders: readonly LeaderChange[];
   /** Aborted on Ctrl-C. */
   readonly interrupted: AbortSignal;
   /** Records a fault that starts now. Disposing of the result records its end. */

@@ -3,7 +3,7 @@ import { shellWord } from "#lib/base/shell-word.ts";
 import { ChaosError } from "../chaos-error.ts";
 import { leaderAddress, unhealthyEndpoint } from "../cluster-watch.ts";
 import { pause } from "../pause.ts";
-import { failure, RECOVERY_MS, TIMEOUT_MS } from "../requester.ts";
+import { failure, RECOVERY_MS, type Result, TIMEOUT_MS } from "../requester.ts";
 import { needsLeader, runFaultCommand, withLeader } from "./fault-command.ts";
 import type { DriverContext, FaultDriver } from "./fault-driver.ts";
 
@@ -18,7 +18,9 @@ export interface RemotePlan {
 
 /** The load before the first fault, as a baseline, and after the last one, to see the recovery. */
 const MAX_QUIET_MS = 5000;
-const HEALTH_CHECK_MS = 500;
+const POLL_MS = 500;
+/** Allows for several requests that time out. */
+const MAX_POLL_MS = 3 * TIMEOUT_MS;
 
 export function remoteDriver({ durationMs, fault, intervalMs }: RemotePlan): FaultDriver {
   return async (context) => {
@@ -54,29 +56,76 @@ async function requireRecovery(context: DriverContext, endMs: number): Promise<v
     throw new ChaosError(`${unhealthy} did not recover from the fault`);
 }
 
-/** @returns an address that is still unhealthy */
+/** @returns what is still unhealthy */
 async function waitUntilHealthy(context: DriverContext, deadlineMs: number): Promise<string | undefined> {
   const { requester, history, interrupted } = context;
   for (;;) {
-    const unhealthy = await unhealthyEndpoint(requester);
+    const unhealthy =
+      (await unhealthyEndpoint(requester)) ?? (servingEndpoint(context) < 0 ? "the cluster" : undefined);
     if (unhealthy === undefined || interrupted.aborted || history.nowMs >= deadlineMs) return unhealthy;
-    await pause(HEALTH_CHECK_MS, interrupted);
+    await pause(POLL_MS, interrupted);
   }
 }
 
-export async function stepDown({ requester, begin }: DriverContext): Promise<void> {
+/**
+ * A standby of Vault or OpenBao passes its health check even if it cannot forward requests to a leader.
+ * @returns the index of an address whose latest request did not have an unknown outcome, or -1
+ */
+function servingEndpoint({ requester, history }: DriverContext): number {
+  if (requester.isCoffer) return 0;
+  return requester.endpoints.findIndex(
+    ({ name }) => history.calls.findLast(({ endpoint }) => endpoint === name)?.outcome !== "unknown",
+  );
+}
+
+/**
+ * @param attempt gets each address in turn
+ * @returns false if it did not succeed in time, or the run was interrupted
+ */
+async function poll(
+  context: DriverContext,
+  attempt: (index: number) => boolean | Promise<boolean>,
+): Promise<boolean> {
+  const { history, interrupted } = context;
+  const deadlineMs = history.nowMs + MAX_POLL_MS;
+  for (let index = Math.max(0, servingEndpoint(context)); !interrupted.aborted; index++) {
+    if (await attempt(index)) return true;
+    if (history.nowMs >= deadlineMs) break;
+    await pause(POLL_MS, interrupted);
+  }
+  return false;
+}
+
+export async function stepDown(context: DriverContext): Promise<void> {
+  const { requester, leaders, begin, interrupted } = context;
   using _fault = begin("step-down", "step-down of the leader");
   const request = { method: "POST", path: "sys/step-down", namespace: "" };
-  // Sent once, and as a POST, which proxies do not resend: a repetition could depose the next leader too.
-  const result = await requester.send(0, request);
-  if (result.status !== 204 && result.status !== 200) throw failure(request, result);
+  // The first entry is the initial leader, not a change.
+  const known = Math.max(1, leaders.length);
+  let result: Result | undefined;
+  // A second execution could depose the next leader too. Proxies do not resend a POST.
+  await poll(context, async (index) => {
+    result = await requester.send(index, request);
+    return result.outcome !== "not executed";
+  });
+  if (result === undefined || result.status === 204 || result.status === 200) return;
+  // A standby can lose the response, because the step-down itself replaces its leader.
+  const hasSteppedDown = result.outcome === "unknown" && (await poll(context, () => leaders.length > known));
+  if (!hasSteppedDown && !interrupted.aborted) throw failure(request, result);
 }
 
 export function commandFault(words: readonly string[]): RemoteFault {
-  return async ({ requester, begin, interrupted }) => {
-    const leader = needsLeader(words) ? await leaderAddress(requester, 0, TIMEOUT_MS) : undefined;
-    if (leader === "") throw new ChaosError("the cluster reports no leader for the fault command");
-    const command = withLeader(words, leader ?? "");
+  return async (context) => {
+    const { requester, begin, interrupted } = context;
+    let leader = "";
+    const isReady = await poll(context, async (index) => {
+      if (!needsLeader(words)) return true;
+      leader = await leaderAddress(requester, index, TIMEOUT_MS);
+      return leader !== "";
+    });
+    if (interrupted.aborted) return;
+    if (!isReady) throw new ChaosError("no address reported a leader for the fault command");
+    const command = withLeader(words, leader);
     using _fault = begin("command", command.map(shellWord).join(" "));
     await runFaultCommand(command, interrupted);
   };
