@@ -28,8 +28,11 @@ export class PolicyLoad implements Load {
   }));
   #token = "";
   #values = 0;
+  /** Vault and OpenBao load the policy again for each path of a capabilities request. */
+  #isEvaluationAtomic = false;
 
   async prepare(requester: Requester): Promise<void> {
+    this.#isEvaluationAtomic = requester.isCoffer;
     const policies = Array.from({ length: ATTACHED }, (_, index) => nameOf(index));
     const json = { policies, ttl: "24h" };
     const { body } = await requester.require({ method: "POST", path: "auth/token/create", json });
@@ -75,10 +78,11 @@ export class PolicyLoad implements Load {
   }
 
   /** Each value allows a different path. */
-  #readEffect(register: Register): Step {
+  #readEffect(register: PolicyRegister): Step {
     if (this.#registers.all.length > ATTACHED) return readText(register);
     const { key } = register;
     const candidates = [...register.values];
+    const wasChanging = register.unsettled > 0;
     const paths = [0, ...candidates].map((value) => `${key}/${value}`);
     return {
       name: "policy evaluation",
@@ -88,8 +92,11 @@ export class PolicyLoad implements Load {
         expectStatus(result, 200);
         const data = dataOf(result);
         const allowed = candidates.filter((value) => textsOf(data[`${key}/${value}`]).includes("read"));
+        const hasNewer = register.values.length > candidates.length;
         // A newer version may allow a path that this request did not ask about.
-        if (allowed.length === 0 && register.values.length > candidates.length) return undefined;
+        if (allowed.length === 0 && hasNewer) return undefined;
+        const overlapsChange = wasChanging || hasNewer;
+        if (allowed.length !== 1 && overlapsChange && !this.#isEvaluationAtomic) return undefined;
         // No version allows two paths, so -1 makes the history fail.
         return readOf(key, allowed.length > 1 ? -1 : (allowed[0] ?? 0));
       },
