@@ -149,7 +149,8 @@ export class Requester {
 }
 
 export function failure(request: Request, result: Result): ChaosError {
-  const advice = result.status === 403 ? ". Add -output-policy to print the policy that the token needs" : "";
+  const lacksPolicy = result.status === 403 && !result.reason.includes("invalid token");
+  const advice = lacksPolicy ? ". Add -output-policy to print the policy that the token needs" : "";
   return new ChaosError(describe(request, result) + advice);
 }
 
