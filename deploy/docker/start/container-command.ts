@@ -5,10 +5,10 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 
 export const CONFIG_FOLDER = "/vault/config";
 const COMMANDS = new Set(
-  `agent agent-inject audit auth csi debug delete kv lease list login monitor namespace operator patch path-help pki plugin policy print
-  proxy read secrets secrets-operator server ssh status token transit unwrap version version-history write`.split(
-    /\s+/,
-  ),
+  `access activity agent agent-inject audit auth broker chaos config csi debug delete events export import
+  kubernetes kv lease list local login monitor namespace operator patch path-help pki plugin policy print
+  proxy read recover secrets secrets-operator server setup ssh status token transit unwrap version
+  version-history write`.split(/\s+/),
 );
 
 export function withProgram(words: readonly string[]): string[] {

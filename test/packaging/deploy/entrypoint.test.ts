@@ -14,6 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { rootGroup } from "#apps/cli/root-group.ts";
 import { withAddresses, withProgram, withSettings } from "../../../deploy/docker/start/container-command.ts";
 import { nodeFlags, preloaded } from "../../../deploy/docker/start/node-flags.ts";
 
@@ -26,7 +27,7 @@ function server(words: string[], more: Partial<Parameters<typeof withSettings>[1
 }
 
 test("commands need no `vault` before them, and other programs run as they are", () => {
-  assert.deepEqual(withProgram(["status"]), ["vault", "status"]);
+  for (const name of Object.keys(rootGroup.entries)) assert.deepEqual(withProgram([name]), ["vault", name]);
   assert.deepEqual(withProgram(["-version"]), ["vault", "-version"]);
   assert.deepEqual(withProgram(["--endpoint=/provider/vault.sock"]), [
     ...["vault", "csi", "--endpoint=/provider/vault.sock"],
