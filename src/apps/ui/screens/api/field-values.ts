@@ -95,7 +95,8 @@ export function changedFields({ fields, typed, before }: Sent): readonly ApiFiel
 }
 
 /**
- * The user's changes, applied to the object as it is stored now, so that saving does not undo those of others.
+ * The user's changes, applied to the object as it is stored now, so that saving does not undo those of
+ * others.
  *
  * @throws InputError if another user changed one of the same fields
  */
