@@ -100,7 +100,7 @@ const options = {
   minifyWhitespace: isPackage,
   minifySyntax: isPackage,
   minifyIdentifiers: isPackage,
-  ...(isPackage && { lineLimit: 4000 }),
+  ...(isPackage && { lineLimit: 1000 }),
   metafile: true,
   write: false,
 } satisfies BuildOptions;
