@@ -12,12 +12,12 @@ import { pemBlocks } from "#lib/base/pem.ts";
 import type { Jwk } from "#lib/crypto/jws.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
-import type { StorageView } from "#sdk/logical/storage-view.ts";
+import type { MountViews, StorageView } from "#sdk/logical/storage-view.ts";
 import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf, secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
 import { type Account, writeAccount } from "./acme/accounts.ts";
 import { writeBinding } from "./acme/external-binding.ts";
-import { storeCertificate } from "./certificates/stored-certificates.ts";
+import { requesterFor, storeCertificate } from "./certificates/stored-certificates.ts";
 import { hasUrls, NO_URLS, type UrlSettings } from "./issuers/authority-urls.ts";
 import { catalogueOf, writeCatalogue } from "./issuers/catalog.ts";
 import {
@@ -35,7 +35,7 @@ import {
 } from "./issuers/stored-issuers.ts";
 import { addKey, keyById, readPrivateKey } from "./keys/stored-keys.ts";
 import { rotateLists } from "./revocation/crl-config.ts";
-import { absentCaIdOf, caIdOf, noteRemoval, writeRevocation } from "./revocation/revoked.ts";
+import { absentCaIdOf, caIdOf, findRevocation, noteRemoval, writeRevocation } from "./revocation/revoked.ts";
 
 export const vaultImport: VaultImport = {
   // Adding an issuer rewrites the chains of the others.
@@ -277,7 +277,7 @@ async function fillCertificates(mount: ImportedMount): Promise<void> {
         der: certificate.der,
         issuerId: issuer?.id ?? "",
         notAfterMs: certificate.notAfterMs,
-        holder: { common_name: certificate.commonName, role: "", requested_by: "", entity_id: "" },
+        holder: requesterFor(undefined, { commonName: certificate.commonName, role: "" }),
       });
     });
     mount.came("certificates");
@@ -303,12 +303,36 @@ async function fillCertificates(mount: ImportedMount): Promise<void> {
     });
     mount.came("revoked certificates");
   }
+  for (const caId of await mount.change(listRevokedIssuers)) caIds.add(caId);
   if (caIds.size === 0) return;
   await mount.change(({ storage }) => {
     // With `auto_rebuild`, CRLs would omit them until the next rebuild, hours later.
     rotateLists(storage, "complete");
     // Entries from an earlier import had different names.
     for (const caId of caIds) noteRemoval(storage, caId, storage.nowMs);
+  });
+}
+
+/**
+ * The old server adds revoked issuers to their CA's CRL even without a record in `revoked/`.
+ * @returns the IDs of the CAs whose CRLs have changed
+ */
+function listRevokedIssuers({ storage, cachedStorage }: MountViews): string[] {
+  const issuers = allIssuers(cachedStorage);
+  return issuers.flatMap((issuer) => {
+    const { revokedAtMs } = issuer;
+    if (revokedAtMs === 0) return [];
+    const certificate = certificateOf(issuer);
+    const { serialNumber: serial, notAfterMs, der, commonName } = certificate;
+    const above = issuerOf(issuers, certificate);
+    if (!above || notAfterMs < storage.nowMs || findRevocation(storage, serial)) return [];
+    const caId = caIdOf(certificateOf(above));
+    // A root cannot be in its own CRL.
+    if (caId === caIdOf(certificate)) return [];
+    const common = { serial, notAfterMs, issuerId: above.id };
+    storeCertificate(storage, { ...common, der, holder: requesterFor(undefined, { commonName, role: "" }) });
+    writeRevocation(storage, { ...common, caId, revokedAtMs, reason: 0 }, storage.nowMs);
+    return [caId];
   });
 }
 

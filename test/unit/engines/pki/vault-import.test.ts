@@ -115,3 +115,21 @@ test("a legacy CA bundle is imported only if the old server has not converted it
     statuses.push((await (await imported(pkiEngine, records)).core.get("old/issuer/default")).status < 300);
   assert.deepEqual(statuses, [true, false]);
 });
+
+test("a revoked issuer is in its CA's CRL, even if the old server has no revocation record for it", async () => {
+  const old = await withPki();
+  const root = await done(old.post("pki/root/generate/exported", ROOT));
+  const { csr } = await done(
+    old.post("below/intermediate/generate/internal", { common_name: "Below", key_type: "ec" }),
+  );
+  const { certificate } = await done(old.post("pki/root/sign-intermediate", { csr, ttl: "1h" }));
+  const revoked = { revoked: true, revocation_time: 1_798_034_893, usage: 13 };
+  const { core } = await imported(pkiEngine, {
+    "config/key/k": { private_key: root.private_key },
+    "config/issuer/below": { certificate, ...revoked },
+    "config/issuer/root": { key_id: "k", certificate: root.certificate, ...revoked },
+    "config/issuers": { default: "root" },
+  });
+  const list = readRevocationList((await core.get("old/crl")).body);
+  assert.equal([...(list?.entries() ?? [])].length, 1, "the root is not in its own CRL");
+});
