@@ -8,6 +8,9 @@ import { type StorageAccess, stillRuns } from "./storage-settings.ts";
 
 /** The transaction size that every Consul version allows. */
 const CONCURRENCY = 64;
+/** Consul 1.11 and later set this header when they omit keys that the token may not read. */
+const FILTERED = "x-consul-results-filtered-by-acls";
+const PARTIAL_ACCESS = "the token may not read all keys of the old server";
 
 interface Result {
   readonly KV: { readonly Key: string; readonly Value: string | null };
@@ -40,6 +43,7 @@ export function consulAddress({ settings, environment }: StorageAccess): string 
 /** Consul does not paginate, so one prefix is listed at a time. */
 async function* keysBelow(server: JsonServer, folder: string): AsyncGenerator<string> {
   const response = await server.ask("GET", `${keyPath(folder)}?keys&separator=/`);
+  if (response.headers[FILTERED] === "true") throw new Error(PARTIAL_ACCESS);
   if (response.status === 404) return;
   if (response.status !== 200 || !Array.isArray(response.json)) throw rejection("Consul", response);
   for (const key of response.json as readonly string[]) {
@@ -76,7 +80,7 @@ async function* entriesOf(
   }
   if (response.status !== 200 || !Results) throw rejection("Consul", response);
   // Consul leaves out what a token may not read.
-  if (Results.length < keys.length) throw new Error("the token may not read all keys of the old server");
+  if (Results.length < keys.length) throw new Error(PARTIAL_ACCESS);
   for (const { KV } of Results)
     yield { key: KV.Key.slice(root.length), value: Buffer.from(KV.Value ?? "", "base64") };
 }

@@ -6,12 +6,13 @@ import { NodeTransport } from "#lib/client/node-transport.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import { readBody, readJson } from "#lib/client/response.ts";
 import { parseServerAddress, type ServerAddress } from "#lib/client/server-address.ts";
-import { requestLineOf, TransportError } from "#lib/client/transport.ts";
+import { requestLineOf, TransportError, type WireResponse } from "#lib/client/transport.ts";
 import type { StorageAccess } from "./storage-settings.ts";
 
 export interface JsonResponse {
   readonly status: number;
   readonly json: Json;
+  readonly headers: WireResponse["headers"];
 }
 
 const TIMEOUT_MS = 60_000;
@@ -62,7 +63,11 @@ export class JsonServer implements Disposable {
     try {
       const response = await this.#transport.send(request);
       const bytes = await readBody(response, MAX_RESPONSE_BYTES, requestLineOf(request));
-      return { status: response.status, json: jsonIn(bytes, requestLineOf(request)) };
+      return {
+        status: response.status,
+        headers: response.headers,
+        json: jsonIn(bytes, requestLineOf(request)),
+      };
     } catch (error) {
       if (!(error instanceof TransportError) || error.delivery !== "not-sent" || others.length === 0)
         throw error;

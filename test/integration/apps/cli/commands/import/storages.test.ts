@@ -82,3 +82,12 @@ test("the keys of a Vault in Consul, but one that is gone since it was listed", 
   await assertAllRead(consulEntries(access(settings, (line) => warnings.push(line))));
   assert.match(warnings.join(), /still running/);
 });
+
+test("a Consul listing that omits keys which the token may not read stops the import", async () => {
+  await using server = await FakeVault.start(() => ({
+    json: [],
+    headers: { "X-Consul-Results-Filtered-By-ACLs": "true" },
+  }));
+  const entries = consulEntries(access({ address: server.address, token: "narrow" }));
+  await assert.rejects(Array.fromAsync(entries), /may not read all keys/);
+});
