@@ -74,6 +74,7 @@ async function importMount(
   const { core, former, report } = options;
   const { path } = old.entry;
   const { result: present } = await core.run((transaction) => mountOf(core, transaction, old.entry));
+  if (present?.isClosing || present?.isMoving) return busyMount(options, old, present);
   const presentData = present && (["replace", "keep"] as const).find((one) => choice[one].includes(path));
   if (present && !presentData && !hasBase(options, present)) {
     const keeping = choice.only.length === 0 ? `-keep=${path}` : "omit it from -only";
@@ -88,6 +89,28 @@ async function importMount(
   if (present && presentData) await reportReplacement(options, present);
   const entry = await copyMount(options, old.entry, present, choice);
   return entry && { old, entry, presentData };
+}
+
+/** The mount serves no requests until its leases are revoked, which waits for the release. */
+function busyMount(
+  { core, former, report }: Options,
+  old: VaultMount,
+  present: MountEntry,
+): CopiedMount | undefined {
+  const path = core.namespacePath + present.path;
+  if (present.isClosing && former.isIncremental) {
+    report.left(
+      `the secrets engine ${old.entry.path} (${old.entry.type})`,
+      "it was disabled in this cluster",
+    );
+    return undefined;
+  }
+  report.obstacle(
+    present.isClosing
+      ? `${path} is still being disabled in this cluster: discard its leases with "vault lease revoke -force -prefix ${path}", then import again`
+      : `${path} is being moved in this cluster: import again when sys/remount/status reports a result`,
+  );
+  return { old, entry: present, presentData: "keep" };
 }
 
 /** `replace` and `keep` name only mounts of the root namespace. */
