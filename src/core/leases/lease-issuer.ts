@@ -108,7 +108,7 @@ export class LeaseIssuer {
         ttlSeconds,
         maxTtlSeconds,
         ...(notAfterMs > 0 && { notAfterMs }),
-        ...(token && ownerOf(token)),
+        ...(token && leaseOwnerOf(token)),
       },
       warnings: ttl.warnings,
     };
@@ -116,7 +116,7 @@ export class LeaseIssuer {
 }
 
 /** A batch token is not stored, so its leases are revoked with its parent. */
-function ownerOf(token: TokenEntry): LeaseOwner {
+export function leaseOwnerOf(token: TokenEntry): LeaseOwner {
   if (token.type !== "batch") return { token: token.name };
   const { parent, namespace, path, createdAtMs, expiresAtMs, revocationStamp } = token;
   const stamp = revocationStamp !== undefined && { revocationStamp };

@@ -2,11 +2,11 @@
 import { type LeaseEntry, leaseKey } from "#core/leases/lease-entry.ts";
 import { addLease, changeLease, findLease, removeLease } from "#core/leases/lease-records.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
-import { utf8 } from "#lib/base/bytes.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
 import type { StoredJson } from "#vault-import/reader/stored-vault.ts";
 import { type ImportPart, withLastRenewal } from "./import-part.ts";
+import { LeaseOwners } from "./lease-owners.ts";
 
 export interface LeaseImportOptions extends ImportPart {
   /** The imported mount at a path of the old server, under its new path. */
@@ -16,7 +16,8 @@ export interface LeaseImportOptions extends ImportPart {
 }
 
 export async function importLeases(options: LeaseImportOptions): Promise<void> {
-  const { core, vault, report, mountAt, engineOf, nameOf } = options;
+  const { core, vault, report, mountAt, engineOf } = options;
+  const owners = new LeaseOwners(options);
   for await (const { name } of vault.changes("sys/expire/id/")) {
     const stored = vault.json(`sys/expire/id/${name}`);
     const former = vault.before?.json(`sys/expire/id/${name}`);
@@ -47,7 +48,6 @@ export async function importLeases(options: LeaseImportOptions): Promise<void> {
       continue;
     }
     const id = newId(mount, stored.lease_id);
-    const token = stored.client_token;
     const entry: LeaseEntry = {
       state: "live",
       isImported: true,
@@ -57,7 +57,7 @@ export async function importLeases(options: LeaseImportOptions): Promise<void> {
       expiresAtMs: timeMsOf(stored.expire_time),
       lastRenewalAtMs: timeMsOf(stored.last_renewal_time),
       ...terms,
-      ...(token && { token: nameOf(utf8(token)) }),
+      ...owners.of(stored),
     };
     const { result: isImported } = await core.run((transaction) => {
       const present = findLease(transaction, core.namespace, id);
@@ -68,8 +68,11 @@ export async function importLeases(options: LeaseImportOptions): Promise<void> {
       addLease(transaction, core.namespace, id, merged);
       return true;
     });
-    if (isImported) report.came("leases");
+    if (!isImported) continue;
+    report.came("leases");
+    await owners.note(id, entry);
   }
+  await owners.expireOrphans();
 }
 
 /** The old server revoked the mount's leases when it disabled or moved the mount. */

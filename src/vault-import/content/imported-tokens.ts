@@ -28,7 +28,7 @@ export interface TokenImportOptions extends ImportPart {
   readonly cubbyholes: { readonly prefix: string; readonly uuid: string } | undefined;
 }
 
-const TOKENS = "sys/token/id/";
+export const TOKENS = "sys/token/id/";
 const LEASES = "sys/expire/id/";
 
 export async function importTokens(options: TokenImportOptions): Promise<void> {

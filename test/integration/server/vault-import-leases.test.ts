@@ -1,0 +1,59 @@
+// Incremental imports after this cluster has revoked a token or disabled a mount that has leases.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { archivesMissing, bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
+import { UnsealedServer } from "#test/server/unsealed-server.ts";
+import { until } from "#test/until.ts";
+
+const IN_AN_HOUR = new Date(Date.now() + 3_600_000).toISOString();
+
+function addToken(vault: OldVault, id: string): void {
+  const path = "auth/token/create";
+  vault.put(`sys/token/id/h-${id}`, { id, accessor: `of-${id}`, policies: ["default"], path, ttl: 3.6e12 });
+  vault.put(`sys/expire/id/${path}/h-${id}`, { expire_time: IN_AN_HOUR, auth: {} });
+}
+
+function addLease(vault: OldVault, name: string, token: string): void {
+  const internal = { secret_type: "creds", template_data: { Username: name }, deletion_ldif: "" };
+  vault.put(`sys/expire/id/directory/creds/app/${name}`, {
+    lease_id: `directory/creds/app/${name}`,
+    path: "directory/creds/app",
+    client_token: token,
+    secret: { renewable: true, internal_data: internal },
+    issue_time: new Date().toISOString(),
+    expire_time: IN_AN_HOUR,
+  });
+}
+
+test("-since respects what this cluster has revoked", { skip: archivesMissing }, async (t) => {
+  const vault = await OldVault.open();
+  const directory = { url: "ldap://127.0.0.1:1", binddn: "cn=admin", bindpass: "first" };
+  vault.mount("core/mounts", "openldap", { config: { LDAP: directory } }, "directory");
+  for (const token of ["s.kept", "s.revoked"]) addToken(vault, token);
+  await using server = await UnsealedServer.start({ tls: false });
+  const { root } = server;
+  await bringEntries(server, vault.entries);
+
+  await t.test("a new lease of a revoked token expires", async () => {
+    (await root.put("/v1/auth/token/revoke", { token: "s.revoked" })).expect(204);
+    for (const name of ["kept", "revoked"]) addLease(vault, name, `s.${name}`);
+    await bringEntries(server, vault.entries, { since: true });
+    const isLive = async (name: string): Promise<boolean> => {
+      const lookup = await root.put("/v1/sys/leases/lookup", { lease_id: `directory/creds/app/${name}` });
+      return lookup.status === 200 && lookup.data.ttl > 0;
+    };
+    assert.deepEqual([await isLive("kept"), await isLive("revoked")], [true, false]);
+  });
+
+  await t.test("a disabled mount that waits for its leases is skipped", async () => {
+    // The request waits for the leases, which are on hold.
+    const disabling = root.send({ method: "DELETE", path: "/v1/sys/mounts/directory" });
+    await until("the mount is closed", async () => (await root.get("/v1/directory/config")).status === 404);
+    vault.put("logical/made-logical-openldap/config", { LDAP: { ...directory, bindpass: "second" } });
+    const plan = await planEntries(server, vault.entries, { since: true });
+    assert.deepEqual(plan.obstacles, []);
+    assert.match(JSON.stringify(plan.left_behind), /directory\/ .{0,30}it was disabled in this cluster/);
+    await root.put("/v1/sys/leases/revoke-force/directory", {});
+    (await disabling).expect(204);
+  });
+});
