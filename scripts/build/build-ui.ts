@@ -19,9 +19,10 @@ export async function buildPage(root: string, folder: string): Promise<PageBuild
     entryPoints: {
       page: "src/apps/ui/page.tsx",
       style: "src/apps/ui/styles/style.css",
-      // Loaded by the page when a user imports a file or runs a command.
+      // Loaded by the page when a user imports a file, runs a command or initializes a cluster.
       "read-secret-file": "src/lib/secret-files/read-secret-file.ts",
       "typed-command": "src/apps/ui/screens/tools/typed-command.ts",
+      "pgp-keys": "src/apps/ui/screens/start/pgp-keys.ts",
       // Only the screen with the charts loads them: they would be a seventh of the page.
       uplot: "uplot",
     },

@@ -63,15 +63,16 @@ export function MountSettings({ mount, to, onClose }: MountSettingsProps) {
   const { isBusy, error, run } = useAction();
   const tuned = useLoaded(() => readTuning(mount), [mount.path]);
   if (!tuned.value) return <LoadingOrFailure error={tuned.error} />;
-  const now: Tuning = { ...tuned.value, ...typed };
+  const before = tuned.value;
+  const now: Tuning = { ...before, ...typed };
   const set = (part: Partial<Tuning>): void => {
-    setTyped((before) => ({ ...before, ...part }));
+    setTyped((others) => ({ ...others, ...part }));
     setSaved(false);
   };
   const partOf = fieldsFor(now, set);
   const save = (): Promise<void> =>
     run(async () => {
-      await saveTuning(mount, typed);
+      await saveTuning(mount, typed, before);
       await loadMounts();
       setTyped({});
       tuned.reload();
@@ -113,7 +114,7 @@ export function MountSettings({ mount, to, onClose }: MountSettingsProps) {
             onChange={(isListed) => set({ isListed })}
           />
         )}
-        <Changes all={changesOf(tuned.value, now)} />
+        <Changes all={changesOf(before, now)} />
         <Failure error={error} />
         {isSaved && <Notice kind="good">{t.saved}</Notice>}
         <div class="row">
@@ -147,12 +148,17 @@ function changesOf(before: Tuning, now: Tuning): readonly Change[] {
     .filter(({ from, to }) => from !== to);
 }
 
-async function saveTuning(mount: Mount, changed: Partial<Tuning>): Promise<void> {
+async function saveTuning(mount: Mount, changed: Partial<Tuning>, before: Tuning): Promise<void> {
   const body = bodyOf(changed);
   const sent = { method: "POST", isRepeatable: true } as const;
   if (Object.keys(body).length > 0) await send({ ...sent, path: `${tunePath(mount)}/tune`, body });
-  if (changed.versions)
-    await send({ ...sent, path: `${mount.path}config`, body: versionSettingsBody(changed.versions) });
+  if (!changed.versions || !before.versions) return;
+  // Unchanged settings are omitted, since another user may have changed them.
+  const old = versionSettingsBody(before.versions);
+  const fields = Object.entries(versionSettingsBody(changed.versions)).filter(
+    ([name, value]) => value !== old[name],
+  );
+  await send({ ...sent, path: `${mount.path}config`, body: Object.fromEntries(fields) });
 }
 
 async function readTuning(mount: Mount): Promise<Tuning> {

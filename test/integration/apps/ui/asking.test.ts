@@ -91,4 +91,20 @@ test("withdrawing a request asks first", { skip }, async () => {
   assert.equal((await root.get(`/v1/identity/access/request/${id}`)).expect(200).data.state, "open");
 });
 
+test("denying does not revoke a grant that the card does not show", { skip }, async () => {
+  const wish = { paths: ["secret/data/hr"], reason: "audit" };
+  const { id } = (
+    await root.with({ token: await person("gus", "own") }).put("/v1/identity/access/own", wish)
+  ).expect(200).data;
+  const other = await place.anotherPage();
+  await other.goto(at(`access/requests/${id}`));
+  await logIn(other, await person("lena", "lead"));
+  await shown("gus asks to read", other);
+  const path = `/v1/identity/access/request/${id}`;
+  (await root.put(path, { decision: "grant", note: "for today" })).expect(200, 204);
+  await press("Deny", other);
+  await shown("for today", other);
+  assert.equal((await root.get(path)).expect(200).data.state, "granted");
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -36,7 +36,7 @@ export function RequestCard({ path, isOwn = false }: { path: string; isOwn?: boo
   const hasGrant = (state === "granted" || state === "stopped") && value.expire_time !== null;
   const decide = async (body: JsonObject): Promise<void> => {
     // If another approver decided in the meantime, show that instead of overriding it.
-    if (body.decision === "grant" && (await load()).state !== state) reload();
+    if ((await load()).state !== state) reload();
     else await change(body);
   };
   const revoke = async (): Promise<void> => {

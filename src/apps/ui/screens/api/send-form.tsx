@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
 import { isObject, type JsonObject } from "../../api/json.ts";
-import { hasStatus, unless } from "../../api/read.ts";
+import { unless } from "../../api/read.ts";
 import { type Change, Changes } from "../../parts/changes.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
@@ -33,6 +33,7 @@ import {
   typedOf,
 } from "./field-values.ts";
 import { filled, nameOf } from "./match.ts";
+import { mayCreate } from "./may-create.ts";
 import type { ApiField, ApiPath } from "./open-api.ts";
 import { ResponseView } from "./response-view.tsx";
 
@@ -115,7 +116,7 @@ export function SendForm(props: SendFormProps) {
   const submit = (): Promise<void> =>
     run(async () => {
       if (address === undefined) throw new Error(t.nameMissing);
-      if (!stored && isStored(path) && !(await mayCreate(mount, address))) return;
+      if (!stored && isStored(path) && !(await mayCreate(mount + address, address))) return;
       if (!(await confirmLoss(props, input, address))) return;
       const body = bodyOf(await current(path, mount + address, input));
       // Writing settings is idempotent. Other actions may create something each time.
@@ -202,19 +203,6 @@ const HOLDS_SECRETS =
 
 function isOpen({ name, isSensitive }: ApiField): boolean {
   return !isSensitive && !HOLDS_SECRETS.test(name);
-}
-
-/** A form without stored values could replace an object that it does not show. @throws Error if one exists */
-async function mayCreate(mount: string, name: string): Promise<boolean> {
-  const path = mount + name;
-  try {
-    await send({ method: "GET", path, isQuiet: true });
-  } catch (error) {
-    if (hasStatus(error, 0)) throw error;
-    // Some engines respond with 400 if they are not configured.
-    return hasStatus(error, 400, 404) || confirmed(fill(t.unreadQuestion, { path }), t.save);
-  }
-  throw new Error(fill(t.isThere, { name }));
 }
 
 /** Reads the object again, since it may have changed while the form was open. */

@@ -1,6 +1,7 @@
 // The aliases of an entity or group: its names in the auth methods.
 import { useEffect, useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
+import { unless } from "../../api/read.ts";
 import { IconButton } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Choice, Field } from "../../parts/field.tsx";
@@ -13,6 +14,7 @@ import { loadMounts, mounts } from "../../state/mounts.ts";
 import { useStore } from "../../state/store.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
+import { confirmUnread } from "../api/may-create.ts";
 import { type Alias, aliasText, type Kind } from "./names.ts";
 
 interface AliasesProps {
@@ -85,6 +87,17 @@ interface NewAliasProps extends Pick<AliasesProps, "kind" | "id"> {
   onCancel(): void;
 }
 
+/** The API would move an existing alias away from its entity. @throws Error if it exists */
+async function mayAddAlias(name: string, accessor: string): Promise<boolean> {
+  const body = { alias_name: name, alias_mount_accessor: accessor };
+  const found = await unless(
+    [403],
+    send({ method: "POST", path: "identity/lookup/entity", body, isQuiet: true }),
+  );
+  if (found?.data.id) throw new Error(fill(t.isThere, { name }));
+  return found !== undefined || confirmUnread(name);
+}
+
 function NewAlias({ kind, id, onDone, onCancel }: NewAliasProps) {
   const methods = (useStore(mounts) ?? []).filter((mount) => mount.kind === "auth" && mount.type !== "token");
   const [accessor, setAccessor] = useState("");
@@ -92,6 +105,7 @@ function NewAlias({ kind, id, onDone, onCancel }: NewAliasProps) {
   useEffect(() => void loadMounts().catch(() => {}), []);
   const mount_accessor = accessor || methods[0]?.accessor || "";
   const submit = async (): Promise<void> => {
+    if (kind === "entity" && !(await mayAddAlias(name, mount_accessor))) return;
     const body = { name, mount_accessor, canonical_id: id };
     await send({ method: "POST", path: `identity/${kind}-alias`, body });
     onDone();

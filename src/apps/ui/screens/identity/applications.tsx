@@ -13,8 +13,9 @@ import { useKnownNames } from "../../state/known-names.ts";
 import { addressOf, go } from "../../state/place.ts";
 import { useUnsaved } from "../../state/unsaved.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
-import { fill, t } from "../../texts/texts.ts";
+import { t } from "../../texts/texts.ts";
 import { linesOf } from "../api/field-values.ts";
+import { mayCreate } from "../api/may-create.ts";
 import { createApplication, idsOf, OIDC, type Wanted } from "./application-setup.ts";
 import { infoOf, nameIn, useIdentities } from "./names.ts";
 
@@ -31,7 +32,7 @@ export function Applications() {
           <AddButton isMain at={`${OIDC}client/`} text={t.newApplication} onClick={() => setNew(true)} />
         )}
       </Head>
-      {isNew && <NewApplication taken={names} onClose={() => setNew(false)} />}
+      {isNew && <NewApplication onClose={() => setNew(false)} />}
       {!clients.value && <LoadingOrFailure error={clients.error} />}
       {clients.value && !(isNew && names.length === 0) && (
         <NameList
@@ -64,7 +65,7 @@ const NOTHING: Wanted = {
   readsProfile: true,
 };
 
-function NewApplication({ taken, onClose }: { taken: readonly string[]; onClose(): void }) {
+function NewApplication({ onClose }: { onClose(): void }) {
   const [wanted, setWanted] = useState(NOTHING);
   const [addresses, setAddresses] = useState("");
   const keys = useKnownNames(`${OIDC}key`) ?? [];
@@ -73,7 +74,7 @@ function NewApplication({ taken, onClose }: { taken: readonly string[]; onClose(
   useUnsaved(wanted.name !== "" || addresses !== "");
   const submit = async (): Promise<void> => {
     const name = wanted.name.trim();
-    if (taken.includes(name)) throw new Error(fill(t.isThere, { name }));
+    if (!(await mayCreate(`${OIDC}client/${name}`, name))) return;
     const [groups, people] = await Promise.all([
       idsOf("group", wanted.groups),
       idsOf("entity", wanted.people),

@@ -17,6 +17,7 @@ import { loadMounts, mounts } from "../../state/mounts.ts";
 import { useStore } from "../../state/store.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
+import { mayCreate } from "../api/may-create.ts";
 import { QrCode } from "../mounts/totp.tsx";
 import { infoOf, nameIn, useIdentities } from "./names.ts";
 
@@ -125,12 +126,14 @@ function NewRule({ logins, groups, services, nameOf, onDone }: NewRuleProps) {
   const [atLogins, setLogins] = useState<readonly string[]>([]);
   const [ofGroups, setGroups] = useState<readonly string[]>([]);
   const submit = async (): Promise<void> => {
+    const path = `${RULES}/${name}`;
+    if (!(await mayCreate(path, name))) return;
     const service = services.find(({ id }) => id === serviceId);
     const question = service ? fill(t.askServiceQuestion, { name: service.title }) : t.askCodesQuestion;
     if (!(await confirmed(question, t.askCodes))) return;
     const whose = { auth_method_accessors: atLogins, identity_group_ids: ofGroups };
     const body = { mfa_method_ids: [service?.id ?? (await methodId())], ...whose };
-    await send({ method: "POST", path: `${RULES}/${name}`, body, isRepeatable: true });
+    await send({ method: "POST", path, body, isRepeatable: true });
     setLogins([]);
     setGroups([]);
     onDone();

@@ -4,6 +4,7 @@ import { Choice, Field, optionsOf } from "../../parts/field.tsx";
 import type { Mount } from "../../state/mounts.ts";
 import { addressOf, go } from "../../state/place.ts";
 import { t } from "../../texts/texts.ts";
+import { mayCreate } from "../api/may-create.ts";
 import { Editor } from "./editor.tsx";
 import { createSecret } from "./kv.ts";
 
@@ -31,8 +32,10 @@ export function NewSecret({ mounts, folder, onClose }: NewSecretProps) {
         save={async (data) => {
           const name = inMount(pathOfTyped(typed));
           if (name === "" || name.endsWith("/")) throw new Error(t.nameMissing);
+          const path = mount.path + name;
+          if (mount.version === 1 && !(await mayCreate(path, path))) return;
           await createSecret(mount, name, data);
-          go(addressOf(`secrets/${mount.path}${name}`));
+          go(addressOf(`secrets/${path}`));
         }}
       >
         {mounts.length > 1 && (

@@ -18,7 +18,7 @@ import { Panel } from "../../parts/panel.tsx";
 import { Pin } from "../../parts/pin.tsx";
 import { ACTIVITY } from "../../state/activity.ts";
 import { recordVisit } from "../../state/bookmarks.ts";
-import { loadCapabilities } from "../../state/capabilities.ts";
+import { isAllowedNow, loadCapabilities } from "../../state/capabilities.ts";
 import type { Mount } from "../../state/mounts.ts";
 import { addressOf, go, place } from "../../state/place.ts";
 import { useStore } from "../../state/store.ts";
@@ -41,7 +41,7 @@ import {
   valuesPath,
   writeSecret,
 } from "./kv.ts";
-import { ConflictError, mergeEdits } from "./merge-edits.ts";
+import { ConflictError, isSame, mergeEdits } from "./merge-edits.ts";
 import { listPage } from "./names.ts";
 import { SecretValues } from "./secret-values.tsx";
 import { TransferPanel } from "./transfer-panel.tsx";
@@ -315,6 +315,12 @@ function SecretEditor(props: SecretEditorProps) {
   const [base, setBase] = useState(initial);
   const [newerVersion, setNewerVersion] = useState<ComparedVersions | undefined>(undefined);
   const save = async (data: JsonObject): Promise<void> => {
+    // Version 1 has no check-and-set, and keeps no earlier values.
+    if (mount.version === 1 && (await isAllowedNow(mount.path + path, ["read"]))) {
+      const theirs = (await readSecret(mount, path))?.data ?? base;
+      setBase(theirs);
+      if (!isSame(theirs, base)) throw new ConflictError(t.savedMeanwhile, mergeEdits(base, data, theirs));
+    }
     try {
       await writeSecret(mount, path, data, replaced);
     } catch (error) {

@@ -10,7 +10,6 @@ import { storedInTab, storeInTab } from "../../state/shown-once.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import type { NodeState } from "./node-state.ts";
-import { pgpKeysOf } from "./pgp-keys.ts";
 
 export interface NewKeys {
   /** Unseal keys, or recovery keys with auto-unseal. */
@@ -86,8 +85,12 @@ export function NewCluster({ node, onKeys }: { node: NodeState; onKeys(keys: New
   );
 }
 
+/** Built from pgp-keys.ts (scripts/build/build-ui.ts), and loaded on first use. */
+const PGP_KEYS = "/ui/pgp-keys.js";
+
 async function initialize(input: Input, hasAutoUnseal: boolean): Promise<NewKeys> {
   const { shares, threshold } = input;
+  const { pgpKeysOf } = (await import(PGP_KEYS)) as typeof import("./pgp-keys.ts");
   const [pgpKeys, tokenKeys] = [pgpKeysOf(input.pgpKeys), pgpKeysOf(input.tokenKey)];
   const kind = hasAutoUnseal ? "recovery" : "secret";
   const body = {
