@@ -54,6 +54,7 @@ import {
   type RoutedRequest,
   requireAuthority,
   routedAgain,
+  stillAuthorized,
 } from "./routed-request.ts";
 
 export interface AttemptDependencies {
@@ -373,7 +374,11 @@ export class Attempt {
   }
 
   #addPreconditions(result: CoreResponse): void {
-    if (this.transaction.hasWrites) requireAuthority(this.transaction, this.#routed, result);
+    if (!this.transaction.hasWrites) return;
+    // Revoked paths and ancestors are not preconditions, because every write would pay for them.
+    if (this.#routed.principal && this.#dependencies.appliedIndex() !== this.#startedAt)
+      stillAuthorized(this.#dependencies, this.#routed, this.operation);
+    requireAuthority(this.transaction, this.#routed, result);
   }
 
   get #authorization(): AuthorizedRequest {

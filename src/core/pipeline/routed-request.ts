@@ -59,14 +59,24 @@ export function tokenAgain(
     : tokens.refresh(token, presented, logTimeMs());
 }
 
-/** For work outside the request's transaction, which no commit condition protects. @throws VaultError */
-export function authorizeAgain(services: Services, routed: RoutedRequest, operation: Operation): void {
+/** @returns the principal on the current state @throws VaultError if it may no longer make the request */
+export function stillAuthorized(
+  services: Services,
+  routed: RoutedRequest,
+  operation: Operation,
+): Principal | undefined {
   services.cache.refresh();
   const { principal } = routedAgain(services, routed);
+  authorize({ request: routed.request, route: routed.route, principal, operation });
+  return principal;
+}
+
+/** For work outside the request's transaction, which no commit condition protects. @throws VaultError */
+export function authorizeAgain(services: Services, routed: RoutedRequest, operation: Operation): void {
+  const principal = stillAuthorized(services, routed, operation);
   // Once its record is gone, a used-up token cannot be told from a revoked one.
   if (principal?.kind === "token" && principal.entry.type === "service" && !principal.stored)
     throw invalidToken("it was used up");
-  authorize({ request: routed.request, route: routed.route, principal, operation });
 }
 
 /** The client decides how long a streamed body takes, so each part and its end are authorized on arrival. */
