@@ -66,6 +66,7 @@ export async function restoreMount(
     const request = { path, namespacePath: entry.namespacePath ?? "", operation: "recover" } as const;
     const { result: renamed } = await transactor.run(
       async (transaction) => {
+        by.authorizeAgain();
         await removal.finishRecovery(transaction, namespace, entry);
         // Any secret may have changed, and its readers may not receive the mount's event.
         if (entry.kind === "secret") transaction.emitEventGap();

@@ -37,6 +37,8 @@ export interface MountRecovery {
   readonly accessor: string | undefined;
   /** Emitted once the mount is recovered. */
   readonly event: EventRecord;
+  /** Called just before the mount is enabled. @throws VaultError if the caller has lost access */
+  authorizeAgain(): void;
 }
 
 /** The data and mounts of a loaded snapshot. Its tokens and policies never authorize anything. */

@@ -187,7 +187,7 @@ async function recoverMount(
   kind: MountEntry["kind"],
   name: string,
 ): Promise<Response | undefined> {
-  const { request, route, principal, snapshot } = recovery;
+  const { request, route, principal, snapshot, requester } = recovery;
   const path = `${kind === "auth" ? "auth/" : ""}${name}/`;
   const entry = snapshot.findRoute(request.namespace, path)?.mount.entry;
   if (entry?.path !== path || entry.kind !== kind)
@@ -203,6 +203,8 @@ async function recoverMount(
   const warnings = await snapshot.restoreMount(request.namespace, entry, {
     accessor: principal?.entry.accessor,
     event,
+    authorizeAgain: () =>
+      authorize({ request: enable, route, principal: requester?.identifyAgain(), operation: "recover" }),
   });
   return warnings.length > 0 ? { warnings } : undefined;
 }

@@ -5,6 +5,7 @@ import { restoreMount } from "#backup/loaded/restore-mount.ts";
 import type { Identity } from "#core/identity/identity.ts";
 import { eventOfRequest } from "#core/state/event-record.ts";
 import { Transaction } from "#core/state/transaction.ts";
+import { permissionDenied } from "#lib/base/permission-denied.ts";
 import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
 import { type AccountsCore, accountsCore } from "#test/effects/accounts-core.ts";
 
@@ -14,6 +15,7 @@ const HOUR_MS = 3_600_000;
 async function recovered(
   { core, server }: AccountsCore,
   flags: Pick<CredentialKind<unknown>, "isOwnLogin" | "isLeased"> = {},
+  authorizeAgain = (): void => {},
 ): Promise<string> {
   const { thread, node, clock, consensus } = core;
   server.accounts.set("robot", "first");
@@ -35,6 +37,7 @@ async function recovered(
     snapshot,
     by: {
       accessor: undefined,
+      authorizeAgain,
       event: eventOfRequest({ path: "sys/mounts/app" }, entry, { type: "mount/enable" }),
     },
     reader: new Transaction({ store: snapshot, barrier, nowMs: clock.logTimeMs() }),
@@ -51,6 +54,17 @@ test("a static password is recovered and applied again", async () => {
   const password = await recovered({ core, server, restart });
   assert.equal((await core.get("app/static/robot")).data.password, password);
   await core.until(() => server.accounts.get("robot") === password, "the server has the password");
+  await core.node.turns.during(core.stopLeaderTasks());
+});
+
+test("a mount stays disabled if the caller loses access during its recovery", async () => {
+  const { core, server, restart } = await accountsCore();
+  const authorizeAgain = (): never => {
+    throw permissionDenied("revoked");
+  };
+  await assert.rejects(recovered({ core, server, restart }, {}, authorizeAgain), /permission denied/);
+  await core.until(() => core.store.allKeys("job/").length === 0, "the copied data is deleted");
+  assert.equal((await core.get("app/static/robot")).status, 404);
   await core.node.turns.during(core.stopLeaderTasks());
 });
 
