@@ -1,8 +1,9 @@
 // The two kinds of scratch space, a namespace or a pair of mounts, and the marker that proves who created
 // one.
 import { type JsonObject, objectOf } from "#lib/client/json-text.ts";
+import { ChaosError } from "../chaos-error.ts";
 import { pause } from "../pause.ts";
-import { dataOf, failure, RECOVERY_MS, type Request, type Requester } from "../requester.ts";
+import { dataOf, failure, type Request, type Requester } from "../requester.ts";
 
 export type ScratchKindName = "namespace" | "mount";
 
@@ -19,6 +20,8 @@ export interface Space {
 export interface Table {
   readonly path: string;
   readonly query?: Request["query"];
+  /** The prefix of the paths that an entry serves, if it is a mount. */
+  readonly route?: string;
   readonly entries: (data: JsonObject) => JsonObject;
   readonly markerOf: (entry: JsonObject) => unknown;
   readonly settings: (marker: string) => JsonObject;
@@ -26,6 +29,10 @@ export interface Table {
 
 export const PREFIX = "coffer-chaos-";
 const DELETION_MS = 10_000;
+/** Longer than Vault's default `max_request_duration`, after which it cancels the deletion. */
+const DELETE_TIMEOUT_MS = 120_000;
+/** Enough for the data of the largest run, at a few milliseconds per storage entry. */
+const MAX_DELETION_MS = 3_600_000;
 const POLL_MS = 200;
 const NAME = /^coffer-chaos-[0-9a-f]{16}$/;
 
@@ -39,6 +46,7 @@ export const NAMESPACES: Table = {
 
 export const MOUNTS: Table = {
   path: "sys/mounts",
+  route: "",
   entries: (data) => data,
   markerOf: (entry) => entry.description,
   settings: (description) => ({ type: "kv", options: { version: "2" }, description }),
@@ -47,6 +55,7 @@ export const MOUNTS: Table = {
 export const AUTH_METHODS: Table = {
   ...MOUNTS,
   path: "sys/auth",
+  route: "auth/",
   settings: (description) => ({ type: "approle", description }),
 };
 
@@ -99,13 +108,50 @@ export async function createEntry(
     throw failure(request, result);
 }
 
-/** Does nothing unless the entry has its marker. */
-export async function deleteOwned(requester: Requester, table: Table, name: string): Promise<void> {
-  if (!(await listOwned(requester, table)).includes(name)) return;
-  // Vault deletes a mount's data before it responds.
-  await requester.require({ method: "DELETE", path: `${table.path}/${name}`, timeoutMs: RECOVERY_MS }, 404);
-  // A namespace is deleted in the background. A large one may outlast this wait, and needs no further
-  // request.
+/**
+ * Does nothing unless the entry has its marker. Vault and OpenBao delete a mount's data before they respond,
+ * and Vault cancels that when the request times out, so a large mount takes several requests.
+ * @param onSlow called before each further request
+ * @throws ChaosError
+ */
+export async function deleteOwned(
+  requester: Requester,
+  table: Table,
+  name: string,
+  onSlow: () => void,
+): Promise<void> {
+  const request = { method: "DELETE", path: `${table.path}/${name}`, timeoutMs: DELETE_TIMEOUT_MS };
+  const isOwned = async (): Promise<boolean> => (await listOwned(requester, table)).includes(name);
+  if (!(await isOwned())) return;
+  const deadlineMs = performance.now() + MAX_DELETION_MS;
+  for (;;) {
+    const sentAtMs = performance.now();
+    try {
+      await requester.require(request, 404);
+      break;
+    } catch (error) {
+      if (!(error instanceof ChaosError)) throw error;
+      const failedAtMs = performance.now();
+      if (failedAtMs - sentAtMs < DELETION_MS || failedAtMs > deadlineMs) throw error;
+      // In this order, because a mount whose deletion has just finished is no longer tainted.
+      const hasStarted = await isTainted(requester, table, name);
+      if (!(await isOwned())) break;
+      if (!hasStarted) throw error;
+      onSlow();
+    }
+  }
+  await waitUntilUnlisted(requester, table, name);
+}
+
+/** Vault and OpenBao show only in this error that a mount's deletion has started. */
+async function isTainted(requester: Requester, { route }: Table, name: string): Promise<boolean> {
+  if (route === undefined) return false;
+  const { reason } = await requester.retry({ method: "GET", path: `${route}${name}/config` });
+  return reason.includes("is tainted");
+}
+
+/** A namespace is deleted in the background. A large one may outlast this wait without harm. */
+async function waitUntilUnlisted(requester: Requester, table: Table, name: string): Promise<void> {
   const deadlineMs = performance.now() + DELETION_MS;
   while (`${name}/` in (await entriesOf(requester, table)) && performance.now() < deadlineMs)
     await pause(POLL_MS);

@@ -115,7 +115,9 @@ export class Scratch {
   }
 
   async #delete(name: string): Promise<void> {
-    for (const table of this.#tables) await deleteOwned(this.#options.requester, table, name);
+    const { requester, say } = this.#options;
+    const onSlow = (): void => say(`Still deleting ${name}, which can take minutes after a long run`);
+    for (const table of this.#tables) await deleteOwned(requester, table, name, onSlow);
   }
 
   async #heartbeatOf(name: string): Promise<unknown> {

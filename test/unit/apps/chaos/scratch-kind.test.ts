@@ -1,0 +1,62 @@
+import assert from "node:assert/strict";
+import { type TestContext, test } from "node:test";
+import { ChaosError } from "#apps/chaos/chaos-error.ts";
+import { type Request, type Requester, type Result, resultOf } from "#apps/chaos/requester.ts";
+import { AUTH_METHODS, deleteOwned, MOUNTS } from "#apps/chaos/scratch/scratch-kind.ts";
+
+const NAME = "coffer-chaos-00000000000000aa";
+
+interface Server {
+  /** The number of DELETE requests that fail, and how long each one takes. */
+  readonly failures: number;
+  readonly tookMs?: number;
+  readonly taintedPath?: string;
+  /** The deletion finishes although its request has failed. */
+  readonly finishesAnyway?: boolean;
+}
+
+/** @returns the number of DELETE requests */
+async function deleteFrom(t: TestContext, server: Server, table = MOUNTS): Promise<number> {
+  const { failures, tookMs = 90_000, taintedPath = `${NAME}/`, finishesAnyway = false } = server;
+  let [nowMs, deletes, exists] = [0, 0, true];
+  t.mock.method(performance, "now", () => nowMs);
+  const require = async ({ method }: Request): Promise<Result> => {
+    if (method === "DELETE") {
+      nowMs += tookMs;
+      exists = ++deletes <= failures && !finishesAnyway;
+      if (deletes <= failures) throw new ChaosError("context canceled");
+    }
+    const description = `Temporary data of "coffer chaos" (${NAME}). A later run deletes it.`;
+    return resultOf(200, JSON.stringify({ data: exists ? { [`${NAME}/`]: { description } } : {} }), false);
+  };
+  const retry = async ({ path }: Request): Promise<Result> => {
+    const error = exists && path.startsWith(taintedPath) ? "route entry is tainted" : "unsupported path";
+    return resultOf(404, JSON.stringify({ errors: [error] }), false);
+  };
+  await deleteOwned({ require, retry } as unknown as Requester, table, NAME, () => {});
+  return deletes;
+}
+
+test("the deletion of a large secrets engine is repeated until it finishes", async (t) => {
+  assert.equal(await deleteFrom(t, { failures: 3 }), 4);
+});
+
+test("the deletion of a large auth method is repeated until it finishes", async (t) => {
+  assert.equal(await deleteFrom(t, { failures: 1, taintedPath: `auth/${NAME}/` }, AUTH_METHODS), 2);
+});
+
+test("a deletion that finishes after its request has failed is not repeated", async (t) => {
+  assert.equal(await deleteFrom(t, { failures: 1, finishesAnyway: true }), 1);
+});
+
+test("a deletion that is rejected immediately fails", async (t) => {
+  await assert.rejects(deleteFrom(t, { failures: 1, tookMs: 5 }), /context canceled/);
+});
+
+test("a deletion that the server has not started fails", async (t) => {
+  await assert.rejects(deleteFrom(t, { failures: 1, taintedPath: "other/" }), /context canceled/);
+});
+
+test("a deletion fails after an hour", async (t) => {
+  await assert.rejects(deleteFrom(t, { failures: 41 }), /context canceled/);
+});
