@@ -6,6 +6,7 @@ import { type AwsAccount, awsAccess } from "#physical/aws-access.ts";
 import { DynamodbStore, type DynamodbStoreOptions } from "#physical/dynamodb/dynamodb-store.ts";
 import { BusyDynamodb } from "#test/aws/busy-dynamodb.ts";
 import { type Keys, Moto, motoMissing, policy } from "#test/aws/moto.ts";
+import { startSerialProxy } from "#test/aws/serial-proxy.ts";
 import { cloudContext } from "#test/cloud-context.ts";
 import { runStoreContract } from "../../conformance/shared-store-contract.ts";
 import { decide } from "../config/decide.ts";
@@ -52,9 +53,14 @@ interface Described {
 runStoreContract({
   name: "DynamoDB",
   skip: motoMissing(),
-  start: () => Moto.start(),
-  open: (server, table) => storeIn(server, { table }),
-  more: (server) => {
+  start: async () => {
+    const stack = new AsyncDisposableStack();
+    const moto = stack.use(await Moto.start());
+    return Object.assign(stack, { moto, proxy: stack.use(await startSerialProxy(moto.origin)) });
+  },
+  open: ({ moto, proxy }, table) => storeIn(moto, { table, address: proxy.origin }),
+  more: (started) => {
+    const server = () => started().moto;
     test("a missing table is created, paid per request or with the capacity that is set", async () => {
       await (await storeIn(server(), { table: "on-demand" })).close();
       await (await storeIn(server(), { table: "provisioned", capacity: { read: 7, write: 9 } })).close();
