@@ -67,7 +67,7 @@ function barrierKey(transaction: Transaction): Rotated {
   const nextMs = enabled && intervalSeconds > 0 ? installedAtMs + intervalSeconds * 1000 : undefined;
   return {
     kind: "barrier",
-    name: `Encryption key, term ${term}`,
+    name: `key ${term}`,
     changedMs: installedAtMs,
     nextMs,
     renew: "vault operator rotate",

@@ -5,7 +5,7 @@ import { type JsonObject, listOf, objectOf, textOf, textsOf } from "../../api/js
 import { orEmpty } from "../../api/read.ts";
 import { sendIfAllowed } from "../../state/capabilities.ts";
 import { knownMounts } from "../../state/mounts.ts";
-import { END_OF_DAY } from "../../texts/texts.ts";
+import { END_OF_DAY, t } from "../../texts/texts.ts";
 
 export interface ExpiringItem {
   readonly name: string;
@@ -183,7 +183,10 @@ export async function keptCredentials(): Promise<readonly KeptCredential[]> {
     const base = `${textOf(mount).startsWith("auth/") ? "access/" : "secrets/"}${textOf(mount)}`;
     const folder = isOwnLogin ? "config" : "static-roles";
     return {
-      name: textOf(mount) + (textOf(name) === textOf(kind) ? "" : textOf(name)),
+      name:
+        kind === "barrier"
+          ? `${t.rotatedKey}, ${textOf(name).replace("key", "term")}`
+          : textOf(mount) + (textOf(name) === textOf(kind) ? "" : textOf(name)),
       to: own ?? (textOf(mount_type) === "database" ? `${base}${folder}/${textOf(name)}` : base),
       kind: kindOf(textOf(kind)),
       renew: textOf(renew),
