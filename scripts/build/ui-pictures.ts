@@ -1,4 +1,4 @@
-// `npm run pictures`: the pictures of docs/integrate/web-ui.md and the README, taken from the running product.
+// Takes the pictures of docs/integrate/web-ui.md and the README from the running product.
 import { mkdirSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
