@@ -67,11 +67,18 @@ export class IdentityRecords {
 
   /** Direct and inherited groups. */
   groupsOf(entity: Entity): GroupsOfEntity {
-    return groupsAbove(this.withEnabledAliases(entity), (id) => this.groups.byId(id));
+    return groupsAbove(this.#withEnabledAliases(entity), (id) => this.groups.byId(id));
+  }
+
+  /** The entity and all of its groups, as templates and claims see them. */
+  subjectOf(stored: Entity): { entity: Entity; groups: Group[] } {
+    const entity = this.#withEnabledAliases(stored);
+    const { direct, inherited } = groupsAbove(entity, (id) => this.groups.byId(id));
+    return { entity, groups: [...direct, ...inherited] };
   }
 
   /** Adds no check: the job's record changes with each of its steps. */
-  withEnabledAliases(entity: Entity): Entity {
+  #withEnabledAliases(entity: Entity): Entity {
     return withEnabledAliases(entity, (uuid) => !!this.transaction.peek(jobRecord, mountRemovalKey(uuid)));
   }
 

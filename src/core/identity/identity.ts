@@ -168,8 +168,8 @@ export class Identity implements IdentityService {
     const records = this.records(transaction, namespace);
     const entity = currentEntity(records, entityId);
     if (!entity) return undefined;
-    const { direct, inherited } = records.groupsOf(entity);
-    return new IdentityTemplates(records.withEnabledAliases(entity), [...direct, ...inherited]);
+    const subject = records.subjectOf(entity);
+    return new IdentityTemplates(subject.entity, subject.groups);
   }
 
   logIn(transaction: Transaction, login: LoginIdentity): TokenIdentity | undefined {

@@ -150,12 +150,11 @@ async function issue(options: OidcOptions, call: SystemReadCall<typeof TOKEN_FIE
   const records = options.identity.records(transaction, request.namespace);
   const stored = caller?.entityId ? records.entities.byId(caller.entityId) : undefined;
   if (!stored) throwInvalid("no entity associated with the request's token");
-  const entity = records.withEnabledAliases(stored);
-  const { direct, inherited } = records.groupsOf(entity);
+  const { entity, groups } = records.subjectOf(stored);
   const issuedAt = Math.floor(nowMs / 1000);
   const ttl = Math.min(role.ttlSeconds, key.verificationSeconds);
   const claims = {
-    ...renderClaims(role.template, { entity, groups: [...direct, ...inherited], nowMs }),
+    ...renderClaims(role.template, { entity, groups, nowMs }),
     iss: issuerOf(options, storage, request.namespacePath),
     namespace: request.namespace,
     sub: entity.id,

@@ -13,10 +13,7 @@ export function userOf(
 ): ClaimsSubject | undefined {
   const entity = identity.currentEntity(transaction, request.namespace, entityId);
   if (!entity || entity.isDisabled) return undefined;
-  const records = identity.records(transaction, request.namespace);
-  const { direct, inherited } = records.groupsOf(entity);
-  const groups = [...direct, ...inherited];
-  return { entity: records.withEnabledAliases(entity), groups, nowMs: identity.wallMs() };
+  return { ...identity.records(transaction, request.namespace).subjectOf(entity), nowMs: identity.wallMs() };
 }
 
 /** Whether one of the client's assignments names the user or one of their groups. */
