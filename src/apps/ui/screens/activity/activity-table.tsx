@@ -25,7 +25,7 @@ function resultText({ errorCode, isRejected }: Activity): string {
 }
 
 function User({ who, entityId }: Activity) {
-  if (who === "") return t.somebody;
+  if (who === "") return t.unknownUser;
   if (entityId !== "") return <Link to={`access/identity/entity/id/${entityId}`}>{who}</Link>;
   return (
     <Link to="cluster/activity/" query={{ person: who }}>
