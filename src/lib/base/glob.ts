@@ -1,11 +1,27 @@
 /** Whether `text` matches a pattern in which `*` matches any string, even "". Takes linear time. */
 export function matchesGlob(pattern: string, text: string): boolean {
-  const [first = "", ...rest] = pattern.split("*");
-  const last = rest.pop();
+  return matchesParts(partsOfGlob(pattern), text);
+}
+
+/** The literal strings around the wildcards. */
+export interface GlobParts {
+  readonly first: string;
+  readonly middle: readonly string[];
+  /** `undefined` if there is no wildcard. */
+  readonly last: string | undefined;
+}
+
+export function partsOfGlob(pattern: string): GlobParts {
+  const [first = "", ...middle] = pattern.split("*");
+  const last = middle.pop();
+  return { first, middle, last };
+}
+
+export function matchesParts({ first, middle, last }: GlobParts, text: string): boolean {
   if (last === undefined) return text === first;
   if (!text.startsWith(first)) return false;
   let at = first.length;
-  for (const part of rest) {
+  for (const part of middle) {
     const found = text.indexOf(part, at);
     if (found < 0) return false;
     at = found + part.length;

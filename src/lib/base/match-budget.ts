@@ -1,14 +1,18 @@
 // Limits the work of comparing many values with many patterns, which is a product of two bounded inputs.
-import { matchesAtEnds, matchesGlob } from "./glob.ts";
+import { type GlobParts, matchesAtEnds, matchesParts, partsOfGlob } from "./glob.ts";
 import { throwInvalid } from "./vault-error.ts";
 
 /** A step is about one character comparison. */
 const MAX_STEPS = 30_000_000;
 /** The fixed cost of one comparison. */
 const GLOB_STEPS = 32;
+/** The fixed cost of searching for one string between two wildcards. */
+const SEARCH_STEPS = 16;
 
 export class MatchBudget {
   readonly #subject: string;
+  /** Splitting a pattern costs several times as much as matching it. */
+  readonly #globs = new Map<string, GlobParts>();
   #steps = 0;
 
   /** @param subject names the patterns in the error */
@@ -25,8 +29,13 @@ export class MatchBudget {
 
   /** @throws VaultError invalid_request */
   matchesGlob(pattern: string, text: string): boolean {
-    this.spend(GLOB_STEPS + pattern.length + text.length);
-    return matchesGlob(pattern, text);
+    let parts = this.#globs.get(pattern);
+    if (!parts) {
+      parts = partsOfGlob(pattern);
+      this.#globs.set(pattern, parts);
+    }
+    this.spend(GLOB_STEPS + SEARCH_STEPS * parts.middle.length + pattern.length + text.length);
+    return matchesParts(parts, text);
   }
 
   /** @throws VaultError invalid_request */

@@ -10,3 +10,12 @@ test("searches in a long text use up the budget, but prefix comparisons do not",
     for (let round = 0; round < 100; round++) budget.matchesAtEnds("*a*", text);
   }, /against the role's globs exceeds the limit of 30000000 steps/);
 });
+
+test("a wildcard costs more than a literal character", () => {
+  const matchOften = (pattern: string): void => {
+    const budget = new MatchBudget("the role's globs");
+    for (let round = 0; round < 5000; round++) budget.matchesGlob(pattern, "b");
+  };
+  assert.doesNotThrow(() => matchOften("a".repeat(1000)));
+  assert.throws(() => matchOften("*".repeat(1000)), /exceeds the limit/);
+});
