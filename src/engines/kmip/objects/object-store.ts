@@ -1,15 +1,17 @@
 // A scope's objects as one batch sees them. Its changes are buffered and written together or not at all.
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
 import { encodeItem, numberIn, sameValue, TYPE } from "#integrations/kmip/message/ttlv.ts";
+import { item } from "#integrations/kmip/message/vocabulary.ts";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { sha256Prefix } from "#lib/crypto/sha256.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { bytesRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
-import { type Attribute, type Attributes, isCustom, sizeOf, withDate } from "./attributes.ts";
+import { type Attribute, type Attributes, isCustom, numberValue, sizeOf, withDate } from "./attributes.ts";
 import { DERIVED, searchedAttributes } from "./derived-attributes.ts";
 import { type ManagedObject, objectRecord, STATE, settled, stateOf } from "./managed-object.ts";
+import { timeInId } from "./object-id.ts";
 
 /** Each is compared with everything that an object stores, without yielding. */
 const MAX_COMPARED = 100;
@@ -110,6 +112,11 @@ export class ObjectStore {
     return Math.floor(this.nowMs / 1000);
   }
 
+  /** How many objects this message has created or changed. */
+  get changedCount(): number {
+    return this.#changed.size;
+  }
+
   find(id: string): ManagedObject | undefined {
     if (id === "" || id.length > MAX_ID) return undefined;
     const changed = this.#changed.get(id);
@@ -187,7 +194,7 @@ export class ObjectStore {
   async requireFreeNames(attributes: Attributes, owner?: string): Promise<void> {
     for (const name of attributes.filter((one) => one.name === "Name" && !isDefaultName(one))) {
       // A list is not checked at commit. Reading the claim makes concurrent claims of one name conflict.
-      this.#storage.get(claimKey(name));
+      for (const spelling of spellingsOf(name)) this.#storage.get(claimKey(spelling));
       this.#storage.get(CLAIM_OF_ALL_NAMES);
       const found = await this.locate({ criteria: [name], offset: 0, limit: 2 });
       if (found.some((id) => id !== owner)) rejectKmip("invalidField", "another object has this Name");
@@ -197,15 +204,28 @@ export class ObjectStore {
   async #candidates(criteria: Attributes): Promise<string[]> {
     const indexed = criteria.find((one) => isIndexed(one) && isExact(one));
     await this.yieldIfBusy();
-    const stored = await this.#storage.list(indexed ? indexFolder(indexed) : OBJECTS);
+    const spellings = indexed ? spellingsOf(indexed) : [];
+    const folders = indexed ? spellings.map(indexFolder) : [OBJECTS];
+    const stored = (await Promise.all(folders.map((folder) => this.#storage.list(folder)))).flat();
+    const isWanted = ({ name, value }: Attribute): boolean =>
+      spellings.some((one) => one.name === name && sameValue(one.value, value));
     const changed = [...this.#changed.values()].filter(
-      ({ attributes }) =>
-        !indexed ||
-        attributes.some(({ name, value }) => name === indexed.name && sameValue(value, indexed.value)),
+      ({ attributes }) => !indexed || attributes.some(isWanted),
     );
     const names = new Set([...stored, ...changed.map(({ id }) => encodeURIComponent(id))]);
-    // IDs start with their creation time.
-    return [...names].sort().reverse().map(decodeURIComponent);
+    return await this.#newestFirst([...names].sort().reverse().map(decodeURIComponent));
+  }
+
+  /** The order of Locate (KMIP 1.4 §4.9). @param ids in descending order, which breaks ties */
+  async #newestFirst(ids: readonly string[]): Promise<string[]> {
+    const dated: { readonly id: string; readonly ms: number }[] = [];
+    for (const id of ids) {
+      await this.yieldIfBusy();
+      // Only objects that were imported with an ID of another form have to be read.
+      const ms = timeInId(id) ?? 1000 * (numberValue(this.find(id)?.attributes ?? [], "Initial Date") ?? 0);
+      dated.push({ id, ms });
+    }
+    return dated.sort((a, b) => b.ms - a.ms).map(({ id }) => id);
   }
 
   /** Writes what has changed. @param storage the same, open for writes */
@@ -239,7 +259,15 @@ const DEFAULT_NAME =
   /^(?:(?:Symmetric|Public|Private|Split) Key|Secret Data|Opaque Object|(?:X\.509 )?Certificate)?$/;
 
 function isDefaultName({ value }: Attribute): boolean {
-  return DEFAULT_NAME.test(new TextDecoder().decode(value.items[0]?.value));
+  const text = value.items.find(({ type }) => type === TYPE.text);
+  return DEFAULT_NAME.test(new TextDecoder().decode(text?.value));
+}
+
+/** The index has a name as its client encoded it, and the two fields may come in either order. */
+function spellingsOf(attribute: Attribute): Attributes {
+  const { name, value } = attribute;
+  if (isCustom(name) || value.items.length !== 2) return [attribute];
+  return [attribute, { ...attribute, value: item.structure("attributeValue", ...value.items.toReversed()) }];
 }
 
 function isIndexed({ name }: Attribute): boolean {

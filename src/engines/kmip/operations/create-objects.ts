@@ -37,6 +37,7 @@ import {
   STATE,
   stateOf,
 } from "../objects/managed-object.ts";
+import { objectId } from "../objects/object-id.ts";
 import { supported } from "../objects/supported-attributes.ts";
 import { type Batch, target } from "./batch.ts";
 import { keyBlock, rsaBlock } from "./key-blocks.ts";
@@ -271,12 +272,6 @@ function withKeyFacts(attributes: Attributes, body: Item): Attributes {
   }, attributes);
 }
 
-/** A UUID that begins with the time (RFC 9562 §5.7), so that the newest objects are found first. */
 function newId({ mount, objects }: Batch): string {
-  const time = objects.nowMs.toString(16).padStart(12, "0");
-  const random = mount.context.random.bytes(10);
-  random[0] = ((random[0] ?? 0) & 0x0f) | 0x70;
-  random[2] = ((random[2] ?? 0) & 0x3f) | 0x80;
-  const hex = time + random.toHex();
-  return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join("-");
+  return objectId(objects.nowMs, objects.changedCount, mount.context.random.bytes(10));
 }

@@ -185,3 +185,30 @@ test("Import accepts only identifiers that Get can find", async () => {
   assert.ok(find(await ask(client, "get", [longest]), "symmetricKey"));
   await assert.rejects(ask(client, "import", [tooLong, keyWith()]), /at most 256 characters/);
 });
+
+test("Locate returns the newest object first, whatever its identifier", async () => {
+  const client = await aClient();
+  const created: string[] = [];
+  for (const imported of ["f81d4fae-7dec-41d0-a765-00a0c91e6bf6", undefined, "9", "10", undefined, "0"]) {
+    client.core.clock.advanceMs(2000);
+    if (imported) await ask(client, "import", [id(imported), keyWith()]);
+    created.unshift(imported ?? (await aKey(client)));
+  }
+  assert.deepEqual(findAll(await ask(client, "locate", []), "uniqueIdentifier").map(textIn), created);
+});
+
+test("the order of a Name's fields does not matter", async () => {
+  const client = await aClient();
+  const reordered = (name: string): Item => {
+    const fields = find(named(name), "attributeValue")?.items ?? [];
+    return attribute("Name", item.structure("attributeValue", ...fields.toReversed()));
+  };
+  for (const [stored, other] of [
+    [named("a"), reordered("a")],
+    [reordered("b"), named("b")],
+  ] as const) {
+    const key = await aKey(client, stored);
+    assert.deepEqual(findAll(await ask(client, "locate", [other]), "uniqueIdentifier").map(textIn), [key]);
+    await assert.rejects(aKey(client, other), /another object has this Name/);
+  }
+});
