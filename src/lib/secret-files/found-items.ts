@@ -30,7 +30,8 @@ export class FoundItems {
     const filled = [...values].filter(([, value]) => value !== undefined && value !== null && value !== "");
     const isReference = (value: unknown): boolean => KEEPASS_REFERENCE.test(textOf(value));
     const data = valuesByName(filled.filter(([, value]) => !isReference(value)));
-    const names = [withoutCredentials(title), hostOf(data.url), textOf(data.username)];
+    const shown = shownTitle(title, data);
+    const names = [shown, hostOf(data.url), textOf(data.username)];
     const name = names.map(segment).find(Boolean) ?? "secret";
     for (const [key, value] of filled)
       if (isReference(value)) this.leaveOut(`${name}: ${key}`, "not supported");
@@ -38,7 +39,10 @@ export class FoundItems {
       this.leaveOut(name, "empty");
       return;
     }
-    const path = this.addSecret(`${folder.replaceAll("\\", "/")}/${name}`, data);
+    // The path has only a part of such a title, and the rest must not be lost.
+    const isLost = shown !== title && title !== data.url;
+    const stored = isLost ? valuesByName([...Object.entries(data), ["title", title]]) : data;
+    const path = this.addSecret(`${folder.replaceAll("\\", "/")}/${name}`, stored);
     if (isSplit) this.#splitPaths.push(path);
   }
 
@@ -105,8 +109,31 @@ function segment(name: string): string {
   return /^\.{1,2}$/.test(plain) ? "" : plain;
 }
 
+/** A long username is probably a token. */
+const URL_WITH_PASSWORD = /:\/\/(?:[^/:@]*:[^/@]+|[^/:@]{20,})@/;
 const PLAIN_ORIGIN = /^[\w.-]*(?::\d+)?\/?:?$/;
-const CREDENTIAL_SETTING = /[;?& ]?(?:password|pwd|secret|token|key)=/i;
+const CREDENTIAL_SETTING = /[;?& ]?\b\w*(?:password|pwd|secret|token|key)=/i;
+/** A shorter password may be an ordinary word of the title, such as "admin". */
+const MIN_UNIQUE_LENGTH = 8;
+/** Unlike a word or a host name, a token mixes letters and digits. */
+const LONG_WORD = /\w{20,}/g;
+
+/** @returns "" if the title is no safe name */
+function shownTitle(title: string, { url, password }: FoundSecret["data"]): string {
+  // Such a URL may lack a scheme, or contain spaces.
+  const [, scheme = "", rest = ""] = (title === url && /^([\w+.:-]+:\/\/)?(.*)$/s.exec(title)) || [];
+  const shown = withoutCredentials(PLAIN_ORIGIN.test(rest) ? title : scheme + hostOf(rest));
+  const secret = textOf(password);
+  return secret.length >= MIN_UNIQUE_LENGTH && shown.includes(secret) ? "" : shown;
+}
+
+/** Whether it is a URL or connection string with a password, a query or a token. */
+export function mayHoldCredential(text: string): boolean {
+  const [, rest = ""] = text.split("://", 2);
+  const hasToken = (rest.match(LONG_WORD) ?? []).some((word) => /\d/.test(word) && /[a-z]/i.test(word));
+  const hasQuery = rest.includes("?") && rest.includes("=");
+  return hasToken || hasQuery || URL_WITH_PASSWORD.test(text) || CREDENTIAL_SETTING.test(text);
+}
 
 /** Password managers use an entry's URL as its default title, and any part but the host may be a secret. */
 function withoutCredentials(title: string): string {

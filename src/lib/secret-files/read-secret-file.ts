@@ -35,8 +35,8 @@ interface Given extends ReadOptions {
 /** The start of an INI or TOML section. */
 const SECTION = /^[ \t]*\[\[?[A-Za-z_][^\n[\]]*\]\]?[ \t]*(?:[#;]|$)/m;
 
-/** Escapes, trailing comments and lists of INI, TOML and Terraform, which `.env` rules would keep as text. */
-const NOT_DOTENV = /\\[bfuU]|\S[ \t]+(?:;|\/\/)|=[ \t]*\[/;
+/** Escapes, comments, lists and tables of INI, TOML and HCL, which `.env` rules would misread. */
+const NOT_DOTENV = /\\[bfuU]|\$\$\{|%%\{|\S[ \t]+(?:;|\/\/)|(?:^|[ \t])\/\*|=[ \t]*[[{]/m;
 
 /** Lets callers reject a file before they load it. @throws UnreadableFile */
 export function checkFileSize(bytes: number): void {
@@ -103,7 +103,7 @@ function formatOf(name: string, text: string): TextFormat {
   // Java has other rules for backslashes, quotes, comments and trailing spaces.
   if (name.endsWith(".properties") && (/\\|=[ \t]*["']|\S[ \t]+#/.test(text) || hasTrailingSpace(text)))
     throw new AmbiguousFile("format", ["env"]);
-  if (/\.(?:ini|toml|tfvars)$/.test(name) && NOT_DOTENV.test(text) && !SECTION.test(text))
+  if (/\.(?:ini|cfg|cnf|conf|toml|hcl|tfvars)$/.test(name) && NOT_DOTENV.test(text) && !SECTION.test(text))
     throw new AmbiguousFile("format", ["env"]);
   if (/\.ya?ml$/.test(name)) return "yaml";
   if (/\.[ct]sv$/.test(name) || DELIMITER_LINE.test(text)) return "csv";

@@ -1,7 +1,7 @@
 // Reads CSV: exports of password managers and browsers by their columns, other tables by their first column.
 import { firstColumnOf, isTitleColumn, normalized, productOf, type Role, roleOf } from "./columns.ts";
 import type { Row } from "./csv.ts";
-import { FoundItems, valuesByName } from "./found-items.ts";
+import { FoundItems, mayHoldCredential, valuesByName } from "./found-items.ts";
 import {
   AmbiguousFile,
   FIRST_COLUMNS,
@@ -18,8 +18,6 @@ type Pair = readonly [name: string, value: string];
 const RECYCLE_BIN =
   /^[^/]*\/(Recycle Bin|Papierkorb|Corbeille|Papelera(?: de reciclaje)?|Cestino|Lixeira|Reciclagem|Prullenbak|Kosz|Koš|Kôš|Papperskorg|Papirkurv|Roskakori|Lomtár|Coș de gunoi|Geri Dönüşüm Kutusu|Корзина|Смітник|Кошик|휴지통|ごみ箱|ゴミ箱|回收站|回收桶)(\/|$)/i;
 
-/** A long username is probably a token. */
-const URL_WITH_PASSWORD = /:\/\/(?:[^/:@]*:[^/@]+|[^/:@]{20,})@/;
 const CARD_NUMBER = /^(\d[ -]?){13,19}$/;
 
 /** The first line of a PEM block, or a full line of wrapped base64. */
@@ -69,7 +67,7 @@ function rejectContinuations(rows: readonly Row[], width: number, { shortRows }:
 
 function inferredFirstColumn({ header, rows }: Table): FirstColumn | undefined {
   const inferred = header ? firstColumnOf(header) : "names";
-  const isSecret = (cell = ""): boolean => URL_WITH_PASSWORD.test(cell) || CARD_NUMBER.test(cell);
+  const isSecret = (cell = ""): boolean => mayHoldCredential(cell) || CARD_NUMBER.test(cell);
   return inferred === "names" && rows.some(({ cells }) => isSecret(cells[0])) ? undefined : inferred;
 }
 

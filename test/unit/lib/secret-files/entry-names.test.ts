@@ -21,7 +21,30 @@ test("a login is not named after the password in its title or URL", async () => 
     ["", "https://host:8443/?password=hun@ter2", "host"],
   ]) {
     const { secrets } = await read("a.csv", `name,url,username,password\n${title},${url},bob,p`);
+    assert.equal(secrets[0]?.path, path);
+  }
+});
+
+test("a title that repeats the URL is shortened, also without a scheme or with a space", async () => {
+  for (const [url, path] of [
+    ["bob:hunter2@db:5432", "db"],
+    ["host/services/T0/B0/hunter2", "host"],
+    ["https://bob:hun ter2@host/", "https:-host"],
+    ["host:8443", "host:8443"],
+  ]) {
+    const { secrets } = await read("a.csv", `name,url,username,password\n${url},${url},bob,p`);
     assert.deepEqual(secrets, [{ path, data: { url, username: "bob", password: "p" } }]);
+  }
+});
+
+test("a title that is not used in full is stored as a value", async () => {
+  for (const [title, path] of [
+    ["Shop api_key=hunter2", "Shop"],
+    ["CI https://host/job/a", "CI https:-host"],
+    ["Shop (Made4upWord)", "bob"],
+  ]) {
+    const { secrets } = await read("a.csv", `name,username,password\n${title},bob,Made4upWord`);
+    assert.deepEqual(secrets, [{ path, data: { username: "bob", password: "Made4upWord", title } }]);
   }
 });
 
@@ -32,6 +55,17 @@ test("a skipped entry is listed without the password in its title", async () => 
 });
 
 test("a first column with a token in a URL is not taken for names", async () => {
-  const text = `Service,Token\nhttps://${"t".repeat(40)}@host,x`;
-  await assert.rejects(read("a.csv", text), /ambiguous: first column/);
+  for (const url of [
+    `https://${"t".repeat(40)}@host`,
+    `https://host/services/T0/${"t4".repeat(12)}`,
+    "https://host/v1?sig=hunter2",
+    "Server=db Password=hunter2",
+  ])
+    for (const text of [`Service,Token\n${url},x`, `Name,Token,Notes\n${url},x,y`])
+      await assert.rejects(read("a.csv", text), /ambiguous: first column/, text);
+});
+
+test("an ordinary URL in the first column is a name", async () => {
+  const { secrets } = await read("a.csv", "Service,Token\nhttps://host/v1/login,x");
+  assert.deepEqual(secrets[0]?.data, { "https://host/v1/login": "x" });
 });
