@@ -224,6 +224,18 @@ test("import shows what a file contains, and writes what is not there yet", asyn
   });
 });
 
+test("import writes nothing to a mount that is not KV", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "coffer-import-"));
+  const file = join(folder.path, "app.env");
+  await writeFile(file, "A=1\n");
+  await using vault = await FakeVault.start(() => ({
+    json: { data: { path: "transit/", type: "transit" } },
+  }));
+  const run = await runCommand(`kv import -yes ${file} transit/keys`, { environment: environmentOf(vault) });
+  assert.match(run.stderr, /mount of type transit: import into a KV mount/);
+  assert.ok(vault.requests.every(({ method }) => method === "GET"));
+});
+
 test("import names the flag that decides an ambiguous file, and obeys it", async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), "coffer-import-"));
   const file = join(folder.path, "logins.csv");

@@ -85,6 +85,7 @@ export const importFile = defineCommand({
     requireSomebody(call, { yes, plan });
     const { secrets, leftOut, splitPaths } = await readGiven(call, call.argument(0), optionsOf(call.flags));
     const target = await findSecret(call, call.argument(1), call.flags.mount);
+    requireKv(target);
     const rows = secrets.map(({ path, data }) => [path, Object.keys(data).join(", ")]);
     printTable(call, [["Secret", "Keys"], ...rows]);
     for (const { name, why } of leftOut) call.warn(`Left out: ${name} (${why})`);
@@ -102,6 +103,12 @@ export const importFile = defineCommand({
     return written === secrets.length ? 0 : 2;
   },
 });
+
+/** Other engines ignore fields that they do not know, so the import would succeed without storing them. */
+function requireKv({ mountType, isVersioned }: SecretPath): void {
+  if (!isVersioned && !/^(?:kv|generic|(?:ns_)?cubbyhole)?$/.test(mountType))
+    throw new CliError(`The path is in a mount of type ${mountType}: import into a KV mount`);
+}
 
 function optionsOf(given: Call<typeof flags>["flags"]): ReadOptions {
   const { delimiter, header, "file-format": name, "first-column": content, "short-rows": shortRows } = given;

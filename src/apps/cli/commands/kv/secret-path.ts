@@ -16,6 +16,8 @@ export const mountFlag = {
 type Endpoint = "data" | "metadata" | "delete" | "undelete" | "destroy";
 
 export interface SecretPath {
+  /** "" if the server does not report it. */
+  readonly mountType: string;
   /** KV version 2. */
   readonly isVersioned: boolean;
   /** The path within a version 2 engine. */
@@ -37,10 +39,11 @@ export async function findSecret(
 ): Promise<SecretPath> {
   const secret = cleanPath(path);
   const start = mount === undefined ? secret : cleanPath(mount);
-  const { mountPath, isVersioned, namespacePrefix } = await findMount(call, start);
+  const { mountPath, mountType, isVersioned, namespacePrefix } = await findMount(call, start);
   const whole = mount === undefined || secret === "" ? start : `${start}/${secret}`;
   const [engine, name] = splitAtMount(whole, mountPath);
   return {
+    mountType,
     isVersioned,
     name,
     namespacePrefix,
@@ -55,6 +58,7 @@ export function requireVersions(secret: SecretPath, what: string): void {
 
 interface FoundMount {
   readonly mountPath: string;
+  readonly mountType: string;
   readonly namespacePrefix: string;
   readonly isVersioned: boolean;
 }
@@ -70,6 +74,7 @@ async function findMount(call: Call<FlagSet>, path: string): Promise<FoundMount>
   const options = data?.options;
   return {
     mountPath: textOf(data?.path),
+    mountType: textOf(data?.type),
     namespacePrefix: textOf(data?.namespace_prefix),
     isVersioned: isJsonObject(options) && options.version === "2",
   };
