@@ -150,6 +150,12 @@ class TokenKey implements ManagedKey {
     }
     const jwk = await this.#ask("publicKey", this.#address);
     await (mayBeMade ? this.#recordExistence() : this.#recordIfLeader());
+    // The HSM would report only a generic error code, and only at the first use.
+    const needed = this.scheme === "ecdsa" ? "EC" : "RSA";
+    if (jwk.kty !== needed)
+      throwInvalid(
+        `the mechanism of the managed key ${this.name} needs an ${needed} key, but the HSM's key is ${jwk.kty}`,
+      );
     return jwk;
   }
 

@@ -42,6 +42,15 @@ test("a key for OAEP decrypts what SHA-256 has masked, and signs nothing", async
   await assert.rejects(key.sign(new Uint8Array(32), "sha2-256"), /is for decryption/);
 });
 
+test("a mechanism that does not fit the HSM's key is rejected by name", async () => {
+  const respond = (_use: KeyUse, operation: OperationName) => (operation === "find" ? [] : { kty: "EC" });
+  const key = keyOf({ key_label: "ec", mechanism: "0x0001" }, respond, "mismatch");
+  await assert.rejects(
+    key.publicJwk(),
+    /mechanism of the managed key k needs an RSA key, but the HSM's key is EC/,
+  );
+});
+
 test("settings that no token understands are refused", () => {
   for (const [settings, reason] of [
     [{ mechanism: "0x1087" }, /mechanism must be one of 0x0001, 0x0009, 0x000d, 0x1041/],
@@ -78,7 +87,7 @@ test("a missing key is made only where its settings allow that", async () => {
       settings,
       (_use, operation) => {
         asked.push(operation);
-        return operation === "find" ? [] : {};
+        return operation === "find" ? [] : { kty: "EC" };
       },
       `allowed-${allow_generate_key}`,
     );
@@ -95,7 +104,7 @@ for (const firstUse of ["publicJwk", "sign"] as const)
         { key_label, mechanism: "1", allow_generate_key: true },
         (argument, operation) => {
           if (operation === "make" && "label" in argument) generated.push(argument.label);
-          return operation === "find" ? [] : {};
+          return operation === "find" ? [] : { kty: "RSA" };
         },
         firstUse,
       );
@@ -112,7 +121,7 @@ test("turning on allow_generate_key does not replace a key that was lost before"
   const keyWith = (allow_generate_key: boolean, found: object[]) =>
     keyOf(
       { key_label: "ca", mechanism: "1", allow_generate_key },
-      (_use, operation) => (operation === "find" ? found : {}),
+      (_use, operation) => (operation === "find" ? found : { kty: "RSA" }),
       "later",
     );
   await keyWith(false, [{}]).publicJwk();
