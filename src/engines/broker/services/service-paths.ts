@@ -56,6 +56,7 @@ export const servicePaths = [
   }),
 ];
 
+const HEADER_NAMES = /^[\w!#$%&'*+.^`|~-]+(?: *, *[\w!#$%&'*+.^`|~-]+)*$/;
 const NO_SOURCES: readonly string[] = ["cubbyhole", "identity", "system", "token"];
 const TOKEN_BOUND =
   "The service stops working when your token expires or is revoked. To avoid this, write it as a user whose entity or group may read the source";
@@ -69,6 +70,8 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   const service = serviceSettings.after(withTemplate(before, sent.template), sent);
   requireBounded(sent);
   requireWhole(service);
+  if (service.place === "header" && sent.place_name && !HEADER_NAMES.test(sent.place_name))
+    throwInvalid("place_name: expected a header name, such as X-Api-Key");
   const others = call.subRequests();
   if (NO_SOURCES.includes(others.mountOf(service.source)?.type ?? ""))
     throwInvalid(

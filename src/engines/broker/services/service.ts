@@ -169,6 +169,7 @@ function requireApprovalRule(rule: string): string {
     throwInvalid("approve: use * instead of a path parameter such as {id} or :id");
   if (/[[\\]|\/\.[*+]|\|[^/|]*\)|\$$/.test(path))
     throwInvalid("approve: use * instead of a regular expression, and percent-encode literal characters");
+  if (/\/\.\.(?:\/|$)/.test(path)) throwInvalid('approve: a path must not contain a ".." segment');
   const segments = path.replace(/\*$/, "").split("/");
   if (segments.some((segment) => segment !== "*" && segment.includes("*")) || path.endsWith("**"))
     throwInvalid("approve: * must be a whole path segment, or the last character");

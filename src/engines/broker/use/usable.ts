@@ -11,23 +11,26 @@ export const usePathOf = ({ path }: BrokerMount, service: string): string => `${
 /** Proxies request all of an application's services every few seconds, in one response. */
 const MAX_TOTAL_MIB = 8;
 
-/** @throws VaultError invalid_request if their settings are too large in total */
+/** @param selected names; empty: all @throws VaultError invalid_request if their settings are too large in total */
 export async function usableServices(
   mount: BrokerMount,
   cachedStorage: ReadStorageView,
   caller: Pick<SubRequests, "may">,
+  selected: readonly string[] = [],
 ): Promise<[name: string, service: Service][]> {
   const usable: [string, Service][] = [];
   const pause = timeSlices();
+  const wanted = new Set(selected);
   let length = 0;
   for (const name of await services.list(cachedStorage)) {
+    if (wanted.size > 0 && !wanted.has(name)) continue;
     await pause();
     const service = caller.may("update", usePathOf(mount, name)) && services.find(cachedStorage, name);
     if (!service) continue;
     length += JSON.stringify(serviceSettings.describe(service)).length;
     if (length > MAX_TOTAL_MIB * 2 ** 20)
       throwInvalid(
-        `the services that this token may use exceed ${MAX_TOTAL_MIB} MiB: shorten their rules, or use several mounts`,
+        `the services that this token may use exceed ${MAX_TOTAL_MIB} MiB: select fewer, shorten their rules, or use several mounts`,
       );
     usable.push([name, service]);
   }

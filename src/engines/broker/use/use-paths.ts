@@ -1,6 +1,7 @@
 // broker/use/:name: the path on which policies grant use of a service. It never returns a credential.
 import { allowsEveryReading, deniesSomeReading, namesRequest } from "#lib/base/request-pattern.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -32,6 +33,8 @@ export const useFields = {
   },
 } satisfies Fields;
 
+const usableFields = { services: textList("Return only these services. Default: all.") } satisfies Fields;
+
 export const usePaths = [
   definePath<BrokerMount>()(useFields, {
     pattern: "use/:name",
@@ -44,12 +47,13 @@ export const usePaths = [
       }),
     },
   }),
-  definePath<BrokerMount>()({
+  definePath<BrokerMount>()(usableFields, {
     pattern: "usable",
     summary: "The services that the caller may use, with their placeholders.",
     operations: {
       read: reads(async (mount, call) => {
-        const services = await usableServices(mount, call.cachedStorage, call.subRequests());
+        const { cachedStorage, fields } = call;
+        const services = await usableServices(mount, cachedStorage, call.subRequests(), fields.services);
         const shown = services.map(([name, { hosts, place, placeholder, variables }]) => [
           name,
           { hosts, placeholder, variables, place },

@@ -179,12 +179,20 @@ test("a custom placeholder is rejected for a variable that does not hold a crede
   assert.match(String((await write({ placeholder: "a".repeat(8193) })).errors), /at most 8192 characters/);
 });
 
+test("a header name that no request can carry is rejected", async () => {
+  const { core } = await aBroker();
+  const write = (name: string) => core.post("broker/services/github", { place_name: name });
+  assert.match(String((await write("X-Api-Key:")).errors), /expected a header name/);
+  await done(write("X-Api-Key, Authorization"));
+});
+
 test("an approval rule in another router's syntax is rejected", async () => {
   const { core } = await aBroker();
   const write = (approve: string) => core.post("broker/services/github", { approve });
   for (const rule of ["POST /orders/{id}/refund", "/orders/:id", "/orders/<int:id>*", "/orders/{id}:cancel"])
     assert.match(String((await write(rule)).errors), /use \* instead of a path parameter/);
   assert.match(String((await write("ANY /admin*")).errors), /omit the method/);
+  assert.match(String((await write("POST /a/../b")).errors), /".." segment/);
   for (const rule of ["/orders/.*", "/orders/[0-9]+", "/orders/\\d+", "/(refund|cancel)", "/refund$"])
     assert.match(String((await write(rule)).errors), /instead of a regular expression/, rule);
   for (const rule of ["POST /jobs/nightly:run", "/export.*", "/Orders(1)/$ref", "/users/idp|7", "/a%5B0%5D"])
@@ -197,5 +205,11 @@ test("the total size of a token's services is limited, and other tokens keep wor
   const large = { hosts: "example.com", source: "secret/data/github", paths: rules, approve: rules };
   for (let at = 0; at < 45; at++) await done(core.post(`broker/services/large-${at}`, large));
   assert.match(String((await core.get("broker/usable")).errors), /exceed 8 MiB/);
+  const selected = await core.request({
+    method: "GET",
+    path: "broker/usable",
+    query: { services: "github" },
+  });
+  assert.deepEqual(Object.keys(selected.data?.services ?? {}), ["github"]);
   assert.deepEqual(Object.keys((await done(core.get("broker/usable", program))).data.services), ["github"]);
 });

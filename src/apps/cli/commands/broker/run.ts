@@ -120,13 +120,15 @@ function warnOf(call: RunCall, given: Environment, byName: ReadonlyMap<string, U
 
 /** Keyed by name. */
 async function usableServices(call: RunCall, mount: string): Promise<ReadonlyMap<string, UsableService>> {
-  const response = await call.read("Error reading the services", `${mount}/usable`);
+  const { service: wanted } = call.flags;
+  // Other services could exceed the limit on the total size. Version 0.1.0 ignores the parameter.
+  const query = wanted.length > 0 ? [["services", wanted.join()] as const] : [];
+  const response = await call.read("Error reading the services", `${mount}/usable`, query);
   const all = new Map(
     Object.entries(objectOf(response?.data?.services))
       .filter((entry): entry is [string, JsonObject] => isJsonObject(entry[1]))
       .map(([name, service]) => [name, usableService(service)]),
   );
-  const { service: wanted } = call.flags;
   const missing = wanted.find((name) => !all.has(name));
   if (missing !== undefined)
     throw new CliError(`The service ${missing} does not exist, or you may not use it`);
