@@ -28,6 +28,8 @@ export interface Request extends Pick<ApiRequest, "method" | "path" | "query" | 
   readonly timeoutMs?: number;
   /** Executing it twice does no harm. */
   readonly repeatable?: boolean;
+  /** It changes nothing, so `retry` may have several copies in flight. Default: true for GET. */
+  readonly readOnly?: boolean;
 }
 
 /** One address of the cluster: a node or a load balancer. */
@@ -44,12 +46,19 @@ export interface RequesterOptions {
   readonly perSecond: number;
 }
 
+interface Attempt {
+  readonly index: number;
+  readonly result: Result;
+}
+
 export const DISK_FULL = 423;
 /** Longer than any election, shorter than the longest pause of a local node. */
 export const TIMEOUT_MS = 10_000;
 /** How long the cluster may be unavailable during setup, verification and cleanup. */
 export const RECOVERY_MS = 60_000;
 const RETRY_MS = 250;
+/** Longer than the wait of an event poll. */
+const HEDGE_MS = 1500;
 const MAX_RESPONSE_BYTES = 32 << 20;
 const MAX_REASON_LENGTH = 300;
 /** Rejections are results too: a check-and-set mismatch, a missing key, a revoked token, an old cursor. */
@@ -120,11 +129,32 @@ export class Requester {
     }
   }
 
-  /** For idempotent requests: tries all endpoints until a response is final. @throws ChaosError */
-  async retry(request: Request, isFinal: (result: Result) => boolean = () => true): Promise<Result> {
+  /**
+   * For idempotent requests: tries all endpoints until a response is final. A slow read is sent again without
+   * waiting for its timeout, because a load balancer can route many attempts in a row to an unresponsive node.
+   * @param first the endpoint to start with
+   * @throws ChaosError
+   */
+  async retry(
+    request: Request,
+    isFinal: (result: Result) => boolean = () => true,
+    first = this.#preferred,
+  ): Promise<Result> {
     const deadlineMs = performance.now() + RECOVERY_MS;
-    for (let index = this.#preferred; ; index++) {
-      const result = await this.send(index, { ...request, repeatable: true });
+    const { readOnly = request.method === "GET" } = request;
+    const pending = new Map<number, Promise<Attempt>>();
+    for (let next = first; ; next++) {
+      await this.reserve(1);
+      const sent = this.sendNow(next, { ...request, repeatable: true });
+      pending.set(
+        next,
+        sent.then((result) => ({ index: next, result })),
+      );
+      const earliest = Promise.race(pending.values());
+      const attempt = await (readOnly ? within(HEDGE_MS, earliest) : earliest);
+      if (attempt === undefined) continue;
+      const { index, result } = attempt;
+      pending.delete(index);
       if (result.outcome === "completed" && isFinal(result)) {
         this.#preferred = index;
         return result;
@@ -146,6 +176,13 @@ export class Requester {
     if (isAccepted(result)) return result;
     throw failure(request, result);
   }
+}
+
+/** @returns `undefined` if `promise` takes longer than `ms` */
+async function within<T>(ms: number, promise: Promise<T>): Promise<T | undefined> {
+  const settled = new AbortController();
+  const overdue = pause(ms, settled.signal).then(() => undefined);
+  return await Promise.race([promise, overdue]).finally(() => settled.abort());
 }
 
 export function failure(request: Request, result: Result): ChaosError {

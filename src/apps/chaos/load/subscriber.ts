@@ -48,12 +48,12 @@ export class Subscriber {
 
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      await this.#poll(0);
+      this.#accept(await this.#options.requester.send(this.#endpoint, this.#nextRequest(0)));
       await pause(POLL_MS, signal);
     }
   }
 
-  /** @param probes by key */
+  /** @param probes by key. @throws ChaosError if the cluster is unavailable */
   async verify(probes: ReadonlyMap<string, Call>): Promise<void> {
     const { findings, requester } = this.#options;
     const acknowledged = [...probes].filter(([, { outcome }]) => outcome === "completed");
@@ -72,13 +72,14 @@ export class Subscriber {
     }
   }
 
-  /** Polls until the last write's event has arrived. @returns false if the last poll failed */
+  /** Polls until the last write's event has arrived. @returns false if it ran out of time */
   async #drain(acknowledged: readonly (readonly [string, Call])[]): Promise<boolean> {
+    const { requester } = this.#options;
     const deadlineMs = performance.now() + DRAIN_MS;
     const isMissing = ({ since, keys, hasGap }: Subscription): boolean =>
       !hasGap && acknowledged.some(([key, { begunAt }]) => begunAt > since && !keys.has(key));
     for (let emptyPolls = 0; isMissing(this.#subscriptions.at(-1) as Subscription); ) {
-      const events = await this.#poll(1);
+      const events = this.#accept(await requester.retry(this.#nextRequest(1), undefined, this.#endpoint));
       emptyPolls = events === 0 ? emptyPolls + 1 : 0;
       // An empty poll waited a full second on a node that had caught up with the leader.
       if (emptyPolls === 2) return true;
@@ -87,11 +88,14 @@ export class Subscriber {
     return true;
   }
 
+  #nextRequest(waitSeconds: number): Request {
+    const { hasGap, cursor } = this.#subscriptions.at(-1) as Subscription;
+    return this.#request(hasGap ? "" : cursor, waitSeconds);
+  }
+
   /** @returns the number of events, or `undefined` after a failure */
-  async #poll(waitSeconds: number): Promise<number | undefined> {
+  #accept(result: Result): number | undefined {
     const current = this.#subscriptions.at(-1) as Subscription;
-    const request = this.#request(current.hasGap ? "" : current.cursor, waitSeconds);
-    const result = await this.#options.requester.send(this.#endpoint, request);
     if (result.outcome === "completed" && result.status === 200) return this.#take(result);
     if (result.outcome === "completed" && result.status === GONE) current.hasGap = true;
     else this.#endpoint++;

@@ -86,8 +86,13 @@ export class TokenLoad implements Load {
     const found = await inBatches(textsOf(dataOf(list).keys), async (accessor): Promise<FoundToken[]> => {
       // The list can still contain a revoked token while it is being deleted.
       if (this.#ledger.isKnown(accessor) && !revoked.has(accessor)) return [{ accessor, request: undefined }];
-      const path = "auth/token/lookup-accessor";
-      const result = await requester.require({ method: "POST", path, json: { accessor } }, 400, 403, 404);
+      const lookup = {
+        method: "POST",
+        path: "auth/token/lookup-accessor",
+        json: { accessor },
+        readOnly: true,
+      };
+      const result = await requester.require(lookup, 400, 403, 404);
       const { request } = objectOf(dataOf(result).meta);
       return result.status === 200 ? [{ accessor, request: request?.toString() }] : [];
     });

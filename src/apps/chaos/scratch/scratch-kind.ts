@@ -3,7 +3,7 @@
 import { type JsonObject, objectOf } from "#lib/client/json-text.ts";
 import { ChaosError } from "../chaos-error.ts";
 import { pause } from "../pause.ts";
-import { dataOf, failure, type Request, type Requester } from "../requester.ts";
+import { dataOf, failure, type Request, type Requester, TIMEOUT_MS } from "../requester.ts";
 
 export type ScratchKindName = "namespace" | "mount";
 
@@ -33,6 +33,8 @@ const DELETION_MS = 10_000;
 const DELETE_TIMEOUT_MS = 120_000;
 /** Enough for the data of the largest run, at a few milliseconds per storage entry. */
 const MAX_DELETION_MS = 3_600_000;
+/** Requests that may fail without starting the deletion, as when they reach an unresponsive node. */
+const MAX_LOST_DELETES = 4;
 const POLL_MS = 200;
 const NAME = /^coffer-chaos-[0-9a-f]{16}$/;
 
@@ -120,11 +122,12 @@ export async function deleteOwned(
   name: string,
   onSlow: () => void,
 ): Promise<void> {
-  const request = { method: "DELETE", path: `${table.path}/${name}`, timeoutMs: DELETE_TIMEOUT_MS };
+  const timeoutMs = requester.isCoffer ? TIMEOUT_MS : DELETE_TIMEOUT_MS;
+  const request = { method: "DELETE", path: `${table.path}/${name}`, timeoutMs };
   const isOwned = async (): Promise<boolean> => (await listOwned(requester, table)).includes(name);
   if (!(await isOwned())) return;
   const deadlineMs = performance.now() + MAX_DELETION_MS;
-  for (;;) {
+  for (let lost = 0; ; ) {
     const sentAtMs = performance.now();
     try {
       await requester.require(request, 404);
@@ -136,7 +139,7 @@ export async function deleteOwned(
       // In this order, because a mount whose deletion has just finished is no longer tainted.
       const hasStarted = await isTainted(requester, table, name);
       if (!(await isOwned())) break;
-      if (!hasStarted) throw error;
+      if (!hasStarted && ++lost === MAX_LOST_DELETES) throw error;
       onSlow();
     }
   }

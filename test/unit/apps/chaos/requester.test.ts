@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { describe, test } from "node:test";
 import { Requester, resultOf } from "#apps/chaos/requester.ts";
 
 const ERROR = '{"errors":["no"]}';
@@ -49,6 +49,40 @@ test("setup waits for a new KV mount of Vault or OpenBao", async () => {
     resultOf(204, "", false),
   ];
   const requester = new Requester({ endpoints: [], namespace: "", isCoffer: false, perSecond: 100 });
-  requester.send = async () => results.shift() ?? assert.fail("too many requests");
+  requester.sendNow = async () => results.shift() ?? assert.fail("too many requests");
   assert.equal((await requester.require({ method: "POST", path: "kv/config" })).status, 204);
+});
+
+/** The first attempt gets no response until `timeout` resolves. */
+function stallingOnce(timeout: Promise<unknown>): { requester: Requester; events: string[] } {
+  const requester = new Requester({ endpoints: [], namespace: "", isCoffer: true, perSecond: 100 });
+  const events: string[] = [];
+  requester.sendNow = async (index) => {
+    events.push(`sent ${index}`);
+    if (index > 0) return resultOf(200, "{}", true);
+    await timeout;
+    events.push("timed out");
+    return resultOf(504, "", true);
+  };
+  return { requester, events };
+}
+
+describe("while an attempt gets no response,", { concurrency: true }, () => {
+  for (const read of [{ method: "GET" }, { method: "POST", readOnly: true }]) {
+    test(`a read with ${read.method} is sent again`, async () => {
+      const { requester, events } = stallingOnce(new Promise(() => {}));
+      await requester.require({ ...read, path: "any" });
+      assert.deepEqual(events, ["sent 0", "sent 1"]);
+    });
+  }
+
+  test("a write is not sent again", async () => {
+    // Times out after a read that started later has been sent again.
+    const timeout = Promise.withResolvers<unknown>();
+    const { requester, events } = stallingOnce(timeout.promise);
+    const written = requester.require({ method: "POST", path: "any" });
+    timeout.resolve(stallingOnce(new Promise(() => {})).requester.require({ method: "GET", path: "any" }));
+    await written;
+    assert.deepEqual(events, ["sent 0", "timed out", "sent 1"]);
+  });
 });

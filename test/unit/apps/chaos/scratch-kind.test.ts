@@ -53,8 +53,12 @@ test("a deletion that is rejected immediately fails", async (t) => {
   await assert.rejects(deleteFrom(t, { failures: 1, tookMs: 5 }), /context canceled/);
 });
 
-test("a deletion that the server has not started fails", async (t) => {
-  await assert.rejects(deleteFrom(t, { failures: 1, taintedPath: "other/" }), /context canceled/);
+test("a DELETE that did not reach the server is repeated", async (t) => {
+  assert.equal(await deleteFrom(t, { failures: 3, taintedPath: "other/" }), 4);
+});
+
+test("a deletion that the server never starts fails", async (t) => {
+  await assert.rejects(deleteFrom(t, { failures: 4, taintedPath: "other/" }), /context canceled/);
 });
 
 test("a deletion fails after an hour", async (t) => {
