@@ -41,6 +41,12 @@ export async function identifyProduct(requester: Requester): Promise<Product> {
   return product;
 }
 
+/** Vault reports a `build_date` instead. @throws ChaosError */
+export async function isOpenBao(requester: Requester): Promise<boolean> {
+  const { body } = await requester.retry(statusRequest("sys/seal-status", TIMEOUT_MS));
+  return body.commit_date !== undefined;
+}
+
 /** @returns the leader's API address according to one endpoint, or "" */
 export async function leaderAddress(
   requester: Requester,

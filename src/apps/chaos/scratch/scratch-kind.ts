@@ -2,6 +2,7 @@
 // one.
 import { type JsonObject, objectOf } from "#lib/client/json-text.ts";
 import { ChaosError } from "../chaos-error.ts";
+import { isOpenBao } from "../cluster-watch.ts";
 import { pause } from "../pause.ts";
 import { dataOf, failure, type Request, type Requester, TIMEOUT_MS } from "../requester.ts";
 
@@ -33,9 +34,11 @@ const DELETION_MS = 10_000;
 const DELETE_TIMEOUT_MS = 120_000;
 /** Enough for the data of the largest run, at a few milliseconds per storage entry. */
 const MAX_DELETION_MS = 3_600_000;
+/** OpenBao's deletion stops only if its leader changes, so it is restarted this rarely. */
+const RESTART_MS = 900_000;
 /** Requests that may fail without starting the deletion, as when they reach an unresponsive node. */
 const MAX_LOST_DELETES = 4;
-const POLL_MS = 200;
+const POLL_MS = { short: 200, long: 2000 };
 const NAME = /^coffer-chaos-[0-9a-f]{16}$/;
 
 export const NAMESPACES: Table = {
@@ -112,8 +115,9 @@ export async function createEntry(
 
 /**
  * Does nothing unless the entry has its marker. Vault and OpenBao delete a mount's data before they respond,
- * and Vault cancels that when the request times out, so a large mount takes several requests.
- * @param onSlow called before each further request
+ * and Vault cancels that when the request times out, so a large mount takes several requests. OpenBao
+ * continues, and each further request would compete with the running deletion.
+ * @param onSlow called after each request that did not finish
  * @throws ChaosError
  */
 export async function deleteOwned(
@@ -128,22 +132,31 @@ export async function deleteOwned(
   if (!(await isOwned())) return;
   const deadlineMs = performance.now() + MAX_DELETION_MS;
   for (let lost = 0; ; ) {
-    const sentAtMs = performance.now();
-    try {
-      await requester.require(request, 404);
-      break;
-    } catch (error) {
-      if (!(error instanceof ChaosError)) throw error;
-      const failedAtMs = performance.now();
-      if (failedAtMs - sentAtMs < DELETION_MS || failedAtMs > deadlineMs) throw error;
-      // In this order, because a mount whose deletion has just finished is no longer tainted.
-      const hasStarted = await isTainted(requester, table, name);
-      if (!(await isOwned())) break;
-      if (!hasStarted && ++lost === MAX_LOST_DELETES) throw error;
-      onSlow();
-    }
+    const error = await slowFailureOf(requester, request);
+    if (error === undefined) break;
+    if (performance.now() > deadlineMs) throw error;
+    // In this order, because a mount whose deletion has just finished is no longer tainted.
+    const hasStarted = await isTainted(requester, table, name);
+    if (!(await isOwned())) break;
+    if (!hasStarted && ++lost === MAX_LOST_DELETES) throw error;
+    onSlow();
+    const isRunning = hasStarted && (await isOpenBao(requester));
+    if (isRunning && (await becomesUnlisted(requester, table, name, RESTART_MS))) return;
   }
-  await waitUntilUnlisted(requester, table, name);
+  // A namespace is deleted in the background. A large one may outlast this wait without harm.
+  await becomesUnlisted(requester, table, name, DELETION_MS);
+}
+
+/** @returns the error of a deletion that took long to fail. @throws ChaosError if it was rejected promptly */
+async function slowFailureOf(requester: Requester, request: Request): Promise<ChaosError | undefined> {
+  const sentAtMs = performance.now();
+  try {
+    await requester.require(request, 404);
+    return undefined;
+  } catch (error) {
+    if (error instanceof ChaosError && performance.now() - sentAtMs >= DELETION_MS) return error;
+    throw error;
+  }
 }
 
 /** Vault and OpenBao show only in this error that a mount's deletion has started. */
@@ -153,9 +166,17 @@ async function isTainted(requester: Requester, { route }: Table, name: string): 
   return reason.includes("is tainted");
 }
 
-/** A namespace is deleted in the background. A large one may outlast this wait without harm. */
-async function waitUntilUnlisted(requester: Requester, table: Table, name: string): Promise<void> {
-  const deadlineMs = performance.now() + DELETION_MS;
-  while (`${name}/` in (await entriesOf(requester, table)) && performance.now() < deadlineMs)
-    await pause(POLL_MS);
+async function becomesUnlisted(
+  requester: Requester,
+  table: Table,
+  name: string,
+  withinMs: number,
+): Promise<boolean> {
+  const startMs = performance.now();
+  while (`${name}/` in (await entriesOf(requester, table))) {
+    const waitedMs = performance.now() - startMs;
+    if (waitedMs >= withinMs) return false;
+    await pause(waitedMs < DELETION_MS ? POLL_MS.short : POLL_MS.long);
+  }
+  return true;
 }

@@ -13,11 +13,14 @@ interface Server {
   readonly taintedPath?: string;
   /** The deletion finishes although its request has failed. */
   readonly finishesAnyway?: boolean;
+  /** Makes the server an OpenBao, which keeps deleting after a failed request until this time. */
+  readonly finishesAtMs?: number;
 }
 
 /** @returns the number of DELETE requests */
 async function deleteFrom(t: TestContext, server: Server, table = MOUNTS): Promise<number> {
   const { failures, tookMs = 90_000, taintedPath = `${NAME}/`, finishesAnyway = false } = server;
+  const { finishesAtMs } = server;
   let [nowMs, deletes, exists] = [0, 0, true];
   t.mock.method(performance, "now", () => nowMs);
   const require = async ({ method }: Request): Promise<Result> => {
@@ -25,11 +28,16 @@ async function deleteFrom(t: TestContext, server: Server, table = MOUNTS): Promi
       nowMs += tookMs;
       exists = ++deletes <= failures && !finishesAnyway;
       if (deletes <= failures) throw new ChaosError("context canceled");
+    } else if (finishesAtMs !== undefined && deletes > 0) {
+      nowMs += 500_000;
+      exists &&= nowMs < finishesAtMs;
     }
     const description = `Temporary data of "coffer chaos" (${NAME}). A later run deletes it.`;
     return resultOf(200, JSON.stringify({ data: exists ? { [`${NAME}/`]: { description } } : {} }), false);
   };
   const retry = async ({ path }: Request): Promise<Result> => {
+    if (path === "sys/seal-status")
+      return resultOf(200, finishesAtMs === undefined ? '{"build_date":""}' : '{"commit_date":""}', false);
     const error = exists && path.startsWith(taintedPath) ? "route entry is tainted" : "unsupported path";
     return resultOf(404, JSON.stringify({ errors: [error] }), false);
   };
@@ -47,6 +55,14 @@ test("the deletion of a large auth method is repeated until it finishes", async 
 
 test("a deletion that finishes after its request has failed is not repeated", async (t) => {
   assert.equal(await deleteFrom(t, { failures: 1, finishesAnyway: true }), 1);
+});
+
+test("a deletion that OpenBao continues is not repeated", async (t) => {
+  assert.equal(await deleteFrom(t, { failures: 9, finishesAtMs: 1_500_000 }), 1);
+});
+
+test("a deletion that OpenBao has abandoned is restarted", async (t) => {
+  assert.equal(await deleteFrom(t, { failures: 1, finishesAtMs: Number.POSITIVE_INFINITY }), 2);
 });
 
 test("a deletion that is rejected immediately fails", async (t) => {
