@@ -17,8 +17,8 @@ import { DEFAULT_DURATION_MS, remoteTarget } from "./remote-target.ts";
 const EXIT_CODES: Readonly<Record<Report["verdict"], number>> = { passed: 0, inconclusive: 2, failed: 3 };
 /** Verification reads back what the load wrote, which takes up to this share of the load's duration. */
 const VERIFICATION_SHARE = 0.1;
-/** Vault and OpenBao also delete the data one entry at a time, while the run waits. */
-const SLOW_CLEANUP_SHARE = 1;
+/** Vault and OpenBao also delete the data one entry at a time, which takes as long as a load at this rate. */
+const SLOW_CLEANUP_RATE = 100;
 
 export const chaos = defineCommand({
   summary: "Test a cluster's failover under load",
@@ -103,11 +103,11 @@ async function withProgress({ terminal }: ChaosCall, run: ChaosRun): ReturnType<
 /** A token that expires during the run could not clean up. One that may not look itself up is not checked. */
 async function checkTokenTtl(
   requester: Requester,
-  { durationMs = DEFAULT_DURATION_MS }: Settings,
+  { durationMs = DEFAULT_DURATION_MS, rate }: Settings,
 ): Promise<void> {
   const { ttl } = dataOf(await requester.send(0, { method: "GET", path: "auth/token/lookup-self" }));
-  const share = requester.isCoffer ? VERIFICATION_SHARE : SLOW_CLEANUP_SHARE;
-  const needed = Math.ceil((durationMs * (1 + share) + RECOVERY_MS) / 1000);
+  const share = requester.isCoffer ? VERIFICATION_SHARE : Math.max(1, rate / SLOW_CLEANUP_RATE);
+  const needed = Math.ceil((durationMs + durationMs * share + RECOVERY_MS) / 1000);
   if (typeof ttl === "number" && ttl > 0 && ttl < needed)
     throw new ChaosError(`the token expires in ${ttl} s, but the run and its cleanup need ${needed} s`);
 }

@@ -1,0 +1,19 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { startFaultyProxy } from "#test/chaos/faulty-proxy.ts";
+import { runCommand } from "#test/run-command.ts";
+
+for (const [product, status, rate, needed] of [
+  ["Coffer", { coffer_version: "1" }, 500, 170],
+  ["Vault", {}, 20, 260],
+  ["Vault", {}, 500, 660],
+] as const) {
+  test(`a run of 100 s on ${product} at -rate=${rate} needs a token TTL of ${needed} s`, async () => {
+    const body = JSON.stringify({ sealed: false, ...status, data: { ttl: 100 } });
+    await using server = await startFaultyProxy("", async () => ({ status: 200, body }));
+    const environment = { VAULT_ADDR: server.address, VAULT_TOKEN: "any" };
+    const { code, stderr } = await runCommand(`chaos -duration=100s -rate=${rate}`, { environment });
+    assert.equal(code, 2);
+    assert.match(stderr, new RegExp(`expires in 100 s, but the run and its cleanup need ${needed} s`));
+  });
+}
