@@ -63,6 +63,7 @@ const MAX_RESPONSE_BYTES = 32 << 20;
 const MAX_REASON_LENGTH = 300;
 /** Rejections are results too: a check-and-set mismatch, a missing key, a revoked token, an old cursor. */
 const REJECTIONS: ReadonlySet<number> = new Set([400, 403, 404, 410]);
+const REDIRECTED = "redirected to another node";
 const NO_LEADER = "active cluster node not found";
 /** Vault and OpenBao reject requests to a new mount for a moment, while it upgrades or reaches a standby. */
 const SETTLE_MS = 3000;
@@ -205,7 +206,7 @@ export function resultOf(status: number, text: string, isCoffer: boolean): Resul
   const reason = status < 300 ? "" : shortened(isFromServer ? textsOf(body?.errors).join("; ") : text);
   const result = (outcome: Outcome): Result => ({ outcome, status, body: body ?? {}, reason });
   if (status === 204 || (status === 200 && body !== undefined)) return result("completed");
-  if (status === 307) return result(isCoffer ? "not executed" : "unknown");
+  if (status === 307) return { ...result(isCoffer ? "not executed" : "unknown"), reason: REDIRECTED };
   // A 404 with data or warnings has the usual envelope instead of errors.
   if (status === 404 && body?.lease_id !== undefined) return result("completed");
   // An error of a load balancer or gateway, even in JSON, says nothing about what the node behind it did.

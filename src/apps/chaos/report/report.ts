@@ -161,7 +161,8 @@ function causeOf({ startMs, lengthMs }: Outage, faults: readonly FaultRecord[]):
   const started = faults.filter((fault) => fault.startMs < startMs + lengthMs);
   const active = started.filter(({ endMs }) => endMs >= startMs);
   const recent = started.slice(-1).filter(({ endMs }) => endMs + FAULT_DELAY_MS >= startMs);
-  return (active.length > 0 ? active : recent).map(({ name }) => name).join(", ");
+  const names = (active.length > 0 ? active : recent).map(({ name }) => name);
+  return [...new Set(names)].join(", ");
 }
 
 function failedRequestsOf(calls: readonly Call[]): FailedRequests[] {

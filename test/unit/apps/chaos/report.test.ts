@@ -51,6 +51,14 @@ test("an outage lasts from one acknowledged write to the next", () => {
   );
 });
 
+test("an outage that spans several faults names each kind once", () => {
+  const calls = probes((atMs) => atMs > 1000 && atMs < 3000);
+  const faults = ["kill", "pause", "kill"].map((name, at) => {
+    return { name, description: "", startMs: 1000 + at * 500, endMs: 1100 + at * 500 };
+  });
+  assert.equal(reportOf(calls, {}, { faults }).outages[0]?.fault, "kill, pause");
+});
+
 test("unreachable nodes are no outage while another one accepts writes", () => {
   assert.equal(reportOf(probes((_, address) => address > 0)).longestGapMs, 0);
 });

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { Requester, resultOf } from "#apps/chaos/requester.ts";
+import { Requester, resultOf, summaryOf } from "#apps/chaos/requester.ts";
 
 const ERROR = '{"errors":["no"]}';
 
@@ -16,6 +16,11 @@ test("a redirect from another server may follow a forwarded attempt that was exe
     [true, false].map((isCoffer) => resultOf(307, "", isCoffer).outcome),
     ["not executed", "unknown"],
   );
+});
+
+test("a redirect is described in words, whatever its body", () => {
+  for (const body of ["", '<a href="https://node2/v1/kv/data/a">Temporary Redirect</a>'])
+    assert.equal(summaryOf(resultOf(307, body, false)), "307 redirected to another node");
 });
 
 test("an error page of a load balancer is no denial", () => {
