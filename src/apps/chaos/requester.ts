@@ -59,6 +59,8 @@ export const RECOVERY_MS = 60_000;
 const RETRY_MS = 250;
 /** Longer than the wait of an event poll. */
 const HEDGE_MS = 1500;
+/** More concurrent copies of a read could keep an overloaded server from recovering. */
+const MAX_COPIES = 3;
 const MAX_RESPONSE_BYTES = 32 << 20;
 const MAX_REASON_LENGTH = 300;
 /** Rejections are results too: a check-and-set mismatch, a missing key, a revoked token, an old cursor. */
@@ -132,7 +134,7 @@ export class Requester {
 
   /**
    * For idempotent requests: tries all endpoints until a response is final. A slow read is sent again without
-   * waiting for its timeout, because a load balancer can route many attempts in a row to an unresponsive node.
+   * waiting for its timeout, because a load balancer can route every attempt to one unresponsive node.
    * @param first the endpoint to start with
    * @throws ChaosError
    */
@@ -152,7 +154,7 @@ export class Requester {
         sent.then((result) => ({ index: next, result })),
       );
       const earliest = Promise.race(pending.values());
-      const attempt = await (readOnly ? within(HEDGE_MS, earliest) : earliest);
+      const attempt = await (readOnly && pending.size < MAX_COPIES ? within(HEDGE_MS, earliest) : earliest);
       if (attempt === undefined) continue;
       const { index, result } = attempt;
       pending.delete(index);

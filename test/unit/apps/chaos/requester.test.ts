@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { Requester, resultOf, summaryOf } from "#apps/chaos/requester.ts";
+import { Requester, type Result, resultOf, summaryOf } from "#apps/chaos/requester.ts";
 
 const ERROR = '{"errors":["no"]}';
 
@@ -72,6 +72,10 @@ function stallingOnce(timeout: Promise<unknown>): { requester: Requester; events
   return { requester, events };
 }
 
+function stalledRead(): Promise<Result> {
+  return stallingOnce(new Promise(() => {})).requester.require({ method: "GET", path: "any" });
+}
+
 describe("while an attempt gets no response,", { concurrency: true }, () => {
   for (const read of [{ method: "GET" }, { method: "POST", readOnly: true }]) {
     test(`a read with ${read.method} is sent again`, async () => {
@@ -81,12 +85,25 @@ describe("while an attempt gets no response,", { concurrency: true }, () => {
     });
   }
 
+  test("at most three copies of a read are in flight", async () => {
+    const requester = new Requester({ endpoints: [], namespace: "", isCoffer: true, perSecond: 100 });
+    const response = Promise.withResolvers<Result>();
+    let copies = 0;
+    requester.sendNow = () => {
+      // Responds after a read that starts now has been sent again.
+      if (++copies === 3) setImmediate(() => response.resolve(stalledRead()));
+      return response.promise;
+    };
+    await requester.require({ method: "GET", path: "any" });
+    assert.equal(copies, 3);
+  });
+
   test("a write is not sent again", async () => {
     // Times out after a read that started later has been sent again.
     const timeout = Promise.withResolvers<unknown>();
     const { requester, events } = stallingOnce(timeout.promise);
     const written = requester.require({ method: "POST", path: "any" });
-    timeout.resolve(stallingOnce(new Promise(() => {})).requester.require({ method: "GET", path: "any" }));
+    timeout.resolve(stalledRead());
     await written;
     assert.deepEqual(events, ["sent 0", "timed out", "sent 1"]);
   });
