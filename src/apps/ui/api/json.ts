@@ -49,3 +49,7 @@ export function textsOf(value: unknown): readonly string[] {
 export function numberOf(value: unknown): number {
   return typeof value === "number" ? value : Number(textOf(value)) || 0;
 }
+
+export function isSame(one: unknown, other: unknown): boolean {
+  return JSON.stringify(one) === JSON.stringify(other);
+}

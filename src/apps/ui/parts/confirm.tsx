@@ -1,7 +1,7 @@
 // Asks for confirmation of actions that cannot be undone.
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Store, useStore } from "../state/store.ts";
-import { fill, t } from "../texts/texts.ts";
+import { fill, numberText, t } from "../texts/texts.ts";
 import { Button } from "./button.tsx";
 import { Field, Form } from "./field.tsx";
 
@@ -33,6 +33,15 @@ export function confirmed(text: string, action: string, name = ""): Promise<bool
       },
     });
   });
+}
+
+const MAX_NAMED = 10;
+
+/** A question about several objects, followed by their names. */
+export function withNames(text: string, names: readonly string[]): string {
+  const count = names.length - MAX_NAMED;
+  const others = count > 0 ? [fill(t.moreOfThem, { count: numberText(count) })] : [];
+  return [text, "", ...names.slice(0, MAX_NAMED), ...others].join("\n");
 }
 
 /** @returns the `ref` of a dialog */

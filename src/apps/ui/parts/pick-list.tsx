@@ -6,7 +6,7 @@ import { useAction } from "../state/use-loaded.ts";
 import { type Pages, useAllPages } from "../state/use-pages.ts";
 import { agoText, byName, fill, numberText, t, whenText } from "../texts/texts.ts";
 import { Button } from "./button.tsx";
-import { confirmed } from "./confirm.tsx";
+import { confirmed, withNames } from "./confirm.tsx";
 import { Link } from "./link.tsx";
 import { Failure, LoadingOrFailure } from "./notice.tsx";
 import { type Column, Table, timeColumn } from "./table.tsx";
@@ -38,14 +38,6 @@ interface PickListProps<T> {
   revoke(key: string): Promise<unknown>;
 }
 
-const MAX_NAMED = 10;
-
-function namesText(items: readonly PickItem[]): string {
-  const names = items.slice(0, MAX_NAMED).map(({ name, fullName = name }) => fullName);
-  const count = items.length - names.length;
-  return [...names, ...(count > 0 ? [fill(t.moreOfThem, { count: numberText(count) })] : [])].join("\n");
-}
-
 export function PickList<T extends PickItem>(props: PickListProps<T>) {
   const { found, label, empty, columns, question, revoke } = props;
   const [typed, setTyped] = useKept(`filter ${label}`, "");
@@ -61,7 +53,8 @@ export function PickList<T extends PickItem>(props: PickListProps<T>) {
   const count = numberText(chosen.length);
   const end = (): Promise<void> =>
     run(async () => {
-      if (!(await confirmed(`${fill(question, { count })}\n\n${namesText(chosen)}`, t.revoke))) return;
+      const names = chosen.map(({ name, fullName = name }) => fullName);
+      if (!(await confirmed(withNames(fill(question, { count }), names), t.revoke))) return;
       await forEachParallel(chosen, ({ key }) => revoke(key)).finally(found.reload);
       pick(chosen, false);
       // The button is now disabled and loses the focus.

@@ -10,6 +10,7 @@ import { Check, Field, Form, fieldsFor } from "../parts/field.tsx";
 import { May } from "../parts/may.tsx";
 import { Failure, LoadingOrFailure, Notice } from "../parts/notice.tsx";
 import { Panel } from "../parts/panel.tsx";
+import { editedFields } from "../parts/safe-write.ts";
 import { loadMounts, type Mount } from "../state/mounts.ts";
 import { addressOf, go } from "../state/place.ts";
 import { useAction, useLoaded } from "../state/use-loaded.ts";
@@ -40,14 +41,12 @@ interface Tuning {
 /** Resets a lifetime to the default of the server. */
 const SERVER_DEFAULT = "system";
 
-/** Contains only what the user has changed: the others may be defaults, which would otherwise be stored. */
-function bodyOf({ isListed, versions, ...texts }: Partial<Tuning>): JsonObject {
+function bodyOf({ isListed, versions, ...texts }: Tuning): JsonObject {
   const fields = Object.entries(texts).map(([name, text]) => [
     name,
     name !== "description" && text.trim() === "" ? SERVER_DEFAULT : text,
   ]);
-  const listing = isListed === undefined ? {} : { listing_visibility: isListed ? "unauth" : "hidden" };
-  return { ...Object.fromEntries(fields), ...listing };
+  return { ...Object.fromEntries(fields), listing_visibility: isListed ? "unauth" : "hidden" };
 }
 
 interface MountSettingsProps {
@@ -72,7 +71,7 @@ export function MountSettings({ mount, to, onClose }: MountSettingsProps) {
   const partOf = fieldsFor(now, set);
   const save = (): Promise<void> =>
     run(async () => {
-      await saveTuning(mount, typed, before);
+      await saveTuning(mount, now, before);
       await loadMounts();
       setTyped({});
       tuned.reload();
@@ -148,17 +147,15 @@ function changesOf(before: Tuning, now: Tuning): readonly Change[] {
     .filter(({ from, to }) => from !== to);
 }
 
-async function saveTuning(mount: Mount, changed: Partial<Tuning>, before: Tuning): Promise<void> {
-  const body = bodyOf(changed);
-  const sent = { method: "POST", isRepeatable: true } as const;
-  if (Object.keys(body).length > 0) await send({ ...sent, path: `${tunePath(mount)}/tune`, body });
-  if (!changed.versions || !before.versions) return;
-  // Unchanged settings are omitted, since another user may have changed them.
-  const old = versionSettingsBody(before.versions);
-  const fields = Object.entries(versionSettingsBody(changed.versions)).filter(
-    ([name, value]) => value !== old[name],
-  );
-  await send({ ...sent, path: `${mount.path}config`, body: Object.fromEntries(fields) });
+async function saveTuning(mount: Mount, now: Tuning, before: Tuning): Promise<void> {
+  const stored = await readTuning(mount);
+  // Unchanged fields may be defaults, which would otherwise be stored.
+  const edited = (fieldsOf: (one: Tuning) => JsonObject) =>
+    editedFields(fieldsOf(before), fieldsOf(now), fieldsOf(stored));
+  const tune = edited(bodyOf);
+  const config = edited(({ versions }) => (versions ? versionSettingsBody(versions) : {}));
+  if (tune) await send({ method: "POST", path: `${tunePath(mount)}/tune`, body: tune, isRepeatable: true });
+  if (config) await send({ method: "POST", path: `${mount.path}config`, body: config, isRepeatable: true });
 }
 
 async function readTuning(mount: Mount): Promise<Tuning> {

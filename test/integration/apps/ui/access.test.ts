@@ -315,7 +315,7 @@ test("logins are asked for the code of an app, whose key is made on the person's
   const { url } = (await (await made).json()).data;
   await open("access/identity/mfa/");
   const rule = panel("Require MFA");
-  await rule.getByLabel("Everybody who logs in at").fill("userpass/");
+  await rule.getByLabel("Auth methods").fill("userpass/");
   await press("Require MFA", rule);
   await agree("Require MFA");
   await page().locator(".rows").getByText("userpass/").waitFor();
@@ -337,8 +337,8 @@ test("logins at a method are confirmed by Duo from now on", { skip }, async () =
   assert.equal(await labelled(page().locator("main"), "integration_key").count(), 0);
   await open("access/identity/mfa/");
   const rule = panel("Require MFA");
-  await rule.getByLabel("Method").selectOption("Duo: office");
-  await rule.getByLabel("Everybody who logs in at").fill("approle/");
+  await rule.getByLabel("MFA method").selectOption("Duo: office");
+  await rule.getByLabel("Auth methods").fill("approle/");
   await rule.getByLabel("Name").fill("by-phone");
   await press("Require MFA", rule);
   await agree("Require MFA");

@@ -128,6 +128,7 @@ async function transfer(how: "Copy" | "Move", to: string): Promise<void> {
   await choose("Copy or move…");
   await page().getByLabel("New path").fill(to);
   await press(how, panel("Copy or move…"));
+  if (how === "Move") await agree("Move");
 }
 
 test("secrets and folders are copied and moved, and nothing is lost or overwritten", { skip }, async () => {
@@ -194,10 +195,11 @@ test("who may not read can write; her session is renewed, her clipboard cleared"
   await put("secret/data/drop/box", { data: { a: "1" } });
   const hers = await openPage("secrets/secret/drop/box");
   await logIn(hers, auth.client_token);
-  await shown(/You can still write a new version/, hers);
+  await shown(/You can still replace its values/, hers);
   await press("Edit", hers);
   await fill(hers, { Name: "b", Value: "2" });
   await press("Save", hers);
+  await press("Save", hers.getByRole("dialog"));
   await shown("Saved.", hers);
   assert.deepEqual((await data("secret/data/drop/box")).data, { b: "2" });
   await open("secrets/secret/drop/", hers);

@@ -46,6 +46,10 @@ test("a person reads what a program wants to send, and allows it", { skip }, asy
     .getByRole("link", { name: /POST shop.example.orders.*assistant.*pending/ })
     .click();
   const question = panel("POST shop.example/orders");
+  await question.waitFor();
+  await put(`broker/approvals/${page().url().split("/").at(-1)}`, { decision: "deny" });
+  await press("Allow", question);
+  await shown(/^Denied by/, question);
   await press("Allow", question);
   await shown("Allowed by token-approver.", question);
   assert.equal((await ask("POST")).json.data.ttl, 10);

@@ -304,7 +304,7 @@ test("who may not list a folder finds what her policies name, also after a failu
   assert.equal(await hers.getByText("Nothing is here yet.").count(), 0);
   await open("secrets/secret/team/web", hers);
   await shown("Your policies do not allow “read” at secret/data/team/web", hers);
-  assert.equal(await hers.getByText("You can still write a new version.").count(), 0);
+  assert.equal(await hers.getByText("You can still replace its values.").count(), 0);
   await hers.close();
 });
 

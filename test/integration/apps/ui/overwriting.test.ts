@@ -4,13 +4,14 @@ import { after, test } from "node:test";
 import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn } from "#test/browser/hands.ts";
 import { openNamespace } from "#test/browser/server-with-page.ts";
+import { until } from "#test/until.ts";
 
 const skip = withoutBrowser;
 const place = await openNamespace("overwriting");
 const { at, complaints, page, root } = place;
 after(() => place[Symbol.asyncDispose]());
 
-const { agree, choose, fill, logIn, open, panel, press, shown } = handsOn(page);
+const { agree, choose, chooseFile, fill, logIn, open, panel, press, shown } = handsOn(page);
 
 const put = async (path: string, body: object) => (await root.put(`/v1/${path}`, body)).expect(200, 204);
 const read = async (path: string) => (await root.get(`/v1/${path}`)).expect(200).data;
@@ -22,11 +23,11 @@ test("a second MFA enforcement does not replace the first", { skip }, async () =
   await logIn(page(), "root");
   const form = panel("Require MFA");
   await page().locator('option[value="staff/"]').waitFor({ state: "attached" });
-  await fill(form, { "Everybody who logs in at": "staff/" });
+  await fill(form, { "Auth methods": "staff/" });
   await press("Require MFA", form);
   await agree("Require MFA");
   await shown("staff/", page().locator(".rows"));
-  await fill(form, { "Everybody who logs in at": "guests/" });
+  await fill(form, { "Auth methods": "guests/" });
   await press("Require MFA", form);
   await shown("staff exists already.");
   const { auth_method_accessors } = await read("identity/mfa/login-enforcement/staff");
@@ -53,7 +54,7 @@ test("adding an alias does not take it from another entity", { skip }, async () 
   await logIn(page(), "root");
   const form = panel("Aliases");
   await press("Add an alias");
-  await form.getByLabel("Method").selectOption("auth/staff/");
+  await form.getByLabel("Auth method").selectOption("auth/staff/");
   await fill(form, { "Alias name": "ann" });
   await press("Add", form);
   await shown("ann exists already.");
@@ -61,17 +62,6 @@ test("adding an alias does not take it from another entity", { skip }, async () 
   await fill(form, { "Alias name": "bob" });
   await press("Add", form);
   await shown("bob", form.getByRole("list"));
-});
-
-test("a KV mount's settings keep another user's change", { skip }, async () => {
-  await open("secrets/secret/");
-  await choose("Settings of this mount");
-  await fill(page(), { "Versions to keep": "20" });
-  await put("secret/config", { cas_required: true });
-  await press("Save");
-  await shown("Saved.");
-  const { max_versions, cas_required } = await read("secret/config");
-  assert.deepEqual([max_versions, cas_required], [20, true]);
 });
 
 test("concurrent edits of a KV v1 secret are merged", { skip }, async () => {
@@ -111,6 +101,110 @@ test("a user who cannot read a KV v1 secret is asked first", { skip }, async () 
   await agree("Save");
   await panel("New secret").waitFor({ state: "detached" });
   assert.deepEqual(await read("old/db"), { password: "new" });
+});
+
+async function importFile(secrets: object): Promise<void> {
+  await choose("Import from a file…");
+  await chooseFile("Choose a file", { name: "secrets.json", text: JSON.stringify(secrets) });
+  await shown(/^Secrets in the file/);
+}
+
+test("an import asks before it writes KV v1 secrets that cannot be listed or read", { skip }, async () => {
+  await put("sys/policies/acl/blind", { policy: 'path "old/*" { capabilities = ["create", "update"] }' });
+  await page().goto(at("secrets/old/"));
+  await logIn(page(), (await put("auth/token/create", { policies: ["blind"] })).json.auth.client_token);
+  await importFile({ db: { password: "imported" }, mail: { password: "imported" } });
+  await press("Import 2");
+  await shown(/old\/db\s+old\/mail/, page().getByRole("dialog"));
+  await agree("Cancel");
+  await press("Import 2");
+  assert.deepEqual(await read("old/db"), { password: "new" });
+  await agree("Replace");
+  await shown("Imported: 2.");
+  assert.deepEqual(await read("old/db"), { password: "imported" });
+});
+
+test("an import replaces only the secrets that its preview marked", { skip }, async () => {
+  await put("secret/data/db", { data: { password: "old" } });
+  await page().goto(at("secrets/secret/"));
+  await logIn(page(), "root");
+  await importFile({ db: { password: "imported" }, late: { password: "imported" } });
+  await page().getByLabel("Replace secrets that exist already: 1").check();
+  await put("secret/data/late", { data: { password: "theirs" } });
+  await press("Import 2");
+  await shown("secret/late exists already.");
+  assert.equal((await read("secret/data/db")).data.password, "imported");
+  assert.equal((await read("secret/data/late")).data.password, "theirs");
+});
+
+for (const to of ["secret/shop", "secret/shop/eu/"]) {
+  test(`moving secret/shop/ to ${to} does not delete its secrets`, { skip }, async () => {
+    const path = (name: string) => `secret/data/shop/${name}`;
+    for (const name of ["db", "eu/db"]) await put(path(name), { data: { a: "1" } });
+    await open("secrets/secret/");
+    await open("secrets/secret/shop/");
+    await choose("Copy or move…");
+    await fill(page(), { "New path": to });
+    await press("Move");
+    await shown("The source and the destination overlap.");
+    for (const name of ["db", "eu/db"]) await read(path(name));
+  });
+}
+
+const OIDC = "identity/oidc";
+const idOf = async (name: string): Promise<string> => (await read(`identity/entity/name/${name}`)).id;
+
+async function usersOf(client: string): Promise<string[]> {
+  const { assignments } = await read(`${OIDC}/client/${client}`);
+  const all = await Promise.all(assignments.map((name: string) => read(`${OIDC}/assignment/${name}`)));
+  return all.flatMap(({ entity_ids }) => entity_ids ?? []).sort();
+}
+
+test("adding a user to an OIDC client does not add them to another client", { skip }, async () => {
+  const [ann, bob] = [await idOf("ann"), await idOf("bob")];
+  await put(`${OIDC}/assignment/few`, { entity_ids: [ann] });
+  await put(`${OIDC}/client/payroll`, { assignments: ["few"] });
+  await open(`access/${OIDC}/client/wiki`);
+  const users = panel("Entities that may log in");
+  await fill(users, { "Entity name": "bob" });
+  await press("Add", users);
+  await users.getByRole("link", { name: "bob" }).waitFor();
+  assert.deepEqual([await usersOf("wiki"), await usersOf("payroll")], [[ann, bob].sort(), [ann]]);
+});
+
+test("a user is removed from all assignments of an OIDC client", { skip }, async () => {
+  await put(`${OIDC}/client/wiki`, { assignments: ["wiki", "few"] });
+  await press("Remove: ann");
+  await agree("Remove");
+  await page().getByRole("link", { name: "ann" }).waitFor({ state: "detached" });
+  await until("bob is the only user", async () => (await usersOf("wiki")).length === 1 || undefined);
+  assert.deepEqual(
+    [await usersOf("wiki"), await usersOf("payroll")],
+    [[await idOf("bob")], [await idOf("ann")]],
+  );
+});
+
+test("adding a group alias does not replace one that the screen lacks", { skip }, async () => {
+  const { id } = (await put("identity/group", { name: "ops", type: "external" })).data;
+  await open(`access/identity/group/id/${id}`);
+  const form = panel("Group alias");
+  await press("Add", form);
+  await fill(form, { "Alias name": "mine" });
+  const mount_accessor = (await read("sys/auth"))["staff/"].accessor;
+  await put("identity/group-alias", { name: "theirs", mount_accessor, canonical_id: id });
+  await press("Add", form);
+  await shown("theirs @ staff exists already.");
+  assert.equal((await read(`identity/group/id/${id}`)).alias.name, "theirs");
+});
+
+test("a mount's settings do not overwrite another user's change of the same field", { skip }, async () => {
+  await open("secrets/secret/");
+  await choose("Settings of this mount");
+  await fill(page(), { Description: "mine" });
+  await put("sys/mounts/secret/tune", { description: "theirs" });
+  await press("Save");
+  await shown("Another user changed description");
+  assert.equal((await read("sys/mounts/secret/tune")).description, "theirs");
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

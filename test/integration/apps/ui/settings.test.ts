@@ -41,7 +41,12 @@ test("settings show where they come from; a change is compared, released and tak
   await draft.getByLabel("Name").fill("pool");
   await draft.getByLabel("Value").fill("70");
   await press("Change", draft);
-  await draft.getByText("changed").waitFor();
+  await draft.getByText("70").waitFor();
+  await write("items/shop/default/database/debug", { value: "true" });
+  await press("Release", draft);
+  await shown("Another user changed the draft.", draft);
+  await shown("debug", draft);
+  assert.equal(await effective.getByText("70").count(), 0);
   await press("Release", draft);
   await effective.getByText("70").waitFor();
   await press("Go back to it", panel("Releases"));

@@ -28,6 +28,7 @@ async function move(to: string): Promise<void> {
   await choose("Copy or move…");
   await page().getByLabel("New path").fill(to);
   await press("Move", panel("Copy or move…"));
+  await agree("Move");
 }
 
 test("a secret that somebody changes while it is moved is not deleted", { skip }, async () => {
@@ -63,6 +64,7 @@ test("a move that is cancelled deletes nothing, and goes on when it is started a
   assert.deepEqual(await Promise.all(NAMES.map((name) => readValue(`many/${name}`))), NAMES);
   await page().unroute("**/secret/data/moved/*");
   await press("Move", panel("Copy or move…"));
+  await agree("Move");
   await page().getByRole("heading", { level: 1, name: "moved/" }).waitFor();
   assert.deepEqual(await Promise.all(NAMES.map((name) => readValue(`moved/${name}`))), NAMES);
   (await root.get("/v1/secret/metadata/many?list=true")).expect(404);

@@ -102,6 +102,8 @@ for (const [line, method, path, more] of [
 
 for (const [line, reason] of [
   ["kv get -format=json secret/app", { reason: "commandOption", values: { option: "-format" } }],
+  ["kv delete -version=1 secret/app", { reason: "commandOption" }],
+  ["kv put -cas=0 old/app a=b", { reason: "commandOption" }],
   ["kv undelete old/app", { reason: "commandVersion2" }],
   ["kv put secret/app 'password=…'", { reason: "commandPlaceholder" }],
   ["kv get other/app", { reason: "nothingMounted" }],
@@ -111,6 +113,11 @@ for (const [line, reason] of [
   test(`the command line refuses with a reason: ${line}`, () =>
     assert.throws(() => commandOf(line, KV_MOUNTS), reason));
 }
+
+test("a command is shown with the options that select its target", () => {
+  const line = "kv destroy -mount=secret -versions=1 app";
+  assert.equal(commandOf(line, KV_MOUNTS).shown, line);
+});
 
 test("commands show what is no secret, and nothing that may be one", () => {
   const path = "database/config/shop";

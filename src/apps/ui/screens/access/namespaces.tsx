@@ -14,6 +14,7 @@ import { AddButton, May } from "../../parts/may.tsx";
 import { NamespaceLink, openNamespace } from "../../parts/namespace-choice.tsx";
 import { Failure, Waiting } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
+import { exists, existsError } from "../../parts/safe-write.ts";
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import { sendIfAllowed } from "../../state/capabilities.ts";
 import { namespace, namespacePath } from "../../state/namespace.ts";
@@ -96,6 +97,8 @@ function Row({ one: { path, info }, ...more }: { one: Namespace; isBusy: boolean
 function NewNamespace({ onClose }: { onClose(): void }) {
   const [name, setName] = useState("");
   const submit = async (): Promise<void> => {
+    // The API reports success for an existing namespace, and leaves it as it is.
+    if (await exists(`${PATH}/${name}`)) throw existsError(name);
     const command = `vault namespace create ${shellWord(name)}`;
     await send({ method: "POST", path: `${PATH}/${name}`, body: {}, command, isRepeatable: true });
     // Opens the new namespace, where the user will next enable an engine and an auth method.
@@ -104,7 +107,15 @@ function NewNamespace({ onClose }: { onClose(): void }) {
   return (
     <Panel title={t.newNamespace}>
       <SubmitForm submit={t.create} onSubmit={submit} onCancel={onClose} isOpened>
-        <Field label={t.name} value={name} onValue={setName} placeholder="team-a" required isCode />
+        <Field
+          label={t.name}
+          apiName="path"
+          value={name}
+          onValue={setName}
+          placeholder="team-a"
+          required
+          isCode
+        />
       </SubmitForm>
     </Panel>
   );

@@ -8,6 +8,7 @@ import { type Change, Changes } from "../../parts/changes.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
 import { Failure, messageOf, Notice } from "../../parts/notice.tsx";
+import { mayCreate } from "../../parts/safe-write.ts";
 import { usePlannedRequest } from "../../parts/shell.tsx";
 import { SubmitRow } from "../../parts/submit-form.tsx";
 import { useUnsaved } from "../../state/unsaved.ts";
@@ -33,7 +34,6 @@ import {
   typedOf,
 } from "./field-values.ts";
 import { filled, nameOf } from "./match.ts";
-import { mayCreate } from "./may-create.ts";
 import type { ApiField, ApiPath } from "./open-api.ts";
 import { ResponseView } from "./response-view.tsx";
 

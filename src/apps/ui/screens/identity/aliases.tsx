@@ -1,7 +1,7 @@
 // The aliases of an entity or group: its names in the auth methods.
 import { useEffect, useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
-import { unless } from "../../api/read.ts";
+import { dataAt, unless } from "../../api/read.ts";
 import { IconButton } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Choice, Field } from "../../parts/field.tsx";
@@ -9,13 +9,13 @@ import { Link } from "../../parts/link.tsx";
 import { AddButton, May } from "../../parts/may.tsx";
 import { Failure } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
+import { confirmUnread, existsError } from "../../parts/safe-write.ts";
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import { loadMounts, mounts } from "../../state/mounts.ts";
 import { useStore } from "../../state/store.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
-import { confirmUnread } from "../api/may-create.ts";
-import { type Alias, aliasText, type Kind } from "./names.ts";
+import { type Alias, aliasOf, aliasText, type Kind } from "./names.ts";
 
 interface AliasesProps {
   kind: Kind;
@@ -94,8 +94,14 @@ async function mayAddAlias(name: string, accessor: string): Promise<boolean> {
     [403],
     send({ method: "POST", path: "identity/lookup/entity", body, isQuiet: true }),
   );
-  if (found?.data.id) throw new Error(fill(t.isThere, { name }));
+  if (found?.data.id) throw existsError(name);
   return found !== undefined || confirmUnread(name);
+}
+
+/** The API would replace an alias that was added after the screen was loaded. */
+async function requireNoAlias(group: string): Promise<void> {
+  const alias = aliasOf((await dataAt(`identity/group/id/${group}`)).alias);
+  if (alias.id !== "") throw existsError(aliasText(alias));
 }
 
 function NewAlias({ kind, id, onDone, onCancel }: NewAliasProps) {
@@ -105,7 +111,8 @@ function NewAlias({ kind, id, onDone, onCancel }: NewAliasProps) {
   useEffect(() => void loadMounts().catch(() => {}), []);
   const mount_accessor = accessor || methods[0]?.accessor || "";
   const submit = async (): Promise<void> => {
-    if (kind === "entity" && !(await mayAddAlias(name, mount_accessor))) return;
+    if (kind === "group") await requireNoAlias(id);
+    else if (!(await mayAddAlias(name, mount_accessor))) return;
     const body = { name, mount_accessor, canonical_id: id };
     await send({ method: "POST", path: `identity/${kind}-alias`, body });
     onDone();
@@ -114,12 +121,21 @@ function NewAlias({ kind, id, onDone, onCancel }: NewAliasProps) {
     <SubmitForm submit={t.add} onSubmit={submit} onCancel={onCancel} isOpened>
       <div class="pair">
         <Choice
-          label={t.method}
+          label={t.columnOrigin}
+          apiName="mount_accessor"
           value={mount_accessor}
           options={methods.map((one) => ({ value: one.accessor, text: one.path }))}
           onValue={setAccessor}
         />
-        <Field label={t.nameThere} value={name} onValue={setName} hint={t.nameThereHint} required isCode />
+        <Field
+          label={t.nameThere}
+          apiName="name"
+          value={name}
+          onValue={setName}
+          hint={t.nameThereHint}
+          required
+          isCode
+        />
       </div>
     </SubmitForm>
   );

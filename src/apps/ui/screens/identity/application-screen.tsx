@@ -1,5 +1,3 @@
-// An OIDC client's connection settings, and who may log in to it.
-import { send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
 import { Link } from "../../parts/link.tsx";
@@ -8,7 +6,7 @@ import { Panel } from "../../parts/panel.tsx";
 import { announceChange, useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { ValuesView } from "../api/values-view.tsx";
-import { assign, EVERYBODY, OIDC } from "./application-setup.ts";
+import { changeAccess, EVERYBODY, MEMBER_FIELDS, OIDC, readAssignments } from "./application-setup.ts";
 import { Members } from "./members.tsx";
 import { infoOf, type Kind, useIdentities } from "./names.ts";
 
@@ -67,31 +65,21 @@ function ForApplication({ client }: { client: JsonObject }) {
   );
 }
 
-const FIELDS = { group: "group_ids", entity: "entity_ids" } as const;
-
 function WhoMayLogIn({ name, assignments }: { name: string; assignments: readonly string[] }) {
   const isForAll = assignments.includes(EVERYBODY);
-  const own = isForAll ? undefined : assignments[0];
   const assignment = useLoaded(
-    async () => (own === undefined ? {} : await dataAt(`${OIDC}assignment/${own}`)),
-    [own],
+    async () => (isForAll ? [] : [...(await readAssignments(assignments)).values()]),
+    [assignments],
   );
   const all = { group: useIdentities("group").value, entity: useIdentities("entity").value };
   const change = async (kind: Kind, id: string, isMember: boolean): Promise<void> => {
-    // The list on the screen may be outdated.
-    const stored = own === undefined ? {} : await dataAt(`${OIDC}assignment/${own}`);
-    const others = textsOf(stored[FIELDS[kind]]).filter((one) => one !== id);
-    const body = { [FIELDS[kind]]: isMember ? [...others, id] : others };
-    if (own === undefined) {
-      const assignments = [await assign(name, body)];
-      await send({ method: "POST", path: `${OIDC}client/${name}`, body: { assignments } });
-    } else await send({ method: "POST", path: `${OIDC}assignment/${own}`, body });
+    await changeAccess(name, kind, id, isMember);
     assignment.reload();
     announceChange();
   };
   if (!assignment.value) return <LoadingOrFailure error={assignment.error} />;
   return (["group", "entity"] as const).map((kind) => {
-    const ids = textsOf(assignment.value?.[FIELDS[kind]]);
+    const ids = [...new Set(assignment.value?.flatMap((one) => textsOf(one[MEMBER_FIELDS[kind]])))];
     return (
       <Members
         key={kind}
@@ -100,7 +88,7 @@ function WhoMayLogIn({ name, assignments }: { name: string; assignments: readonl
         kind={kind}
         ids={ids}
         all={all[kind]}
-        at={`${OIDC}assignment/${own ?? name}`}
+        at={`${OIDC}assignment/${assignments.find((one) => one !== EVERYBODY) ?? name}`}
         addLabel={kind === "group" ? t.groupName : t.entityName}
         add={(id) => change(kind, id, true)}
         remove={(id) => change(kind, id, false)}

@@ -8,6 +8,7 @@ import { NameList } from "../../parts/name-list.tsx";
 import { NamesField } from "../../parts/names-field.tsx";
 import { LoadingOrFailure } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
+import { mayCreate } from "../../parts/safe-write.ts";
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import { useKnownNames } from "../../state/known-names.ts";
 import { addressOf, go } from "../../state/place.ts";
@@ -15,7 +16,6 @@ import { useUnsaved } from "../../state/unsaved.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { linesOf } from "../api/field-values.ts";
-import { mayCreate } from "../api/may-create.ts";
 import { createApplication, idsOf, OIDC, type Wanted } from "./application-setup.ts";
 import { infoOf, nameIn, useIdentities } from "./names.ts";
 
@@ -88,7 +88,7 @@ function NewApplication({ onClose }: { onClose(): void }) {
     <Panel title={t.newApplication}>
       <SubmitForm submit={t.create} onSubmit={submit} onCancel={onClose} isOpened>
         <div class="pair">
-          <Field label={t.name} {...partOf("name")} required isCode />
+          <Field label={t.name} apiName="name" {...partOf("name")} required isCode />
           <Choice
             label={t.runsOn}
             apiName="client_type"
@@ -119,6 +119,7 @@ function NewApplication({ onClose }: { onClose(): void }) {
         )}
         <Check
           label={t.readsProfile}
+          apiName="scopes_supported"
           isOn={wanted.readsProfile}
           onChange={(readsProfile) => set({ readsProfile })}
           hint={t.profileHint}
@@ -134,7 +135,7 @@ function WhoMay({ wanted, onChange }: { wanted: Wanted; onChange(part: Partial<W
   return (
     <div class="pair">
       <NamesField
-        label={t.membersOf}
+        label={t.groups}
         apiName="group_ids"
         names={wanted.groups}
         onNames={(ids) => onChange({ groups: ids })}

@@ -12,12 +12,12 @@ import { May } from "../../parts/may.tsx";
 import { NamesField } from "../../parts/names-field.tsx";
 import { Failure, Waiting } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
+import { mayCreate } from "../../parts/safe-write.ts";
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import { loadMounts, mounts } from "../../state/mounts.ts";
 import { useStore } from "../../state/store.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
-import { mayCreate } from "../api/may-create.ts";
 import { QrCode } from "../mounts/totp.tsx";
 import { infoOf, nameIn, useIdentities } from "./names.ts";
 
@@ -58,7 +58,7 @@ export function MfaMethods() {
     logins.find(({ accessor }) => accessor === id)?.path.slice("auth/".length) ?? nameIn(groups, id);
   const remove = (name: string): Promise<void> =>
     removal.run(async () => {
-      if (!(await confirmed(fill(t.deleteQuestion, { path: name }), t.delete))) return;
+      if (!(await confirmed(fill(t.deleteEnforcementQuestion, { name }), t.delete))) return;
       await send({ method: "DELETE", path: `${RULES}/${name}` });
       rules.reload();
     });
@@ -143,23 +143,26 @@ function NewRule({ logins, groups, services, nameOf, onDone }: NewRuleProps) {
       <SubmitForm submit={t.askCodes} onSubmit={submit}>
         <div class="pair">
           <NamesField
-            label={t.loginsAt}
+            label={t.methods}
+            apiName="auth_method_accessors"
             names={atLogins}
             onNames={setLogins}
             options={logins}
             textOf={nameOf}
           />
           <NamesField
-            label={t.membersOf}
+            label={t.groups}
+            apiName="identity_group_ids"
             names={ofGroups}
             onNames={setGroups}
             options={groups}
             textOf={nameOf}
           />
-          <Field label={t.name} value={name} onValue={setName} required isCode />
+          <Field label={t.name} apiName="name" value={name} onValue={setName} required isCode />
           {services.length > 0 && (
             <Choice
-              label={t.method}
+              label={t.mfaMethod}
+              apiName="mfa_method_ids"
               value={serviceId}
               options={[
                 { value: "", text: t.authenticatorApp },

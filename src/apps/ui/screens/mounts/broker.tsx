@@ -20,7 +20,9 @@ export function Decision({ mount, name: id }: PartProps) {
   const { isBusy, error: rejection, run } = useAction();
   const decide = (decision: "allow" | "deny") => (): Promise<void> =>
     run(async () => {
-      await send({ method: "POST", path, body: { decision } });
+      // If another approver decided in the meantime, show that instead of overriding it.
+      if ((await dataAt(path)).decision === value?.decision)
+        await send({ method: "POST", path, body: { decision } });
       reload();
       announceChange();
     });

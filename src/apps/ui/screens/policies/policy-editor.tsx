@@ -9,6 +9,7 @@ import { confirmed } from "../../parts/confirm.tsx";
 import { Field, Form } from "../../parts/field.tsx";
 import { May } from "../../parts/may.tsx";
 import { Notice } from "../../parts/notice.tsx";
+import { existsError } from "../../parts/safe-write.ts";
 import { knownMounts } from "../../state/mounts.ts";
 import { addressOf, go } from "../../state/place.ts";
 import { useUnsaved } from "../../state/unsaved.ts";
@@ -39,10 +40,10 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
     run(async () => {
       if (newName === "") throw new Error(t.nameMissing);
       try {
-        setReplaced(await writePolicy(newName, text, replaced));
+        if (text !== replaced.text) setReplaced(await writePolicy(newName, text, replaced));
       } catch (failure) {
         if (!isConflict(failure)) throw failure;
-        if (name === "") throw new Error(fill(t.isThere, { name: newName }));
+        if (name === "") throw existsError(newName);
         const newer = await readPolicy(name, true);
         setReplaced(newer);
         setTheirs(newer.text);
@@ -70,7 +71,7 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
         {name === "" && (
           <>
             <h2>{t.newPolicy}</h2>
-            <Field label={t.name} value={newName} onValue={setName} isCode />
+            <Field label={t.name} apiName="name" value={newName} onValue={setName} isCode />
           </>
         )}
         <CodeArea text={text} onText={setText} error={error} />

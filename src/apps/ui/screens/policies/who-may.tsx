@@ -68,7 +68,7 @@ function Subjects({ path }: { path: string }) {
 
 /** Subjects in other namespaces have no links, since the web UI shows one namespace. */
 function Subject({ one }: { one: JsonObject }) {
-  const [path, name] = [textOf(one.path), one.name === "*" ? t.loginsAt : textOf(one.name)];
+  const [path, name] = [textOf(one.path), one.name === "*" ? t.allUsers : textOf(one.name)];
   const isHere = one.namespace_path === undefined;
   return (
     <li>

@@ -1,9 +1,11 @@
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
-import { textOf } from "../../api/json.ts";
+import { type JsonObject, objectOf, textOf } from "../../api/json.ts";
+import { dataAt } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { May } from "../../parts/may.tsx";
 import { Panel } from "../../parts/panel.tsx";
+import { editedFields } from "../../parts/safe-write.ts";
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import type { Mount } from "../../state/mounts.ts";
 import { useUnsaved } from "../../state/unsaved.ts";
@@ -11,7 +13,12 @@ import { fill, momentText, t } from "../../texts/texts.ts";
 import { dataOf, type Entry, entriesOf, newEntry } from "./entries.ts";
 import type { Metadata } from "./kv.ts";
 import { Rows } from "./rows.tsx";
-import { VersionFields, versionSettingsBody } from "./version-settings.tsx";
+import {
+  VersionFields,
+  type VersionSettings,
+  versionSettingsBody,
+  versionSettingsOf,
+} from "./version-settings.tsx";
 
 interface DetailsProps {
   mount: Mount;
@@ -65,19 +72,23 @@ export function Details({ mount, path, metadata, onChange }: DetailsProps) {
   );
 }
 
+function fieldsOf(rows: readonly Entry[], versions: VersionSettings): JsonObject {
+  return { custom_metadata: dataOf(rows), ...versionSettingsBody(versions) };
+}
+
 function DetailsForm({ mount, path, metadata, onDone }: Omit<DetailsProps, "onChange"> & { onDone(): void }) {
   const [rows, setRows] = useState<readonly Entry[]>(() => [...entriesOf(metadata.custom), newEntry()]);
   const [versions, setVersions] = useState({ ...metadata, maxVersions: String(metadata.maxVersions) });
+  const [shown] = useState(() => fieldsOf(rows, versions));
   const [isChanged, setChanged] = useState(false);
   useUnsaved(isChanged);
   const submit = async (): Promise<void> => {
-    // Rejected if another user changed the metadata after the form was opened.
-    const body = {
-      custom_metadata: dataOf(rows),
-      ...versionSettingsBody(versions),
-      metadata_cas: versions.revision,
-    };
-    await send({ method: "POST", path: `${mount.path}metadata/${path}`, body, isRepeatable: true });
+    const at = `${mount.path}metadata/${path}`;
+    const stored = await dataAt(at);
+    const current = fieldsOf(entriesOf(objectOf(stored.custom_metadata)), versionSettingsOf(stored));
+    const edited = editedFields(shown, fieldsOf(rows, versions), current);
+    const body = { ...edited, metadata_cas: stored.current_metadata_version };
+    if (edited) await send({ method: "POST", path: at, body, isRepeatable: true });
     onDone();
   };
   return (

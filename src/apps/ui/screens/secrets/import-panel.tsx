@@ -50,7 +50,7 @@ export function ImportPanel({ mount, folder, onImported, onClose }: ImportPanelP
       setDecided(options);
       if (chosen !== file) setPassword("");
       const content = await readFile(chosen, { ...options, password: chosen === file ? password : "" });
-      // Nothing is overwritten even if the user may not list the folder.
+      // `importInto` checks each secret again, so the user needs no permission to list.
       const names = await listAll(mount, folder).catch(() => []);
       setPlan({ ...content, taken: new Set(names.map((name) => name.slice(folder.length))) });
     });
@@ -120,8 +120,8 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
   const write = (): Promise<void> =>
     transfer(async (options) => {
       if (name !== undefined && /^$|\/$/.test(pathOfTyped(name))) throw new Error(t.nameMissing);
-      const failed = await importInto(mount, folder, wanted, { ...options, replaces });
-      setRejected(failed);
+      const replaced = new Set(replaces ? clashes.map(({ path }) => path) : []);
+      setRejected(await importInto(mount, folder, wanted, { ...options, replaced }));
     }).finally(onImported);
   const isDone = rejected !== undefined || cancelled !== undefined;
   return (
@@ -145,7 +145,7 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
           label={fill(t.replaceExisting, { count: numberText(clashes.length) })}
           isOn={replaces}
           onChange={setReplaces}
-          hint={t.replaceHint}
+          hint={mount.version === 2 ? t.replaceHint : undefined}
         />
       )}
       {progress && <ProgressBar label={t.importAll} progress={progress} onCancel={cancel} />}

@@ -2,12 +2,11 @@
 
 import { shellWord } from "#lib/base/shell-word.ts";
 import { ApiError, isConflict, send } from "../../api/client.ts";
-import { isObject, type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
-import { hasStatus, unless } from "../../api/read.ts";
-import { isAllowedNow, sendIfAllowed } from "../../state/capabilities.ts";
+import { isObject, isSame, type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
+import { hasStatus } from "../../api/read.ts";
+import { exists, existsError } from "../../parts/safe-write.ts";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import type { Mount } from "../../state/mounts.ts";
-import { fill, t } from "../../texts/texts.ts";
-import { isSame } from "./merge-edits.ts";
 
 export interface Version {
   readonly number: number;
@@ -30,8 +29,7 @@ export interface Secret {
 
 export interface Metadata {
   readonly current: number;
-  /** Counts the changes of the metadata. */
-  readonly revision: number;
+
   readonly created: string;
   readonly updated: string;
   readonly maxVersions: number;
@@ -115,18 +113,28 @@ export async function writeSecret(mount: Mount, path: string, data: JsonObject, 
   }
 }
 
-/** @throws Error if the secret exists, since it must not be overwritten */
-export async function createSecret(mount: Mount, path: string, data: JsonObject): Promise<void> {
-  const isThere = new Error(fill(t.isThere, { name: mount.path + path }));
-  // Version 1 has no check-and-set, so this reads first. A secret may be writable without being readable.
-  const mayCheck = mount.version === 1 && (await isAllowedNow(valuesPath(mount, path), ["read"]));
-  if (mayCheck && (await unless([403], readSecret(mount, path)))) throw isThere;
+/**
+ * @param mayOverwrite decides for a secret of version 1 that cannot be read, and so may exist
+ * @returns whether it was written @throws Error if the secret exists
+ */
+export async function createSecret(
+  mount: Mount,
+  path: string,
+  data: JsonObject,
+  mayOverwrite: () => boolean | Promise<boolean>,
+): Promise<boolean> {
+  const name = mount.path + path;
+  // Version 1 has no check-and-set, so this reads first.
+  const isThere = mount.version === 1 && (await exists(name));
+  if (isThere) throw existsError(name);
+  if (isThere === undefined && !(await mayOverwrite())) return false;
   try {
     await writeSecret(mount, path, data, mount.version === 2 ? 0 : undefined);
+    return true;
   } catch (error) {
     if (hasStatus(error, 403) && error.call)
       throw new ApiError(403, error.message, error.body, { ...error.call, isCreation: true });
-    throw isConflict(error) ? isThere : error;
+    throw isConflict(error) ? existsError(name) : error;
   }
 }
 
@@ -179,7 +187,7 @@ function metadataOf(data: JsonObject): Metadata {
   });
   return {
     current: numberOf(data.current_version),
-    revision: numberOf(data.current_metadata_version),
+
     created: textOf(data.created_time),
     updated: textOf(data.updated_time),
     maxVersions: numberOf(data.max_versions),

@@ -1,5 +1,5 @@
 // Merges two concurrent edits of a secret by name.
-import type { JsonObject } from "../../api/json.ts";
+import { isSame, type JsonObject } from "../../api/json.ts";
 
 /** The result of a save that failed because of a newer version. */
 export class ConflictError extends Error {
@@ -10,10 +10,6 @@ export class ConflictError extends Error {
     this.name = "ConflictError";
     this.merged = merged;
   }
-}
-
-export function isSame(one: unknown, other: unknown): boolean {
-  return JSON.stringify(one) === JSON.stringify(other);
 }
 
 /** @param base the common original version. For names that both have changed, `mine` is used. */

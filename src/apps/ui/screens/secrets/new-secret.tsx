@@ -1,10 +1,10 @@
 // Creates a secret; slashes in its name create folders.
 import { useState } from "preact/hooks";
 import { Choice, Field, optionsOf } from "../../parts/field.tsx";
+import { confirmUnread } from "../../parts/safe-write.ts";
 import type { Mount } from "../../state/mounts.ts";
 import { addressOf, go } from "../../state/place.ts";
 import { t } from "../../texts/texts.ts";
-import { mayCreate } from "../api/may-create.ts";
 import { Editor } from "./editor.tsx";
 import { createSecret } from "./kv.ts";
 
@@ -33,9 +33,8 @@ export function NewSecret({ mounts, folder, onClose }: NewSecretProps) {
           const name = inMount(pathOfTyped(typed));
           if (name === "" || name.endsWith("/")) throw new Error(t.nameMissing);
           const path = mount.path + name;
-          if (mount.version === 1 && !(await mayCreate(path, path))) return;
-          await createSecret(mount, name, data);
-          go(addressOf(`secrets/${path}`));
+          if (await createSecret(mount, name, data, () => confirmUnread(path)))
+            go(addressOf(`secrets/${path}`));
         }}
       >
         {mounts.length > 1 && (

@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { formatEnv } from "#lib/secret-files/env-file.ts";
-import { isConflict, send } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { type JsonObject, numberOf } from "../../api/json.ts";
 import { hasStatus } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
@@ -18,7 +18,7 @@ import { Panel } from "../../parts/panel.tsx";
 import { Pin } from "../../parts/pin.tsx";
 import { ACTIVITY } from "../../state/activity.ts";
 import { recordVisit } from "../../state/bookmarks.ts";
-import { isAllowedNow, loadCapabilities } from "../../state/capabilities.ts";
+import { loadCapabilities } from "../../state/capabilities.ts";
 import type { Mount } from "../../state/mounts.ts";
 import { addressOf, go, place } from "../../state/place.ts";
 import { useStore } from "../../state/store.ts";
@@ -29,20 +29,10 @@ import { ActivityOf } from "../activity/activity-list.tsx";
 import { LookInSnapshot } from "../cluster/recover.tsx";
 import { SUBJECTS, WhoCanRead } from "../policies/who-may.tsx";
 import { ShareForm } from "../share/one-time-link.tsx";
-import { type ComparedVersions, Comparison } from "./comparison.tsx";
 import { Details } from "./details.tsx";
-import { Editor } from "./editor.tsx";
-import {
-  aclPaths,
-  newestVersion,
-  readMetadata,
-  readSecret,
-  removeSecret,
-  valuesPath,
-  writeSecret,
-} from "./kv.ts";
-import { ConflictError, isSame, mergeEdits } from "./merge-edits.ts";
+import { aclPaths, readMetadata, readSecret, removeSecret, valuesPath } from "./kv.ts";
 import { listPage } from "./names.ts";
+import { SecretEditor } from "./secret-editor.tsx";
 import { SecretValues } from "./secret-values.tsx";
 import { TransferPanel } from "./transfer-panel.tsx";
 import { Versions } from "./versions.tsx";
@@ -73,8 +63,12 @@ function useSecret({ mount, path }: SecretProps) {
     reload,
     mayNotRead: hasStatus(error, 403),
     isMissing,
-    /** The version that the next save replaces. */
-    newest: isMissing && mount.version === 2 ? 0 : seen,
+    editing: {
+      initial: value?.data ?? {},
+      newest: isMissing && mount.version === 2 ? 0 : seen,
+      isCurrent: version === 0 && value?.data !== undefined,
+      isUnread: error !== undefined,
+    },
   };
 }
 
@@ -199,8 +193,7 @@ export function SecretScreen({ mount, path }: SecretProps) {
         <SecretEditor
           mount={mount}
           path={path}
-          initial={secret.value?.data ?? {}}
-          newest={found.newest}
+          {...found.editing}
           onConflict={found.reloadMetadata}
           onSaved={saved}
           onCancel={() => {
@@ -293,54 +286,5 @@ function SecretMenu({ mount, path, data, onTransfer }: SecretMenuProps) {
       </Menu>
       <Failure error={error} />
     </>
-  );
-}
-
-interface SecretEditorProps {
-  mount: Mount;
-  path: string;
-  initial: JsonObject;
-  /** The newest version when the editor was opened; `undefined` if it is unknown. */
-  newest: number | undefined;
-  /** Called when another version was saved in the meantime. */
-  onConflict(): void;
-  onSaved(): void;
-  onCancel(): void;
-}
-
-function SecretEditor(props: SecretEditorProps) {
-  const { mount, path, initial, newest, onConflict, onSaved, onCancel } = props;
-  const [replaced, setReplaced] = useState(newest);
-  /** The version that the edits are based on; after a conflict the newer one. */
-  const [base, setBase] = useState(initial);
-  const [newerVersion, setNewerVersion] = useState<ComparedVersions | undefined>(undefined);
-  const save = async (data: JsonObject): Promise<void> => {
-    // Version 1 has no check-and-set, and keeps no earlier values.
-    if (mount.version === 1 && (await isAllowedNow(mount.path + path, ["read"]))) {
-      const theirs = (await readSecret(mount, path))?.data ?? base;
-      setBase(theirs);
-      if (!isSame(theirs, base)) throw new ConflictError(t.savedMeanwhile, mergeEdits(base, data, theirs));
-    }
-    try {
-      await writeSecret(mount, path, data, replaced);
-    } catch (error) {
-      if (!isConflict(error) || replaced === undefined) throw error;
-      onConflict();
-      const to = await newestVersion(mount, path);
-      setNewerVersion({ from: newerVersion?.from ?? replaced, to });
-      setReplaced(to);
-      const theirs = await readSecret(mount, path, to).catch(() => undefined);
-      // The newer version is unreadable or deleted, so nothing can be merged: the edits stay as they are.
-      if (!theirs?.data) throw new Error(fill(t.overtaken, { version: to }));
-      setBase(theirs.data);
-      throw new ConflictError(fill(t.overtakenMerged, { version: to }), mergeEdits(base, data, theirs.data));
-    }
-    onSaved();
-  };
-  return (
-    <section class="panel" aria-label={t.edit}>
-      <Editor title={t.edit} initial={initial} onCancel={onCancel} save={save} />
-      {newerVersion && <Comparison mount={mount} path={path} {...newerVersion} />}
-    </section>
   );
 }

@@ -28,9 +28,9 @@ export function TransferPanel({ mount, path, onClose }: TransferPanelProps) {
   const start = (moves: boolean): Promise<void> =>
     run(async (options) => {
       const to = pathOfTyped(typed);
-      if (to === mount.path + path) throw new Error(t.samePath);
+
       const asked = { from: mount, path, to, moves, withHistory };
-      await transfer(asked, mounts.value ?? [], options);
+      if (!(await transfer(asked, mounts.value ?? [], options))) return;
       options.signal.throwIfAborted();
       const isFolder = path === "" || path.endsWith("/");
       go(addressOf(`secrets/${isFolder ? to.replace(/\/*$/, "/") : to}`));

@@ -3,7 +3,10 @@
 import type { FoundSecret } from "#lib/secret-files/secret-file.ts";
 import { send } from "../../api/client.ts";
 import { forEachParallel } from "../../api/concurrency.ts";
-import type { JsonObject } from "../../api/json.ts";
+import { isSame, type JsonObject } from "../../api/json.ts";
+import { confirmed, withNames } from "../../parts/confirm.tsx";
+import { existsError } from "../../parts/safe-write.ts";
+import { isAllowedNow } from "../../state/capabilities.ts";
 import { findMount } from "../../state/find-mount.ts";
 import type { Mount } from "../../state/mounts.ts";
 import type { TransferOptions } from "../../state/use-transfer.ts";
@@ -18,7 +21,6 @@ import {
   type Secret,
   writeSecret,
 } from "./kv.ts";
-import { isSame } from "./merge-edits.ts";
 import { listAll } from "./names.ts";
 
 interface Transfer {
@@ -46,12 +48,12 @@ async function forEachWithProgress<T>(
   });
 }
 
-/** @throws Error with the path of the secret that failed */
+/** @returns false if the user canceled before the first write @throws Error with the path that failed */
 export async function transfer(
   asked: Transfer,
   mounts: readonly Mount[],
   options: TransferOptions,
-): Promise<void> {
+): Promise<boolean> {
   const found = findMount(mounts, asked.to.replace(/\/$/, ""));
   if (!found) throw new Error(fill(t.nothingMounted, { path: asked.to }));
   const [to] = found;
@@ -59,11 +61,15 @@ export async function transfer(
   const isFolder = asked.path === "" || asked.path.endsWith("/");
   const names = isFolder ? await listAll(asked.from, asked.path) : [asked.path];
   const folder = isFolder && target !== "" && !target.endsWith("/") ? `${target}/` : target;
+  const goalOf = (name: string): string => (isFolder ? folder + name.slice(asked.path.length) : target);
+  const goals = new Set(names.map(goalOf));
+  if (!isFolder && /^$|\/$/.test(target)) throw new Error(t.nameMissing);
+  // A source that is also a destination would count as copied, and a move would then delete it.
+  if (to.path === asked.from.path && names.some((name) => goals.has(name))) throw new Error(t.samePath);
+  if (asked.moves && !(await confirmMove(asked, to))) return false;
   const copied = new Map<string, Secret>();
   await forEachWithProgress(names, options, async (name) => {
-    const goal = isFolder ? folder + name.slice(asked.path.length) : target;
-    if (goal === "" || goal.endsWith("/")) throw new Error(t.nameMissing);
-    const secret = await copyOne(asked, name, { to, goal });
+    const secret = await copyOne(asked, name, { to, goal: goalOf(name) });
     if (secret) copied.set(name, secret);
   });
   const deleted = names.filter((name) => !copied.has(name));
@@ -73,6 +79,13 @@ export async function transfer(
     ...(changed.length > 0 ? [fill(t.changedStay, { names: changed.join(", ") })] : []),
   ];
   if (left.length > 0) throw new Error(left.join(" "));
+  return true;
+}
+
+function confirmMove({ from, path, to }: Transfer, destination: Mount): Promise<boolean> {
+  const loss =
+    from.version === 2 ? (destination.version === 2 ? t.moveLosesDeleted : t.moveLosesHistory) : "";
+  return confirmed(`${fill(t.moveQuestion, { path: from.path + path, to })} ${loss}`, t.move);
 }
 
 /** @returns the secrets that changed after they were copied, which are not deleted */
@@ -131,7 +144,7 @@ async function isCopied(
   const there = await readSecret(to, goal);
   if (!there && !metadata) return false;
   if (isSame(there?.data, data) && (metadata?.current ?? versions) === versions) return true;
-  throw new Error(fill(t.isThere, { name: to.path + goal }));
+  throw existsError(to.path + goal);
 }
 
 async function copySettings(metadata: Metadata, path: string): Promise<void> {
@@ -142,7 +155,7 @@ async function copySettings(metadata: Metadata, path: string): Promise<void> {
     ...(!/^(0s)?$/.test(deleteAfter) && { delete_version_after: deleteAfter }),
     ...(casRequired && { cas_required: true }),
   };
-  if (Object.keys(body).length > 0) await send({ method: "POST", path, body });
+  if (Object.keys(body).length > 0) await send({ method: "POST", path, body: { ...body, metadata_cas: 0 } });
 }
 
 /** All secrets below a folder, by relative path. */
@@ -171,21 +184,34 @@ export interface Rejected {
 }
 
 interface ImportOptions extends TransferOptions {
-  /** Whether existing secrets get a new version. Otherwise they are rejected. */
-  readonly replaces: boolean;
+  /** The existing secrets that the user chose to replace. Others that exist are rejected. */
+  readonly replaced: ReadonlySet<string>;
 }
 
-/** @returns the secrets that were not written */
+/** @returns the secrets that were not written; `undefined` if the user canceled before the first write */
 export async function importInto(
   mount: Mount,
   folder: string,
   secrets: readonly FoundSecret[],
   options: ImportOptions,
-): Promise<readonly Rejected[]> {
+): Promise<readonly Rejected[] | undefined> {
+  const { replaced } = options;
+  const fullName = (path: string): string => mount.path + folder + path;
+  // Version 1 has no check-and-set and keeps no earlier values.
+  const atRisk = new Set<string>();
+  await forEachWithProgress(mount.version === 1 ? secrets : [], options, async ({ path }) => {
+    if (replaced.has(path) || !(await isAllowedNow(fullName(path), ["read"]))) atRisk.add(path);
+  });
+  const question = withNames(t.overwriteQuestion, [...atRisk].sort().map(fullName));
+  if (atRisk.size > 0 && !(await confirmed(question, t.replaceValue))) return undefined;
+  const write = async ({ path, data }: FoundSecret): Promise<void> => {
+    if (replaced.has(path)) await replaceSecret(mount, folder + path, data);
+    else if (!(await createSecret(mount, folder + path, data, () => atRisk.has(path))))
+      throw new Error(fill(t.notAllRead, { mounts: fullName(path) }));
+  };
   const rejected: Rejected[] = [];
-  const write = options.replaces ? replaceSecret : createSecret;
-  await forEachWithProgress(secrets, options, ({ path, data }) =>
-    write(mount, folder + path, data).catch((error: unknown) => rejected.push({ path, error })),
+  await forEachWithProgress(secrets, options, (secret) =>
+    write(secret).catch((error: unknown) => rejected.push({ path: secret.path, error })),
   );
   return rejected;
 }

@@ -46,7 +46,7 @@ export function Versions({ mount, path, metadata, shown, onChange }: VersionsPro
       onChange();
     });
   const restore = async (version: number): Promise<void> => {
-    if (!(await confirmed(fill(t.restoreVersion, { version, path }), t.restore))) return;
+    if (!(await confirmed(fill(t.restoreVersion, { version, path: mount.path + path }), t.restore))) return;
     const secret = await readSecret(mount, path, version);
     if (!secret?.data) throw new Error(t.versionGone);
     await writeSecret(mount, path, secret.data, current);
@@ -93,8 +93,16 @@ async function take(
   { mount, path, version }: { mount: Mount; path: string; version: number },
 ): Promise<void> {
   // The list changes with each response, so that a second click would hit another version.
-  if (how === "destroy" && !(await confirmed(fill(t.destroyVersion, { version, path }), t.destroy))) return;
-  if (how === "delete" && !(await confirmed(fill(t.deleteVersion, { version, path }), t.delete))) return;
+  if (
+    how === "destroy" &&
+    !(await confirmed(fill(t.destroyVersion, { version, path: mount.path + path }), t.destroy))
+  )
+    return;
+  if (
+    how === "delete" &&
+    !(await confirmed(fill(t.deleteVersion, { version, path: mount.path + path }), t.delete))
+  )
+    return;
   await changeVersions(how, mount, { path, versions: [version] });
 }
 

@@ -2,7 +2,7 @@
 // rollback.
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
-import { listOf, numberOf, objectOf, textOf } from "../../api/json.ts";
+import { isSame, listOf, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { dataAt, unless } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
@@ -47,6 +47,11 @@ export function DraftPart({ mount, place, changes, onChange }: SettingsPartProps
     [mount, place, changes],
   );
   const release = async (): Promise<void> => {
+    // A release publishes the whole draft, including what other users changed after it was shown.
+    if (!isSame(await differencesAt(`${mount}diff/${place}`), differences)) {
+      onChange();
+      throw new Error(t.draftChanged);
+    }
     await send({ method: "POST", path: `${mount}releases/${place}`, body: { comment } });
     setComment("");
     onChange();
@@ -70,7 +75,7 @@ export function DraftPart({ mount, place, changes, onChange }: SettingsPartProps
       </dl>
       {differences && differences.length > 0 && (
         <SubmitForm submit={t.settingsRelease} onSubmit={release}>
-          <Field label={t.settingsComment} value={comment} onValue={setComment} />
+          <Field label={t.settingsComment} apiName="comment" value={comment} onValue={setComment} />
         </SubmitForm>
       )}
       <ChangeForm mount={mount} place={place} onChange={onChange} />
@@ -107,7 +112,7 @@ export function HistoryPart({ mount, place, changes, onChange }: SettingsPartPro
   const releases = listOf(value?.releases).map(objectOf);
   const goBack = (release: number): Promise<void> =>
     action.run(async () => {
-      if (!(await confirmed(fill(t.settingsGoBackQuestion, { release }), t.settingsGoBack))) return;
+      if (!(await confirmed(fill(t.settingsGoBackQuestion, { release, place }), t.settingsGoBack))) return;
       await send({ method: "POST", path: `${mount}rollback/${place}`, body: { to: release } });
       onChange();
     });

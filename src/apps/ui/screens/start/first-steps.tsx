@@ -5,7 +5,7 @@ import { send } from "../../api/client.ts";
 import { logOut, session } from "../../api/session.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { Button } from "../../parts/button.tsx";
-import { confirmed } from "../../parts/confirm.tsx";
+import { confirmed, withNames } from "../../parts/confirm.tsx";
 import { Field } from "../../parts/field.tsx";
 import { Icon } from "../../parts/icon.tsx";
 import { Link } from "../../parts/link.tsx";
@@ -104,9 +104,17 @@ function OwnLogin({ onDone }: { onDone(): void }) {
   return (
     <SubmitForm submit={t.stepLoginMake} onSubmit={create}>
       <div class="pair">
-        <Field label={t.username} value={name} onValue={setName} autoComplete="username" required />
+        <Field
+          label={t.username}
+          apiName="username"
+          value={name}
+          onValue={setName}
+          autoComplete="username"
+          required
+        />
         <Field
           label={t.password}
+          apiName="password"
           type="password"
           value={password}
           onValue={setPassword}
@@ -121,7 +129,8 @@ function OwnLogin({ onDone }: { onDone(): void }) {
 function RevokeRoot({ accessors, onDone }: { accessors: readonly string[]; onDone(): void }) {
   const isOwn = session.value !== undefined && accessors.includes(session.value.accessor);
   const revoke = async (): Promise<void> => {
-    if (!(await confirmed(isOwn ? t.revokeOwnRoot : t.revokeRootQuestion, t.revoke))) return;
+    const question = `${t.revokeRootQuestion} ${isOwn ? t.revokeOwnRoot : ""}`;
+    if (!(await confirmed(withNames(question, accessors), t.revoke))) return;
     const others = accessors.filter((accessor) => accessor !== session.value?.accessor);
     for (const accessor of others)
       await send({ method: "POST", path: "auth/token/revoke-accessor", body: { accessor } });

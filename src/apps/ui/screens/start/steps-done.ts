@@ -4,10 +4,10 @@ import { send } from "../../api/client.ts";
 import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { dataAt, fetchList, namesAt } from "../../api/read.ts";
 import { session } from "../../api/session.ts";
+import { mayCreate } from "../../parts/safe-write.ts";
 import { sendIfAllowed } from "../../state/capabilities.ts";
 import { knownMounts, loadMounts, type Mount } from "../../state/mounts.ts";
 import { descriptionOf } from "../../texts/catalog.ts";
-import { fill, t } from "../../texts/texts.ts";
 import { SUBJECTS } from "../policies/who-may.tsx";
 
 interface StepsDone {
@@ -81,11 +81,14 @@ export async function createAdministrator(name: string, password: string): Promi
     await send({ method: "POST", path: "sys/auth/userpass", body });
     await loadMounts();
   }
-  const users = await namesAt(`${mount}users`);
-  if (users.includes(name.toLowerCase())) throw new Error(fill(t.isThere, { name }));
+  if (!(await mayCreate(`${mount}users/${name}`, name))) return;
   const policies = await namesAt("sys/policies/acl");
   if (!policies.includes(ADMINISTRATOR))
-    await send({ method: "POST", path: `sys/policies/acl/${ADMINISTRATOR}`, body: { policy: POLICY } });
+    await send({
+      method: "POST",
+      path: `sys/policies/acl/${ADMINISTRATOR}`,
+      body: { policy: POLICY, cas: -1 },
+    });
   const body = { password, token_policies: [ADMINISTRATOR] };
   await send({ method: "POST", path: `${mount}users/${name}`, body });
 }

@@ -71,7 +71,15 @@ const KV_COMMANDS: Readonly<Record<string, readonly [RepeatableRequest["method"]
 const KV_1_COMMANDS: readonly string[] = ["get", "put", "list", "delete"];
 
 const OPTIONS: readonly string[] = ["field", "wrap-ttl", "f", "force"];
-const KV_OPTIONS: readonly string[] = [...OPTIONS, "mount", "version", "versions", "cas"];
+/** Options of version 2, with the commands that honor them. */
+const VERSION_OPTIONS: Readonly<Record<string, readonly string[]>> = {
+  version: ["get"],
+  versions: ["delete", "undelete", "destroy"],
+  cas: ["put", "patch"],
+};
+/** They select what a command acts on. */
+const TARGET_OPTIONS: readonly string[] = ["mount", ...Object.keys(VERSION_OPTIONS)];
+const KV_OPTIONS: readonly string[] = [...OPTIONS, ...TARGET_OPTIONS];
 const EXAMPLE = "read secret/data/app/db";
 /** Stands for a value in displayed commands. */
 const PLACEHOLDER = "…";
@@ -99,7 +107,13 @@ export function commandOf(line: string, mounts: readonly Mount[]): TypedCommand 
     throw new CommandError("commandUnknown", { word: command });
   const typed = typedOf(rest, isKv ? KV_OPTIONS : OPTIONS);
   const { path, values, options } = typed;
-  const shown = [command, path, ...Object.keys(values).map((one) => `${one}=${PLACEHOLDER}`)]
+  const given = Object.entries(options).filter(([option]) => TARGET_OPTIONS.includes(option));
+  const shown = [
+    command,
+    ...given.map(([option, value]) => `-${option}=${value}`),
+    path,
+    ...Object.keys(values).map((one) => `${one}=${PLACEHOLDER}`),
+  ]
     .join(" ")
     .trim();
   const field = options.field ?? "";
@@ -139,9 +153,13 @@ function kvRequest(command: string, { path, values, options }: Typed, mounts: re
   if (!mount) throw new CommandError("nothingMounted");
   const [method, part] = KV_COMMANDS[command] ?? ["GET", "data"];
   const below = whole.slice(mount.path.length);
+  if (mount.version === 1 && !KV_1_COMMANDS.includes(command))
+    throw new CommandError("commandVersion2", { word: `kv ${command}` });
+  // An ignored option would let the command delete or overwrite more than was asked for.
+  for (const [option, commands] of Object.entries(VERSION_OPTIONS))
+    if (option in options && (mount.version === 1 || !commands.includes(command)))
+      throw new CommandError("commandOption", { option: `-${option}` });
   if (mount.version === 1) {
-    if (!KV_1_COMMANDS.includes(command))
-      throw new CommandError("commandVersion2", { word: `kv ${command}` });
     return { method, path: mount.path + below, ...(method === "POST" && { body: values }) };
   }
   if (versions !== undefined) {
