@@ -26,6 +26,8 @@ export interface Difference {
   deleted_mount?: string;
   /** False: there are more than `MAX_PATHS` paths. */
   is_complete: boolean;
+  /** If it is incomplete: the `after` that continues it. */
+  next?: string;
 }
 
 /** The values of a path as JSON by name; "deleted": it exists, but its current version is deleted. */
@@ -33,11 +35,15 @@ type Content = ReadonlyMap<string, string> | "deleted" | undefined;
 
 const MAX_PATHS = 1000;
 
-/** @param requested a secret or a folder; it may begin with a child namespace @throws VaultError */
+/**
+ * @param requested a secret or a folder; it may begin with a child namespace
+ * @param after the last path of the previous page, relative to the folder @throws VaultError
+ */
 export async function compare(
   call: SystemReadCall,
   snapshot: DataSource,
   requested: string,
+  after = "",
 ): Promise<Difference> {
   const own = call.request.namespacePath ?? "";
   const namespace = [...namespacesDownTo(call.transaction, `${own}${requested}/`)].at(-1) ?? call.request;
@@ -67,7 +73,7 @@ export async function compare(
   if (route && !live)
     comparison.found.deleted_mount = `${shownPrefix}sys/${route.mount.entry.kind === "auth" ? "" : "mounts/"}${withoutLastSlashes(mount)}`;
   for (const start of readingsOf(path, mount, kvMount !== undefined))
-    if (await comparison.compare(start)) return comparison.found;
+    if (await comparison.compare(start, after)) return comparison.found;
   return throwInvalid(`nothing is stored at ${requested}, neither in the snapshot nor now`);
 }
 
@@ -113,26 +119,34 @@ class Comparison {
   }
 
   /** @returns false if neither side has anything there */
-  async compare(start: string): Promise<boolean> {
+  async compare(start: string, after: string): Promise<boolean> {
     if (!start.endsWith("/")) return await this.#compareOne(start);
     let compared = 0;
-    const folders = [start];
-    for (const folder of folders) {
-      const lists = await this.#onBothSides("list", this.#apiPath("metadata", folder));
-      const [old = [], now = []] = lists.map(
-        (response) => response?.data?.keys as readonly string[] | undefined,
-      );
-      for (const name of [...new Set([...old, ...now])].sort()) {
-        if (++compared > MAX_PATHS) {
-          this.found.is_complete = false;
-          return true;
-        }
-        if (name.endsWith("/")) folders.push(folder + name);
-        else if (!(await this.#compareOne(folder + name)) && !now.includes(name))
-          this.#noteMetadataOnly(folder + name);
+    let last = after;
+    for await (const { path, isLive } of this.#walk(start, start + after)) {
+      if (++compared > MAX_PATHS) {
+        this.found.is_complete = false;
+        this.found.next = last;
+        return true;
       }
+      last = path.slice(start.length);
+      if (!path.endsWith("/") && !(await this.#compareOne(path)) && !isLive) this.#noteMetadataOnly(path);
     }
-    return compared > 0 || start === this.#options.kvMount;
+    return compared > 0 || after !== "" || start === this.#options.kvMount;
+  }
+
+  /** The secrets and folders of both sides that follow `after`, sorted by path. */
+  async *#walk(folder: string, after: string): AsyncGenerator<{ path: string; isLive: boolean }> {
+    const lists = await this.#onBothSides("list", this.#apiPath("metadata", folder));
+    const [old = [], now = []] = lists.map(
+      (response) => response?.data?.keys as readonly string[] | undefined,
+    );
+    const live = new Set(now);
+    for (const name of [...new Set([...old, ...now])].sort()) {
+      const path = folder + name;
+      if (path > after) yield { path, isLive: live.has(name) };
+      if (name.endsWith("/") && (path > after || after.startsWith(path))) yield* this.#walk(path, after);
+    }
   }
 
   async #compareOne(name: string): Promise<boolean> {

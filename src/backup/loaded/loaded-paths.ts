@@ -16,7 +16,11 @@ const SCHEDULED = {
   name: text("Name of the schedule."),
   url: text("URL of the snapshot, from the schedule's status."),
 };
-const COMPARISON = { ...BY_ID, path: text("A secret, a prefix or a whole mount.") };
+const COMPARISON = {
+  ...BY_ID,
+  path: text("A secret, a prefix or a whole mount."),
+  after: text("The `next` of an incomplete comparison, to continue it."),
+};
 
 export interface ScheduledSnapshots {
   /** The newest snapshots in the storage of a schedule, newest first. */
@@ -107,10 +111,10 @@ function comparePath(loaded: LoadedSnapshots): AnyPath<unknown> {
     summary: "Compare the snapshot with the live data, without returning values.",
     operations: {
       read: systemReads(async (call) => {
-        const { snapshot_id: id = "", path = "" } = call.fields;
+        const { snapshot_id: id = "", path = "", after } = call.fields;
         if (path === "") throwInvalid("path: expected a secret, a prefix or a mount");
         const copy = await loaded.open(id, call.request);
-        return { data: { ...(await compare(call, copy, path)) } };
+        return { data: { ...(await compare(call, copy, path, after)) } };
       }),
     },
   });

@@ -1,7 +1,7 @@
 // `recover`: compares a loaded snapshot with the live data, and recovers secrets, folders, policies and
 // mounts.
 import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
-import { isJsonObject, textsOf } from "#lib/client/json-text.ts";
+import { isJsonObject, type JsonObject, objectOf, textsOf } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { Call } from "../call.ts";
 import { CliError } from "../cli-error.ts";
@@ -160,15 +160,23 @@ interface Difference {
 }
 
 async function differenceAt(call: RecoverCall, id: string, path: string): Promise<Difference> {
-  const response = await call.read(`Error comparing ${path}`, `${LOADED}/${id}/compare`, [["path", path]]);
-  const { deleted, added, changed, lost_versions: lost, is_complete: isComplete } = response?.data ?? {};
-  const byPath = isJsonObject(changed) ? Object.entries(changed) : [];
+  const pages: JsonObject[] = [];
+  let after = "";
+  do {
+    const query: [string, string][] = [["path", path]];
+    if (after !== "") query.push(["after", after]);
+    const page = (await call.read(`Error comparing ${path}`, `${LOADED}/${id}/compare`, query))?.data ?? {};
+    pages.push(page);
+    // Version 0.1.0 has no `next`. One that does not advance would loop forever.
+    after = typeof page.next === "string" && page.next > after ? page.next : "";
+  } while (after !== "");
+  const entries = (field: string) => pages.flatMap((page) => Object.entries(objectOf(page[field])));
   return {
-    deleted: textsOf(deleted),
-    added: textsOf(added),
-    changed: byPath.map(([one, names]) => [one, textsOf(names)] as const),
-    lostVersions: isJsonObject(lost) ? (Object.entries(lost) as [string, number[]][]) : [],
-    isComplete: isComplete === true,
+    deleted: pages.flatMap(({ deleted }) => textsOf(deleted)),
+    added: pages.flatMap(({ added }) => textsOf(added)),
+    changed: entries("changed").map(([one, names]) => [one, textsOf(names)] as const),
+    lostVersions: entries("lost_versions") as [string, number[]][],
+    isComplete: pages.at(-1)?.is_complete === true,
   };
 }
 

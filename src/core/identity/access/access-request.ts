@@ -27,6 +27,8 @@ export interface RequestedAccess {
 
 interface Decision {
   readonly isGranted: boolean;
+  /** The request was granted before it was denied. */
+  readonly isRevoked?: true;
   readonly by: string;
   readonly note: string;
   /** Granted instead of the paths. */

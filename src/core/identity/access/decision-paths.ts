@@ -110,8 +110,15 @@ function decide(identity: Identity, call: WriteDecision): Response | undefined {
   else revokeGrant(identity, call, asked.person, id);
   const untilMs = !isGranted ? nowMs : ttlSeconds === 0 ? 0 : nowMs + ttlSeconds * 1000;
   const by = own.caller.displayName;
-  const request = { ...asked.request, untilMs, decision: { isGranted, by, note, policy, group } };
+  const revoked = isGranted ? {} : revocationOf(asked, note);
+  const request = { ...asked.request, untilMs, decision: { isGranted, by, note, policy, group, ...revoked } };
   changeRequest(storage, asked, () => request);
   call.emitEvent("identity/access-decided", { dataPath: `access/request/${id}` });
   return { data: describeRequest(identity, call, withCurrentName(identity, call, { ...asked, request })) };
+}
+
+/** What a denial adds if it revokes a grant. */
+function revocationOf({ request: { decision } }: FoundRequest, note: string) {
+  if (!decision?.isGranted && !decision?.isRevoked) return {};
+  return { isRevoked: true, note: note || decision.note } as const;
 }

@@ -23,6 +23,7 @@ export function describeRequest(identity: Identity, call: SystemReadCall, asked:
   return {
     id,
     state: stateOf(identity, call, asked),
+    ...(decision?.isRevoked && { revoked: true }),
     entity_id: person.entityId,
     entity_name: person.name,
     paths,

@@ -105,6 +105,10 @@ test("denying does not revoke a grant that the card does not show", { skip }, as
   await press("Deny", other);
   await shown("for today", other);
   assert.equal((await root.get(path)).expect(200).data.state, "granted");
+  await press("Revoke", other);
+  await press("Revoke", other.getByRole("dialog"));
+  await shown(/^Revoked$/, other);
+  await shown("for today", other);
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -17,6 +17,7 @@ const POLICY = `path "secret/metadata/shop/*" { capabilities = ["list"] }
   path "secret/metadata/shop/dev/*" { capabilities = ["list", "read"] }
   path "secret/data/shop/dev/*" { capabilities = ["read", "create"] }
   path "secret/data/shop/staging/*" { capabilities = ["read"] }
+  path "secret/metadata/shop/staging/hidden/*" { capabilities = ["deny"] }
   path "pki/issue/web" { capabilities = ["update"] }`;
 
 async function put(path: string, body: object) {
@@ -62,12 +63,16 @@ test("opening a screen sends no request that is denied", { skip }, async () => {
 });
 
 test("environments are compared key by key, as far as they may be read", { skip }, async () => {
+  for (const name of ["hidden/key", "mail"])
+    await put(`secret/data/shop/staging/${name}`, { data: { a: "1" } });
   await open("secrets/secret/shop/");
   await press("Compare environments");
   await press("Compare");
   await row(/^db debug set missing no access$/);
   await row(/^db host set same as dev\/ no access$/);
   await row(/^db password set different no access$/);
+  await row(/^mail a missing set missing$/);
+  await shown("staging/hidden/ could not be read");
   await row(/^db pool set same as dev\/ no access$/);
   assert.deepEqual(denied, []);
   assert.deepEqual(await axeFindings(page()), []);
@@ -76,7 +81,10 @@ test("environments are compared key by key, as far as they may be read", { skip 
 test("a folder row shows version, author and expiry day", { skip }, async () => {
   await put("secret/metadata/shop/dev/db", { custom_metadata: { expires: "2020-06-15" } });
   await put("secret/data/shop/dev/db", { data: { host: "c" } });
+  await put("secret/metadata/shop/dev/temp", { delete_version_after: "3h" });
+  await put("secret/data/shop/dev/temp", { data: { a: "1" } });
   await open("secrets/secret/shop/dev/");
+  await shown("auto-deletes in 3 hours");
   await shown(/^expired Jun 15, 2020v2.*root$/, page().locator(".long"));
 });
 

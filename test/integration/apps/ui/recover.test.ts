@@ -7,6 +7,7 @@ import { after, test } from "node:test";
 import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn } from "#test/browser/hands.ts";
 import { startServerWithPage } from "#test/browser/server-with-page.ts";
+import { runCommand } from "#test/run-command.ts";
 import { until } from "#test/until.ts";
 
 const skip = withoutBrowser;
@@ -106,6 +107,33 @@ test("a secret that was created again after the comparison is not overwritten", 
   await press("Recover");
   await shown("secret/data/shop/a: exists already");
   assert.equal(await read("shop/a"), "today");
+});
+
+test("a flat folder of more than 1,000 secrets is compared page by page", { skip }, async () => {
+  await press("Unload the snapshot");
+  await agree("Unload the snapshot");
+  (await root.put("/v1/sys/mounts/flat", { type: "kv" })).expect(204);
+  (await root.delete("/v1/sys/audit/file")).expect(204);
+  // The first page ends inside the subfolder.
+  const names = [...Array.from({ length: 998 }, (_, at) => `a${at}`), "m/1", "m/2", "z"];
+  for (let at = 0; at < names.length; at += 50)
+    await Promise.all(names.slice(at, at + 50).map((name) => root.put(`/v1/flat/${name}`, { name })));
+  await open("cluster/");
+  const file = await downloadedBy(() => press("Download a snapshot", panel("Snapshots")));
+  for (const name of ["m/1", "m/2", "z"]) (await root.delete(`/v1/flat/${name}`)).expect(204);
+  await open("cluster/recover/");
+  await chooseFile("Upload a snapshot", { name: "flat.snap", text: file });
+  await page().getByLabel("Path").fill("flat/");
+  await press("Compare");
+  await press("Compare more");
+  await row(/flat\/z deleted since/);
+  const environment = { VAULT_ADDR: place.address, VAULT_TOKEN: "root" };
+  const { stdout } = await runCommand(["recover", "-compare", "-format=json", "flat/"], { environment });
+  assert.deepEqual(JSON.parse(stdout).deleted, ["flat/m/1", "flat/m/2", "flat/z"]);
+  await press("Recover all deleted (3)");
+  await agree("Recover");
+  await shown("Items recovered: 3.");
+  assert.equal((await root.get("/v1/flat/z")).expect(200).data.name, "z");
 });
 
 test("in a namespace, its own secrets are compared and recovered", { skip }, async () => {

@@ -50,7 +50,8 @@ const STATES: Readonly<Record<string, NamedItem["tag"]>> = {
   ended: { text: t.accessEnded, kind: "plain" },
 };
 
-export function stateOf({ state, expire_time: end }: JsonObject): NonNullable<NamedItem["tag"]> {
+export function stateOf({ state, revoked, expire_time: end }: JsonObject): NonNullable<NamedItem["tag"]> {
+  if (revoked) return { text: t.accessRevoked, kind: "bad" };
   if (state === "granted" && end)
     return { text: fill(t.accessGrantedUntil, { time: momentText(textOf(end)) }), kind: "good" };
   return STATES[textOf(state)] ?? { text: textOf(state), kind: "plain" };

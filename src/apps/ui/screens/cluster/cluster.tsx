@@ -9,7 +9,7 @@ import { confirmed } from "../../parts/confirm.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { May } from "../../parts/may.tsx";
 import { Menu } from "../../parts/menu.tsx";
-import { Failure, messageOf, Notice, Waiting } from "../../parts/notice.tsx";
+import { Failure, Notice, Waiting } from "../../parts/notice.tsx";
 import { ACTIVITY, SEES_ACTIVITY } from "../../state/activity.ts";
 import { type Destination, type Right, screenIn } from "../../state/destination.ts";
 import { useStore } from "../../state/store.ts";
@@ -71,9 +71,8 @@ function Overview() {
       <Head title={node?.clusterName || t.cluster} text={toleranceText(nodes)}>
         <ClusterMenu nodes={nodes} state={node} run={run} />
       </Head>
-      <Failure error={error ?? (mayNotSee ? undefined : cluster?.error)} />
       {/* A denial is expected for users who do not operate the nodes. */}
-      {mayNotSee && <Notice kind="plain">{messageOf(cluster?.error)}</Notice>}
+      <Failure error={error ?? (mayNotSee ? undefined : cluster?.error)} />
       {!cluster && <Waiting />}
       <Failover />
       <SealedOthers />

@@ -158,7 +158,11 @@ function ExpiringTables({ found: { items, checked }, secrets }: ExpiringListProp
 
 function Deadline({ ends }: Pick<ExpiringItem, "ends">) {
   const left = Date.parse(ends) - Date.now();
-  return <span class={`tag ${left < 0 ? "bad" : left < SOON_MS ? "soon" : ""}`}>{whenText(ends)}</span>;
+  return (
+    <time class={`tag ${left < 0 ? "bad" : left < SOON_MS ? "soon" : ""}`} dateTime={ends}>
+      {whenText(ends)}
+    </time>
+  );
 }
 
 const EXPIRING_COLUMNS: readonly Column<ExpiringItem>[] = [

@@ -31,12 +31,17 @@ interface Difference {
   readonly text: string;
   /** Absent if there is nothing to recover. */
   readonly way?: "recover" | "replace";
+  /** Selects the page of the comparison that has this row. */
+  readonly after?: string;
 }
 
 interface Compared {
   readonly path: string;
   readonly all: readonly Difference[];
   readonly isWhole: boolean;
+  /** Selects the next page; empty if there is none. */
+  readonly next?: string;
+  readonly hasPages?: boolean;
 }
 
 /** The API recovers a mount at `sys/mounts/NAME`, but compares it at its own path. */
@@ -46,15 +51,16 @@ function comparedPath(typed: string): string {
   return path.replace(/^sys\/(?:mounts\/|(auth\/))(.+?)\/?$/, "$1$2/");
 }
 
-async function compare(id: string, path: string): Promise<Compared> {
+async function compare(id: string, path: string, after = ""): Promise<Compared> {
   // Snapshots belong to the root namespace, so the paths of the request and the response start there.
-  const query = { path: namespace.value + path };
+  const query = { path: namespace.value + path, ...(after && { after }) };
   const relative = (one: string): string => one.slice(namespace.value.length);
   const { data } = await send({ method: "GET", path: `${LOADED}/${id}/compare`, query });
   const deleted = (one: string): Difference => ({
     path: relative(one),
     text: t.deletedSince,
     way: "recover",
+    after,
   });
   if (data.deleted_mount) return { path, all: [deleted(textOf(data.deleted_mount))], isWhole: true };
   const listed = (given: unknown, text: string): Difference[] =>
@@ -68,17 +74,16 @@ async function compare(id: string, path: string): Promise<Compared> {
     ...listed(data.lost_versions, t.versionsLostSince),
     ...textsOf(data.added).map((one) => ({ path: relative(one), text: t.newSince })),
   ];
-  return { path, all, isWhole: data.is_complete !== false };
+  return { path, all, isWhole: data.is_complete !== false, next: textOf(data.next) };
 }
 
 /** The rows on the screen can be hours old, and a recovery overwrites what was created in the meantime. */
 async function outdated(id: string, path: string, rows: readonly Difference[]): Promise<ReadonlySet<string>> {
-  const deletedIn = (all: readonly Difference[]): Set<string> =>
-    new Set(all.filter(({ way }) => way === "recover").map((one) => one.path));
-  const expected = deletedIn(rows);
-  if (expected.size === 0) return expected;
-  const current = deletedIn((await compare(id, path)).all);
-  return new Set([...expected].filter((one) => !current.has(one)));
+  const deletedIn = (all: readonly Difference[]) => all.filter(({ way }) => way === "recover");
+  const unconfirmed = new Set(deletedIn(rows).map((one) => one.path));
+  for (const page of new Set(deletedIn(rows).map(({ after }) => after)))
+    for (const one of deletedIn((await compare(id, path, page)).all)) unconfirmed.delete(one.path);
+  return unconfirmed;
 }
 
 const COLUMNS: readonly Column<Difference>[] = [
@@ -118,16 +123,24 @@ function useRecovery(id: string) {
       }
       const text = done.length === 1 ? t.wasRecovered : t.recoveredCount;
       setOutcome({ done: fill(text, { name: done.join(), count: numberText(done.length) }), failures });
+      // Comparing again would discard the later pages.
+      if (found?.hasPages)
+        return setFound({ ...found, all: found.all.filter(({ path }) => !done.includes(path)) });
       setFound(undefined);
       setFound(await compare(id, found?.path ?? ""));
     });
-  return { ...state, found, outcome, show, recover };
+  const showMore = ({ path, all, next }: Compared): Promise<void> =>
+    transfer(async () => {
+      const page = await compare(id, path, next);
+      setFound({ ...page, all: [...all, ...page.all], hasPages: true });
+    });
+  return { ...state, found, outcome, show, showMore, recover };
 }
 
 export function SnapshotComparison({ loaded, onUnloaded }: { loaded: LoadedSnapshot; onUnloaded(): void }) {
   const { id, taken, expires } = loaded;
   const [path, setPath] = useState(place.value.query.get("path") ?? "");
-  const { found, outcome, show, recover, isBusy, error, progress, cancel } = useRecovery(id);
+  const { found, outcome, show, showMore, recover, isBusy, error, progress, cancel } = useRecovery(id);
   const unloading = useAction();
   const report = useRef<HTMLDivElement>(null);
   useEffect(() => void (path && show(path)), []);
@@ -163,7 +176,9 @@ export function SnapshotComparison({ loaded, onUnloaded }: { loaded: LoadedSnaps
           </Notice>
         </div>
       )}
-      {found && <Differences found={found} isBusy={isBusy} onRecover={recover} />}
+      {found && (
+        <Differences found={found} isBusy={isBusy} onRecover={recover} onMore={() => showMore(found)} />
+      )}
     </section>
   );
 }
@@ -172,9 +187,10 @@ interface DifferencesProps {
   found: Compared;
   isBusy: boolean;
   onRecover(rows: readonly Difference[]): void;
+  onMore(): void;
 }
 
-function Differences({ found: { path, all, isWhole }, isBusy, onRecover }: DifferencesProps) {
+function Differences({ found: { path, all, isWhole, next }, isBusy, onRecover, onMore }: DifferencesProps) {
   const deleted = all.filter(({ way }) => way === "recover");
   const count = numberText(deleted.length);
   const recoverAll = async (): Promise<void> => {
@@ -195,7 +211,12 @@ function Differences({ found: { path, all, isWhole }, isBusy, onRecover }: Diffe
     );
   return (
     <>
-      {!isWhole && <Notice kind="plain">{t.comparisonIncomplete}</Notice>}
+      {!isWhole && (
+        <Notice kind="plain">
+          <p>{t.comparisonIncomplete}</p>
+          {next && <Button disabled={isBusy} text={t.compareMore} onClick={onMore} />}
+        </Notice>
+      )}
       {all.length === 0 && isWhole && <p class="empty">{t.nothingDiffers}</p>}
       {deleted.length > 1 && (
         <div class="row">

@@ -111,7 +111,7 @@ function Result({ mount, folder, found }: { mount: Mount; folder: string; found:
   }, "");
   if (!items) return <LoadingOrFailure error={error} />;
   const shown = hidesSame ? items.filter(({ cells }) => cells.some((cell) => cell !== 0)) : items;
-  const unlisted = names.filter((_, at) => !listed[at]);
+  const unlisted = names.flatMap((name, at) => listed[at]?.denied.map((below) => name + below) ?? []);
   return (
     <>
       <Check label={t.onlyDifferences} isOn={hidesSame} onChange={setHidesSame} />

@@ -1,7 +1,6 @@
 // Compares sibling folders or secrets, such as dev, staging and prod, key by key.
 import { forEachParallel } from "../../api/concurrency.ts";
 import { isObject, type JsonObject } from "../../api/json.ts";
-import { unless } from "../../api/read.ts";
 import { isAllowedNow } from "../../state/capabilities.ts";
 import type { Mount } from "../../state/mounts.ts";
 import { byName } from "../../texts/texts.ts";
@@ -19,22 +18,34 @@ export interface ComparedKey {
   readonly cells: readonly Cell[];
 }
 
+/** Paths relative to an environment. */
+interface Listing {
+  readonly names: ReadonlySet<string>;
+  /** Folders that may not be listed, and so may contain any secret. */
+  readonly denied: readonly string[];
+}
+
 export interface Environments {
   /** Folders with a trailing slash, or secrets. */
   readonly paths: readonly string[];
-  /** The relative paths in each; `undefined` for a folder that may not be listed. */
-  readonly listed: readonly (ReadonlySet<string> | undefined)[];
+  readonly listed: readonly Listing[];
   /** Of all of them. */
   readonly secrets: readonly string[];
 }
 
 export async function listEnvironments(mount: Mount, paths: readonly string[]): Promise<Environments> {
-  const list = async (path: string): Promise<ReadonlySet<string> | undefined> => {
-    const names = path.endsWith("/") ? await unless([403], listAll(mount, path)) : [path];
-    return names && new Set(names.map((name) => name.slice(path.length)));
+  const list = async (path: string): Promise<Listing> => {
+    const denied: string[] = [];
+    const names = path.endsWith("/") ? await listAll(mount, path, denied) : [path];
+    const relative = (name: string): string => name.slice(path.length);
+    return { names: new Set(names.map(relative)), denied: denied.map(relative) };
   };
   const listed = await Promise.all(paths.map(list));
-  return { paths, listed, secrets: [...new Set(listed.flatMap((names) => [...(names ?? [])]))].sort(byName) };
+  return { paths, listed, secrets: [...new Set(listed.flatMap(({ names }) => [...names]))].sort(byName) };
+}
+
+function mayHave({ names, denied }: Listing, secret: string): boolean {
+  return names.has(secret) || denied.some((folder) => secret.startsWith(folder));
 }
 
 type Content = JsonObject | "missing" | "denied";
@@ -53,7 +64,7 @@ export async function compareSecrets(
   const rows = new Map<string, readonly ComparedKey[]>();
   await forEachParallel(secrets, async (secret) => {
     const reads = paths.map(async (path, at) =>
-      listed[at]?.has(secret) === false ? "missing" : contentOf(mount, path + secret),
+      listed[at] && !mayHave(listed[at], secret) ? "missing" : contentOf(mount, path + secret),
     );
     rows.set(secret, keysOf(secret, await Promise.all(reads)));
   });

@@ -49,8 +49,12 @@ export function Facts({ name, factsOf }: { name: string; factsOf: FactsOf }) {
 
 function Mark({ facts }: { facts: JsonObject }) {
   if (facts.destroyed) return <span class="tag bad">{t.destroyed}</span>;
-  if (hasExpired({ ends: textOf(facts.deletion_time) })) return <span class="tag bad">{t.deletedMark}</span>;
+  const deletion = textOf(facts.deletion_time);
+  if (hasExpired({ ends: deletion })) return <span class="tag bad">{t.deletedMark}</span>;
   const ends = deadlineOf(objectOf(facts.custom_metadata));
+  // `delete_version_after` schedules a deletion. The row has room for the earlier date only.
+  if (deletion !== "" && (ends === undefined || Date.parse(deletion) < Date.parse(ends)))
+    return <span class="tag">{fill(t.deletionDue, { time: whenText(deletion) })}</span>;
   if (ends === undefined) return null;
   const isOver = hasExpired({ ends });
   return (

@@ -82,6 +82,7 @@ async function walkNames(
   mount: Mount,
   from: string,
   take: (names: readonly string[]) => void,
+  denied: string[] | undefined,
 ): Promise<void> {
   let mayScan = true;
   const scan = async (folder: string): Promise<boolean> => {
@@ -110,15 +111,22 @@ async function walkNames(
     }
     return below;
   };
+  const listOrSkip = (folder: string): Promise<readonly string[]> =>
+    list(folder).catch((error: unknown) => {
+      if (!denied || !hasStatus(error, 403)) throw error;
+      denied.push(folder);
+      return [];
+    });
   const folders = [from];
   while (folders.length > 0) {
-    const below = await Promise.all(folders.splice(0, CONCURRENT_REQUESTS).map(list));
+    const below = await Promise.all(folders.splice(0, CONCURRENT_REQUESTS).map(listOrSkip));
     folders.push(...below.flat());
   }
 }
 
-export async function listAll(mount: Mount, folder: string): Promise<readonly string[]> {
+/** @param denied collects the folders that may not be listed. Without it, they cause an error. */
+export async function listAll(mount: Mount, folder: string, denied?: string[]): Promise<readonly string[]> {
   const all: (readonly string[])[] = [];
-  await walkNames(mount, folder, (names) => all.push(names));
+  await walkNames(mount, folder, (names) => all.push(names), denied);
   return all.flat();
 }
