@@ -66,6 +66,7 @@ export function NewMount({ kind, first, onClose }: NewMountProps) {
         <div class="pair">
           <Choice
             label={t.type}
+            apiName="type"
             value={type}
             options={options}
             hint={about}
@@ -75,10 +76,17 @@ export function NewMount({ kind, first, onClose }: NewMountProps) {
               setType(to);
             }}
           />
-          <Field label={t.mountPath} value={path} onValue={setPath} required isCode />
+          <Field label={t.mountPath} apiName="path" value={path} onValue={setPath} required isCode />
         </div>
-        <Field label={`${t.description} (${t.optional})`} value={description} onValue={setDescription} />
-        {forPeople && <Check label={t.listed} isOn={isListed} onChange={setListed} />}
+        <Field
+          label={`${t.description} (${t.optional})`}
+          apiName="description"
+          value={description}
+          onValue={setDescription}
+        />
+        {forPeople && (
+          <Check label={t.listed} apiName="listing_visibility" isOn={isListed} onChange={setListed} />
+        )}
         <Failure error={types.error} />
       </SubmitForm>
     </Panel>

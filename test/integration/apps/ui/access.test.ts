@@ -117,7 +117,7 @@ test("an authority is made, and a certificate issued, taken along and revoked", 
     common_name: "own.example.org",
     key_type: "ec",
   });
-  await press("From a signing request (CSR)");
+  await press("From a CSR");
   await fill(issue, { csr: made.csr });
   await press("Issue", issue);
   const signed = await downloadedBy(() => press("Certificate", issue));

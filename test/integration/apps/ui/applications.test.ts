@@ -103,8 +103,8 @@ test("an application is set up by clicking, and lets in whom it should", { skip 
   await page().goto(server.at("access/"));
   await hands.logIn(page(), "root");
   await page().locator("main").getByRole("link", { name: "OIDC clients" }).click();
-  await press("New application");
-  const form = panel("New application");
+  await press("New OIDC client");
+  const form = panel("New OIDC client");
   await fill(form, { Name: "wiki", "Redirect URIs": application.redirectUri });
   await form.getByLabel("Entities").fill("bob");
   await press("Create", form);

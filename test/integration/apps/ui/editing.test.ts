@@ -41,7 +41,7 @@ test("a colleague's new version is shown before it is replaced", { skip }, async
     .fill("mine");
   await put("secret/data/app/db", { data: { user: "colleague", password: "first" } });
   await press("Save");
-  await shown(/Somebody has saved version 2/);
+  await shown(/Another user saved version 2/);
   await shown("user changed");
   await shown("Version 2", panel("Versions"));
   assert.equal((await data("secret/data/app/db")).data.user, "colleague");
@@ -194,7 +194,7 @@ test("a policy that a colleague has changed is shown before it is replaced, and 
   await editor.getByRole("textbox", { name: "Text of the policy" }).fill(rule("mine"));
   await put("sys/policies/acl/shop", { policy: rule("theirs"), expiration });
   await press("Save", editor);
-  await shown(/Somebody has changed this policy/, editor);
+  await shown(/Another user changed this policy/, editor);
   await shown('path "theirs"', editor);
   assert.match((await data("sys/policies/acl/shop")).policy, /theirs/);
   await press("Save", editor);

@@ -45,22 +45,22 @@ test("the page shows what is left and what may be missing, asks, and lets the si
   const offer = panel("Promote");
   assert.equal(await offer.count(), 0);
   await geneva.end("SIGKILL");
-  await press("Show what this site has", offer);
+  await press("Show the replication status", offer);
   await shown(/^has entry \d+ of term \d+$/, offer);
   // Whoever comes now cannot log in.
   await page.reload();
   await fill(offer, { "DR operation token": token });
-  await press("Show what this site has", offer);
+  await press("Show the replication status", offer);
   await shown(/^has entry \d+ of term \d+$/, offer);
-  await shown(/^This site last heard the other one \d+ seconds ago/, offer);
+  await shown(/^The last contact with the primary was \d+ seconds ago/, offer);
   assert.deepEqual(await axeFindings(page), []);
   await press("Cancel", offer);
   await press("Unseal or recovery keys", offer);
   await fill(offer, { "Recovery key 1": keys[0], "Recovery key 2": keys[0] });
-  await press("Show what this site has", offer);
+  await press("Show the replication status", offer);
   await offer.getByRole("alert").nth(1).waitFor();
   await fill(offer, { "Recovery key 2": keys[1] });
-  await press("Show what this site has", offer);
+  await press("Show the replication status", offer);
   await fill(offer, { "Type zurich to confirm": "geneva" });
   await press("Promote", offer);
   await shown("Type zurich to confirm", offer.getByRole("alert").nth(1));

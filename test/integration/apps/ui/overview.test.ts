@@ -200,8 +200,8 @@ test("the first steps are ticked one by one, until the root token is revoked", {
   await steps.getByText("First steps").click();
   // Kim can log in, but may not look after the cluster.
   await fill(steps, { Username: "ann", Password: "ann-1234" });
-  await press("Create this login", steps);
-  await steps.locator("li.done", { hasText: "Your own login" }).waitFor();
+  await press("Create the user", steps);
+  await steps.locator("li.done", { hasText: "Create an administrator" }).waitFor();
   assert.deepEqual(await axeFindings(page()), []);
   await put("sys/audit/file", { type: "file", options: { file_path: "discard" } });
   await open("cluster/");

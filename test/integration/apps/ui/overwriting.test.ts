@@ -36,7 +36,7 @@ test("a second MFA enforcement does not replace the first", { skip }, async () =
 
 test("a new OIDC client does not replace one that the list lacks", { skip }, async () => {
   await open("access/identity/oidc/");
-  await press("New application");
+  await press("New OIDC client");
   await fill(page(), { Name: "wiki", redirect_uris: "https://wiki.example" });
   await put("identity/oidc/assignment/few", {});
   await put("identity/oidc/client/wiki", { assignments: ["few"] });
@@ -71,7 +71,7 @@ test("concurrent edits of a KV v1 secret are merged", { skip }, async () => {
   await fill(page(), { Value: "mine" });
   await put("old/db", { password: "first", user: "theirs" });
   await press("Save");
-  await shown("Somebody has saved this secret");
+  await shown("Another user saved this secret");
   await press("Save");
   await panel("Edit").waitFor({ state: "detached" });
   assert.deepEqual(await read("old/db"), { password: "mine", user: "theirs" });

@@ -68,7 +68,7 @@ test("after a conflict each one's changes stay", { skip }, async () => {
     .fill("mine");
   await put("secret/data/app/db", { data: { user: "colleague", password: "second", port: "5432" } });
   await press("Save");
-  await shown(/Somebody has saved version 3/);
+  await shown(/Another user saved version 3/);
   await press("Save");
   await shown("Version 4,");
   assert.deepEqual((await data("secret/data/app/db")).data, {

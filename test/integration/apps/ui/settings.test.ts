@@ -49,8 +49,8 @@ test("settings show where they come from; a change is compared, released and tak
   assert.equal(await effective.getByText("70").count(), 0);
   await press("Release", draft);
   await effective.getByText("70").waitFor();
-  await press("Go back to it", panel("Releases"));
-  await press("Go back to it", page().getByRole("dialog"));
+  await press("Roll back", panel("Releases"));
+  await press("Roll back", page().getByRole("dialog"));
   await effective.getByText("50").waitFor();
   await shown("Nothing has changed since the last release.");
   assert.deepEqual(complaints, []);

@@ -246,7 +246,7 @@ test("a newly listed auth method does not take over the preselected login tab", 
 
 test("an OIDC client is not created for a mistyped group", { skip }, async () => {
   await open("access/identity/oidc/");
-  await press("New application");
+  await press("New OIDC client");
   await fill(page(), { Name: "wiki", redirect_uris: "https://wiki.example", group_ids: "team-chekout" });
   await press("Create");
   await shown("There is no team-chekout.");

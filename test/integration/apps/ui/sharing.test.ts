@@ -25,7 +25,7 @@ test("a link shows a secret once, to somebody without an account, and a preview 
   assert.match(link, /\/ui\/share\?namespace=sharing#hvs\./);
   const preview = await anotherPage();
   await preview.goto(link);
-  await shown("root has shared something with you", preview);
+  await shown("root shared a secret with you", preview);
   await preview.close();
   const hers = await anotherPage();
   await hers.goto(link);

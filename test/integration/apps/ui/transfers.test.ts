@@ -41,7 +41,7 @@ test("a secret that somebody changes while it is moved is not deleted", { skip }
     await route.continue();
   });
   await move("secret/calm/");
-  await shown(/not deleted here, because somebody has changed them in the meantime: busy\/a/);
+  await shown(/not deleted here, because another user changed them in the meantime: busy\/a/);
   assert.deepEqual(await Promise.all(["busy/a", "busy/b", "calm/b"].map(readValue)), [
     "new",
     undefined,

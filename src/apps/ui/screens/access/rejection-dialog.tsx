@@ -105,8 +105,8 @@ function RequestAccess({ request, reason, onReason, onClose }: RequestAccessProp
           </li>
         ))}
       </ul>
-      <Field label={t.accessReason} value={reason} onValue={onReason} required />
-      <Choice label={t.accessLength} value={ttl} options={LENGTHS} onValue={setTtl} />
+      <Field label={t.accessReason} apiName="reason" value={reason} onValue={onReason} required />
+      <Choice label={t.accessLength} apiName="ttl" value={ttl} options={LENGTHS} onValue={setTtl} />
     </SubmitForm>
   );
 }

@@ -144,16 +144,19 @@ function Decision({ isOpen, onDecide }: { isOpen: boolean; onDecide(body: JsonOb
     <Form onSubmit={() => decide({ decision: "grant", ...grant })}>
       <div class="pair">
         <Choice label={t.accessGives} value={way} options={WAYS} onValue={setWay} />
-        {way !== "paths" && <Field label={t.name} value={name} onValue={setName} required isCode />}
+        {way !== "paths" && (
+          <Field label={t.name} apiName={way} value={name} onValue={setName} required isCode />
+        )}
         <Choice
           label={t.accessLength}
+          apiName="ttl"
           value={ttl}
           options={way === "paths" ? lengths.slice(0, -1) : lengths}
           onValue={setTtl}
         />
       </div>
       {/* A text area, so that Enter in the note for a denial does not approve the request. */}
-      <Field label={t.accessNote} value={note} onValue={setNote} rows={2} />
+      <Field label={t.accessNote} apiName="note" value={note} onValue={setNote} rows={2} />
       <Failure error={error} />
       <SubmitRow submit={t.allow} isBusy={isBusy}>
         {isOpen && (

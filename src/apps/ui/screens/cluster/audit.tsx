@@ -87,8 +87,8 @@ function NewDevice({ onDone }: { onDone(): void }) {
     <Panel title={t.newAudit}>
       <SubmitForm submit={t.enable} onSubmit={submit}>
         <div class="pair">
-          <Choice label={t.type} value={type} options={TYPES} onValue={setType} />
-          <Field label={t.name} value={path} onValue={setPath} required isCode />
+          <Choice label={t.type} apiName="type" value={type} options={TYPES} onValue={setType} />
+          <Field label={t.name} apiName="path" value={path} onValue={setPath} required isCode />
         </div>
         <Field {...labelFor({ name: KINDS[type] })} value={target} onValue={setTarget} required isCode />
       </SubmitForm>

@@ -64,6 +64,7 @@ function LoginTest({ mount: { path, isListed }, method }: { mount: Mount; method
           {method.fields.map(({ name, label, isSecret = false, isOptional = false }) => (
             <Field
               key={name}
+              apiName={name}
               label={isOptional ? `${label} (${t.optional})` : label}
               value={values[name] ?? ""}
               onValue={(value) => setValues({ ...values, [name]: value })}

@@ -49,6 +49,7 @@ export function NewCluster({ node, onKeys }: { node: NodeState; onKeys(keys: New
   const { isBusy, error, run } = useAction();
   const partOf = fieldsFor(input, (part) => setInput((before) => ({ ...before, ...part })));
   const number = { type: "number", min: 1, max: 255 } as const;
+  const kind = node.hasAutoUnseal ? "recovery" : "secret";
   const submit = (): Promise<void> =>
     run(async () => {
       const keys = await initialize(input, node.hasAutoUnseal);
@@ -59,14 +60,21 @@ export function NewCluster({ node, onKeys }: { node: NodeState; onKeys(keys: New
     <Form onSubmit={submit}>
       <p>{node.hasAutoUnseal ? t.recoveryHint : t.sharesHint}</p>
       <div class="pair">
-        <Field label={t.shares} {...number} {...partOf("shares")} />
-        <Field label={t.threshold} {...number} {...partOf("threshold")} />
+        <Field label={t.shares} apiName={`${kind}_shares`} {...number} {...partOf("shares")} />
+        <Field label={t.threshold} apiName={`${kind}_threshold`} {...number} {...partOf("threshold")} />
       </div>
       <details>
         <summary>{t.pgpTitle}</summary>
         <div class="form">
-          <Field label={t.pgpKeys} hint={t.pgpHint} {...partOf("pgpKeys")} rows={5} isCode />
-          <Field label={t.pgpToken} {...partOf("tokenKey")} rows={3} isCode />
+          <Field
+            label={t.pgpKeys}
+            apiName={kind === "recovery" ? "recovery_pgp_keys" : "pgp_keys"}
+            hint={t.pgpHint}
+            {...partOf("pgpKeys")}
+            rows={5}
+            isCode
+          />
+          <Field label={t.pgpToken} apiName="root_token_pgp_key" {...partOf("tokenKey")} rows={3} isCode />
         </div>
       </details>
       <Failure error={error} />

@@ -96,7 +96,15 @@ function Unwrap() {
   return (
     <Panel title={t.unwrap} text={t.unwrapHint}>
       <Form onSubmit={open}>
-        <Field label={t.wrappingToken} type="password" value={token} onValue={setToken} required isCode />
+        <Field
+          label={t.wrappingToken}
+          apiName="token"
+          type="password"
+          value={token}
+          onValue={setToken}
+          required
+          isCode
+        />
         <Failure error={error} />
         {known && (
           <Notice kind="plain">
@@ -135,8 +143,16 @@ function Random() {
     <Panel title={t.random}>
       <SubmitForm submit={t.make} onSubmit={submit}>
         <div class="pair">
-          <Field label={t.bytes} type="number" min={1} value={bytes} onValue={setBytes} required />
-          <Choice label={t.format} value={format} options={FORMATS} onValue={setFormat} />
+          <Field
+            label={t.bytes}
+            apiName="bytes"
+            type="number"
+            min={1}
+            value={bytes}
+            onValue={setBytes}
+            required
+          />
+          <Choice label={t.format} apiName="format" value={format} options={FORMATS} onValue={setFormat} />
         </div>
       </SubmitForm>
       {made && <Masked name={t.result} value={made} />}
@@ -158,9 +174,10 @@ function Hash() {
   return (
     <Panel title={t.hash}>
       <SubmitForm submit={t.hash} onSubmit={submit}>
-        <Field label={t.text} value={text} onValue={setText} rows={3} isCode />
+        <Field label={t.text} apiName="input" value={text} onValue={setText} rows={3} isCode />
         <Choice
           label={t.algorithm}
+          apiName="algorithm"
           value={algorithm}
           options={optionsOf(ALGORITHMS)}
           onValue={setAlgorithm}

@@ -122,6 +122,7 @@ function TryKey({ mount, name, operations }: ByHandProps) {
       <SubmitForm submit={action} onSubmit={submit}>
         <Field
           label={takesCipher ? t.ciphertext : t.text}
+          apiName={sent}
           value={text}
           onValue={setText}
           rows={4}
@@ -129,7 +130,14 @@ function TryKey({ mount, name, operations }: ByHandProps) {
           isCode
         />
         {operation === "verify" && (
-          <Field label={t.signature} value={signature} onValue={setSignature} required isCode />
+          <Field
+            label={t.signature}
+            apiName="signature"
+            value={signature}
+            onValue={setSignature}
+            required
+            isCode
+          />
         )}
         {operation !== "rewrap" && <Check label={t.isBase64} isOn={isEncoded} onChange={setEncoded} />}
       </SubmitForm>
