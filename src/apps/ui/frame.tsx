@@ -2,16 +2,17 @@
 import { Fragment } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import { joinedLater } from "./api/nodes.ts";
-import { keepForReload, session } from "./api/session.ts";
+import { session } from "./api/session.ts";
 import { Account, OF_EACH_SCREEN } from "./parts/account.tsx";
-import { Button } from "./parts/button.tsx";
 import { Confirmation, useDialog } from "./parts/confirm.tsx";
 import { Icon } from "./parts/icon.tsx";
+import { loadMoreScreens } from "./parts/later-screen.tsx";
 import { Link } from "./parts/link.tsx";
 import { useOffered } from "./parts/may.tsx";
 import { NamespaceSwitch } from "./parts/namespace-switch.tsx";
 import { Notice, Warnings } from "./parts/notice.tsx";
 import { UnstoredSecrets } from "./parts/one-time-secret.tsx";
+import { ReloadButton } from "./parts/reload-button.tsx";
 import { Shell } from "./parts/shell.tsx";
 import { Access, OF_ACCESS } from "./screens/access/access.tsx";
 import { WaitingCount } from "./screens/access/access-requests.tsx";
@@ -76,6 +77,7 @@ export function Frame() {
   const { segments } = useStore(place);
   const node = useStore(nodeState);
   const isOver = useStore(session)?.isOver === true;
+  useEffect(loadMoreScreens, []);
   const [first = "", ...rest] = segments;
   const area = AREAS.find(({ to }) => to === `${first}/`) ?? HOME;
   return (
@@ -171,10 +173,7 @@ function SessionOver() {
 
 function AwayNotice({ isAway }: { isAway: boolean }) {
   const others = useStore(joinedLater);
-  const reload = (): void => {
-    keepForReload();
-    window.location.reload();
-  };
+
   if (isAway) {
     return (
       <Notice kind="bad">
@@ -196,7 +195,7 @@ function AwayNotice({ isAway }: { isAway: boolean }) {
   return (
     <Notice kind="plain">
       <p>{t.nodesJoined}</p>
-      <Button text={t.reloadPage} onClick={reload} />
+      <ReloadButton />
     </Notice>
   );
 }

@@ -2,6 +2,7 @@ import { useState } from "preact/hooks";
 import { Button } from "../../parts/button.tsx";
 import { Cards } from "../../parts/cards.tsx";
 import { Head } from "../../parts/crumbs.tsx";
+import { laterScreen } from "../../parts/later-screen.tsx";
 import { May, useMay } from "../../parts/may.tsx";
 import { ListGroup, type NamedItem } from "../../parts/name-list.tsx";
 import { NewMount } from "../../parts/new-mount.tsx";
@@ -13,12 +14,12 @@ import { loadMounts, type Mount, mounts } from "../../state/mounts.ts";
 import { useStore } from "../../state/store.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
-import { IdentityScreen } from "../identity/identity.tsx";
 import { aboutMount, typeText } from "../mounts/about.ts";
 import { MountScreen, NotMounted } from "../mounts/mount-screen.tsx";
 import { AccessRequests } from "./access-requests.tsx";
-import { Namespaces } from "./namespaces.tsx";
 import { Tokens } from "./tokens.tsx";
+
+const IdentityScreen = laterScreen("IdentityScreen");
 
 const AREA = [t.access, "access/"] as const;
 
@@ -122,7 +123,7 @@ export const OF_ACCESS: readonly Destination[] = [
     to: "access/namespaces/",
     hint: "namespacesHint",
     needs: { at: "sys/namespaces", to: ["list"] },
-    Screen: Namespaces,
+    Screen: laterScreen("Namespaces"),
   },
   { text: "newMethod", icon: "add", to: "access/", needs: { at: "sys/auth/", to: ["write", "sudo"] } },
   creationAt("newToken", "access/tokens", "auth/token/create"),

@@ -7,6 +7,7 @@ import { Button } from "../../parts/button.tsx";
 import { Cards } from "../../parts/cards.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Head } from "../../parts/crumbs.tsx";
+import { laterScreen } from "../../parts/later-screen.tsx";
 import { May } from "../../parts/may.tsx";
 import { Menu } from "../../parts/menu.tsx";
 import { Failure, Notice, Waiting } from "../../parts/notice.tsx";
@@ -19,12 +20,10 @@ import { ActivityScreen } from "../activity/activity-screen.tsx";
 import { ApiScreen } from "../api/api-screen.tsx";
 import { checkNode, type NodeState, nodeState } from "../start/node-state.ts";
 import { SealedOthers } from "../start/sealed-others.tsx";
-import { Audit } from "./audit.tsx";
 import { Charts } from "./chart.tsx";
 import { Clients } from "./clients.tsx";
 import { Expiring } from "./expiring.tsx";
 import { Failover } from "./failover.tsx";
-import { Leases } from "./leases.tsx";
 import { NodeTable } from "./node-table.tsx";
 import { Recover } from "./recover.tsx";
 import { Snapshots } from "./snapshots.tsx";
@@ -118,7 +117,7 @@ export const OF_CLUSTER: readonly Destination[] = [
     hint: "auditHint",
     needs: { at: "sys/audit", to: ["read", "sudo"] },
     isOfRoot: true,
-    Screen: Audit,
+    Screen: laterScreen("Audit"),
   },
   {
     text: "recoverData",
@@ -135,7 +134,7 @@ export const OF_CLUSTER: readonly Destination[] = [
     to: "cluster/leases/",
     hint: "leasesHint",
     needs: { at: "sys/leases/lookup/", to: ["list", "sudo"] },
-    Screen: Leases,
+    Screen: laterScreen("Leases"),
   },
   {
     text: "clients",

@@ -2,11 +2,11 @@
 import type { FunctionComponent } from "preact";
 import type { Description, ListDescription } from "#sdk/logical/description.ts";
 import { type JsonObject, textOf } from "../../api/json.ts";
+import { laterScreen } from "../../parts/later-screen.tsx";
 import type { Mount } from "../../state/mounts.ts";
 import { descriptionOf } from "../../texts/catalog.ts";
 import { agoText, fill, t } from "../../texts/texts.ts";
 import type { CollectionProps } from "../api/collection.tsx";
-import { Settings } from "../settings/settings.tsx";
 import { LastUses, requestText } from "./broker.tsx";
 import type { MountPageProps } from "./part-props.ts";
 import { ExpiringSoon } from "./pki.tsx";
@@ -39,7 +39,7 @@ const approval = (_id: string, info: JsonObject): ReturnType<NonNullable<List["t
 
 const FIRST: Readonly<Record<string, FunctionComponent<MountPageProps>>> = {
   broker: LastUses,
-  config: Settings,
+  config: laterScreen("Settings"),
   pki: ExpiringSoon,
   ssh: SshAuthority,
 };

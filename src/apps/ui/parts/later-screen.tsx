@@ -1,0 +1,39 @@
+// Stands in for a screen of more-screens.ts until that script is loaded.
+import type { FunctionComponent } from "preact";
+import { Store, useStore } from "../state/store.ts";
+import { t } from "../texts/texts.ts";
+import { Notice, Waiting } from "./notice.tsx";
+import { ReloadButton } from "./reload-button.tsx";
+
+type Screens = typeof import("../more-screens.ts");
+
+/** The build replaces VERSION, since the script works only with the page.js that it was built with. */
+const SCRIPT = "/ui/more-screens-VERSION.js";
+
+const screens = new Store<Screens | "failed" | undefined>(undefined);
+
+/** Called after login, so that the screens still open after this node has failed or was upgraded. */
+export function loadMoreScreens(): void {
+  (import(SCRIPT) as Promise<Screens>).then(
+    (loaded) => screens.set(loaded),
+    () => screens.set("failed"),
+  );
+}
+
+export function laterScreen<Name extends keyof Screens>(name: Name): Screens[Name] {
+  const Later: FunctionComponent = (props) => {
+    const loaded = useStore(screens);
+    if (!loaded) return <Waiting />;
+    if (loaded === "failed") {
+      return (
+        <Notice kind="bad">
+          <p>{t.screenNotLoaded}</p>
+          <ReloadButton />
+        </Notice>
+      );
+    }
+    const Screen = loaded[name] as FunctionComponent;
+    return <Screen {...props} />;
+  };
+  return Later as Screens[Name];
+}
