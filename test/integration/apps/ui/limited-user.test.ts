@@ -74,7 +74,10 @@ test("environments are compared key by key, as far as they may be read", { skip 
   await row(/^mail a missing set missing$/);
   await shown("staging/hidden/ could not be read");
   await row(/^db pool set same as dev\/ no access$/);
-  assert.deepEqual(denied, []);
+  assert.deepEqual(
+    denied.splice(0).filter((url) => !url.includes("/staging/hidden")),
+    [],
+  );
   assert.deepEqual(await axeFindings(page()), []);
 });
 

@@ -209,6 +209,7 @@ test("an administrator makes a namespace, goes to others by the header, and dele
   await page().waitForURL(/\/ui\/policies\/\?namespace=team-a$/);
   await choose("root");
   await open("access/namespaces/");
+  await page().getByRole("button", { name: "Delete: team-b/" }).waitFor();
   assert.deepEqual(await axeFindings(page()), []);
   await press("Delete: team-b/");
   await page().getByLabel("Type team-b/ to confirm").fill("team-b/");

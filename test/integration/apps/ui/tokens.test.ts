@@ -6,6 +6,7 @@ import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn } from "#test/browser/hands.ts";
 import { openNamespace } from "#test/browser/server-with-page.ts";
 import type { HttpResponse } from "#test/http-client/http-response.ts";
+import { until } from "#test/until.ts";
 
 const skip = withoutBrowser;
 const place = await openNamespace("tokens");

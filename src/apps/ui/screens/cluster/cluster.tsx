@@ -8,9 +8,9 @@ import { Cards } from "../../parts/cards.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { laterScreen } from "../../parts/later-screen.tsx";
-import { May } from "../../parts/may.tsx";
+import { May, useOffered } from "../../parts/may.tsx";
 import { Menu } from "../../parts/menu.tsx";
-import { Failure, Notice, Waiting } from "../../parts/notice.tsx";
+import { Failure, messageOf, Notice, Waiting } from "../../parts/notice.tsx";
 import { ACTIVITY, SEES_ACTIVITY } from "../../state/activity.ts";
 import { type Destination, type Right, screenIn } from "../../state/destination.ts";
 import { useStore } from "../../state/store.ts";
@@ -58,20 +58,26 @@ function PartOfCluster() {
   );
 }
 
+const AREA: readonly Destination[] = [
+  { text: "cluster", icon: "cluster", Screen: Cluster, needsOne: rightsForCluster },
+];
+
 function Overview() {
   const cluster = useCluster();
   const history = useFigures();
   const node = useStore(nodeState);
   const { error, run } = useAction();
   const nodes = cluster?.nodes ?? [];
+  const isOffered = useOffered(AREA).length > 0;
   const mayNotSee = hasStatus(cluster?.error, 403);
   return (
     <>
       <Head title={node?.clusterName || t.cluster} text={toleranceText(nodes)}>
         <ClusterMenu nodes={nodes} state={node} run={run} />
       </Head>
-      {/* A denial is expected for users who do not operate the nodes. */}
       <Failure error={error ?? (mayNotSee ? undefined : cluster?.error)} />
+      {/* A denial needs no explanation if the user can use other pages here. */}
+      {mayNotSee && !isOffered && <Notice kind="plain">{messageOf(cluster?.error)}</Notice>}
       {!cluster && <Waiting />}
       <Failover />
       <SealedOthers />

@@ -42,14 +42,15 @@ async function differencesAt(path: string): Promise<readonly Difference[]> {
 
 export function DraftPart({ mount, place, changes, onChange }: SettingsPartProps) {
   const [comment, setComment] = useState("");
-  const { value: differences, error } = useLoaded(
-    () => differencesAt(`${mount}diff/${place}`),
-    [mount, place, changes],
-  );
+  const {
+    value: differences,
+    error,
+    reload,
+  } = useLoaded(() => differencesAt(`${mount}diff/${place}`), [mount, place, changes]);
   const release = async (): Promise<void> => {
     // A release publishes the whole draft, including what other users changed after it was shown.
     if (!isSame(await differencesAt(`${mount}diff/${place}`), differences)) {
-      onChange();
+      reload();
       throw new Error(t.draftChanged);
     }
     await send({ method: "POST", path: `${mount}releases/${place}`, body: { comment } });
