@@ -1,11 +1,14 @@
 // Stands in for a screen of more-screens.ts until that script is loaded.
 import type { FunctionComponent } from "preact";
+import type { Screen } from "../state/destination.ts";
 import { Store, useStore } from "../state/store.ts";
 import { t } from "../texts/texts.ts";
 import { Notice, Waiting } from "./notice.tsx";
 import { ReloadButton } from "./reload-button.tsx";
 
-type Screens = typeof import("../more-screens.ts");
+export interface Screens extends Record<"Audit" | "IdentityScreen" | "Leases" | "Namespaces", Screen> {
+  readonly Settings: FunctionComponent<{ mount: string; base: string }>;
+}
 
 /** The build replaces VERSION, since the script works only with the page.js that it was built with. */
 const SCRIPT = "/ui/more-screens-VERSION.js";
@@ -14,8 +17,8 @@ const screens = new Store<Screens | "failed" | undefined>(undefined);
 
 /** Called after login, so that the screens still open after this node has failed or was upgraded. */
 export function loadMoreScreens(): void {
-  (import(SCRIPT) as Promise<Screens>).then(
-    (loaded) => screens.set(loaded),
+  (import(SCRIPT) as Promise<{ SCREENS: Screens }>).then(
+    ({ SCREENS }) => screens.set(SCREENS),
     () => screens.set("failed"),
   );
 }
@@ -32,8 +35,8 @@ export function laterScreen<Name extends keyof Screens>(name: Name): Screens[Nam
         </Notice>
       );
     }
-    const Screen = loaded[name] as FunctionComponent;
-    return <Screen {...props} />;
+    const Loaded = loaded[name] as FunctionComponent;
+    return <Loaded {...props} />;
   };
   return Later as Screens[Name];
 }

@@ -193,9 +193,8 @@ test("on a phone the tab of the current page is in view", { skip }, async () => 
   await phone.setViewportSize({ width: 375, height: 740 });
   await phone.goto(at("access/namespaces/"));
   await logIn(phone, "root");
-  await phone.waitForFunction(
-    'document.querySelector(".pages [aria-current]")?.getBoundingClientRect().right <= 375',
-  );
+  const isInView = 'document.querySelector(".pages [aria-current]")?.getBoundingClientRect().right <= 375';
+  await until("the tab is in view", async () => (await phone.evaluate(isInView)) || undefined);
   await phone.close();
 });
 
