@@ -54,7 +54,6 @@ import {
   type RoutedRequest,
   requireAuthority,
   routedAgain,
-  stillAuthorized,
 } from "./routed-request.ts";
 
 export interface AttemptDependencies {
@@ -377,7 +376,7 @@ export class Attempt {
     if (!this.transaction.hasWrites) return;
     // Revoked paths and ancestors are not preconditions, because every write would pay for them.
     if (this.#routed.principal && this.#dependencies.appliedIndex() !== this.#startedAt)
-      stillAuthorized(this.#dependencies, this.#routed, this.operation);
+      this.authorizeAgain();
     requireAuthority(this.transaction, this.#routed, result);
   }
 

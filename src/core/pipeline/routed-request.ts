@@ -59,24 +59,11 @@ export function tokenAgain(
     : tokens.refresh(token, presented, logTimeMs());
 }
 
-/** @returns the principal on the current state @throws VaultError if it may no longer make the request */
-export function stillAuthorized(
-  services: Services,
-  routed: RoutedRequest,
-  operation: Operation,
-): Principal | undefined {
+/** For what no commit condition covers. @throws VaultError if the caller may no longer make the request */
+export function authorizeAgain(services: Services, routed: RoutedRequest, operation: Operation): void {
   services.cache.refresh();
   const { principal } = routedAgain(services, routed);
   authorize({ request: routed.request, route: routed.route, principal, operation });
-  return principal;
-}
-
-/** For work outside the request's transaction, which no commit condition protects. @throws VaultError */
-export function authorizeAgain(services: Services, routed: RoutedRequest, operation: Operation): void {
-  const principal = stillAuthorized(services, routed, operation);
-  // Once its record is gone, a used-up token cannot be told from a revoked one.
-  if (principal?.kind === "token" && principal.entry.type === "service" && !principal.stored)
-    throw invalidToken("it was used up");
 }
 
 /** The client decides how long a streamed body takes, so each part and its end are authorized on arrival. */

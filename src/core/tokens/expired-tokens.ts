@@ -45,7 +45,10 @@ export class ExpiredTokens implements ExpiryHandler {
     if (isDue && (this.#renewRestored(transaction, entry) || this.#postpone(transaction, entry)))
       budget.tokens--;
     else if (isDue) await revocation.begin(transaction, entry, { mode: "tree", budget });
-    else budget.tokens--;
+    else {
+      budget.tokens--;
+      records.forgetUsedUp(transaction, due.id);
+    }
     transaction.delete(due.key);
   }
 

@@ -25,7 +25,7 @@ import { isParentOfBatch } from "./token-finder.ts";
 import type { TokenIdHasher } from "./token-id-hasher.ts";
 import { MAX_TOKEN_BYTES } from "./token-ids.ts";
 import type { AncestorEntity, TokenLineage } from "./token-lineage.ts";
-import { tokenProblem } from "./token-records.ts";
+import { tokenProblem, usedUpKey, usedUpRecord } from "./token-records.ts";
 
 export interface TokenIdentifierOptions extends Pick<CoreThread, "cache" | "barrier"> {
   idHasher: TokenIdHasher;
@@ -111,13 +111,18 @@ export class TokenIdentifier {
 
   /** A token that has since been used up and removed still serves the requests that consumed its uses. */
   refresh({ entry }: Principal, { connection, namespacePath = "" }: Presented, nowMs: number): Principal {
+    const { cache } = this.#options;
     const key = tokenKey(entry.name);
-    const current = this.#knownAt(key, this.#options.cache.read(tokenRecord, key));
-    if (current?.entry.revoking && !current.entry.isLastUse) throw invalidToken("being revoked");
+    const found = this.#knownAt(key, cache.read(tokenRecord, key));
+    // A later token may have the same custom ID.
+    const current = found?.entry.accessor === entry.accessor ? found : undefined;
+    const isGone = !current || current.entry.revoking !== undefined;
+    if (isGone && cache.read(usedUpRecord, usedUpKey(entry.name)).value?.accessor !== entry.accessor)
+      throw invalidToken("it was revoked");
     // Only the use limit is waived: the token may have expired, or been revoked by path or with an ancestor.
     const { revoking: _retired, ...latest } = current?.entry ?? entry;
     this.#requireUsable(knownOf({ ...latest, isLastUse: false }, undefined), connection, nowMs);
-    const stored = current?.entry.revoking ? undefined : current?.stored;
+    const stored = isGone ? undefined : current.stored;
     return this.#withRules(knownOf(entry, stored)).in(namespacePath);
   }
 

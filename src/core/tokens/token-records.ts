@@ -17,6 +17,8 @@ interface AccessorEntry {
 }
 
 export const accessorRecord = jsonRecord<AccessorEntry>("token-accessor", 1);
+/** Outlives a token briefly, so that its requests in progress can tell its last use from a revocation. */
+export const usedUpRecord = jsonRecord<Pick<TokenEntry, "accessor">>("token-used-up", 1);
 /** Records that only mark that their key exists. */
 const markRecord = jsonRecord<Record<string, never>>("token-index", 1);
 /**
@@ -62,6 +64,15 @@ export class TokenRecords {
   /** Makes the expiry sweeper check a token at `atMs`, such as a used-up one that was left behind. */
   remindAt(transaction: Transaction, entry: TokenEntry, atMs: number): void {
     transaction.write(markRecord, tokenExpiryKey(atMs, entry.name), {});
+  }
+
+  /** The sweeper deletes the record at the reminder that the last use has set. */
+  markUsedUp(transaction: Transaction, { name, accessor }: TokenEntry): void {
+    transaction.write(usedUpRecord, usedUpKey(name), { accessor });
+  }
+
+  forgetUsedUp(transaction: Transaction, name: string): void {
+    if (transaction.peek(usedUpRecord, usedUpKey(name))) transaction.delete(usedUpKey(name));
   }
 
   remove(transaction: Transaction, entry: TokenEntry): void {
@@ -161,6 +172,10 @@ export function loginKey(namespace: string, mountUuid: string, name: string): st
 /** The token's key in the expiry index. */
 export function tokenExpiryKey(atMs: number, name: string): string {
   return expiryKey(atMs, "token", ROOT_NAMESPACE, name);
+}
+
+export function usedUpKey(name: string): string {
+  return clusterKey("guard", `used-up/${name}`);
 }
 
 export function childKey(parent: string, child: string): string {

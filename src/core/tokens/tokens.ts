@@ -164,9 +164,14 @@ export class Tokens implements TokenService {
   }
 
   /** If this fails the token stays unusable, and the expiry sweeper removes it. */
-  async retire({ entry: { name } }: Principal): Promise<void> {
+  async retire({ entry: { name, accessor } }: Principal): Promise<void> {
     try {
-      await this.#options.transactor.run((transaction) => this.revokeByName(transaction, name));
+      await this.#options.transactor.run(async (transaction) => {
+        const entry = this.#records.byName(transaction, name);
+        if (entry?.accessor !== accessor || entry.revoking) return;
+        this.#records.markUsedUp(transaction, entry);
+        await this.#revocation.begin(transaction, entry, { mode: "tree" });
+      });
     } catch (error) {
       this.#options.logger.warn("cannot remove a used-up token now: the expiry sweeper will remove it", {
         error: String(error),

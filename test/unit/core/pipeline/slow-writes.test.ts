@@ -48,6 +48,27 @@ const TOKENS: Readonly<Record<string, (company: Company) => Promise<string>>> = 
   },
 };
 
+for (const uses of [1, 5]) {
+  test(`a slow write is denied after its token is revoked (num_uses=${uses})`, async () => {
+    const { core, user, write } = await aSlowPath();
+    const token = await user("olga", "slow", { token_num_uses: uses });
+    assert.equal(await write(token, () => done(core.post("auth/token/revoke", { token }))), 403);
+  });
+
+  test(`a slow write is denied after its token's parent is revoked (num_uses=${uses})`, async () => {
+    const { core, user, child, write } = await aSlowPath();
+    const parent = await user("olga", "gives,slow");
+    const token = await child({ num_uses: uses }, parent);
+    assert.equal(await write(token, () => done(core.post("auth/token/revoke", { token: parent }))), 403);
+  });
+}
+
+test("a slow write commits after another request has used up its token", async () => {
+  const { core, user, write } = await aSlowPath();
+  const token = await user("olga", "slow", { token_num_uses: 2 });
+  assert.equal(await write(token, () => core.get("auth/token/lookup-self", token)), 204);
+});
+
 for (const [name, tokenOf] of Object.entries(TOKENS)) {
   test(`a slow write of ${name} is denied after its login's prefix is revoked`, async () => {
     const company = await aSlowPath();

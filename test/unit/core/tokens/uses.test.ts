@@ -122,6 +122,17 @@ test("if the last request does not come back, the sweeper ends the token", async
   await core.stopLeaderTasks();
 });
 
+test("the sweeper deletes the mark of a used-up token", async () => {
+  const core = await withPolicies();
+  await self(core, await childOf(core, { policies: ["tok"], num_uses: 1 }));
+  const marks = () => core.store.allKeys("guard/root/used-up/").length;
+  assert.equal(marks(), 1);
+  core.startLeaderTasks();
+  core.clock.advanceSeconds(121);
+  await core.until(() => marks() === 0, "the mark is gone");
+  await core.stopLeaderTasks();
+});
+
 test("a use whose commit is unknown is not gone on with", async () => {
   const core = await withPolicies();
   const token = await childOf(core, { policies: ["tok"], num_uses: 2 });
