@@ -43,16 +43,20 @@ export class DelegatedRequest implements StartedEffect {
   }
 
   async #send(): Promise<unknown> {
-    const { openMount: mount, clientWaitsMs } = this.#origin;
+    const { openMount: mount, clientWaitsMs, authorizeAgain } = this.#origin;
     try {
       return await this.#options.externalCalls.run(
         mount,
         WHERE,
-        (externalCall) => this.#effect.execute(mount.instance, externalCall, NEVER),
+        (externalCall) => {
+          // The request may have waited for its turn, and nothing can stop the plugin's writes later.
+          authorizeAgain();
+          return this.#effect.execute(mount.instance, externalCall, NEVER);
+        },
         { clientWaitsMs },
       );
     } catch (error) {
-      // The plugin's own error.
+      // A denial, or the plugin's own error.
       if (error instanceof VaultError) throw error;
       throw failureOf(error, error instanceof RejectedCallError || !wasSent(error));
     }

@@ -143,6 +143,8 @@ export interface EffectOrigin extends LeaseOrigin {
   openMount: OpenMount;
   /** Milliseconds that the client still waits. */
   clientWaitsMs: (() => number) | undefined;
+  /** @throws VaultError if the caller has lost access */
+  authorizeAgain(): void;
 }
 
 export interface EffectService {

@@ -265,6 +265,7 @@ export class Attempt {
       ...this.#origin,
       openMount: this.#authorization.route.mount,
       clientWaitsMs: this.request.remainingMs ?? (() => Number.POSITIVE_INFINITY),
+      authorizeAgain: () => this.authorizeAgain(),
     });
     this.#addPreconditions(result);
     return result;
