@@ -2,7 +2,7 @@
 // - a path that declares `access: "none"`, for all of its operations or for one: health, unsealing, logins;
 // - a path that declares `tokenParameter`, for requests without that parameter: a wrapping token unwraps its
 // own response;
-// - a path that a plugin declares as unauthenticated (mounted-plugin.ts): its logins and public data;
+// - a path that a plugin declares as unauthenticated (special-paths.ts): its logins and public data;
 // - a path that declares `opening`, on a listener whose configuration enables that opening;
 // - a path that declares `access: "node"` or `servesNodes`, for requests of cluster members.
 // A sealed node cannot check tokens, so it serves only paths that declare `whenSealed: "serve"`
@@ -14,7 +14,7 @@ import { jsonOf } from "#sdk/logical/fields/scalars.ts";
 import type { Access, AnyPath, ListenerOpening, OperationDeclaration } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
-import { accessOfPlugin } from "../state/mounted-plugin.ts";
+import { accessOfPlugin } from "#sdk/logical/special-paths.ts";
 import type { Route } from "./route.ts";
 
 type ListenerOpenings = ReadonlySet<ListenerOpening>;

@@ -1,7 +1,8 @@
 // The records of the plugin catalog, and the interface that checks plugin binaries.
+
 import { jsonRecord } from "#sdk/logical/record.ts";
+import type { SpecialPaths } from "#sdk/logical/special-paths.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import type { SpecialPaths } from "./mounted-plugin.ts";
 
 export type PluginType = "auth" | "database" | "secret";
 

@@ -7,6 +7,7 @@ import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
+import { accessOfPlugin } from "#sdk/logical/special-paths.ts";
 import { DatabaseInstances } from "../database/database-instances.ts";
 import { BackendInstance, type InstanceFacts } from "../mount/backend-instance.ts";
 import { type MountServices, NO_SERVICES } from "../mount/mount-services.ts";
@@ -103,10 +104,14 @@ export class PluginHost implements PluginPort {
     });
   }
 
-  async handle({ mount, request, timeoutMs }: PluginCall): Promise<PluginResult> {
+  async handle({ mount, request, timeoutMs, authorizedBy }: PluginCall): Promise<PluginResult> {
     const { monotonicMs } = this.#options;
     const untilMs = monotonicMs() + timeoutMs;
     const instance = await this.#instanceOf(mount, timeoutMs);
+    const { path = "" } = request;
+    // The mount's record lacks the paths of an imported plugin or a new version until it has started.
+    if (authorizedBy && accessOfPlugin(authorizedBy, path) !== accessOfPlugin(instance.facts, path))
+      throw new VaultError("not_executed", "not executed: the plugin's access rules have changed: try again");
     try {
       return await instance.handle(request, Math.max(1, untilMs - monotonicMs()));
     } catch (error) {
@@ -127,6 +132,10 @@ export class PluginHost implements PluginPort {
   async exists({ mount, request, timeoutMs }: PluginCall): Promise<boolean> {
     const instance = await this.#instanceOf(mount, timeoutMs);
     return instance.exists(request, timeoutMs);
+  }
+
+  async start(mount: MountId): Promise<void> {
+    await this.#instanceOf(mount, RETRY_MS);
   }
 
   /** For the database engine. */

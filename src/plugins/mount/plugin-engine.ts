@@ -13,6 +13,7 @@ import type { AuthGrant } from "#sdk/logical/grants.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, type WriteCall } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import type { SpecialPaths } from "#sdk/logical/special-paths.ts";
 import { toExternalCallError } from "./external-call-error.ts";
 import { pluginImport } from "./plugin-import.ts";
 import {
@@ -65,10 +66,16 @@ class PluginMount {
     return this.#send(
       { ...pluginRequest(call, this.#context), operation: call.operation },
       externalCall.remainingMs(),
+      this.#context.specialPaths,
     );
   }
 
+  /** @throws VaultError for a response that this path or mount may not give */
   commitOutcome(call: WriteCall, { result, data, path }: Received): Response | undefined {
+    if (result.response?.auth && call.caller)
+      throw new VaultError("upstream_failed", "the plugin returned a login on a path that requires a token");
+    if (isLeased(result.response) && this.#context.path.startsWith("auth/"))
+      throw new VaultError("upstream_failed", "the plugin returned a lease, which auth methods cannot issue");
     for (const key of result.walKeys) call.storage.delete(PLUGIN_DATA + key);
     return responseOf({
       operation: call.operation,
@@ -154,8 +161,8 @@ class PluginMount {
   }
 
   /** @throws VaultError if the plugin rejects the request */
-  async #send(request: PluginRequest, timeoutMs: number): Promise<Received> {
-    const result = await this.#port.handle({ mount: this.#id, request, timeoutMs });
+  async #send(request: PluginRequest, timeoutMs: number, authorizedBy?: SpecialPaths): Promise<Received> {
+    const result = await this.#port.handle({ mount: this.#id, request, timeoutMs, authorizedBy });
     const bytes = result.response?.data;
     const data = bytes && bytes.length > 0 ? JSON.parse(utf8Text(bytes)) : undefined;
     const rejection = rejectionOf(result, data);

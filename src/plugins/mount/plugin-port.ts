@@ -4,6 +4,7 @@ import type { MessageInitShape } from "@bufbuild/protobuf";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Request, RequestSchema, Response } from "#proto/plugin-backend_pb.js";
 import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
+import type { SpecialPaths } from "#sdk/logical/special-paths.ts";
 
 export type PluginRequest = Exclude<MessageInitShape<typeof RequestSchema>, Request>;
 export type PluginResponse = Response;
@@ -31,6 +32,8 @@ export interface PluginCall {
   readonly mount: MountId;
   readonly request: PluginRequest;
   readonly timeoutMs: number;
+  /** For a client's request. It is not sent to a plugin that requires other access for its path. */
+  readonly authorizedBy?: SpecialPaths | undefined;
 }
 
 export interface PluginPort {
@@ -38,6 +41,8 @@ export interface PluginPort {
   handle(asking: PluginCall): Promise<PluginResult>;
   /** Whether the object that a request writes exists. @throws as `handle` */
   exists(asking: PluginCall): Promise<boolean>;
+  /** Waits until the mount's plugin runs, and replaces it after a reload. @throws as `handle` */
+  start(mount: MountId): Promise<void>;
   /** For the database engine. @throws as `DatabasePrograms.call` */
   callDatabase(asked: DatabaseCall): Promise<JsonObject>;
 }

@@ -1,6 +1,6 @@
 // Converts a plugin's response to a `Response`: data, a lease, a login, or a raw body.
 import { decodeBase64, utf8, utf8Text } from "#lib/base/bytes.ts";
-import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { type JsonObject, parseKeepingNumbers, RawJson } from "#lib/base/json/raw-json.ts";
 import type { Auth } from "#proto/plugin-backend_pb.js";
 import type { AuthGrant, SecretGrant, TokenSettings } from "#sdk/logical/grants.ts";
 import { isListOperation, type Operation } from "#sdk/logical/operation.ts";
@@ -47,7 +47,7 @@ export function responseOf({
   const { secret, auth, warnings, wrapInfo } = response;
   const seconds = secondsOf(secret?.leaseOptions?.TTL);
   return {
-    ...(data !== null && data !== undefined && { rawData: new RawJson(response.data) }),
+    ...(data !== null && data !== undefined && dataOf(response.data, members, operation)),
     ...(warnings.length > 0 && { warnings }),
     ...headersOf(response),
     ...(isLeased(response) && { secret: secretGrant(storedSecret(path, response, respondedAtMs)) }),
@@ -55,6 +55,20 @@ export function responseOf({
     ...(auth && { auth: authGrant(path, auth, respondedAtMs) }),
     ...((wrapInfo?.TTL ?? 0n) > 0n && { wrap: { ttlSeconds: secondsOf(wrapInfo?.TTL) } }),
   };
+}
+
+/** A list's `key_info` is split into items, so that the pipeline can remove denied ones. */
+function dataOf(bytes: Uint8Array, { keys, key_info: info }: JsonObject, operation: Operation): Response {
+  const hasDetails = isListOperation(operation) && typeof info === "object" && info !== null;
+  if (!hasDetails || Array.isArray(info)) return { rawData: new RawJson(bytes) };
+  const exact = parseKeepingNumbers(bytes) as { key_info: object };
+  return { data: { ...rawMembers(exact), keys, key_info: rawMembers(exact.key_info) } };
+}
+
+function rawMembers(object: object): JsonObject {
+  return Object.fromEntries(
+    Object.entries(object).map(([name, value]) => [name, new RawJson(utf8(JSON.stringify(value)))]),
+  );
 }
 
 function hasNames({ keys }: JsonObject): boolean {

@@ -9,6 +9,7 @@ import type { DatabasePrograms } from "./database-programs.ts";
 import type { Egress } from "./egress.ts";
 import type { FindManagedKey } from "./managed-keys.ts";
 import type { OwnCloudIdentity } from "./own-cloud-identity.ts";
+import type { SpecialPaths } from "./special-paths.ts";
 import type { MountViews } from "./storage-view.ts";
 
 /** TTL limits of a mount: its own, or the system's. */
@@ -31,6 +32,8 @@ export interface MountContext {
   path: string;
   options: Readonly<Record<string, string>>;
   limits: MountLimits;
+  /** For a plugin's mount: the paths by which its requests are authorized. */
+  specialPaths?: SpecialPaths | undefined;
   random: Random;
   /** Wall-clock time, for values that clients compute with their own clocks. It may jump. */
   wallMs: () => number;

@@ -153,11 +153,10 @@ test("another version serves a mount from its next reload on, and a pin those th
     const registration = { ...directory.registration(file), version };
     (await write("sys/plugins/catalog/secret/versions", registration)).expect(204);
   }
-  const runs = async (mount: string) => {
-    await read(`${mount}/caller`);
-    return (await read("sys/mounts")).expect(200).json.data[`${mount}/`].running_plugin_version;
-  };
+  const runs = async (mount: string) =>
+    (await read("sys/mounts")).expect(200).json.data[`${mount}/`].running_plugin_version;
   (await write("sys/mounts/old", { type: "versions", config: { plugin_version: "v1.0.0" } })).expect(204);
+  (await read("old/caller")).expect(200);
   assert.equal(await runs("old"), "v1.0.0");
   (await write("sys/mounts/old/tune", { plugin_version: "v2.0.0" })).expect(204);
   assert.equal(await runs("old"), "v1.0.0");
@@ -166,6 +165,68 @@ test("another version serves a mount from its next reload on, and a pin those th
   (await write("sys/plugins/pins/secret/versions", { version: "v1.0.0" })).expect(200);
   (await write("sys/mounts/pinned", { type: "versions" })).expect(204);
   assert.equal(await runs("pinned"), "v1.0.0");
+});
+
+/** Mounts a version whose notes need no token, and selects one in which they do. */
+async function tuneToStricterVersion(mount: string): Promise<void> {
+  for (const [version, env] of [
+    ["v1.0.0", ["LEDGER_OPEN_NOTES=1"]],
+    ["v2.0.0", []],
+  ] as const)
+    (
+      await write(`sys/plugins/catalog/secret/${mount}`, {
+        ...directory.registration("ledger", [...env, `MOUNT=${mount}`]),
+        version,
+      })
+    ).expect(204);
+  (await write(`sys/mounts/${mount}`, { type: mount, config: { plugin_version: "v1.0.0" } })).expect(204);
+  (await server.anybody.put(`/v1/${mount}/notes/a`, { text: "kept" })).expect(204);
+  (await write(`sys/mounts/${mount}/tune`, { plugin_version: "v2.0.0" })).expect(204);
+}
+
+test("the new version's access rules apply as soon as a reload returns", async () => {
+  await tuneToStricterVersion("reloaded");
+  const { warnings } = (await write("sys/plugins/reload/secret/reloaded")).expect(200).json;
+  assert.equal(warnings, null);
+  (await server.anybody.send({ method: "DELETE", path: "/v1/reloaded/notes/a" })).expect(403);
+  (await read("reloaded/notes/a")).expect(200);
+});
+
+test("a version that starts after a crash gets no request that only the old one allows", async () => {
+  await tuneToStricterVersion("crashed");
+  (await read("crashed/crash")).expect(409);
+  const { status } = await server.anybody.send({ method: "DELETE", path: "/v1/crashed/notes/a" });
+  // 403 if the server has restarted the plugin first.
+  assert.ok(status === 503 || status === 403, String(status));
+  (await read("crashed/notes/a")).expect(200);
+});
+
+test("a reload warns if the plugin does not start", async () => {
+  directory.write("broken");
+  (await write("sys/plugins/catalog/secret/broken", directory.registration("broken"))).expect(204);
+  (await write("sys/mounts/broken", { type: "broken" })).expect(204);
+  directory.write("broken", "# replaced");
+  const { warnings } = (await write("sys/plugins/reload/secret/broken")).expect(200).json;
+  assert.match(warnings.join(), /the plugin of broken\/ is not running: .*checksums did not match/);
+});
+
+test("a plugin cannot issue a token on a path that is not a login", async () => {
+  assert.match((await write("auth/people/authenticated")).expect(502).json.errors[0], /returned a login/);
+});
+
+test("a lease of an auth plugin is rejected, and its account removed", async () => {
+  assert.match((await read("auth/people/creds/auth")).expect(502).json.errors[0], /returned a lease/);
+  assert.deepEqual([directory.history.at(-1), directory.accounts], ["auth", []]);
+});
+
+test("a plugin's list omits the details of denied items, and keeps large numbers", async () => {
+  const policy =
+    'path "books/users/*" { capabilities = ["list"] } path "books/users/b" { capabilities = ["deny"] }';
+  (await write("sys/policies/acl/lister", { policy })).expect(204);
+  const { auth } = (await write("auth/token/create", { policies: ["lister"] })).expect(200).json;
+  const lister = server.anybody.with({ token: auth.client_token });
+  const { text } = (await lister.send({ method: "LIST", path: "/v1/books/users" })).expect(200);
+  assert.ok(text.includes('{"keys":["a","b"],"key_info":{"a":{"id":9007199254740993}}}'), text);
 });
 
 test("a plugin that crashes is started again, and an account that nobody got is removed", async () => {

@@ -97,6 +97,10 @@ const OPERATIONS: Record<string, (asked: Asked, mount: Mount) => Promise<FakeRes
     values.password === "right" ? { response: { auth: LOGIN } } : rejected(8, "permission denied"),
   caller: ({ displayName, operation, values, headers, mountPoint }, { uuid }) =>
     data({ displayName, operation, values, headers: Object.keys(headers ?? {}), mountPoint, uuid }),
+  authenticated: () => ({ response: { auth: LOGIN } }),
+  users: () => ({
+    response: { data: utf8('{"keys":["a","b"],"key_info":{"a":{"id":9007199254740993},"b":{"id":2}}}') },
+  }),
   admin: () => data({ isSecret: true }),
   served: (_, mount) => data({ mounts: mount.served() }),
   async wrapped({ values }, { ask }) {
@@ -179,5 +183,8 @@ servePlugin({
   handle,
   exists: async ({ path = "" }, { storage }) =>
     path.startsWith("notes/") ? (await storage.get(path)) !== undefined : undefined,
-  paths: { unauthenticated: ["login", "public/*"], root: ["admin/*"] },
+  paths: {
+    unauthenticated: ["login", "public/*", ...(process.env.LEDGER_OPEN_NOTES === "1" ? ["notes/*"] : [])],
+    root: ["admin/*"],
+  },
 });

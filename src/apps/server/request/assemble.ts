@@ -239,6 +239,7 @@ function mountContext(
     path: entry.path,
     options: entry.options ?? {},
     limits: mounts.limitsOf(entry),
+    specialPaths: entry.plugin?.paths,
     random: secureRandom,
     wallMs,
     pause,

@@ -103,7 +103,7 @@ export function systemPaths(options: AssembleOptions, parts: SystemPathServices)
     }),
     ...pluginCatalogPaths(ENGINES, parts.plugins),
     ...pinPaths(parts.plugins),
-    ...pluginReloadPaths(mounts),
+    ...pluginReloadPaths({ mounts, start: (mount) => options.plugins.start(mount) }),
     ...pluginRuntimePaths(),
     ...inspectPaths(mounts, options.node.facts.isInspectable),
     lastUsesPath,

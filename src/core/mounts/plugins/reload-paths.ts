@@ -23,13 +23,20 @@ const BACKEND = {
 };
 type BackendCall = SystemWriteCall<typeof BACKEND>;
 
-export function pluginReloadPaths(mounts: Mounts): AnyPath<unknown>[] {
+interface ReloadOptions {
+  readonly mounts: Mounts;
+  /** Waits until the mount's new plugin process runs. */
+  start(mount: { readonly namespace: string; readonly accessor: string }): Promise<void>;
+}
+
+export function pluginReloadPaths(options: ReloadOptions): AnyPath<unknown>[] {
+  const { mounts } = options;
   return [
     systemPath(BACKEND, {
       pattern: "plugins/reload/backend",
       inNamespaces: true,
       summary: "Reload mounts, or all mounts of a plugin.",
-      operations: { update: systemWrites((call) => reloadBackend(mounts, call)) },
+      operations: { update: systemWrites((call) => reloadBackend(options, call)) },
     }),
     systemPath(BY_NAME, {
       pattern: "plugins/reload/:type/:name",
@@ -39,14 +46,15 @@ export function pluginReloadPaths(mounts: Mounts): AnyPath<unknown>[] {
         update: systemWrites(async (call) => {
           const { type, name = "", scope } = call.fields;
           const kind = type === "unknown" ? undefined : type;
-          return reload(mounts, call, { entries: await mountsOf(mounts, call, { name, kind }), scope });
+          return reload(options, call, { entries: await mountsOf(mounts, call, { name, kind }), scope });
         }),
       },
     }),
   ];
 }
 
-async function reloadBackend(mounts: Mounts, call: BackendCall): Promise<Response> {
+async function reloadBackend(options: ReloadOptions, call: BackendCall): Promise<Response> {
+  const { mounts } = options;
   const { plugin = "", mounts: paths = [], scope } = call.fields;
   if (plugin !== "" && paths.length > 0) throwInvalid("plugin and mounts cannot be set at the same time");
   if (plugin === "" && paths.length === 0) throwInvalid("plugin or mounts must be provided");
@@ -54,7 +62,7 @@ async function reloadBackend(mounts: Mounts, call: BackendCall): Promise<Respons
     plugin === ""
       ? paths.map((path) => mountAt(mounts, call, path))
       : await mountsOf(mounts, call, { name: plugin });
-  return reload(mounts, call, { entries, scope });
+  return reload(options, call, { entries, scope });
 }
 
 function mountAt(mounts: Mounts, { request }: SystemWriteCall, path: string): MountEntry {
@@ -75,19 +83,29 @@ async function mountsOf(
 
 /** Rewrites the mount's record: every thread of every node reopens a mount whose record has a new version. */
 function reload(
-  mounts: Mounts,
-  { transaction, request }: SystemWriteCall,
+  { mounts, start }: ReloadOptions,
+  call: SystemWriteCall,
   { entries, scope = "" }: { readonly entries: readonly MountEntry[]; readonly scope: string | undefined },
 ): Response {
+  const { transaction, request } = call;
   if (scope !== "" && scope !== "global") throwInvalid("reload scope must be omitted or 'global'");
   for (const entry of entries) {
     const { plugin } = entry;
     const renewed = plugin ? { ...entry, plugin: { ...plugin, reloadId: request.id } } : entry;
     mounts.change(transaction, request.namespace, renewed);
   }
-  return {
-    data: { reload_id: request.id },
-    ...(entries.length === 0 && { warnings: ["no plugins were reloaded"] }),
-    ...(scope === "global" && { status: 202 }),
-  };
+  const response = { data: { reload_id: request.id }, ...(scope === "global" && { status: 202 }) };
+  const external = entries.filter(({ plugin }) => plugin);
+  // The new binary's access rules apply only once it has reported them.
+  if (external.length > 0)
+    call.afterCommit(async () => {
+      const failures = external.map(({ accessor, path }) =>
+        start({ namespace: request.namespace, accessor }).then(
+          () => [],
+          (error: Error) => `the plugin of ${path} is not running: ${error.message}`,
+        ),
+      );
+      return { ...response, warnings: (await Promise.all(failures)).flat() };
+    });
+  return entries.length === 0 ? { ...response, warnings: ["no plugins were reloaded"] } : response;
 }

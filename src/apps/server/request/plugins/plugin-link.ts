@@ -6,7 +6,7 @@ import type { PluginFacts, PluginPrograms, RegisteredPlugin } from "#core/state/
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { PluginHost } from "#plugins/host/plugin-host.ts";
-import type { PluginCall, PluginPort, PluginResult } from "#plugins/mount/plugin-port.ts";
+import type { MountId, PluginCall, PluginPort, PluginResult } from "#plugins/mount/plugin-port.ts";
 import type { DatabaseCall } from "#sdk/logical/database-programs.ts";
 import { RejectedCallError, type Rejection } from "#sdk/logical/effects/external-call.ts";
 import { EgressError, type EgressFailure } from "#sdk/logical/egress.ts";
@@ -24,6 +24,7 @@ type Outcome<T> =
 type HostMethods = {
   handle(asking: PluginCall): Promise<Outcome<PluginResult>>;
   exists(asking: PluginCall): Promise<Outcome<boolean>>;
+  start(mount: MountId): Promise<Outcome<void>>;
   check(plugin: RegisteredPlugin): Promise<Outcome<PluginFacts>>;
   askDatabase(databaseCall: DatabaseCall): Promise<Outcome<JsonObject>>;
 };
@@ -68,6 +69,13 @@ export class PluginLink implements PluginPort, PluginPrograms {
     );
   }
 
+  start(mount: MountId): Promise<void> {
+    return this.#call(
+      (host) => host.start(mount),
+      (first) => first.call("start", mount),
+    );
+  }
+
   check(plugin: RegisteredPlugin): Promise<PluginFacts> {
     return this.#call(
       (host) => check(host, plugin),
@@ -98,6 +106,7 @@ export class PluginLink implements PluginPort, PluginPrograms {
     const methods: HostMethods = {
       handle: (asking) => outcomeOf(host.then((one) => one.handle(asking))),
       exists: (asking) => outcomeOf(host.then((one) => one.exists(asking))),
+      start: (mount) => outcomeOf(host.then((one) => one.start(mount))),
       check: (plugin) => outcomeOf(host.then((one) => check(one, plugin))),
       askDatabase: (databaseCall) => outcomeOf(host.then((one) => one.callDatabase(databaseCall))),
     };

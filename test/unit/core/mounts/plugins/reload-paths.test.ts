@@ -28,7 +28,7 @@ async function aServer(): Promise<TestCore> {
       { path: "auth/people/", type: "people" },
     ],
   });
-  paths.push(...pluginReloadPaths(core.thread.mounts));
+  paths.push(...pluginReloadPaths({ mounts: core.thread.mounts, start: () => assert.fail("no plugin") }));
   return core;
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { accessOfPlugin } from "#core/state/mounted-plugin.ts";
+import { accessOfPlugin } from "#sdk/logical/special-paths.ts";
 
 const paths = {
   open: ["login", "login/*", "oidc/+/callback", "public/+"],
