@@ -43,6 +43,9 @@ const flags = {
   "allow-rotation": switchFlag(
     "With -only, confirm that the old server no longer uses the mounts' static and root credentials, which this cluster rotates on their schedule.",
   ),
+  "consul-token-reads-all": switchFlag(
+    "With Consul storage, confirm that the token can read every key of the old server, if the import cannot verify that.",
+  ),
 };
 type ImportCall = Call<typeof flags & FlagSet>;
 
@@ -136,7 +139,8 @@ async function sourceOf(call: ImportCall, config: OldConfig | undefined): Promis
       "Specify the old server's snapshot, its data directory, or its configuration with -config",
     );
   const { environment } = call.terminal;
-  return await findStorage(config, { environment, warn: (line) => call.warn(line) });
+  const tokenReadsAll = call.flags["consul-token-reads-all"];
+  return await findStorage(config, { environment, tokenReadsAll, warn: (line) => call.warn(line) });
 }
 
 /** Prompts for key shares until an empty line, unless flags provide them. */

@@ -3,6 +3,7 @@ import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
 import { isJsonObject, objectOf } from "#lib/client/json-text.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
+import { requireProvableAccess } from "./consul-access.ts";
 import { JsonServer, rejection } from "./json-server.ts";
 import { type StorageAccess, stillRuns } from "./storage-settings.ts";
 
@@ -11,6 +12,7 @@ const CONCURRENCY = 64;
 /** Consul 1.11 and later set this header when they omit keys that the token may not read. */
 const FILTERED = "x-consul-results-filtered-by-acls";
 const PARTIAL_ACCESS = "the token may not read all keys of the old server";
+const MISSING = /doesn't exist/;
 
 interface Result {
   readonly KV: { readonly Key: string; readonly Value: string | null };
@@ -21,6 +23,7 @@ export async function* consulEntries(access: StorageAccess): AsyncGenerator<Vaul
   const token = settings.get("token") ?? environment.CONSUL_HTTP_TOKEN;
   using server = new JsonServer(access, [consulAddress(access)], token ? [["X-Consul-Token", token]] : []);
   const root = `${(settings.get("path") ?? "vault").replace(/^\/|\/$/g, "")}/`;
+  if (!access.tokenReadsAll) await requireProvableAccess(server);
   if (await isLocked(server, `${root}core/lock`)) warn(stillRuns("Consul"));
   let keys: string[] = [];
   for await (const key of keysBelow(server, root)) {
@@ -66,9 +69,9 @@ async function* entriesOf(
   );
   const { Results, Errors } = objectOf(response.json) as unknown as {
     readonly Results?: readonly Result[];
-    readonly Errors?: readonly { readonly OpIndex: number }[];
+    readonly Errors?: readonly { readonly OpIndex: number; readonly What: string }[];
   };
-  if (response.status === 409 && Errors?.length) {
+  if (response.status === 409 && Errors?.length && Errors.every(({ What }) => MISSING.test(What))) {
     // Keys that were deleted since they were listed.
     const gone = new Set(Errors.map(({ OpIndex }) => OpIndex));
     yield* entriesOf(

@@ -29,6 +29,8 @@ export async function* postgresqlEntries({
   const client = await open(addressWords(url || (settings.get("connection_url") ?? "")));
   try {
     await client.query("BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY");
+    // Fails the query if row-level security would hide entries, such as a policy with deny rules.
+    await client.query("SET LOCAL row_security = off");
     const table = await tableIn(client, settings.get("table"));
     await client.query(`DECLARE entries NO SCROLL CURSOR FOR SELECT path, key, value FROM ${table}`);
     for (;;) {

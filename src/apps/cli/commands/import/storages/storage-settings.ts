@@ -12,6 +12,8 @@ export interface StorageAccess {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Tells the operator something that does not stop the import. */
   readonly warn: (line: string) => void;
+  /** The operator states that the Consul token can read every key. */
+  readonly tokenReadsAll?: boolean;
 }
 
 /** Parses the block as a Coffer server would. @throws Error that names the setting */

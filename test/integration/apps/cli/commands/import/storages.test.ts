@@ -11,6 +11,8 @@ import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
 import { FakeVault } from "#test/fakes/fake-vault.ts";
 import { access, assertAllRead, WRITTEN } from "#test/written-storage.ts";
 
+const MANAGEMENT_TOKEN = { Policies: [{ ID: "00000000-0000-0000-0000-000000000001" }] };
+
 test("the table of a Vault in MySQL", { skip: mariadbMissing() }, async () => {
   await using server = await Mariadb.start();
   await server.query("CREATE DATABASE vault");
@@ -35,6 +37,11 @@ test("the table of a Vault in PostgreSQL", { skip: postgresqlMissing() }, async 
   const { username, password, connection_url: url = "" } = server.config;
   const address = url.replace("{{username}}:{{password}}", `${username}:${password}`);
   await assertAllRead(postgresqlEntries(access({ connection_url: address })));
+
+  await server.query(`CREATE ROLE reader LOGIN PASSWORD 'reader'; GRANT SELECT ON vault_kv_store TO reader;
+    ALTER TABLE vault_kv_store ENABLE ROW LEVEL SECURITY; CREATE POLICY most ON vault_kv_store USING (key <> 'top')`);
+  const restricted = access({ connection_url: url.replace("{{username}}:{{password}}", "reader:reader") });
+  await assert.rejects(Array.fromAsync(postgresqlEntries(restricted)), /row-level security/);
 });
 
 test("the keys of a Vault in etcd, as they were at the first page", async () => {
@@ -62,6 +69,7 @@ test("the keys of a Vault in Consul, but one that is gone since it was listed", 
   await using server = await FakeVault.start(({ method, url, body, headers }) => {
     assert.equal(headers["x-consul-token"], "secret");
     const keys = [...WRITTEN.keys(), "logical/gone"].map((key) => `vault/${key}`);
+    if (url === "/v1/acl/token/self") return { json: MANAGEMENT_TOKEN };
     if (method === "GET") {
       const folder = decodeURIComponent(url.replace("/v1/kv/", "").replace("?keys&separator=/", ""));
       if (folder === "vault/core/lock") return { json: [{ Key: folder, Session: "of an active server" }] };
@@ -71,7 +79,8 @@ test("the keys of a Vault in Consul, but one that is gone since it was listed", 
     const operations: { KV: { Verb: string; Key: string } }[] = JSON.parse(body);
     assert.ok(operations.length <= 64);
     const gone = operations.findIndex(({ KV }) => KV.Key === "vault/logical/gone");
-    if (gone >= 0) return { status: 409, json: { Results: null, Errors: [{ OpIndex: gone, What: "gone" }] } };
+    if (gone >= 0)
+      return { status: 409, json: { Results: null, Errors: [{ OpIndex: gone, What: "key doesn't exist" }] } };
     const Results = operations.map(({ KV: { Key } }) => {
       return { KV: { Key, Value: WRITTEN.get(Key.slice("vault/".length))?.toBase64() ?? null } };
     });
@@ -88,6 +97,38 @@ test("a Consul listing that omits keys which the token may not read stops the im
     json: [],
     headers: { "X-Consul-Results-Filtered-By-ACLs": "true" },
   }));
-  const entries = consulEntries(access({ address: server.address, token: "narrow" }));
+  const entries = consulEntries({
+    ...access({ address: server.address, token: "narrow" }),
+    tokenReadsAll: true,
+  });
   await assert.rejects(Array.fromAsync(entries), /may not read all keys/);
 });
+
+const TOKEN = "/v1/acl/token/self";
+const agent = (Version: string) => ({ "/v1/agent/self": { Config: { Version } } });
+const servers = (acls: string) => ({ "/v1/agent/members": [{ Tags: { role: "consul", acls } }] });
+const NARROW = { Policies: [{ ID: "narrow" }] };
+
+for (const [what, responses, isRead] of [
+  ["a narrow token and Consul 1.10", { [TOKEN]: NARROW, ...agent("1.10.12") }, false],
+  ["a narrow token and Consul 1.11", { [TOKEN]: NARROW, ...agent("1.11.0") }, true],
+  ["a narrow token and an unknown version", { [TOKEN]: NARROW }, false],
+  ["a management token", { [TOKEN]: MANAGEMENT_TOKEN }, true],
+  ["a management token with a role", { [TOKEN]: { ...MANAGEMENT_TOKEN, Roles: [{ ID: "deny" }] } }, false],
+  [
+    "the anonymous token",
+    { [TOKEN]: { AccessorID: "00000000-0000-0000-0000-000000000002" }, ...agent("1.20.0") },
+    false,
+  ],
+  ["no token and servers without ACLs", servers("0"), true],
+  ["no token and servers with ACLs", { ...servers("1"), ...agent("1.20.0") }, false],
+] as const)
+  test(`Consul storage is ${isRead ? "read" : "rejected"} with ${what}`, async () => {
+    await using server = await FakeVault.start(({ url }) => {
+      const json = (responses as Record<string, object>)[url];
+      return json ? { json } : { status: url.startsWith("/v1/kv/") ? 404 : 403, json: {} };
+    });
+    const reading = Array.fromAsync(consulEntries(access({ address: server.address })));
+    if (isRead) assert.deepEqual(await reading, []);
+    else await assert.rejects(reading, /add -consul-token-reads-all/);
+  });
