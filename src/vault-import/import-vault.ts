@@ -49,7 +49,7 @@ export async function importVault(root: ImportPart, choice: ImportChoice): Promi
   const copied = new Map([["", await importMounts(root, choice)]]);
   if (!isWhole) return await finishChosen(root, copied.get("") ?? [], choice);
   const imported: ImportedNamespace[] = [{ part: root, copied: copied.get("") ?? [] }];
-  await importCallers(root, copied.get("") ?? []);
+  await importCallers(root, copied.get("") ?? [], []);
   for (const namespace of await copyNamespaces(root)) {
     const part = {
       core: core.in(namespace),
@@ -57,7 +57,10 @@ export async function importVault(root: ImportPart, choice: ImportChoice): Promi
       report: root.report.in(namespace),
     };
     const mounts = await importMounts(part, EVERY_MOUNT, namespace);
-    await importCallers(part, mounts);
+    const above = imported
+      .map((one) => one.part)
+      .filter((one) => namespace.path.startsWith(one.core.namespacePath));
+    await importCallers(part, mounts, above);
     copied.set(namespace.path, mounts);
     imported.push({ part, namespace, copied: mounts });
   }
@@ -93,8 +96,12 @@ async function listWorkflows({ vault, report }: ImportPart): Promise<void> {
     report.left(`the workflow ${name}`, "Coffer does not support OpenBao workflows");
 }
 
-/** Imports a namespace's identities, tokens and leases. */
-async function importCallers(part: ImportPart, copied: readonly CopiedMount[]): Promise<void> {
+/** Imports a namespace's identities, tokens and leases. @param above its ancestors */
+async function importCallers(
+  part: ImportPart,
+  copied: readonly CopiedMount[],
+  above: readonly ImportPart[],
+): Promise<void> {
   const { core } = part;
   const hasher = new TokenIdHasher(core.thread.cache);
   const common = {
@@ -109,8 +116,9 @@ async function importCallers(part: ImportPart, copied: readonly CopiedMount[]): 
     await importIdentity({ ...common, prefix: identity.prefix });
     await importAuthenticators(common, identity.prefix);
     await importMfa(common);
-    await importIdentityTokens(common, identity.prefix);
+    // Clients first: a key's write checks their TTLs.
     await importApplications(common, identity.prefix);
+    await importIdentityTokens(common, identity.prefix);
     await removeIdentityKeys(common, identity.prefix);
     await checkExternalGroups({ ...common, prefix: identity.prefix });
     await checkPolicyTemplates({ ...common, prefix: identity.prefix });
@@ -118,7 +126,7 @@ async function importCallers(part: ImportPart, copied: readonly CopiedMount[]): 
   const cubbyhole = builtIn("cubbyhole");
   const cubbyholes = cubbyhole && { prefix: cubbyhole.prefix, uuid: cubbyhole.entry.uuid };
   await importTokens({ ...common, cubbyholes, renamed: (path) => renamedPath(copied, path) });
-  await importLeases({ ...common, mountAt: (path) => mountAt(copied, path) });
+  await importLeases({ ...common, above, mountAt: (path) => mountAt(copied, path) });
   await importTokenRoles(part);
   await importLockouts(part, copied);
   await checkPolicyNames(common, copied);

@@ -33,6 +33,7 @@ import {
   writeChain,
   writeIssuer,
 } from "./issuers/stored-issuers.ts";
+import { keepRevocations } from "./kept-revocations.ts";
 import { addKey, keyById, readPrivateKey } from "./keys/stored-keys.ts";
 import { rotateLists } from "./revocation/crl-config.ts";
 import { absentCaIdOf, caIdOf, findRevocation, noteRemoval, writeRevocation } from "./revocation/revoked.ts";
@@ -41,6 +42,7 @@ export const vaultImport: VaultImport = {
   // Adding an issuer rewrites the chains of the others.
   sharedRecords: /^(?:catalogue$|crl-|issuer\/)/,
   derivedRecords: /^crl-(?:latest\/|tidied\/|rotated$)/,
+  keepRevocations,
   async fill(mount) {
     await fillAuthorities(mount);
     for await (const [name, record] of mount.data.records("role/")) {

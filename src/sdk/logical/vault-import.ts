@@ -111,6 +111,11 @@ export interface VaultImport {
   readonly sharedRecords?: RegExp;
   /** Names of bookkeeping records. Rewriting one loses nothing, so the plan does not list it. */
   readonly derivedRecords?: RegExp;
+  /**
+   * Runs before a repeated import empties the mount, to read the revocations in records that it replaces.
+   * @returns a function that applies them again after `fill`
+   */
+  keepRevocations?(change: ImportedMount["change"]): Promise<() => Promise<void>>;
   /** Fills the mount. What cannot be imported is reported. An error stops the whole import. */
   fill(mount: ImportedMount): Promise<void>;
   /** @param type Vault's name for the kind of secret; `undefined`: Coffer cannot revoke it */

@@ -61,10 +61,15 @@ async function forgetCredentials(
 }
 
 export async function fillMount(part: ImportPart, copied: CopiedMount, former: FormerMounts): Promise<void> {
-  const { core, report } = part;
+  const { core, vault, report } = part;
   const { old, entry } = copied;
   const local = new LocalChanges(part, copied);
   const importer = core.parts.mounts.engineOfMount(entry)?.vaultImport;
+  const isRepeated = vault.before && !copied.presentData && former.isSame(old);
+  const revokeAgain =
+    isRepeated && importer?.keepRevocations && (await vault.hasChanged(old.prefix))
+      ? await importer.keepRevocations((work) => changeStorage(core, entry, work))
+      : undefined;
   const source = importer && (await sourceFor(part, copied, importer, { isSame: former.isSame(old), local }));
   if (!importer || !source) return;
   if (!copied.presentData && former.get(old.entry) && !former.isSame(old))
@@ -73,7 +78,10 @@ export async function fillMount(part: ImportPart, copied: CopiedMount, former: F
     );
   const mount = importedMount(part, copied, source, local);
   // Whatever the importer did not reach may restrict what it has written.
-  await attemptRestriction(report, `a part of ${entry.path}`, () => importer.fill(mount));
+  await attemptRestriction(report, `a part of ${entry.path}`, async () => {
+    await importer.fill(mount);
+    await revokeAgain?.();
+  });
 }
 
 function importedMount(

@@ -32,12 +32,25 @@ export async function setByRequest(
   { what, kind = "settings", path, parameters, restricts, wasImported }: WantedSetting,
   finish?: () => Promise<void>,
 ): Promise<void> {
-  await (restricts ? attemptRestriction : attempt)(report, what, async () => {
+  const failure = await failureOf(async () => {
     await core.request("update", path, parameters);
     await finish?.();
     report.came(kind);
   });
+  if (failure !== undefined) {
+    // The version from the last import would stay in force, and may allow more.
+    if (restricts || (wasImported && (await exists(core, path)))) report.restrictionLost(what, failure);
+    else report.left(what, failure);
+  }
   if (core.takeOverwritten(wasImported)) report.overwritten(what);
+}
+
+async function exists(core: StagedCore, path: string): Promise<boolean> {
+  let isFound = false;
+  await failureOf(async () => {
+    isFound = (await core.request("read", path, {})).response?.data !== undefined;
+  });
+  return isFound;
 }
 
 interface Renewable {

@@ -9,6 +9,8 @@ import { type ImportPart, withLastRenewal } from "./import-part.ts";
 import { LeaseOwners } from "./lease-owners.ts";
 
 export interface LeaseImportOptions extends ImportPart {
+  /** The ancestor namespaces, whose tokens can have leases in this one. */
+  readonly above: readonly ImportPart[];
   /** The imported mount at a path of the old server, under its new path. */
   readonly mountAt: (path: string) => { readonly entry: MountEntry; readonly oldPath: string } | undefined;
   readonly engineOf: (entry: MountEntry) => AnyEngine | undefined;

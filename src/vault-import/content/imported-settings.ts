@@ -7,6 +7,7 @@ import { secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
 import type { StoredJson, StoredVault } from "#vault-import/reader/stored-vault.ts";
 import { attemptRestriction, type ImportPart, setByRequest } from "./import-part.ts";
 import { vaultMounts } from "./imported-mounts.ts";
+import { isVaultPolicy } from "./vault-policies.ts";
 
 /** A kind of setting that Vault stores as one record per item. */
 interface SettingKind {
@@ -26,18 +27,19 @@ interface SettingKind {
   readonly isChangedHere?: (part: ImportPart, name: string, last: JsonObject) => boolean;
   /** Parameters that depend on what this cluster has under the name. */
   readonly presentParameters?: (part: ImportPart, name: string) => Promise<JsonObject>;
-  /** Names of built-in items. */
-  readonly builtIn?: ReadonlySet<string>;
+  /** Built-in items are not imported. */
+  readonly isBuiltIn?: (name: string, stored: StoredJson | undefined) => boolean;
 }
 
 async function importKind(part: ImportPart, kind: SettingKind): Promise<void> {
   const { core, vault, report } = part;
-  const { folder, one, all = "settings", parametersOf, builtIn, restricts, isMerged } = kind;
-  for await (const { name, isGone } of vault.changes(folder)) {
-    if (builtIn?.has(name)) continue;
+  const { folder, one, all = "settings", parametersOf, isBuiltIn, restricts, isMerged } = kind;
+  for await (const { name } of vault.changes(folder)) {
+    const [stored, former] = [vault, vault.before]
+      .map((source) => source?.json(folder + name))
+      .map((record) => (isBuiltIn?.(name, record) ? undefined : record));
     const path = kind.path + name;
-    const parameters = isGone ? undefined : parametersOf(vault.json(folder + name) ?? {});
-    const former = vault.before?.json(folder + name);
+    const parameters = stored && parametersOf(stored);
     const last = former && parametersOf(former);
     if (last && kind.isChangedHere?.(part, name, last)) report.overwritten(`${one} ${name}`);
     if (former && (!parameters || isMerged))
@@ -63,7 +65,7 @@ export const POLICIES: Omit<SettingKind, "parametersOf"> = {
   path: "sys/policies/acl/",
   one: "the policy",
   all: "policies",
-  builtIn: new Set(["response-wrapping", "control-group", "default-ceiling"]),
+  isBuiltIn: isVaultPolicy,
   // Even without a deny rule: a specific rule overrides a broader one of another policy.
   restricts: true,
   // Either server may have set `cas_required`.
@@ -102,7 +104,8 @@ const PASSWORD_POLICIES: SettingKind = {
 async function checkSameNames({ core, vault, report }: ImportPart): Promise<void> {
   for await (const { name, isGone } of vault.changes(POLICIES.folder)) {
     const key = POLICIES.folder + name;
-    if (isGone || POLICIES.builtIn?.has(name) || vault.before?.bytes(key)) continue;
+    const former = vault.before?.json(key);
+    if (isGone || isVaultPolicy(name, vault.json(key)) || (former && !isVaultPolicy(name, former))) continue;
     const { result: present } = await core.run((transaction) =>
       readForChange(transaction, core.namespace, name),
     );

@@ -13,6 +13,7 @@ import type { ImportPart } from "./import-part.ts";
 import { TOKENS } from "./imported-tokens.ts";
 
 interface Options extends ImportPart {
+  readonly above: readonly ImportPart[];
   readonly nameOf: (id: Uint8Array) => string;
 }
 
@@ -56,10 +57,10 @@ export class LeaseOwners {
 
   /** A token that only the old server has was revoked in this cluster, or skipped. */
   async expireOrphans(): Promise<void> {
-    const { core, vault, report, nameOf } = this.#options;
+    const { core, report, nameOf, above } = this.#options;
     if (this.#orphans.size === 0) return;
-    for await (const [, stored] of vault.whole.entries(TOKENS))
-      for (const id of this.#orphans.get(nameOf(utf8(jsonOf(stored).id ?? ""))) ?? []) {
+    for await (const token of tokenIdsIn([this.#options, ...above]))
+      for (const id of this.#orphans.get(nameOf(utf8(token))) ?? []) {
         await core.run((transaction) => expire(transaction, core.namespace, id));
         report.came("leases", -1);
         report.left(
@@ -68,6 +69,11 @@ export class LeaseOwners {
         );
       }
   }
+}
+
+async function* tokenIdsIn(namespaces: readonly ImportPart[]): AsyncGenerator<string> {
+  for (const { vault } of namespaces)
+    for await (const [, stored] of vault.whole.entries(TOKENS)) yield jsonOf(stored).id ?? "";
 }
 
 function expire(transaction: Transaction, namespace: string, id: string): void {

@@ -10,6 +10,7 @@ import { failureOf, type ImportPart } from "./import-part.ts";
 import { type IdentityImportOptions, storedGroups, storedIdentities } from "./imported-identity.ts";
 import { POLICIES } from "./imported-settings.ts";
 import { isExplicitRestriction, mayOverride } from "./policy-reach.ts";
+import { isVaultPolicy } from "./vault-policies.ts";
 
 type Options = Omit<IdentityImportOptions, "prefix">;
 
@@ -58,9 +59,9 @@ async function checkDeletedPolicies(options: Options, copied: readonly CopiedMou
 /** Policies of the last import that only the old server still has, and that may restrict their holders. */
 async function deletedRestrictions({ core, vault }: ImportPart): Promise<Set<string>> {
   const { result: present } = await core.run((transaction) => storedNames(transaction, core.namespace, ""));
-  const names = new Set(await Array.fromAsync(vault.names(POLICIES.folder))).difference(
-    POLICIES.builtIn ?? new Set(),
-  );
+  const names = new Set<string>();
+  for await (const [name, value] of vault.entries(POLICIES.folder))
+    if (!isVaultPolicy(name, jsonOf(value))) names.add(name);
   const missing = names.difference(new Set(present));
   if (missing.size === 0) return missing;
   const rulesOf = new Map<string, readonly Rule[]>();

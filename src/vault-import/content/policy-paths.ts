@@ -11,6 +11,7 @@ import type { ImportPart } from "./import-part.ts";
 import { vaultMounts } from "./imported-mounts.ts";
 import { POLICIES } from "./imported-settings.ts";
 import { grantsBelow, isForAnyMount, treatsAlike } from "./policy-reach.ts";
+import { isVaultPolicy } from "./vault-policies.ts";
 
 export interface ImportedNamespace {
   readonly part: ImportPart;
@@ -37,9 +38,10 @@ export async function checkPolicyPaths(root: ImportPart, all: readonly ImportedN
     const below = checks.filter(({ path }) => path.startsWith(namespacePath));
     if (below.length === 0) continue;
     for await (const name of vault.names(POLICIES.folder)) {
-      if (POLICIES.builtIn?.has(name)) continue;
+      const stored = vault.json(POLICIES.folder + name);
+      if (isVaultPolicy(name, stored)) continue;
       const isChanged = await vault.hasChanged(POLICIES.folder + name);
-      const rules = rulesOf(vault.json(POLICIES.folder + name)?.Raw);
+      const rules = rulesOf(stored?.Raw);
       for (const { isNew, faultOf } of below) {
         const fault = isNew || isChanged ? faultOf(rules, namespacePath.length) : undefined;
         if (fault) report.obstacle(`the policy ${namespacePath}${name} ${fault}`);

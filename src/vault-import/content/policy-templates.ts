@@ -13,6 +13,7 @@ import { type IdentityImportOptions, storedGroups, storedIdentities } from "./im
 import { POLICIES } from "./imported-settings.ts";
 import { rulesOf } from "./policy-paths.ts";
 import { isExplicitRestriction, isSameRule, mayOverride } from "./policy-reach.ts";
+import { isVaultPolicy } from "./vault-policies.ts";
 
 interface TemplatedRule {
   readonly policy: string;
@@ -57,7 +58,7 @@ async function templatedRules({ vault, report }: IdentityImportOptions): Promise
   const found: TemplatedRule[] = [];
   for await (const policy of vault.names(POLICIES.folder)) {
     const stored = vault.json(POLICIES.folder + policy) ?? {};
-    if (POLICIES.builtIn?.has(policy) || !String(stored.Raw).includes("{{")) continue;
+    if (isVaultPolicy(policy, stored) || !String(stored.Raw).includes("{{")) continue;
     if (stored.AllowWildcardsInIdentityTemplates && (await vault.hasChanged(POLICIES.folder + policy)))
       report.left(
         `allow_wildcards_in_identity_templates of the policy ${policy}`,

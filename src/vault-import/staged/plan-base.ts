@@ -41,6 +41,8 @@ const TIMED = /^(?:expiry|lockout)\//;
 const CONFIRMED = /^(?:logical|settings|identity)\//;
 /** Except for AppRole secret IDs, whose only change is a spent use. */
 const SECRET_ID = /^logical\/[^/]+\/[^/]+\/secret-id\/[\da-f]{32}\//;
+/** And for issuers and ACME accounts, whose change may be a revocation. */
+const REVOCABLE = /^(?:settings\/[^/]+\/[^/]+\/issuer|logical\/[^/]+\/[^/]+\/acme\/account)\//;
 /** Indexes, and generation keys that each new child token or lease rewrites. */
 const DERIVED = /^(?:token-(?:accessor|parent|login)|lease-index)\//;
 
@@ -128,7 +130,7 @@ function isHarmless({ store, barrier, logTimeMs }: Thread, { staged, base }: Pla
   const planned = staged.get(key);
   const isDeletion = planned?.value.length === 0;
   if (!store.get(key)) return isDeletion;
-  if (planned && SECRET_ID.test(key)) return isDeletion;
+  if (planned && (SECRET_ID.test(key) || REVOCABLE.test(key))) return isDeletion;
   // Other new records may depend on a new setting, such as the salt of an AppRole mount.
   if (key.startsWith("settings/") && !base.get(key)) return false;
   if (planned && (CONFIRMED.test(key) || DERIVED.test(key))) return true;

@@ -13,9 +13,9 @@ function addToken(vault: OldVault, id: string): void {
   vault.put(`sys/expire/id/${path}/h-${id}`, { expire_time: IN_AN_HOUR, auth: {} });
 }
 
-function addLease(vault: OldVault, name: string, token: string): void {
+function addLease(vault: OldVault, name: string, token: string, namespaceFolder = ""): void {
   const internal = { secret_type: "creds", template_data: { Username: name }, deletion_ldif: "" };
-  vault.put(`sys/expire/id/directory/creds/app/${name}`, {
+  vault.put(`${namespaceFolder}sys/expire/id/directory/creds/app/${name}`, {
     lease_id: `directory/creds/app/${name}`,
     path: "directory/creds/app",
     client_token: token,
@@ -43,6 +43,19 @@ test("-since respects what this cluster has revoked", { skip: archivesMissing },
       return lookup.status === 200 && lookup.data.ttl > 0;
     };
     assert.deepEqual([await isLive("kept"), await isLive("revoked")], [true, false]);
+  });
+
+  await t.test("so does one in a child namespace", async () => {
+    const folder = "namespaces/team/";
+    const mount = { path: "directory/", type: "openldap", uuid: "of-team", accessor: "ldap_team" };
+    vault.put("core/namespaces/team", { id: "abc123", uuid: "team", path: "team/" });
+    vault.put(`${folder}core/mounts/of-team`, mount);
+    for (const name of ["kept", "revoked"]) addLease(vault, name, `s.${name}`, folder);
+    const plan = await bringEntries(server, vault.entries, { since: true });
+    const leases = (plan.left_behind as { what: string }[]).filter(({ what }) =>
+      what.startsWith("the lease"),
+    );
+    assert.match(leases.map(({ what }) => what).join(), /^the lease [^,]*revoked.* in the namespace team\/$/);
   });
 
   await t.test("a disabled mount that waits for its leases is skipped", async () => {

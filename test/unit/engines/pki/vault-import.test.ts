@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { test } from "node:test";
+import { accountById, writeAccount } from "#engines/pki/acme/accounts.ts";
 import { pkiEngine } from "#engines/pki/pki-engine.ts";
 import { findRevocation } from "#engines/pki/revocation/revoked.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
@@ -132,4 +133,18 @@ test("a revoked issuer is in its CA's CRL, even if the old server has no revocat
   });
   const list = readRevocationList((await core.get("old/crl")).body);
   assert.equal([...(list?.entries() ?? [])].length, 1, "the root is not in its own CRL");
+});
+
+test("an ACME account that was deactivated here stays deactivated in a repeated import", async () => {
+  const jwk = Buffer.from('{"kty":"OKP","crv":"Ed25519","x":"AAAA"}').toString("base64");
+  const records = { "acme/accounts/kid-1": { status: "valid", jwk } };
+  const { mount, again } = await imported(pkiEngine, records);
+  const read = () => mount.change(({ storage }) => accountById(storage, "kid-1"));
+  const account = await read();
+  assert.ok(account);
+  await mount.change(({ storage }) => writeAccount(storage, { ...account, status: "deactivated" }));
+  const revokeAgain = await pkiEngine.vaultImport?.keepRevocations?.(mount.change);
+  await again(records);
+  await revokeAgain?.();
+  assert.equal((await read())?.status, "deactivated");
 });

@@ -1,0 +1,76 @@
+// An import keeps the restrictions of both servers, also where it replaces or skips a record.
+import assert from "node:assert/strict";
+import { generateKeyPairSync } from "node:crypto";
+import { test } from "node:test";
+import { archivesMissing, bringEntries, NEWEST, OldVault, planEntries, writtenTo } from "#test/old-vault.ts";
+import { UnsealedServer } from "#test/server/unsealed-server.ts";
+
+const folderOf = (path: string): string => `logical/${writtenTo(NEWEST).mounts[path].uuid}/`;
+const HOUR_NS = 3.6e12;
+const DENY = 'path "kv/a" { capabilities = ["deny"] }';
+
+function putKey(vault: OldVault, settings: object): void {
+  const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  vault.put(`${folderOf("identity/")}oidc_tokens/named_keys/app`, {
+    signing_algorithm: "ES256",
+    signing_key: { ...privateKey.export({ format: "jwk" }), kid: "first" },
+    rotation_period: 24 * HOUR_NS,
+    verification_ttl: 24 * HOUR_NS,
+    allowed_client_ids: ["*"],
+    ...settings,
+  });
+}
+
+function putClient(vault: OldVault, ttl: number): void {
+  vault.put(`${folderOf("identity/")}oidc_provider/client/app`, {
+    client_id: "app",
+    key: "app",
+    id_token_ttl: ttl,
+  });
+}
+
+test("repeated imports", { skip: archivesMissing }, async (t) => {
+  const vault = await OldVault.open();
+  putKey(vault, {});
+  putClient(vault, 24 * HOUR_NS);
+  await using server = await UnsealedServer.start({ tls: false });
+  const { root } = server;
+  await bringEntries(server, vault.entries);
+  const importChanges = () => bringEntries(server, vault.entries, { since: true });
+  const obstacles = async () => String((await planEntries(server, vault.entries, { since: true })).obstacles);
+
+  await t.test("an issuer that this cluster has revoked stays revoked", async () => {
+    (await root.put("/v1/pki/issuer/default/revoke", {})).expect(200);
+    for (const name of ["first", "second"]) {
+      vault.put(`${folderOf("pki/")}role/${name}`, { allow_any_name: true });
+      await importChanges();
+      const { revoked, usage } = (await root.get("/v1/pki/issuer/default")).expect(200).data;
+      assert.deepEqual([revoked, usage.includes("issuing-certificates")], [true, false]);
+    }
+  });
+
+  await t.test("a key and its client can shorten their TTLs together", async () => {
+    putClient(vault, HOUR_NS);
+    putKey(vault, { verification_ttl: HOUR_NS, allowed_client_ids: ["app"] });
+    await importChanges();
+    assert.deepEqual((await root.get("/v1/identity/oidc/key/app")).data.allowed_client_ids, ["app"]);
+  });
+
+  await t.test("a rejected update stops the import, because the earlier version would stay", async () => {
+    putKey(vault, { signing_algorithm: "HS256", allowed_client_ids: [] });
+    assert.match(await obstacles(), /the identity key app cannot be imported/);
+    putKey(vault, {});
+  });
+
+  await t.test("Vault's own policies are skipped, unless they have other rules", async () => {
+    (await root.get("/v1/sys/policies/acl/default-ceiling")).expect(404);
+    vault.put("sys/policy/default-ceiling", { Raw: DENY });
+    await importChanges();
+    assert.equal((await root.get("/v1/sys/policies/acl/default-ceiling")).data.policy, DENY);
+  });
+
+  await t.test("a policy with a name that Coffer reserves stops the import", async () => {
+    vault.put("sys/policy/control-group", { Raw: DENY });
+    assert.match(await obstacles(), /the policy control-group cannot be imported/);
+  });
+});
