@@ -84,8 +84,8 @@ async function fillConfig(mount: ImportedMount, config: VaultRecord): Promise<vo
     ...directory,
     ...rotationOfVault(config),
     ...(type === PHRASE && { credential_type: "phrase" }),
-    ...(config.PasswordPolicy && { password_policy: config.PasswordPolicy }),
-    ...(config.PasswordLength && { length: config.PasswordLength }),
+    ...(config.password_policy && { password_policy: config.password_policy }),
+    ...(config.length && { length: config.length }),
     skip_static_role_import_rotation: config.skip_static_role_import_rotation ?? false,
   });
 }
