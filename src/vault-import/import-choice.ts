@@ -13,6 +13,8 @@ export interface ImportChoice {
   readonly keep: readonly string[];
   /** With `only`: the operator confirms that the old server no longer manages the mounts' credentials. */
   readonly allowsRotation: boolean;
+  /** The operator confirms that the records and fields that Coffer does not know restrict nothing. */
+  readonly skipsUnknown: boolean;
 }
 
 export const EVERY_MOUNT: ImportChoice = {
@@ -21,6 +23,7 @@ export const EVERY_MOUNT: ImportChoice = {
   replace: [],
   keep: [],
   allowsRotation: false,
+  skipsUnknown: false,
 };
 
 export interface GivenChoice {
@@ -30,6 +33,7 @@ export interface GivenChoice {
   readonly replace?: readonly string[];
   readonly keep?: readonly string[];
   readonly allow_rotation?: boolean;
+  readonly skip_unknown?: boolean;
 }
 
 const AUTH = "auth/";
@@ -50,7 +54,14 @@ export function readChoice(given: GivenChoice): ImportChoice {
     if (replace.includes(path) && keep.includes(path)) throwInvalid(`${path} is in both replace and keep`);
     if (only.length > 0 && !only.includes(path)) throwInvalid(`only: add ${path} to replace or keep it`);
   }
-  return { only, renamed: new Map(pairs), replace, keep, allowsRotation: allow_rotation === true };
+  return {
+    only,
+    renamed: new Map(pairs),
+    replace,
+    keep,
+    allowsRotation: allow_rotation === true,
+    skipsUnknown: given.skip_unknown === true,
+  };
 }
 
 /** Auth methods stay below `auth/`. */

@@ -18,6 +18,8 @@ interface Found {
   readonly left: LeftBehind[];
   readonly obstacles: string[];
   readonly warnings: string[];
+  readonly unknown: Set<string>;
+  skipsUnknown: boolean;
   unlisted: number;
 }
 
@@ -34,6 +36,8 @@ export class ImportReport {
       left: [],
       obstacles: [],
       warnings: [],
+      unknown: new Set(),
+      skipsUnknown: false,
       unlisted: 0,
     };
     this.#place = place;
@@ -85,6 +89,23 @@ export class ImportReport {
     this.obstacle(
       `${what}${this.#place} cannot be imported, and skipping it could widen access (${reason}): change or delete it on the old server, then import again`,
     );
+  }
+
+  /** The operator has accepted the loss of data that `unknown` reports. */
+  skipUnknown(): void {
+    this.#found.skipsUnknown = true;
+  }
+
+  /** Data that Coffer neither imports nor knows to be harmless. It stops the import unless it is accepted. */
+  unknown(what: string): void {
+    const { unknown, skipsUnknown } = this.#found;
+    if (unknown.has(what + this.#place)) return;
+    if (unknown.size < MAX_LEFT) unknown.add(what + this.#place);
+    if (skipsUnknown) this.left(what, "Coffer does not know it (-skip-unknown)");
+    else
+      this.obstacle(
+        `${what}${this.#place} is unknown to Coffer and may restrict access: if it does not, add -skip-unknown`,
+      );
   }
 
   get isBlocked(): boolean {

@@ -34,6 +34,7 @@ import { checkPolicyNames, ownPolicies } from "./content/policy-names.ts";
 import { checkPolicyPaths, type ImportedNamespace } from "./content/policy-paths.ts";
 import { checkPolicyTemplates } from "./content/policy-templates.ts";
 import { checkSharedCredentials } from "./content/shared-credentials.ts";
+import { checkSystemData } from "./content/unknown-data.ts";
 import { EVERY_MOUNT, type ImportChoice } from "./import-choice.ts";
 
 /** Mounts with their paths on both servers, by the path of their namespace. */
@@ -42,6 +43,7 @@ type MountsByNamespace = ReadonlyMap<string, readonly CopiedMount[]>;
 export async function importVault(root: ImportPart, choice: ImportChoice): Promise<void> {
   const { core, vault, report } = root;
   const isWhole = choice.only.length === 0;
+  if (choice.skipsUnknown) report.skipUnknown();
   if (vault.before && !vault.isIncremental)
     report.warning(
       "without -since, this import restores the imported mounts, tokens, leases and other items that this cluster has deleted or revoked",
@@ -130,6 +132,7 @@ async function importCallers(
   await importTokenRoles(part);
   await importLockouts(part, copied);
   await checkPolicyNames(common, copied);
+  await checkSystemData(part, identity?.prefix);
 }
 
 /** With `only`, everything else is skipped, except for what restricts the chosen mounts. */

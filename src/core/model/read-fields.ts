@@ -141,10 +141,18 @@ function isBlankList(value: unknown, parameter: Parameter): boolean {
   return Array.isArray(given) && given.length > 0;
 }
 
+const IGNORED = "Endpoint ignored these unrecognized parameters: ";
+
+/** The names of the parameters that a response's warnings report as ignored. */
+export function ignoredParameters(warnings: readonly string[]): string[] {
+  return warnings.flatMap((one) =>
+    one.startsWith(IGNORED) ? one.slice(IGNORED.length + 1, -1).split(" ") : [],
+  );
+}
+
 function warningsOf(unknown: readonly string[], replaced: readonly string[]): string[] {
   const warnings: string[] = [];
-  if (unknown.length > 0)
-    warnings.push(`Endpoint ignored these unrecognized parameters: [${unknown.join(" ")}]`);
+  if (unknown.length > 0) warnings.push(`${IGNORED}[${unknown.join(" ")}]`);
   if (replaced.length > 0) {
     warnings.push(
       `Endpoint replaced the value of these parameters with the values captured from the endpoint's path: [${replaced.join(" ")}]`,

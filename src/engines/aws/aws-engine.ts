@@ -48,7 +48,10 @@ const staticCredential = staticUserCredential<AwsMount>((mount, username, extern
 const vaultImport: VaultImport = {
   async fill(mount) {
     const root = mount.data.json("config/root");
-    if (root) await mount.write("config/root", parametersOf(rootFields, { ...root, rotation_policy: "" }));
+    if (root) {
+      const { rotation_policy: _, ...parameters } = parametersOf(rootFields, root);
+      await mount.write("config/root", parameters);
+    }
     const lease = mount.data.json("config/lease");
     if (lease)
       await mount.write("config/lease", {

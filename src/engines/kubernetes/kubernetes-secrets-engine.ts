@@ -111,7 +111,8 @@ const vaultImport: VaultImport = {
     const config = mount.data.json("config");
     if (config) await mount.write("config", config);
     for await (const [name, record] of mount.data.records("roles/")) {
-      await mount.write(`roles/${name}`, parametersOf(roleFields, { ...record, name: "" }));
+      const { name: _, ...parameters } = parametersOf(roleFields, record);
+      await mount.write(`roles/${name}`, parameters);
       mount.came("Kubernetes roles");
     }
   },

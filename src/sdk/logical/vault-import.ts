@@ -96,6 +96,7 @@ export interface VaultLease {
   readonly issuedAtMs: number;
 }
 
+/** List the records that it knows in `vault-import/content/known-mount-data.ts`. */
 export interface VaultImport {
   /**
    * `fill` uses `changes` for large prefixes and applies deletions. Otherwise a mount with any change since

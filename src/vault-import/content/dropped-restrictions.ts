@@ -1,8 +1,5 @@
-// An import never widens access. These rules decide which parts of a mount may be skipped, and find
-// restrictions in stored records that an engine's importer does not know.
-import { isEmpty, mayRestrict } from "#core/model/unknown-parameter.ts";
+// An import never widens access. These rules decide which parts of a mount may be skipped.
 import type { MountEntry } from "#core/state/mount-entry.ts";
-import type { VaultRecord } from "#sdk/logical/vault-import.ts";
 
 /** Roles only grant access, so skipping one is safe. */
 const ROLES = /^(?:static-|cel\/)?roles?\//;
@@ -35,34 +32,4 @@ const ONLY_GRANTING: Readonly<Record<string, RegExp>> = {
 /** @param path below the mount */
 export function onlyGrants({ kind, type }: Pick<MountEntry, "kind" | "type">, path: string): boolean {
   return ROLES.test(path) || ONLY_GRANTING[`${kind}/${type}`]?.test(path) === true;
-}
-
-/** Records that decide who gets access, by their prefix in the old storage. */
-export const ACCESS_RECORDS = /^(?:(?:static-)?roles?|user|group|cert)\/$/;
-
-/** A stored record that notes which of its members the importer reads. */
-export class WatchedRecord {
-  readonly record: VaultRecord;
-  readonly #stored: VaultRecord;
-  readonly #read = new Set<string | symbol>();
-
-  constructor(stored: VaultRecord) {
-    this.#stored = stored;
-    this.record = new Proxy(stored, {
-      get: (target, name) => {
-        this.#read.add(name);
-        return target[name];
-      },
-    });
-  }
-
-  /** Names of the members that are set, look like restrictions, and were never read. */
-  dropped(): string[] {
-    return Object.entries(this.#stored).flatMap(([name, value]) => {
-      const words = name.replaceAll(/([a-z\d])([A-Z])/g, "$1_$2").toLowerCase();
-      const isSet = Boolean(value) && !isEmpty(value);
-      const isPermission = value === true && words.startsWith("allow_");
-      return isSet && !isPermission && mayRestrict(words) && !this.#read.has(name) ? [name] : [];
-    });
-  }
 }

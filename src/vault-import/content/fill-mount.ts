@@ -1,16 +1,20 @@
 // Lets an engine fill a mount with the data that the old server has stored for it.
 import { credentialPrefix, writeCredential } from "#core/effects/credential-entry.ts";
+import { ignoredParameters } from "#core/model/read-fields.ts";
 import { canonicalPath } from "#lib/http/request-target.ts";
 import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
-import { onlyGrants, type WatchedRecord } from "./dropped-restrictions.ts";
+import { onlyGrants } from "./dropped-restrictions.ts";
 import type { FormerMounts } from "./former-mounts.ts";
 import { attempt, attemptRestriction, type ImportPart } from "./import-part.ts";
+import { knownDataOf } from "./known-mount-data.ts";
 import { LocalChanges } from "./local-changes.ts";
 import { changeStorage, mountData, nameInMount } from "./mount-access.ts";
 import { reportLostWrites } from "./replaced-mounts.ts";
+import { checkRecords } from "./unknown-data.ts";
+import { UnreadFields } from "./unread-fields.ts";
 
 /** The data to import; `undefined`: nothing has changed since the last import. */
 async function sourceFor(
@@ -63,6 +67,7 @@ async function forgetCredentials(
 export async function fillMount(part: ImportPart, copied: CopiedMount, former: FormerMounts): Promise<void> {
   const { core, vault, report } = part;
   const { old, entry } = copied;
+  await checkMount(part, copied, former);
   const local = new LocalChanges(part, copied);
   const importer = core.parts.mounts.engineOfMount(entry)?.vaultImport;
   const isRepeated = vault.before && !copied.presentData && former.isSame(old);
@@ -76,23 +81,40 @@ export async function fillMount(part: ImportPart, copied: CopiedMount, former: F
     report.warning(
       `the old server has upgraded ${core.namespacePath}${entry.path}, so this import replaces all changes to it in this cluster`,
     );
-  const mount = importedMount(part, copied, source, local);
+  const known = knownDataOf(entry);
+  const unread = known && new UnreadFields(report, entry.path, known.fields);
+  const mount = importedMount(part, copied, source, { local, unread });
   // Whatever the importer did not reach may restrict what it has written.
   await attemptRestriction(report, `a part of ${entry.path}`, async () => {
     await importer.fill(mount);
     await revokeAgain?.();
+    unread?.finish();
   });
+}
+
+async function checkMount(part: ImportPart, copied: CopiedMount, former: FormerMounts): Promise<void> {
+  const { old, entry, presentData } = copied;
+  if (presentData === "keep") return;
+  for (const field of old.unknownFields)
+    if (!former.hasUnknownField(old, field)) part.report.unknown(`the setting ${field} of ${entry.path}`);
+  const known = knownDataOf(entry);
+  if (known) await checkRecords(part, { prefix: old.prefix, shown: entry.path }, known.records);
+}
+
+interface Checks {
+  readonly local: LocalChanges;
+  readonly unread: UnreadFields | undefined;
 }
 
 function importedMount(
   { core, report }: ImportPart,
   { old, entry }: CopiedMount,
   source: StoredVault,
-  local: LocalChanges,
+  { local, unread }: Checks,
 ): ImportedMount {
   /** Path of the last write if it was skipped, so that it is not counted. */
   let rejected: string | undefined;
-  /** Whether the last write failed: then nothing of its record was imported. */
+  /** Whether the current record was rejected or skipped, so that nothing of it was imported. */
   let hasFailed = false;
   /** Whether the last import had the record that is being converted. */
   let wasImported = false;
@@ -100,16 +122,15 @@ function importedMount(
   const isDerived = (key: string): boolean => derived?.test(nameInMount(key)) === true;
   const visit = (name?: string): void => {
     wasImported = name !== undefined && source.before?.has(old.prefix + name) === true;
-  };
-  const leave = (name: string, watched: WatchedRecord | undefined): void => {
-    if (!watched) return;
-    const dropped = watched.dropped();
-    if (dropped.length > 0 && !hasFailed)
-      report.restrictionLost(entry.path + name, `Coffer does not import ${dropped.join(", ")}`);
-    hasFailed = false;
+    if (name !== undefined) hasFailed = false;
   };
   return {
-    data: mountData(source, old.prefix, { enter: (name) => local.admits(name), leave, visit }),
+    data: mountData(source, old.prefix, {
+      enter: (name) => local.admits(name),
+      leave: (name) => unread?.close(name, hasFailed),
+      watch: (name, record, isListed) => unread?.watch(name, record, isListed),
+      visit,
+    }),
     options: entry.options ?? {},
     backendUuid: old.backendUuid,
     write: async (path, parameters) => {
@@ -118,7 +139,8 @@ function importedMount(
         report,
         `${entry.path}${path}`,
         async () => {
-          await core.request("update", entry.path + path, parameters);
+          const { warnings } = await core.request("update", entry.path + path, parameters);
+          for (const field of ignoredParameters(warnings)) unread?.ignored(field, parameters[field]);
         },
       );
       rejected = isWritten ? undefined : path;
@@ -142,7 +164,10 @@ function importedMount(
       if (fault) report.left(entry.path + path, `${fault}: copy it to another name on the old server`);
       return !fault;
     },
-    left: (what, reason) => report.left(`${what} in ${entry.path}`, reason),
+    left: (what, reason) => {
+      hasFailed = true;
+      report.left(`${what} in ${entry.path}`, reason);
+    },
     stop: (path, reason) => report.restrictionLost(entry.path + path, reason),
   };
 }

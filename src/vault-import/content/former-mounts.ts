@@ -31,6 +31,11 @@ export class FormerMounts {
     return this.isIncremental && JSON.stringify(this.get(entry)) === JSON.stringify(entry);
   }
 
+  /** Whether the last import has already skipped this field of the mount's entry. */
+  hasUnknownField({ entry }: VaultMount, field: string): boolean {
+    return this.isIncremental && this.#mounts.get(entry.uuid)?.unknownFields.includes(field) === true;
+  }
+
   /** Whether its data has the same format, so that single entries can be compared. */
   isSame({ entry, backendUuid }: VaultMount): boolean {
     const former = this.#mounts.get(entry.uuid);

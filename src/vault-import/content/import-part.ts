@@ -1,5 +1,7 @@
 // The context shared by all importers, and helpers that write one item through the API.
 import type { StagedCore } from "#backup/staging/staged-core.ts";
+import { ignoredParameters } from "#core/model/read-fields.ts";
+import { isEmpty } from "#core/model/unknown-parameter.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { ErrorCode } from "#lib/base/vault-error.ts";
 import { isNoSpace } from "#storage/disk/disk-space.ts";
@@ -33,7 +35,9 @@ export async function setByRequest(
   finish?: () => Promise<void>,
 ): Promise<void> {
   const failure = await failureOf(async () => {
-    await core.request("update", path, parameters);
+    const { warnings } = await core.request("update", path, parameters);
+    for (const field of ignoredParameters(warnings))
+      if (parameters[field] && !isEmpty(parameters[field])) report.unknown(`the field ${field} of ${what}`);
     await finish?.();
     report.came(kind);
   });

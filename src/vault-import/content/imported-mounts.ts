@@ -16,12 +16,16 @@ import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import type { StoredJson, StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { ImportPart } from "./import-part.ts";
 import { mountedPluginOf } from "./imported-plugins.ts";
+import { MOUNT_FIELDS, TUNING_FIELDS } from "./known-system-data.ts";
+import { unknownFields, wordsOf } from "./unknown-data.ts";
 
 export interface VaultMount {
   readonly entry: MountEntry;
   readonly backendUuid: string;
   /** Prefix of its data in the old storage. */
   readonly prefix: string;
+  /** Fields of its entry and tuning that the import does not know. */
+  readonly unknownFields: readonly string[];
 }
 
 const TABLES = ["core/mounts", "core/local-mounts", "core/auth", "core/local-auth"];
@@ -73,6 +77,10 @@ function mountOf(stored: StoredJson, isAuth: boolean): VaultMount {
   return {
     backendUuid: stored.backend_aware_uuid ?? "",
     prefix: `${isAuth ? "auth" : "logical"}/${uuid}/`,
+    unknownFields: [
+      ...unknownFields(stored, wordsOf(MOUNT_FIELDS)),
+      ...unknownFields(stored.config, wordsOf(TUNING_FIELDS)),
+    ],
     entry: {
       path: isAuth ? `auth/${stored.path}` : stored.path,
       kind: isAuth ? "auth" : "secret",

@@ -5,14 +5,15 @@ import type { ImportViews, VaultMountData, VaultRecord } from "#sdk/logical/vaul
 import { decompressed } from "#sdk/vault-format/compression.ts";
 import { jsonOf, type StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
-import { ACCESS_RECORDS, WatchedRecord } from "./dropped-restrictions.ts";
 import type { ImportPart } from "./import-part.ts";
 
 export interface RecordVisitor {
   /** @returns whether the importer gets the record */
   enter(name: string): boolean;
-  /** The importer is done with the record. @param watched set for roles and users */
-  leave(name: string, watched: WatchedRecord | undefined): void;
+  /** The importer is done with the record. */
+  leave(name: string): void;
+  /** @returns what the importer gets instead of the record */
+  watch?(name: string, record: VaultRecord, isListed: boolean): VaultRecord;
   /** The importer begins to convert a changed record; `undefined`: it is done. */
   visit?(name?: string): void;
 }
@@ -26,7 +27,8 @@ export function mountData(vault: StoredVault, prefix: string, visitor: RecordVis
     bytes,
     json: (name) => {
       const stored = vault.bytes(prefix + name);
-      return stored && jsonOf(stored);
+      const record = stored && jsonOf(stored);
+      return visitor.watch?.(name, record, false) ?? record;
     },
     async *names(below) {
       for await (const name of vault.names(prefix + below)) {
@@ -34,7 +36,7 @@ export function mountData(vault: StoredVault, prefix: string, visitor: RecordVis
         if (below === "") yield name;
         else if (visitor.enter(below + name)) {
           yield name;
-          visitor.leave(below + name, undefined);
+          visitor.leave(below + name);
         }
       }
     },
@@ -52,10 +54,9 @@ export function mountData(vault: StoredVault, prefix: string, visitor: RecordVis
         if (names?.has(name) === false || !visitor.enter(below + name)) continue;
         visitor.visit?.(below + name);
         const record: VaultRecord = JSON.parse(utf8Text(value));
-        const watched = record && ACCESS_RECORDS.test(below) ? new WatchedRecord(record) : undefined;
-        yield [name, watched?.record ?? record] as const;
+        yield [name, visitor.watch?.(below + name, record, true) ?? record] as const;
         visitor.visit?.();
-        visitor.leave(below + name, watched);
+        visitor.leave(below + name);
       }
     },
   };

@@ -171,8 +171,8 @@ test("mounts for directories and clouds come with all that they hold", {
     (await root.put("/v1/sys/leases/lookup", { lease_id: `${id}/1` })).expect(200);
 
   // Converting these mounts again must not mistake any of their records for a deleted one.
-  for (const type of ["openldap", "azure", "gcp"]) vault.put(`logical/made-logical-${type}/unrelated`, 1);
-  for (const type of ["azure", "gcp"]) vault.put(`auth/made-auth-${type}/unrelated`, 1);
+  for (const type of ["openldap", "azure", "gcp"]) vault.put(`logical/made-logical-${type}/wal/unrelated`, 1);
+  for (const type of ["azure", "gcp"]) vault.put(`auth/made-auth-${type}/wal/unrelated`, 1);
   const later = await bringEntries(server, vault.entries, { since: true });
   assert.doesNotMatch(JSON.stringify(later), /deleted/);
   await read("openldap/static-cred/team/web", { username: "web", password: "p1" });

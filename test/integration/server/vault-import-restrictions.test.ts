@@ -44,6 +44,43 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
     return data.obstacles.join("\n");
   }
 
+  test("unknown records and fields stop the import, unless the operator skips them", async () => {
+    const vault = await OldVault.open();
+    vault.mount("core/auth", "radius", {
+      config: { host: "127.0.0.1", secret: "s", denied_users: ["bob"], unused: "", debug: false },
+      "user/ada": { Policies: ["default"], locked: true },
+      "denylist/bob": {},
+    });
+    vault.mount(
+      "core/mounts",
+      "ssh",
+      { "roles/ops": { key_type: "ca", allow_user_certificates: true, hours: "9-17" } },
+      "hosts",
+    );
+    vault.changeMount("core/auth", "radius/", { config: { quiet_hours: "22-6" } });
+    vault.put("sys/freeze", {});
+    vault.put("sys/policy/reader", { Raw: READER, Active: false });
+    addToken(vault, "s.held", { suspended: true });
+    const unknown = [
+      "the field Active in sys/policy/",
+      "the field denied_users in auth/radius/",
+      "the field hours in hosts/",
+      "the field locked in auth/radius/",
+      "the field suspended in sys/token/id/",
+      "the setting quiet_hours of auth/radius/",
+      "the stored data auth/radius/denylist/",
+      "the stored data sys/freeze",
+    ];
+    const obstacles = (await obstaclesOf(vault)).split("\n");
+    assert.deepEqual(obstacles.map((one) => one.split(" is unknown")[0]).sort(), unknown);
+    const plan = await planOf(vault, { skip_unknown: true });
+    assert.deepEqual(plan.obstacles, []);
+    const skipped: { what: string; reason: string }[] = plan.left_behind;
+    const accepted = skipped.filter(({ reason }) => reason.includes("-skip-unknown"));
+    assert.deepEqual(accepted.map(({ what }) => what).sort(), unknown);
+    (await server.root.send({ method: "DELETE", path: `/v1/sys/import/${plan.id}` })).expect(204);
+  });
+
   test("each one that cannot be imported stops the import by name", async () => {
     const vault = await OldVault.open();
     vault.put("sys/policy/limits", { Raw: 'path "kv/{{stage}}/db" { capabilities = ["read"] }' });

@@ -34,7 +34,7 @@ describe("import -since", { skip: archivesMissing }, () => {
     const folders = (area: string, table: Record<string, { uuid: string; type: string }>) =>
       Object.values(table).flatMap(({ uuid, type }) => (type === "kv" ? [] : [`${area}/${uuid}`]));
     for (const folder of [...folders("logical", mounts), ...folders("auth", auth), "auth/made-auth-radius"])
-      vault.put(`${folder}/unrelated`, round++);
+      vault.put(`${folder}/wal/unrelated`, round++);
     // An empty bucket of the identity store: protobuf with only an unknown field.
     vault.putBytes(`logical/${mounts["identity/"].uuid}/packer/buckets/x${round}`, new Uint8Array([80, 1]));
     const plan = await bringEntries(server, vault.entries, { since: true });

@@ -43,6 +43,9 @@ const flags = {
   "allow-rotation": switchFlag(
     "With -only, confirm that the old server no longer uses the mounts' static and root credentials, which this cluster rotates on their schedule.",
   ),
+  "skip-unknown": switchFlag(
+    "Skip the stored records and fields that Coffer does not know, instead of stopping. Confirm first that they do not restrict access.",
+  ),
   "consul-token-reads-all": switchFlag(
     "With Consul storage, confirm that the token can read every key of the old server, if the import cannot verify that.",
   ),
@@ -180,7 +183,15 @@ async function readText(path: string, what: string): Promise<string> {
 async function prepare(call: ImportCall, source: ImportSource, given: JsonObject): Promise<JsonObject> {
   const { only, rename, replace, keep, since, plan } = call.flags;
   // A plan rotates nothing, and warns instead.
-  const choice = { only, rename, replace, keep, since, allow_rotation: call.flags["allow-rotation"] || plan };
+  const choice = {
+    only,
+    rename,
+    replace,
+    keep,
+    since,
+    allow_rotation: call.flags["allow-rotation"] || plan,
+    skip_unknown: call.flags["skip-unknown"],
+  };
   let sentBytes = 0;
   let fault: Error | undefined;
   let isSent = false;
