@@ -1,4 +1,5 @@
 // Keys for what the old server has signed or encrypted: identity tokens, wrapped responses, batch tokens.
+import { isDeepStrictEqual } from "node:util";
 import type { StagedCore } from "#backup/staging/staged-core.ts";
 import { adoptKeys, readKey } from "#core/identity/oidc/signing-key.ts";
 import { viewsOfMount } from "#core/state/mount-view.ts";
@@ -18,23 +19,23 @@ export async function importIdentityTokens(part: ImportPart, identityPrefix: str
   if (!(await vault.hasChanged(folder))) return;
   for await (const { name } of vault.changes(`${folder}named_keys/`)) {
     const stored = vault.json(`${folder}named_keys/${name}`);
-    if (!stored?.signing_key) continue;
+    const former = vault.before?.json(`${folder}named_keys/${name}`);
+    if (!stored || (isUntouched(stored) && (!former || isUntouched(former)))) continue;
     const key = {
       what: `the identity key ${name}`,
       kind: "identity token keys",
       path: `identity/oidc/key/${name}`,
       // The built-in key would stay in place, and allows every client.
       restricts: name === "default",
-      wasImported: vault.before?.has(`${folder}named_keys/${name}`),
-      parameters: {
-        algorithm: stored.signing_algorithm,
-        rotation_period: secondsOf(stored.rotation_period),
-        verification_ttl: secondsOf(stored.verification_ttl),
-        allowed_client_ids: listOf(stored.allowed_client_ids),
-      },
+      wasImported: former !== undefined,
+      parameters: keyParameters(stored),
     };
     const publicKey = (id: string) => vault.json(`${folder}public_keys/${id}`);
-    await setByRequest(part, key, () => adoptPairs(core, name, { stored, publicKey }));
+    await setByRequest(
+      part,
+      key,
+      stored.signing_key ? () => adoptPairs(core, name, { stored, publicKey }) : undefined,
+    );
   }
   for await (const { name, isGone } of vault.changes(`${folder}roles/`)) {
     if (isGone) {
@@ -57,6 +58,27 @@ export async function importIdentityTokens(part: ImportPart, identityPrefix: str
       await core.request("update", "identity/oidc/config", { issuer });
     });
   if (core.takeOverwritten()) report.overwritten("the issuer of identity tokens");
+}
+
+function keyParameters(stored: StoredJson) {
+  return {
+    algorithm: stored.signing_algorithm,
+    rotation_period: secondsOf(stored.rotation_period),
+    verification_ttl: secondsOf(stored.verification_ttl),
+    allowed_client_ids: listOf(stored.allowed_client_ids),
+  };
+}
+
+const BUILT_IN_KEY = {
+  algorithm: "RS256",
+  rotation_period: 86_400,
+  verification_ttl: 86_400,
+  allowed_client_ids: ["*"],
+};
+
+/** The built-in key gets its key pairs on first use, and its settings can change before that. */
+function isUntouched(stored: StoredJson): boolean {
+  return !stored.signing_key && isDeepStrictEqual(keyParameters(stored), BUILT_IN_KEY);
 }
 
 /** Call after the roles and clients that used the keys are deleted. */

@@ -9,9 +9,9 @@ const folderOf = (path: string): string => `logical/${writtenTo(NEWEST).mounts[p
 const HOUR_NS = 3.6e12;
 const DENY = 'path "kv/a" { capabilities = ["deny"] }';
 
-function putKey(vault: OldVault, settings: object): void {
+function putKey(vault: OldVault, settings: object, name = "app"): void {
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
-  vault.put(`${folderOf("identity/")}oidc_tokens/named_keys/app`, {
+  vault.put(`${folderOf("identity/")}oidc_tokens/named_keys/${name}`, {
     signing_algorithm: "ES256",
     signing_key: { ...privateKey.export({ format: "jwk" }), kid: "first" },
     rotation_period: 24 * HOUR_NS,
@@ -54,6 +54,12 @@ test("repeated imports", { skip: archivesMissing }, async (t) => {
     putKey(vault, { verification_ttl: HOUR_NS, allowed_client_ids: ["app"] });
     await importChanges();
     assert.deepEqual((await root.get("/v1/identity/oidc/key/app")).data.allowed_client_ids, ["app"]);
+  });
+
+  await t.test("the default key keeps its restrictions before it has key pairs", async () => {
+    putKey(vault, { signing_key: null, allowed_client_ids: ["app"] }, "default");
+    await importChanges();
+    assert.deepEqual((await root.get("/v1/identity/oidc/key/default")).data.allowed_client_ids, ["app"]);
   });
 
   await t.test("a rejected update stops the import, because the earlier version would stay", async () => {
