@@ -65,7 +65,7 @@ function ratios(ours: Standing, theirs: Standing): Record<string, number> {
   const { allocated } = theirs;
   return {
     rate: 1 / theirs.share,
-    cpu: ours.cpuUs / theirs.cpuUs,
+    cpu: 1 / theirs.cpuShare,
     ...(allocated !== undefined && { allocated: (ours.allocated ?? Number.NaN) / allocated }),
     perSecond: ours.perSecond,
     cpuUs: ours.cpuUs,

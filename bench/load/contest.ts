@@ -32,6 +32,8 @@ export interface Standing {
   allocated?: number;
   /** Requests a second, as a share of the first contestant's in the same round. */
   share: number;
+  /** CPU time per request, relative to the first contestant's in the same round. */
+  cpuShare: number;
 }
 
 interface Turn extends Slice {
@@ -71,6 +73,8 @@ async function takeTurn(
 
 function standing(own: readonly Turn[], first: readonly Turn[]): Standing {
   const middle = (figure: (turn: Turn) => number): number => median(own.map(figure));
+  const paired = (figure: "perSecond" | "cpuUs"): number =>
+    median(own.map((turn, round) => turn[figure] / (first[round]?.[figure] ?? Number.NaN)));
   const isCounted = own[0]?.allocated !== undefined;
   return {
     perSecond: middle((turn) => turn.perSecond),
@@ -78,6 +82,7 @@ function standing(own: readonly Turn[], first: readonly Turn[]): Standing {
     p99Ms: middle((turn) => turn.p99Ms),
     cpuUs: middle((turn) => turn.cpuUs),
     ...(isCounted && { allocated: middle((turn) => turn.allocated ?? Number.NaN) }),
-    share: median(own.map(({ perSecond }, round) => perSecond / (first[round]?.perSecond ?? Number.NaN))),
+    share: paired("perSecond"),
+    cpuShare: paired("cpuUs"),
   };
 }
