@@ -207,5 +207,5 @@ export const approleEngine = defineEngine<Approle>({
     ownMaxTtlSeconds: limits.ownMaxTtlSeconds,
   }),
   renew: renewLogin,
-  periodicTask: { step: tidySome },
+  periodicTask: { isDeferrable: true, step: tidySome },
 });

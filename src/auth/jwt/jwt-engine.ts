@@ -85,7 +85,7 @@ export const jwtEngine = defineEngine<Jwt>({
     wallMs,
   }),
   renew: renewLogin,
-  periodicTask: { step: tidyLogins },
+  periodicTask: { isDeferrable: true, step: tidyLogins },
 });
 
 function settingsOf(record: VaultRecord): JsonObject {

@@ -134,7 +134,7 @@ export const oktaEngine = defineEngine<Okta>({
   vaultImport,
   open: (context) => ({ context, calls: new OncePerRequest() }),
   renew: renewLogin,
-  periodicTask: { step: (_okta, { storage }, after) => removeOldNumbers(storage, after) },
+  periodicTask: { isDeferrable: true, step: (_okta, { storage }, after) => removeOldNumbers(storage, after) },
 });
 
 async function login(okta: Okta, call: WriteCall<typeof fields>): Promise<Response> {

@@ -1,6 +1,8 @@
 // Runs the periodic tasks of engines, such as key rotations, on one thread of the leader. Writes commit only
 // while the mount is unchanged and this node leads, so a task need not stop immediately.
+import { randomUUID } from "node:crypto";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -13,14 +15,24 @@ import type { Transaction } from "../state/transaction.ts";
 const EVERY_MS = 60_000;
 /** Tasks run concurrently, since some wait for external systems. */
 const AT_ONCE = 8;
+/** Deferrable tasks per round, so that an idle node's cost does not grow with its mounts. */
+const SHARE = 50;
+/** The share grows if needed, so that each task runs at least once in this many rounds. */
+const MAX_ROUNDS = 60;
 
 interface MountsWithTasks {
-  list(transaction: Transaction): Promise<readonly MountEntry[]>;
+  list(transaction: Transaction, has: (engine: AnyEngine) => boolean): Promise<readonly MountEntry[]>;
   find(namespace: string, path: string): OpenMount | undefined;
 }
 
 export interface EngineTasksOptions extends Pick<CoreThread, "transactor" | "cache" | "logger" | "pause"> {
   mounts: MountsWithTasks;
+}
+
+interface TaskMounts {
+  readonly punctual: readonly MountEntry[];
+  /** Sorted by UUID. */
+  readonly deferrable: readonly MountEntry[];
 }
 
 interface Step {
@@ -32,6 +44,11 @@ export class EngineTasks extends PeriodicLeaderTask {
   readonly #options: EngineTasksOptions;
   /** By the mount's UUID. */
   readonly #running = new Map<string, Promise<void>>();
+  /** Kept until a mount changes. */
+  #listed: TaskMounts | undefined;
+  #mountChanges = 0;
+  /** The last mount of the previous share. Random at first, so that frequent failovers starve no mount. */
+  #lastUuid: string = randomUUID();
 
   constructor(options: EngineTasksOptions) {
     const { logger, pause } = options;
@@ -43,6 +60,10 @@ export class EngineTasks extends PeriodicLeaderTask {
       pause,
     });
     this.#options = options;
+    options.cache.onChange("mount", () => {
+      this.#mountChanges++;
+      this.#listed = undefined;
+    });
   }
 
   override async stop(): Promise<void> {
@@ -50,19 +71,40 @@ export class EngineTasks extends PeriodicLeaderTask {
     await Promise.all(this.#running.values());
   }
 
-  /** Starts the tasks of all mounts that store anything and whose last run has finished. */
+  /** Starts the tasks that are due in this round, unless their last run has not finished. */
   async #runAll(signal: AbortSignal): Promise<void> {
-    const { mounts, transactor } = this.#options;
-    const { result } = await transactor.run(async (transaction) =>
-      withData(transaction, await mounts.list(transaction)),
-    );
-    for (const entry of result) {
+    const { punctual, deferrable } = await this.#mountsWithTasks();
+    for (const entry of [...punctual, ...this.#nextShare(deferrable)]) {
       if (this.#running.has(entry.uuid)) continue;
       if (this.#running.size >= AT_ONCE) await Promise.race(this.#running.values());
       if (signal.aborted) return;
       const run = this.#runFor(entry, signal).finally(() => this.#running.delete(entry.uuid));
       this.#running.set(entry.uuid, run);
     }
+  }
+
+  async #mountsWithTasks(): Promise<TaskMounts> {
+    const { mounts, transactor, cache } = this.#options;
+    cache.refresh();
+    if (this.#listed) return this.#listed;
+    const changes = this.#mountChanges;
+    const { result } = await transactor.run(async (transaction): Promise<TaskMounts> => {
+      const list = (isDeferrable: boolean): Promise<readonly MountEntry[]> =>
+        mounts.list(transaction, ({ periodicTask: task }) => !!task && !!task.isDeferrable === isDeferrable);
+      const deferrable = (await list(true)).toSorted((a, b) => (a.uuid < b.uuid ? -1 : 1));
+      return { punctual: await list(false), deferrable };
+    });
+    if (changes === this.#mountChanges) this.#listed = result;
+    return result;
+  }
+
+  #nextShare(entries: readonly MountEntry[]): MountEntry[] {
+    const size = Math.max(SHARE, Math.ceil(entries.length / MAX_ROUNDS));
+    const next = entries.findIndex(({ uuid }) => uuid > this.#lastUuid);
+    const from = Math.max(0, next);
+    const share = [...entries.slice(from), ...entries.slice(0, from)].slice(0, size);
+    this.#lastUuid = share.at(-1)?.uuid ?? this.#lastUuid;
+    return share;
   }
 
   async #runFor(entry: MountEntry, signal: AbortSignal): Promise<void> {
@@ -90,6 +132,7 @@ export class EngineTasks extends PeriodicLeaderTask {
     const mount = this.#options.mounts.find(namespace, entry.path);
     const task = mount?.engine.periodicTask;
     if (!mount?.stored || !task || mount.entry.uuid !== entry.uuid) return undefined;
+    if (after === undefined && !(await hasData(transaction, entry))) return undefined;
     transaction.require(mount.stored.key, mount.stored.version);
     const owner = { namespace, accessor: entry.accessor };
     const views = {
@@ -100,20 +143,11 @@ export class EngineTasks extends PeriodicLeaderTask {
   }
 }
 
-/** Nothing is due in an empty mount. Listing folders skips namespaces without data at no cost. */
-async function withData(transaction: Transaction, entries: readonly MountEntry[]): Promise<MountEntry[]> {
-  const byNamespace = Map.groupBy(entries, (entry) => storedAt(entry).namespace);
-  const used = new Set<string>();
-  for (const area of ["logical", "settings"] as const) {
-    for (const namespace of await foldersIn(transaction, `${area}/`)) {
-      if (!byNamespace.has(namespace)) continue;
-      for (const uuid of await foldersIn(transaction, storageKey(area, namespace, ""))) used.add(uuid);
-    }
+/** Nothing is due in an empty mount. */
+async function hasData(transaction: Transaction, entry: MountEntry): Promise<boolean> {
+  const { namespace, uuid } = storedAt(entry);
+  for (const area of ["settings", "logical"] as const) {
+    if ((await transaction.keys(storageKey(area, namespace, `${uuid}/`), 1)).length > 0) return true;
   }
-  return entries.filter(({ uuid }) => used.has(uuid));
-}
-
-async function foldersIn(transaction: Transaction, prefix: string): Promise<string[]> {
-  const pages = await Array.fromAsync(transaction.allChildren(prefix));
-  return pages.flat().map((folder) => folder.slice(0, -1));
+  return false;
 }

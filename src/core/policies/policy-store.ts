@@ -1,9 +1,6 @@
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
-import type { KeyArea } from "#storage/key-areas.ts";
 import type { Transaction } from "../state/transaction.ts";
-import type { Transactor } from "../state/transactor.ts";
 import { DEFAULT_POLICY_TEXT } from "./built-in-policies.ts";
-import type { Policies } from "./policies.ts";
 import {
   POLICIES_GENERATION_KEY,
   type PolicyRecord,
@@ -88,44 +85,4 @@ function isExpired(record: PolicyRecord, nowMs: number): boolean {
 /** A leader of an earlier release accepts a write only while this key is unchanged. */
 function bumpGeneration(transaction: Transaction): void {
   transaction.write(policiesGenerationRecord, POLICIES_GENERATION_KEY, {});
-}
-
-const BATCH = 100;
-const POLICY_AREA = "policy/" satisfies `${KeyArea}/`;
-
-interface Sweeper {
-  readonly transactor: Transactor;
-  readonly policies: Pick<Policies, "current">;
-}
-
-/** Deletes expired policies, which would otherwise stay in the store forever. @returns how many */
-export async function sweepExpiredPolicies(sweeper: Sweeper): Promise<number> {
-  const { transactor, policies } = sweeper;
-  // One scan for all namespaces: a transaction for each would keep an idle node busy.
-  const { result: namespaces } = await transactor.run(async (transaction) => {
-    const found = new Set<string>();
-    for await (const keys of transaction.allKeys(POLICY_AREA)) {
-      for (const key of keys) {
-        const namespace = key.slice(POLICY_AREA.length, key.indexOf("/", POLICY_AREA.length));
-        const prefix = policyPrefix(namespace);
-        if (key.startsWith(prefix) && !policies.current(namespace, key.slice(prefix.length)))
-          found.add(namespace);
-      }
-    }
-    return found;
-  });
-  let removed = 0;
-  for (const namespace of namespaces) removed += await sweepNamespace(sweeper, namespace);
-  return removed;
-}
-
-async function sweepNamespace({ transactor, policies }: Sweeper, namespace: string): Promise<number> {
-  const isValid = (name: string): boolean => policies.current(namespace, name) !== undefined;
-  for (let total = 0; ; ) {
-    const { result } = await transactor.run((transaction) =>
-      removeExpiredPolicies(transaction, namespace, { isValid, limit: BATCH }),
-    );
-    total += result;
-    if (result < BATCH) return total;
-  }
 }

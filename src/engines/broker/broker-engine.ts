@@ -41,6 +41,9 @@ export const brokerEngine = defineEngine<BrokerMount>({
     ...approvalPaths,
     ...servicePaths,
   ],
-  periodicTask: { step: (_mount, { storage, nowMs }, after) => tidySome(storage, nowMs, after) },
+  periodicTask: {
+    isDeferrable: true,
+    step: (_mount, { storage, nowMs }, after) => tidySome(storage, nowMs, after),
+  },
   open: ({ path, pause, commitPart }) => ({ path, pause, commitPart }),
 });

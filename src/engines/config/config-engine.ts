@@ -34,6 +34,6 @@ export const configEngine = defineEngine<ConfigMount>({
     ...namespacePaths,
     ...applicationPaths,
   ],
-  periodicTask: { step: (_mount, { storage }) => removeSome(storage) },
+  periodicTask: { isDeferrable: true, step: (_mount, { storage }) => removeSome(storage) },
   open: ({ path, namespacePath, random, wallMs }) => ({ path, namespacePath, random, wallMs }),
 });

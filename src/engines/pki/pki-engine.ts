@@ -85,7 +85,7 @@ export const pkiEngine = defineEngine<PkiMount>({
   ],
   secrets: [certificateSecret],
   vaultImport,
-  periodicTask: { step: (mount, views) => tidyStep(mount, views) },
+  periodicTask: { isDeferrable: true, step: (mount, views) => tidyStep(mount, views) },
   jobs: [tidyJob],
   open: (context) => new PkiMount(context, context.keyWork ?? ownKeyWork),
 });

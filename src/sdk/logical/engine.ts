@@ -97,6 +97,8 @@ export interface TaskViews extends MountViews, JobStarter {}
 
 /** Runs once a minute, on one thread of the leader, for each mount that stores anything. */
 export interface PeriodicTask<E> {
+  /** A delay weakens no rule. Among many mounts, such tasks take turns, and each runs at least hourly. */
+  readonly isDeferrable?: true;
   /**
    * One bounded step, whose writes are one proposal. It may run again after a conflict.
    * @param after where the previous step ended; `undefined`: from the beginning

@@ -192,8 +192,7 @@ export class TestThread {
     this.engineTasks = new EngineTasks({
       ...common,
       mounts: {
-        list: (transaction) =>
-          this.mounts.whoseEngine(transaction, ({ periodicTask }) => periodicTask !== undefined),
+        list: (...of) => this.mounts.whoseEngine(...of),
         find: (...at) => this.router.findMount(...at),
       },
     });

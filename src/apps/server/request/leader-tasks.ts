@@ -11,7 +11,7 @@ import { MountJobs } from "#core/jobs/mount-jobs.ts";
 import { expiredLocks } from "#core/lockout/stored-locks.ts";
 import { addIdentityMount } from "#core/mounts/identity-mount.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
-import { sweepExpiredPolicies } from "#core/policies/policy-store.ts";
+import { PolicySweeper } from "#core/policies/policy-sweeper.ts";
 import { EncryptionCounter } from "#core/sealing/encryption-counter.ts";
 import { CHECK_INTERVAL_MS, KeyRotation } from "#core/sealing/key-rotation.ts";
 import { type KeyHolders, UpgradeSweeper } from "#core/sealing/upgrade-sweeper.ts";
@@ -57,8 +57,7 @@ export function leaderTasks(options: LeaderTasksOptions): readonly BackgroundTas
       ...thread,
       logger,
       mounts: {
-        list: (transaction) =>
-          mounts.whoseEngine(transaction, ({ periodicTask }) => periodicTask !== undefined),
+        list: (...of) => mounts.whoseEngine(...of),
         find: (...at) => router.findMount(...at),
       },
     }),
@@ -105,6 +104,7 @@ function maintenance(
     counter: new EncryptionCounter(memory.encryptions),
     logger,
   });
+  const policySweeper = new PolicySweeper({ ...thread, policies });
   const every = (everyMs: number, name: string, work: (isFirst: boolean) => Promise<void>) =>
     new PeriodicLeaderTask({ name, everyMs, work, logger, pause });
   return [
@@ -116,7 +116,7 @@ function maintenance(
       await transactor.run(addIdentityMount);
     }),
     every(MINUTE_MS, "deleting expired policies", async () => {
-      const removed = await sweepExpiredPolicies({ transactor, policies });
+      const removed = await policySweeper.sweep();
       if (removed > 0) logger.info("deleted expired policies", { removed });
     }),
     every(HOUR_MS, "starting the daily integrity check", async (isFirst) => {

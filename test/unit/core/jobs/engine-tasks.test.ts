@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { type AnyEngine, defineEngine } from "#sdk/logical/engine.ts";
 import { definePath, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -10,7 +11,12 @@ const ROUND_MS = 60_000;
 const countRecord = jsonRecord<{ count: number }>("test-count", 1);
 
 /** An engine whose task counts its runs, takes two steps each, and fails or waits on demand. */
-function counter({ failAt = "", waitAt = "", until = Promise.resolve<undefined>(undefined) } = {}) {
+function counter({
+  failAt = "",
+  waitAt = "",
+  isDeferrable = false,
+  until = Promise.resolve<undefined>(undefined),
+} = {}) {
   const steps: string[] = [];
   const engine = defineEngine<string>({
     type: "counter",
@@ -26,6 +32,7 @@ function counter({ failAt = "", waitAt = "", until = Promise.resolve<undefined>(
     ],
     open: ({ path }) => path,
     periodicTask: {
+      ...(isDeferrable && { isDeferrable }),
       step(path, { cachedStorage }, after) {
         steps.push(`${path} ${after ?? "begin"}`);
         if (path === failAt) throw new Error("damaged");
@@ -123,5 +130,43 @@ test("a mount is skipped until it stores something", async () => {
   assert.ok(steps.every((step) => step.startsWith("a/")));
   await core.post("empty/any");
   await untilLater(core, () => steps.includes("empty/ half"), "the mount's first run");
+  await core.stopLeaderTasks();
+});
+
+const SIXTY_MOUNTS = Array.from({ length: 60 }, (_, at) => `m${at}/`);
+const begun = (steps: readonly string[]) => steps.filter((step) => step.endsWith(" begin"));
+
+test("among many mounts, deferrable tasks take turns", async () => {
+  const { engine, steps } = counter({ isDeferrable: true });
+  const core = await withData(engine, SIXTY_MOUNTS);
+  await core.post("empty/any");
+  const startMs = core.clock.monotonicMs();
+  core.startLeaderTasks();
+  await untilLater(core, () => core.clock.monotonicMs() > startMs + ROUND_MS - 1000, "the first round");
+  assert.equal(begun(steps).length, 50);
+  await untilLater(core, () => begun(steps).length === 100, "the second round");
+  assert.equal(new Set(begun(steps)).size, 61);
+  await core.stopLeaderTasks();
+});
+
+test("other tasks run in every round, however many mounts there are", async () => {
+  const { engine, steps } = counter();
+  const core = await withData(engine, SIXTY_MOUNTS);
+  core.startLeaderTasks();
+  await core.until(() => begun(steps).length === 60, "the first round");
+  assert.equal(new Set(begun(steps)).size, 60);
+  await core.stopLeaderTasks();
+});
+
+test("a mount that is enabled after a round runs in the next one", async () => {
+  const { engine, steps } = counter();
+  const core = await withData(engine, ["a/"]);
+  core.startLeaderTasks();
+  await nextRound(core, steps, 2);
+  const { transactor, mounts } = core.thread;
+  const later = { path: "later/", kind: "secret", type: "counter" } as const;
+  await core.node.turns.during(transactor.run((one) => mounts.add(one, ROOT_NAMESPACE, later)));
+  await core.post("later/any");
+  await untilLater(core, () => steps.includes("later/ half"), "the new mount's run");
   await core.stopLeaderTasks();
 });

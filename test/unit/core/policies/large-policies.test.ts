@@ -4,8 +4,7 @@ import { test } from "node:test";
 import { PoliciesLoading, withoutBlocking } from "#core/model/policies-loading.ts";
 import { parsePolicy, parsePolicyInSlices } from "#core/policies/document/parse-policy.ts";
 import { TextPatterns } from "#core/policies/matching/listed-values.ts";
-import { policyKey } from "#core/policies/policy-record.ts";
-import { sweepExpiredPolicies, writePolicy } from "#core/policies/policy-store.ts";
+import { writePolicy } from "#core/policies/policy-store.ts";
 import { matchesAtEnds } from "#lib/base/glob.ts";
 import { MatchBudget } from "#lib/base/match-budget.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
@@ -150,16 +149,4 @@ test("indexed patterns match the same texts as a scan", () => {
     const found = new TextPatterns(patterns, false).matches(text, new MatchBudget("the test"));
     assert.equal(found, expected, JSON.stringify({ patterns, text }));
   }
-});
-
-test("the sweep of expired policies runs transactions only for namespaces that have some", async (t) => {
-  const core = await aCore({ policyTexts: { kept: "" }, namespaces: range(20, (at) => `n${at}/`) });
-  const { transactor } = core.thread;
-  const record = { name: "a/old", text: "", version: 1, casRequired: false, modifiedAtMs: 0, expiresAtMs: 1 };
-  await core.node.turns.during(transactor.run((one) => writePolicy(one, "n7", record)));
-  const run = t.mock.method(transactor, "run");
-  const policies = { current: (_namespace: string, name: string) => (name === "kept" ? record : undefined) };
-  assert.equal(await core.node.turns.during(sweepExpiredPolicies({ transactor, policies })), 1);
-  assert.equal(run.mock.callCount(), 2);
-  assert.equal(core.store.get(policyKey("n7", "a/old")), undefined);
 });
