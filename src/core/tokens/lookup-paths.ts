@@ -165,10 +165,12 @@ async function list(
   const key_info: Record<string, JsonObject> = Object.create(null);
   let after = last === "" ? undefined : finder.accessorKeyOf(request.namespace, last);
   for (let size = PAGE; size === PAGE && keys.length < most; ) {
-    const page = await transaction.keys(prefix, Math.min(PAGE, most - keys.length), after);
-    for (const key of page) {
-      const index = transaction.peek(accessorRecord, key);
-      if (!index) continue;
+    const page = await transaction.records(accessorRecord, {
+      prefix,
+      limit: Math.min(PAGE, most - keys.length),
+      after,
+    });
+    for (const [, index] of page) {
       keys.push(index.accessor);
       const entry = isDetailed && transaction.peek(tokenRecord, tokenKey(index.token));
       if (entry && finder.isValid(entry, transaction.nowMs) && mayLookUp(requests, index.accessor)) {
@@ -177,7 +179,7 @@ async function list(
       }
     }
     size = page.length;
-    after = page.at(-1);
+    after = page.at(-1)?.[0];
   }
   return { data: isDetailed ? { keys, key_info } : { keys } };
 }

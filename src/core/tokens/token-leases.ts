@@ -38,10 +38,9 @@ export class TokenLeases implements LeaseSource {
 
   async list(transaction: Transaction, namespace: string, prefix: string): Promise<Iterable<string>> {
     const found = new Set<string>();
-    for await (const page of transaction.allKeys(tokenKey(""))) {
-      for (const key of page) {
-        const entry = transaction.peek(tokenRecord, key);
-        if (entry?.namespace !== namespace || entry.revoking) continue;
+    for await (const page of transaction.allRecords(tokenRecord, tokenKey(""))) {
+      for (const [, entry] of page) {
+        if (entry.namespace !== namespace || entry.revoking) continue;
         if (!hasLease(entry) || !isBelow(entry, prefix)) continue;
         const rest = `${entry.path}/${entry.name}`.slice(prefix.length);
         if (rest !== "") found.add(rest.slice(0, rest.indexOf("/") + 1) || rest);

@@ -54,15 +54,14 @@ export async function* pagesOf(
 }
 
 /** Each page costs a round trip to another thread. */
-const READ_AHEAD_BYTES = 256 * 1024;
+const READ_AHEAD = { fillCache: false, highWaterMarkBytes: 256 * 1024 };
 
 export function keysOf(
   database: LevelDatabase,
   range: KeyRange,
   options: LevelReadOptions,
 ): Promise<string[]> {
-  const ahead = { fillCache: false, highWaterMarkBytes: READ_AHEAD_BYTES };
-  return database.keys({ ...bounds(range), ...options, ...ahead }).all();
+  return database.keys({ ...bounds(range), ...options, ...READ_AHEAD }).all();
 }
 
 export async function entriesOf(
@@ -70,7 +69,7 @@ export async function entriesOf(
   range: KeyRange,
   options: LevelReadOptions,
 ): Promise<[string, StoredValue][]> {
-  const rows = await database.iterator({ ...bounds(range), ...options, fillCache: false }).all();
+  const rows = await database.iterator({ ...bounds(range), ...options, ...READ_AHEAD }).all();
   return rows.map(([key, bytes]) => [key, decodeStored(bytes)]);
 }
 
@@ -90,8 +89,7 @@ export async function childrenOf(
     gte: prefix,
     ...upTo(prefix),
     ...options,
-    fillCache: false,
-    highWaterMarkBytes: READ_AHEAD_BYTES,
+    ...READ_AHEAD,
   });
   let ahead = MIN_AHEAD;
   try {
