@@ -33,6 +33,8 @@ function describe(error: unknown): Pick<Error, "message" | "stack"> {
   return { message, stack: message };
 }
 
+import { collectWhenIdle } from "./idle-collection.ts";
+
 rejectCodeFromStrings();
 const data = workerData as ConsensusThreadData;
 const logger = openLog(data.log, data.memory);
@@ -55,5 +57,6 @@ parentPort?.on("message", async () => {
 });
 await server.start();
 process.on("uncaughtException", fail);
+collectWhenIdle();
 parentPort?.postMessage("ready");
 flushCompileCache();

@@ -24,6 +24,7 @@ import { RequestServer } from "../request/request-server.ts";
 import { createThreadCore } from "../request/thread-core.ts";
 import { WebUi } from "../request/web-ui.ts";
 import { systemClock } from "../system-clock.ts";
+import { collectWhenIdle } from "./idle-collection.ts";
 import { reportLiveness } from "./thread-liveness.ts";
 
 rejectCodeFromStrings();
@@ -107,6 +108,7 @@ const listeners = new ListenerSet({
 });
 core.telemetry.showListeners(listeners);
 reportLiveness(memory.liveness, data.index);
+collectWhenIdle();
 parentPort?.postMessage("ready");
 // Stores the compiled code for the next start now, since a killed process would not.
 flushCompileCache();
