@@ -1,8 +1,12 @@
-// This checkout beside others, operation by operation and in turns: how many times theirs are its rate, its processor time and the bytes
-// that it allocates. `npm run bench -- beside [COMMIT or PROGRAM …] [--short] [--json FILE] [--rounds N] [--slice-ms N]
-// [--connections 1,32] [--only "kv2 read"] [--directory D]`. A program is `vault`, `bao` or another one with their command line; without
-// any the last release stands beside. Exits 1 when a request costs much more than in that release. `--short`: the gate's form, which
-// says so and passes where a shallow clone lacks that release.
+// Compares this checkout with other servers, one operation at a time: throughput, CPU time and allocated
+// bytes, as ratios. All servers use TLS and a file audit device, unless `--plain` is given.
+//
+// `npm run bench -- beside [COMMIT or PROGRAM …] [--plain] [--short] [--json FILE] [--rounds N] [--slice-ms N]
+// [--connections 1,32] [--only "kv2 read"] [--directory D]`
+//
+// A program is `vault`, `bao` or another one with their command line. The default is the last release, and the
+// exit code is 1 if a request costs much more than in that release. `--short` is the form that CI runs. It
+// passes with a message if a shallow clone lacks the release.
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { choose } from "#test/command/choose.ts";
@@ -24,7 +28,7 @@ const SHORT = { rounds: 3, sliceMs: 0, responses: 1500, warmupResponses: 6000, c
 const SHORT_OF_CLUSTERS = { responses: 500, warmupResponses: 2000 };
 
 const others: string[] = [];
-const options = readOptions({ ...LOAD_OPTIONS, short: false, only: "" }, others);
+const options = readOptions({ ...LOAD_OPTIONS, short: false, plain: false, only: "" }, others);
 const { short: isShort, quick: isQuick, json, directory } = options;
 if (others.length === 0) others.push(RELEASED);
 if (isShort && others.includes(RELEASED) && !hasCommit(RELEASED)) {
@@ -48,7 +52,7 @@ async function compare(programs: readonly Program[], nodes: number, rows: readon
   const entrants: Entrant[] = [];
   for (const [at, program] of programs.entries()) {
     const folder = join(scratch, `${nodes}-${at}`);
-    const entrant = await startEntrant(program, { folder, nodes, keys: KEYS });
+    const entrant = await startEntrant(program, { folder, nodes, keys: KEYS, isDeployed: !options.plain });
     servers.use(entrant.cluster);
     entrants.push(entrant);
   }
@@ -62,7 +66,7 @@ async function compare(programs: readonly Program[], nodes: number, rows: readon
 }
 
 const scratch = mkdtempSync(join(directory, "coffer-bench-beside-"));
-const report = newReport("beside", { ...plan, others });
+const report = newReport("beside", { ...plan, others, plain: options.plain });
 
 try {
   const programs = ["", ...others].map((name) => programOf(name, scratch));

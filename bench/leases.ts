@@ -1,6 +1,11 @@
-// Three nodes with a million leases beside three without: memory, starts, changes of leader, and reads while thousands of leases end at
-// once. `npm run bench -- leases [--quick] [--json FILE] [--leases 1000000] [--ending 10000] [--rounds N] [--patience SECONDS]
-// [--directory D] [--only life] [--data D] [--fill]`: filling the nodes takes minutes, so they stay in `--data`, where `--fill` does nothing else. Exits 1 when a gate is missed.
+// Compares three nodes that have a million leases and 2,300 namespaces with three empty ones: memory, starts,
+// failovers, and reads while many leases expire together.
+//
+// `npm run bench -- leases [--quick] [--json FILE] [--leases 1000000] [--namespaces 2300] [--ending 100000]
+// [--rounds N] [--patience SECONDS] [--directory D] [--only life] [--data D] [--fill]`
+//
+// Filling takes minutes, so `--data` keeps the nodes' data, and `--fill` only fills. `--patience` is the time for
+// creating the leases that expire together. Exits with 1 if a target is missed.
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,11 +17,13 @@ import { gatesOf } from "./leases/lease-gates.ts";
 import { endingsOf, lifeOf, WITH, WITHOUT } from "./leases/lease-run.ts";
 import { finishReport } from "./report/finish-report.ts";
 import { newReport, type Row } from "./report/report.ts";
+import { addNamespaces } from "./scale/add-namespaces.ts";
 
 const options = readOptions({
   quick: false,
   json: "",
   leases: undefined,
+  namespaces: undefined,
   ending: undefined,
   rounds: undefined,
   patience: undefined,
@@ -31,10 +38,10 @@ const KEYS = 1000;
 const NODES = 3;
 const plan = {
   leases: options.leases ?? (isQuick ? 2000 : 1_000_000),
-  ending: options.ending ?? (isQuick ? 500 : 10_000),
-  endings: isQuick ? 1 : Math.min(3, options.rounds ?? 3),
-  timeoutMs: (options.patience ?? (isQuick ? 15 : 40)) * 1000,
-  rounds: options.rounds ?? (isQuick ? 1 : 10),
+  namespaces: options.namespaces ?? (isQuick ? 5 : 2300),
+  ending: options.ending ?? (isQuick ? 500 : 100_000),
+  timeoutMs: (options.patience ?? (isQuick ? 15 : 180)) * 1000,
+  rounds: options.rounds ?? (isQuick ? 1 : 5),
   responses: isQuick ? 1000 : 30_000,
 };
 const scratch = mkdtempSync(join(options.directory, "coffer-bench-leases-"));
@@ -48,6 +55,7 @@ async function filled(): Promise<AppCluster> {
   {
     await using app = await AppCluster.start(folder, 1);
     await app.fill(KEYS);
+    await addNamespaces(app.cluster.root(await app.cluster.leader()), plan.namespaces);
     await fillLeases(app, plan.leases);
     await app.grow(NODES);
     await app.keep();

@@ -1,5 +1,6 @@
 // `npm run bench -- <name> [options]`: runs one bench in a process of its own, so that none warms another up.
-// `npm run bench -- --compare before.json after.json` shows what changed between two reports. Without a name: the list.
+// `npm run bench -- --compare before.json after.json` shows what changed between two reports. Without a name it runs
+// `beside`, and `--help` lists all benchmarks.
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,10 +12,10 @@ interface Bench {
   file: string;
 }
 
-const BENCHES: Record<string, Bench> = {
+const BENCHES: Record<string, Bench> & { beside: Bench } = {
   beside: {
     file: "beside.ts",
-    says: "this checkout beside an earlier commit, Vault or OpenBao, in turns",
+    says: "the default: compares with the last release, Vault or OpenBao, using TLS and audit",
   },
   kv: { file: "kv.ts", says: "a whole node under load: kv and token lookups beside bare Hono" },
   transit: {
@@ -38,6 +39,8 @@ const BENCHES: Record<string, Bench> = {
     file: "accounts.ts",
     says: "accounts of a PostgreSQL, one after the other: how many kv writes each costs",
   },
+  scale: { file: "scale.ts", says: "large lists, idle CPU time with many namespaces, memory after a load" },
+  overload: { file: "overload.ts", says: "three nodes under a login storm: what other clients see" },
   bodies: { file: "bodies.ts", says: "many large bodies at once: memory, and reads beside them" },
   idle: { file: "idle.ts", says: "three nodes of which nobody wants anything: processor time by thread" },
   revocation: {
@@ -60,7 +63,8 @@ const bench = BENCHES[name];
 const compareAt = process.argv.indexOf("--compare");
 if (compareAt >= 0) compare(process.argv.slice(compareAt + 1));
 else if (bench) run(bench, rest);
-else list(name);
+else if (name === "--help" || !(name === "" || name.startsWith("-"))) list(name);
+else run(BENCHES.beside, process.argv.slice(2));
 
 function run({ file }: Bench, options: readonly string[]): void {
   const program = join(import.meta.dirname, file);
@@ -77,7 +81,7 @@ function compare(files: readonly string[]): void {
 }
 
 function list(asked: string): void {
-  if (asked !== "") {
+  if (asked !== "--help") {
     console.error(`there is no bench ${asked}`);
     process.exitCode = 1;
   }

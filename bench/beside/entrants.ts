@@ -8,7 +8,7 @@ import { prepareTransit } from "./beside-requests.ts";
 import type { Entrant } from "./beside-run.ts";
 import { checkOut } from "./commit-tree.ts";
 
-const HERE = join(import.meta.dirname, "../../bin/coffer");
+export const THIS_CHECKOUT = join(import.meta.dirname, "../../bin/coffer");
 
 export interface Program {
   /** "" for this checkout, a commit, or the path of a program. */
@@ -19,7 +19,7 @@ export interface Program {
 
 /** @param folder a commit is checked out there */
 export function programOf(name: string, folder: string): Program {
-  if (name === "") return { name, path: HERE, countsAllocations: true };
+  if (name === "") return { name, path: THIS_CHECKOUT, countsAllocations: true };
   if (existsSync(name)) return { name, path: resolve(name), countsAllocations: false };
   return { name, path: checkOut(name, join(folder, name)), countsAllocations: true };
 }
@@ -28,15 +28,16 @@ export interface EntrantOptions {
   readonly folder: string;
   readonly nodes: number;
   readonly keys: number;
+  readonly isDeployed: boolean;
 }
 
 export async function startEntrant(program: Program, options: EntrantOptions): Promise<Entrant> {
-  const { folder, nodes, keys } = options;
+  const { folder, nodes, keys, isDeployed } = options;
   const counts = join(folder, "allocations");
   mkdirSync(counts, { recursive: true });
   const allocations = program.countsAllocations ? new Allocations(counts) : undefined;
   const env = allocations?.env ?? {};
-  const cluster = await VaultCluster.start({ program: program.path, folder, nodes, env });
+  const cluster = await VaultCluster.start({ program: program.path, folder, nodes, isDeployed, env });
   await prepareTransit(cluster.root);
   await fillKv({ target: cluster.target, token: cluster.token, keys });
   return { name: program.name, cluster, allocations };

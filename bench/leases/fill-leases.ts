@@ -51,5 +51,5 @@ export async function addEnding(app: AppCluster, count: number, atMs: number): P
 /** Of those that end together. */
 export async function hasEnding({ cluster }: AppCluster): Promise<boolean> {
   const root = cluster.root(await cluster.leader());
-  return (await root.list("/v1/sys/leases/lookup/ssh/creds/ending")).status !== 404;
+  return (await root.get("/v1/sys/leases/lookup/ssh/creds/ending?scan=true&limit=1")).status !== 404;
 }

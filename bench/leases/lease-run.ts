@@ -5,12 +5,13 @@ import { until } from "#test/until.ts";
 import type { AppCluster } from "../cluster/app-cluster.ts";
 import { restarts } from "../cluster/restarts.ts";
 import { FailoverRun } from "../failover/failover-run.ts";
+import type { FaultName } from "../failover/faults.ts";
 import { Writers } from "../failover/writers.ts";
 import { requestOf } from "../kv/kv-requests.ts";
 import { Load } from "../load/load.ts";
 import { warmUp } from "../load/warm-up.ts";
 import { rssAnonMiB } from "../process/usage.ts";
-import { median, type Row } from "../report/report.ts";
+import type { Row } from "../report/report.ts";
 import { addEnding, hasEnding } from "./fill-leases.ts";
 
 export const WITH = "with the leases";
@@ -19,11 +20,11 @@ export const ENDINGS = "reads while leases end";
 const WRITES_PER_SECOND = 200;
 const READS_PER_SECOND = 500;
 const CONNECTIONS = 16;
-const SLICE_MS = 5000;
+const SLICE_MS = 10_000;
 /** The second slice begins so long before the end. */
 const BEFORE_MS = 500;
 const WARMUP_READS = 10_000;
-const TIMEOUT_MS = 60_000;
+const TIMEOUT_MS = 600_000;
 
 export interface LifePlan {
   /** How often the lead is passed on. */
@@ -36,16 +37,17 @@ export interface LifePlan {
 export async function lifeOf(app: AppCluster, what: string, plan: LifePlan): Promise<Row> {
   const { cleanMs = Number.NaN, votesMs = Number.NaN } = (await restarts(app)).figures;
   await app.cluster.whole();
-  const { gapP50Ms = Number.NaN, gapMaxMs = Number.NaN } = await stepDowns(app, plan.rounds);
+  const { gapP50Ms = Number.NaN, gapMaxMs = Number.NaN } = await failovers(app, "step-down", plan.rounds);
+  const { gapP50Ms: killGapP50Ms = Number.NaN } = await failovers(app, "kill -9", plan.rounds);
   const memory = await memoryOf(app, plan.responses);
-  return { name: what, figures: { cleanMs, votesMs, gapP50Ms, gapMaxMs, ...memory } };
+  return { name: what, figures: { cleanMs, votesMs, gapP50Ms, gapMaxMs, killGapP50Ms, ...memory } };
 }
 
-async function stepDowns(app: AppCluster, rounds: number): Promise<Row["figures"]> {
+async function failovers(app: AppCluster, fault: FaultName, rounds: number): Promise<Row["figures"]> {
   const { nodes } = app.cluster;
   await using writers = new Writers({ nodes, token: app.token, perSecond: WRITES_PER_SECOND });
   const run = new FailoverRun({ app, writers, rounds, say: (line) => console.error(line) });
-  return (await run.repeat("step-down")).figures;
+  return (await run.repeat(fault)).figures;
 }
 
 /** Of new processes that have all done the same. */
@@ -67,45 +69,28 @@ async function memoryOf(app: AppCluster, responses: number): Promise<Row["figure
 export interface EndingPlan {
   /** Leases that end together. */
   readonly ending: number;
-  readonly endings: number;
   /** For making them. */
   readonly timeoutMs: number;
 }
 
-/** The medians over several ends, each beside the calm seconds before it. */
-export async function endingsOf(
-  app: AppCluster,
-  { ending: count, endings, timeoutMs }: EndingPlan,
-): Promise<Row> {
+/** Compares reads during the expiration with those of the seconds before it. */
+export async function endingsOf(app: AppCluster, { ending: count, timeoutMs }: EndingPlan): Promise<Row> {
   const { token, keys } = app;
   const order = { request: requestOf("kv2 read", token), keys, connections: CONNECTIONS };
   const target = app.targetOf(await app.cluster.leader());
   await warmUp({ ...order, target }, WARMUP_READS);
-  const turns: { calmMs: number; endingMs: number; endedAfterMs: number }[] = [];
-  for (let turn = 0; turn < endings; turn++) {
-    const dueMs = performance.now() + timeoutMs;
-    await addEnding(app, count, dueMs);
-    await delay(Math.max(0, dueMs - SLICE_MS - 2 * BEFORE_MS - performance.now()));
-    // Not before: idle connections are closed.
-    using load = await Load.open({ ...order, target, perSecond: READS_PER_SECOND });
-    const calm = await load.slice(SLICE_MS);
-    await delay(Math.max(0, dueMs - BEFORE_MS - performance.now()));
-    const during = await load.slice(SLICE_MS);
-    await until("the end of all leases", async () => !(await hasEnding(app)) || undefined, TIMEOUT_MS);
-    const endedAfterMs = performance.now() - dueMs;
-    turns.push({ calmMs: calm.p99Ms, endingMs: during.p99Ms, endedAfterMs });
-    console.error(
-      `p99 of reads: ${calm.p99Ms.toFixed(1)} ms, while leases end ${during.p99Ms.toFixed(1)} ms`,
-    );
-  }
-  const middle = (figure: (turn: (typeof turns)[number]) => number): number => median(turns.map(figure));
+  const dueMs = performance.now() + timeoutMs;
+  await addEnding(app, count, dueMs);
+  await delay(Math.max(0, dueMs - SLICE_MS - 2 * BEFORE_MS - performance.now()));
+  // Not before: idle connections are closed.
+  using load = await Load.open({ ...order, target, perSecond: READS_PER_SECOND });
+  const { p99Ms: calmP99Ms } = await load.slice(SLICE_MS);
+  await delay(Math.max(0, dueMs - BEFORE_MS - performance.now()));
+  const { p99Ms: endingP99Ms } = await load.slice(SLICE_MS);
+  await until("the revocation of all leases", async () => !(await hasEnding(app)) || undefined, TIMEOUT_MS);
+  const endedAfterMs = performance.now() - dueMs;
   return {
     name: ENDINGS,
-    figures: {
-      calmP99Ms: middle(({ calmMs }) => calmMs),
-      endingP99Ms: middle(({ endingMs }) => endingMs),
-      ofCalm: middle(({ calmMs, endingMs }) => endingMs / calmMs),
-      endedAfterMs: middle(({ endedAfterMs }) => endedAfterMs),
-    },
+    figures: { calmP99Ms, endingP99Ms, ofCalm: endingP99Ms / calmP99Ms, endedAfterMs },
   };
 }

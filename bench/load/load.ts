@@ -25,6 +25,11 @@ export class Load implements Disposable {
     return this.#succeed({ sliceMs });
   }
 
+  /** As `slice`, but any status counts as a response. */
+  async tried(sliceMs: number): Promise<Slice> {
+    return (await this.#ask({ sliceMs })) as Slice;
+  }
+
   /** So many answers. @throws Error when any of them is no success */
   responses(responses: number): Promise<Slice> {
     return this.#succeed({ responses });

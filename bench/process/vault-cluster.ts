@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { issue } from "#test/certificates/test-authority.ts";
 import { HttpClient } from "#test/http-client/http-client.ts";
 import { freePort } from "#test/server/free-port.ts";
 import { prepareKv } from "../kv/prepare-kv.ts";
@@ -11,6 +12,7 @@ import type { Target } from "../load/http1-client.ts";
 
 const START_MS = 60_000;
 const CHECK_INTERVAL_MS = 100;
+const DAY_MS = 86_400_000;
 
 export interface VaultClusterOptions {
   /** Such as `vault`, `bao` or `bin/coffer`. */
@@ -18,6 +20,8 @@ export interface VaultClusterOptions {
   /** Is there and stays. */
   readonly folder: string;
   readonly nodes?: number;
+  /** With TLS and a file audit device, as in production. */
+  readonly isDeployed?: boolean;
   readonly env?: Readonly<Record<string, string>>;
 }
 
@@ -32,6 +36,8 @@ export class VaultCluster implements AsyncDisposable {
   readonly #options: VaultClusterOptions;
   readonly #nodes: Node[] = [];
   #unsealKey = "";
+  /** The self-signed certificate of all listeners. Undefined: no TLS. */
+  #ca: string | undefined;
   rootToken = "";
   token = "";
 
@@ -43,6 +49,7 @@ export class VaultCluster implements AsyncDisposable {
   static async start(options: VaultClusterOptions): Promise<VaultCluster> {
     const cluster = new VaultCluster(options);
     try {
+      if (options.isDeployed) cluster.#ca = await writeCertificate(options.folder);
       for (let at = 0; at < (options.nodes ?? 1); at++) await cluster.#add(join(options.folder, `node${at}`));
       await cluster.#unseal();
       return cluster;
@@ -57,7 +64,7 @@ export class VaultCluster implements AsyncDisposable {
   }
 
   get addresses(): string[] {
-    return this.#nodes.map(({ port }) => `http://127.0.0.1:${port}`);
+    return this.#nodes.map(({ port }) => addressOf(port, this.#ca !== undefined));
   }
 
   /** Restarts and unseals nodes that exited, and waits until one may fail again. @returns the leader's process ID */
@@ -93,7 +100,16 @@ export class VaultCluster implements AsyncDisposable {
 
   /** The leader. */
   get target(): Target {
-    return { host: "127.0.0.1", port: this.#first.port, protocol: "http1" };
+    return this.targetOf(0);
+  }
+
+  targetOf(index: number): Target {
+    return {
+      host: "127.0.0.1",
+      port: this.#nodes[index]?.port ?? 0,
+      protocol: "http1",
+      ...(this.#ca && { ca: this.#ca }),
+    };
   }
 
   /** Asks the leader with the root token. */
@@ -118,18 +134,19 @@ export class VaultCluster implements AsyncDisposable {
   }
 
   async #add(folder: string): Promise<void> {
-    const { program } = this.#options;
+    const { program, isDeployed } = this.#options;
     const port = await freePort();
     mkdirSync(join(folder, "data"), { recursive: true, mode: 0o700 });
     const config = join(folder, "server.hcl");
-    writeFileSync(config, configText(folder, port, this.#nodes[0]?.port));
+    const tlsFolder = isDeployed ? this.#options.folder : undefined;
+    writeFileSync(config, configText({ folder, port, leaderPort: this.#nodes[0]?.port, tlsFolder }));
     const child = this.#spawn(config);
     const gone = new Promise<never>((_, reject) => {
       child.once("error", reject);
       child.once("exit", () => reject(new Error(`${program} ended`)));
     });
     gone.catch(() => {});
-    const client = new HttpClient({ address: `http://127.0.0.1:${port}` });
+    const client = new HttpClient({ address: addressOf(port, this.#ca !== undefined), ca: this.#ca });
     this.#nodes.push({ port, config, child, client });
     await Promise.race([gone, until(client, "/v1/sys/seal-status", 200)]);
   }
@@ -148,9 +165,19 @@ export class VaultCluster implements AsyncDisposable {
     this.rootToken = root_token;
     this.#unsealKey = keys_base64[0];
     using root = this.root;
+    if (this.#options.isDeployed) await this.#requireAudit(root);
     this.token = await prepareKv(root);
     // A new kv v2 mount answers 400 until it has prepared itself.
     await until(root, "/v1/v2/config", 200);
+  }
+
+  /** OpenBao accepts audit devices only in its configuration file, and Vault only through the API. */
+  async #requireAudit(root: HttpClient): Promise<void> {
+    const isEnabled = async (): Promise<boolean> =>
+      Object.keys((await root.get("/v1/sys/audit")).expect(200).json.data ?? {}).length > 0;
+    if (await isEnabled()) return;
+    const options = { file_path: join(this.#options.folder, "node0", "audit.log") };
+    (await root.put("/v1/sys/audit/file", { type: "file", options })).expect(200, 204);
   }
 }
 
@@ -168,9 +195,42 @@ async function until(client: HttpClient, path: string, status: number): Promise<
   }
 }
 
-function configText(folder: string, port: number, leaderPort: number | undefined): string {
-  const join = leaderPort && `retry_join { leader_api_addr = "http://127.0.0.1:${leaderPort}" }`;
-  return `api_addr = "http://127.0.0.1:${port}"
+function addressOf(port: number, hasTls: boolean): string {
+  return `${hasTls ? "https" : "http"}://127.0.0.1:${port}`;
+}
+
+/** @returns the certificate */
+async function writeCertificate(folder: string): Promise<string> {
+  const { pem, keyPem } = await issue({
+    isCa: true,
+    names: [
+      { type: "ip", value: "127.0.0.1" },
+      { type: "dns", value: "localhost" },
+    ],
+    notBefore: new Date(Date.now() - DAY_MS),
+    notAfter: new Date(Date.now() + 365 * DAY_MS),
+  });
+  writeFileSync(join(folder, "tls.crt"), pem);
+  writeFileSync(join(folder, "tls.key"), keyPem, { mode: 0o600 });
+  return pem;
+}
+
+interface NodeSettings {
+  readonly folder: string;
+  readonly port: number;
+  readonly leaderPort: number | undefined;
+  /** Holds the certificate. Undefined: no TLS and no audit device. */
+  readonly tlsFolder: string | undefined;
+}
+
+function configText({ folder, port, leaderPort, tlsFolder }: NodeSettings): string {
+  const hasTls = tlsFolder !== undefined;
+  const trust = hasTls ? `leader_ca_cert_file = "${tlsFolder}/tls.crt"` : "";
+  const join =
+    leaderPort && `retry_join {\n leader_api_addr = "${addressOf(leaderPort, hasTls)}"\n ${trust}\n }`;
+  const tls = `tls_cert_file = "${tlsFolder}/tls.crt"\n  tls_key_file = "${tlsFolder}/tls.key"`;
+  const audit = `audit "file" "file" {\n  options { file_path = "${folder}/audit.log" }\n}`;
+  return `api_addr = "${addressOf(port, hasTls)}"
 cluster_addr = "https://127.0.0.1:${port + 1}"
 disable_mlock = true
 storage "raft" {
@@ -181,7 +241,8 @@ storage "raft" {
 listener "tcp" {
   address = "127.0.0.1:${port}"
   cluster_address = "127.0.0.1:${port + 1}"
-  tls_disable = true
+  ${hasTls ? tls : "tls_disable = true"}
 }
+${hasTls ? audit : ""}
 `;
 }

@@ -14,7 +14,9 @@ const SHORTEST: Readonly<Record<string, readonly string[]>> = {
   log: ["--seconds=1"],
   bodies: ["--count=2"],
   revocation: ["--certificates=200"],
-  leases: ["--leases=500", "--ending=100", "--only=endings"],
+  leases: ["--leases=500", "--ending=100", "--only=endings", "--patience=25"],
+  scale: [],
+  overload: [],
   accounts: [],
   sites: ["--writes=10"],
 };
@@ -35,7 +37,7 @@ describe("the shortest form of each bench", () => {
   }
 
   test("no bench is left out", () => {
-    const listed = [...bench().stdout.matchAll(/^ {2}(\S+) /gm)].map(([, name]) => name);
+    const listed = [...bench("--help").stdout.matchAll(/^ {2}(\S+) /gm)].map(([, name]) => name);
     assert.deepEqual(listed.sort(), [...Object.keys(SHORTEST), ...ELSEWHERE].sort());
   });
 });

@@ -1,0 +1,121 @@
+// Measures what other clients see before, during and after a storm of AppRole logins.
+import { setTimeout as delay } from "node:timers/promises";
+import { fillKv } from "../kv/fill-kv.ts";
+import { requestOf } from "../kv/kv-requests.ts";
+import { Load } from "../load/load.ts";
+import type { Slice } from "../load/load-process.ts";
+import type { RequestParts } from "../load/request-parts.ts";
+import { prepareLogins, requestFor } from "../openbao/login-requests.ts";
+import { rssAnonMiB } from "../process/usage.ts";
+import type { VaultCluster } from "../process/vault-cluster.ts";
+import { atMost, type Report, type Row } from "../report/report.ts";
+
+const KEYS = 100;
+const MAX_MEMORY_MIB = 512;
+/** Kubernetes' default timeout for a probe. */
+const MAX_P99_MS = 1000;
+/** Reads count as normal again within this multiple of their latency before the storm. */
+const MAX_OF_CALM = 3;
+const LOGIN = requestFor("approle login", "");
+
+export interface StormPlan {
+  /** The rate of logins, as a multiple of the highest rate that the cluster serves. */
+  readonly factor: number;
+  readonly stormMs: number;
+  /** The length of each other phase, and of the pause after the storm. */
+  readonly calmMs: number;
+  readonly connections: number;
+  /** The index of the node that gets all requests. */
+  readonly node: number;
+}
+
+export async function loginStorm(
+  cluster: VaultCluster,
+  { factor, stormMs, calmMs, connections, node }: StormPlan,
+): Promise<Pick<Report, "rows" | "gates">> {
+  const { token } = cluster;
+  const target = cluster.targetOf(node);
+  using root = cluster.root;
+  await prepareLogins(root);
+  await fillKv({ target, token, keys: KEYS, rows: ["kv2 write"] });
+  using loads = new DisposableStack();
+  const open = async (request: RequestParts, pace: { connections: number; perSecond?: number }) =>
+    loads.use(await Load.open({ target, request, keys: KEYS, ...pace }));
+  const term = async (): Promise<number> =>
+    (await root.get("/v1/sys/storage/raft/autopilot/state")).expect(200).data.servers[
+      cluster.targetOf(0).port
+    ].last_term;
+
+  const logins = await open(LOGIN, { connections: 32 });
+  await logins.slice(2 * calmMs);
+  const capacity = await logins.slice(calmMs);
+  const storm = await open(LOGIN, { connections, perSecond: factor * capacity.perSecond });
+  const others = {
+    "sys/health": await open({ method: "GET", path: "/v1/sys/health?standbyok=true" }, paced(10)),
+    reads: await open(requestOf("kv2 read", token), paced(50)),
+    writes: await open(requestOf("kv2 write", token), paced(10)),
+  };
+  const observe = (phase: string, ms: number): Promise<Row[]> =>
+    Promise.all(
+      Object.entries(others).map(async ([name, load]) => rowOf(`${name}, ${phase}`, await load.tried(ms))),
+    );
+
+  const termBefore = await term();
+  const before = await observe("before", calmMs);
+  using memory = new PeakMemory(cluster.pids);
+  const [stormed, during] = await Promise.all([storm.tried(stormMs), observe("during", stormMs)]);
+  await delay(calmMs);
+  const after = await observe("after", calmMs);
+  const loginsAfter = rowOf("logins, after", await logins.tried(calmMs));
+
+  const observed = [...before, ...during, ...after, loginsAfter];
+  const p99Of = (name: string): number =>
+    observed.find((row) => row.name === name)?.figures.p99Ms ?? Number.NaN;
+  const { 200: served = 0, 429: limited = 0, 503: unavailable = 0 } = stormed.statuses;
+  return {
+    rows: [rowOf("logins, before", capacity), rowOf("logins, during", stormed), ...observed],
+    gates: [
+      atMost("elections", (await term()) - termBefore, 0),
+      atMost(
+        "failed requests of other clients",
+        observed.reduce((sum, row) => sum + (row.figures.failed ?? 0), 0),
+        0,
+      ),
+      atMost("logins without 200, 429 or 503", stormed.responses - served - limited - unavailable, 0),
+      atMost("p99 of sys/health during the storm, ms", p99Of("sys/health, during"), MAX_P99_MS),
+      atMost("p99 of reads during the storm, ms", p99Of("reads, during"), MAX_P99_MS),
+      atMost(
+        "p99 of reads after it, relative to before",
+        p99Of("reads, after") / p99Of("reads, before"),
+        MAX_OF_CALM,
+      ),
+      atMost("peak memory of a node, MiB", memory.mib, MAX_MEMORY_MIB),
+    ],
+  };
+}
+
+/** Enough connections to keep the rate while responses take up to a second. */
+function paced(perSecond: number): { connections: number; perSecond: number } {
+  return { connections: perSecond, perSecond };
+}
+
+function rowOf(name: string, { perSecond, p50Ms, p99Ms, responses, statuses }: Slice): Row {
+  const served = statuses[200] ?? 0;
+  const servedPerSecond = (perSecond * served) / responses;
+  return { name, figures: { perSecond, servedPerSecond, failed: responses - served, p50Ms, p99Ms } };
+}
+
+class PeakMemory implements Disposable {
+  mib = 0;
+  readonly #timer: NodeJS.Timeout;
+
+  constructor(pids: readonly number[]) {
+    this.#timer = setInterval(() => {
+      this.mib = Math.max(this.mib, ...pids.map(rssAnonMiB));
+    }, 100);
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+  }
+}
