@@ -4,6 +4,7 @@ import type { AnyPath, RawBody } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
 import type { Route } from "../model/route.ts";
+import { accessOf } from "../model/tokenless-access.ts";
 import { PathMatcher } from "../router/match-path.ts";
 import { SYSTEM_MOUNT } from "../state/mount-entry.ts";
 
@@ -49,6 +50,14 @@ export class DeclaredPaths {
   readHasEffects(request: RequestedPath & Pick<Request, "operation">): boolean {
     if (request.operation !== "read") return false;
     return this.of(request)?.operations.read?.writes === true;
+  }
+
+  /** Whether the request is one that an auth method accepts without a token. */
+  isLogin(request: Request): boolean {
+    // Spares most requests the routing.
+    if (!request.path.includes("auth/")) return false;
+    const route = this.#findRoute(request);
+    return route?.mount.entry.kind === "auth" && accessOf(route, request) === "none";
   }
 
   isRepeatable(request: RequestedPath): boolean {

@@ -29,9 +29,15 @@ export interface ProposerOptions {
 
 export class Proposer {
   readonly #options: ProposerOptions;
+  #pending = 0;
 
   constructor(options: ProposerOptions) {
     this.#options = options;
+  }
+
+  /** The number of proposals that are waiting for their outcome. */
+  get pending(): number {
+    return this.#pending;
   }
 
   /** Builds the proposal without sending it. */
@@ -46,10 +52,13 @@ export class Proposer {
     let attempt = first;
     for (let tries = 1; attempt.transaction.hasWrites; tries++) {
       let outcome: Outcome;
+      this.#pending++;
       try {
         outcome = await this.#options.consensus.propose(attempt.transaction.proposal(id));
       } catch (error) {
         throw withAdvice(error, attempt.transaction.sizeAdvice);
+      } finally {
+        this.#pending--;
       }
       if (outcome.kind === "committed") return { result: attempt.result, version: outcome.version };
       if (outcome.kind !== "conflict") throw rejectionOf(outcome);

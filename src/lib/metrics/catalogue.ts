@@ -37,6 +37,7 @@ const COUNTERS = {
   "coffer.commit_conflicts": "Writes retried because of a concurrent write to the same data",
   "coffer.cache_overflows": "Times a thread cleared its cache because it missed changes",
   "coffer.password_hash_refused": "Password checks rejected because too many were waiting",
+  "coffer.logins_rejected": "Logins rejected because the node was overloaded",
   "coffer.audit_device_entries": "Audit entries by device and outcome",
   "coffer.log_lines": "Log lines by level",
   "coffer.monitor_dropped_lines": "Log lines that sys/monitor skipped for slow clients",

@@ -38,6 +38,7 @@ import type { RequestForwarding } from "./forwarding/request-forwarding.ts";
 import { StandbyReads } from "./forwarding/standby-reads.ts";
 import { StandbyWarmUp } from "./forwarding/standby-warm-up.ts";
 import type { ListenerAccess } from "./listener-access.ts";
+import type { LoginQueue } from "./login-queue.ts";
 import type { ServerServices } from "./server-services.ts";
 
 export interface RequestHandlerOptions {
@@ -49,6 +50,7 @@ export interface RequestHandlerOptions {
   readonly events: EventDelivery;
   readonly configClients: ConfigClients;
   readonly confirmed: Pick<ConfirmedState, "staleMs">;
+  readonly logins: LoginQueue;
 }
 
 export class RequestHandler {
@@ -151,7 +153,10 @@ export class RequestHandler {
    * core/pipeline/pipeline.ts routes, authenticates, authorizes, audits, runs the handler and commits.
    */
   serveAsLeader(request: Request): MaybePromise<CoreResponse> {
-    return serveWithProofOfLeadership(this.#leadership, request, this.#handle);
+    const { parts, logins } = this.#options;
+    return parts.paths.isLogin(request)
+      ? logins.run(() => serveWithProofOfLeadership(this.#leadership, request, this.#handle))
+      : serveWithProofOfLeadership(this.#leadership, request, this.#handle);
   }
 
   #makeStandbyReads(): StandbyReads {

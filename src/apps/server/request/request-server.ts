@@ -22,6 +22,7 @@ import { ConfigClients } from "./config-clients/config-clients.ts";
 import { EventDelivery } from "./events/event-delivery.ts";
 import { serveMembers } from "./forwarding/serve-for-member.ts";
 import { type LargeBodies, largeBodiesOf } from "./large-bodies.ts";
+import { LoginQueue } from "./login-queue.ts";
 import { NodeTasks } from "./node-tasks.ts";
 import { RequestHandler } from "./request-handler.ts";
 import { internalWrites, requestsOfNode } from "./requests-of-node.ts";
@@ -48,6 +49,17 @@ export function loadMountedEngines(
   return end;
 }
 
+function loginQueueOf({ thread, telemetry }: ThreadCore): LoginQueue {
+  const rejected = telemetry.instruments.meter.counter("coffer.logins_rejected");
+  return new LoginQueue({
+    pendingWrites: () => thread.proposer.pending,
+    monotonicMs: thread.monotonicMs,
+    nextTurn: setImmediate,
+    shortly: (callback) => setTimeout(callback, 1).unref(),
+    onRejected: () => rejected.add(),
+  });
+}
+
 export class RequestServer {
   readonly life: RequestHandler;
   readonly largeBodies: LargeBodies;
@@ -68,7 +80,7 @@ export class RequestServer {
     const events = new EventDelivery({ thread, tokens: parts.tokens, members, verifier });
     const configClients = new ConfigClients(thread, () => verifier.addresses ?? [], data.facts);
     const serving = { data, thread, parts, forwarding, confirmed, snapshots, events, configClients };
-    const life = new RequestHandler(serving);
+    const life = new RequestHandler({ ...serving, logins: loginQueueOf(core) });
     const largeBodies = largeBodiesOf({ data, thread, parts, forwarding });
     this.ofMembers = serveMembers({ ...core, largeBodies, life });
     const askAsNode = requestsOfNode(life, thread, data.addresses);

@@ -1,0 +1,96 @@
+// Keeps a login storm from delaying other requests (docs/decisions/overload.md). Logins start a few at a time,
+// between other work. The rest wait in order, and those that exceed the queue are rejected before any work.
+import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
+
+/** Starts per event loop turn: a few milliseconds of work. */
+const PER_TURN = 16;
+/** About a second of work. */
+const MAX_WAITING = 1024;
+const MAX_WAIT_MS = 3000;
+/** Enough pending writes to keep replication busy. More would only delay the writes of other clients. */
+const ENOUGH_WRITES = 128;
+
+export interface LoginQueueOptions {
+  /** The number of this thread's writes that are waiting to be committed. */
+  pendingWrites(): number;
+  monotonicMs(): number;
+  /** Calls back in the next turn of the event loop. */
+  nextTurn(callback: () => void): void;
+  /** Calls back after a short time, in which the thread may sleep. */
+  shortly(callback: () => void): void;
+  onRejected(): void;
+}
+
+interface Waiting {
+  readonly sinceMs: number;
+  start(): void;
+  reject(error: VaultError): void;
+}
+
+export class LoginQueue {
+  readonly #options: LoginQueueOptions;
+  readonly #waiting: Waiting[] = [];
+  #startedInTurn = 0;
+  #running = 0;
+  #isTurnDue = false;
+
+  constructor(options: LoginQueueOptions) {
+    this.#options = options;
+  }
+
+  /** @throws VaultError too_many_requests without calling `login`, and what `login` throws */
+  run<T>(login: () => MaybePromise<T>): Promise<T> {
+    if (this.#waiting.length >= MAX_WAITING)
+      return Promise.reject(this.#rejection(`${MAX_WAITING} logins are already waiting`));
+    this.#scheduleTurn();
+    if (this.#waiting.length === 0 && this.#mayStart) return this.#start(login);
+    return new Promise((resolve, reject) => {
+      const start = (): void => resolve(this.#start(login));
+      this.#waiting.push({ sinceMs: this.#options.monotonicMs(), start, reject });
+    });
+  }
+
+  /**
+   * Both conditions are needed: logins that wait for a slow LDAP server must not block other logins, and
+   * neither must the writes of other clients.
+   */
+  get #isBacklogged(): boolean {
+    return this.#running >= ENOUGH_WRITES && this.#options.pendingWrites() >= ENOUGH_WRITES;
+  }
+
+  get #mayStart(): boolean {
+    return this.#startedInTurn < PER_TURN && !this.#isBacklogged;
+  }
+
+  async #start<T>(login: () => MaybePromise<T>): Promise<T> {
+    this.#startedInTurn++;
+    this.#running++;
+    try {
+      return await login();
+    } finally {
+      this.#running--;
+    }
+  }
+
+  #scheduleTurn(): void {
+    if (this.#isTurnDue) return;
+    this.#isTurnDue = true;
+    this.#options[this.#isBacklogged ? "shortly" : "nextTurn"](() => this.#turn());
+  }
+
+  #turn(): void {
+    this.#isTurnDue = false;
+    this.#startedInTurn = 0;
+    const oldestMs = this.#options.monotonicMs() - MAX_WAIT_MS;
+    while ((this.#waiting[0]?.sinceMs ?? oldestMs) < oldestMs)
+      this.#waiting.shift()?.reject(this.#rejection(`the login has waited for ${MAX_WAIT_MS / 1000} s`));
+    while (this.#waiting.length > 0 && this.#mayStart) this.#waiting.shift()?.start();
+    if (this.#waiting.length > 0 || this.#startedInTurn > 0) this.#scheduleTurn();
+  }
+
+  #rejection(reason: string): VaultError {
+    this.#options.onRejected();
+    return new VaultError("too_many_requests", `the node is overloaded: ${reason}, try again later`);
+  }
+}
