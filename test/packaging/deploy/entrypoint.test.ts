@@ -119,12 +119,12 @@ test("without a shell Node gets the flags that bin/coffer gives it", (t) => {
 test("a server gets jemalloc, as in the image, unless its operator decides otherwise", {
   skip: existsSync(JEMALLOC) || process.env.COFFER_CI ? false : `${JEMALLOC} is not installed`,
 }, (t) => {
-  const folder = startWith(t, 'echo "$LD_PRELOAD"');
+  const folder = startWith(t, 'echo "$LD_PRELOAD $MALLOC_CONF"');
   const preloads = (command: string, own: Record<string, string> = {}): string => {
     const env = { PATH: process.env.PATH, ...own };
     return execFileSync(join(folder, "bin/coffer"), [command], { env, encoding: "utf8" }).trim();
   };
   for (const command of ["server", "local", "agent", "kv"])
-    assert.equal(preloads(command), preloaded([command]).LD_PRELOAD ?? "", command);
+    assert.equal(preloads(command), Object.values(preloaded([command])).join(" "), command);
   assert.equal(preloads("server", { LD_PRELOAD: "" }), "");
 });
