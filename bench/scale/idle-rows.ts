@@ -18,7 +18,7 @@ export async function idleWithNamespaces(
   using root = full.root;
   await addNamespaces(root, namespaces);
   // Compaction and garbage collection after the writes are not idle costs.
-  await delay((seconds * 1000) / 2);
+  await delay(seconds * 1000);
   const percentOf = async ({ pids }: VaultCluster): Promise<number> => {
     const before = processMicros(pids);
     await delay(seconds * 1000);

@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
-import { storageKey } from "#storage/key-areas.ts";
+import { type KeyArea, storageKey } from "#storage/key-areas.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { PeriodicLeaderTask } from "../state/leader-task.ts";
@@ -15,7 +15,7 @@ import type { Transaction } from "../state/transaction.ts";
 const EVERY_MS = 60_000;
 /** Tasks run concurrently, since some wait for external systems. */
 const AT_ONCE = 8;
-/** Deferrable tasks per round, so that an idle node's cost does not grow with its mounts. */
+/** Deferrable tasks and empty mounts per round, so that an idle node's cost does not grow with its mounts. */
 const SHARE = 50;
 /** The share grows if needed, so that each task runs at least once in this many rounds. */
 const MAX_ROUNDS = 60;
@@ -30,9 +30,10 @@ export interface EngineTasksOptions extends Pick<CoreThread, "transactor" | "cac
 }
 
 interface TaskMounts {
-  readonly punctual: readonly MountEntry[];
   /** Sorted by UUID. */
-  readonly deferrable: readonly MountEntry[];
+  readonly all: readonly MountEntry[];
+  /** Those whose task is not deferrable. */
+  readonly punctual: ReadonlySet<string>;
 }
 
 interface Step {
@@ -47,6 +48,9 @@ export class EngineTasks extends PeriodicLeaderTask {
   /** Kept until a mount changes. */
   #listed: TaskMounts | undefined;
   #mountChanges = 0;
+  #settingsChanges = 0;
+  /** UUIDs of mounts that stored nothing when they were checked, and whose settings have not changed since. */
+  readonly #empty = new Set<string>();
   /** The last mount of the previous share. Random at first, so that frequent failovers starve no mount. */
   #lastUuid: string = randomUUID();
 
@@ -64,6 +68,11 @@ export class EngineTasks extends PeriodicLeaderTask {
       this.#mountChanges++;
       this.#listed = undefined;
     });
+    options.cache.onChange("settings", (key) => {
+      this.#settingsChanges++;
+      if (key === undefined) this.#empty.clear();
+      else this.#empty.delete(key.split("/", 3)[2] ?? "");
+    });
   }
 
   override async stop(): Promise<void> {
@@ -73,8 +82,11 @@ export class EngineTasks extends PeriodicLeaderTask {
 
   /** Starts the tasks that are due in this round, unless their last run has not finished. */
   async #runAll(signal: AbortSignal): Promise<void> {
-    const { punctual, deferrable } = await this.#mountsWithTasks();
-    for (const entry of [...punctual, ...this.#nextShare(deferrable)]) {
+    const { all, punctual } = await this.#mountsWithTasks();
+    const { due = [], others = [] } = Object.groupBy(all, ({ uuid }) =>
+      punctual.has(uuid) && !this.#empty.has(uuid) ? "due" : "others",
+    );
+    for (const entry of [...due, ...this.#nextShare(others)]) {
       if (this.#running.has(entry.uuid)) continue;
       if (this.#running.size >= AT_ONCE) await Promise.race(this.#running.values());
       if (signal.aborted) return;
@@ -89,10 +101,15 @@ export class EngineTasks extends PeriodicLeaderTask {
     if (this.#listed) return this.#listed;
     const changes = this.#mountChanges;
     const { result } = await transactor.run(async (transaction): Promise<TaskMounts> => {
-      const list = (isDeferrable: boolean): Promise<readonly MountEntry[]> =>
-        mounts.list(transaction, ({ periodicTask: task }) => !!task && !!task.isDeferrable === isDeferrable);
-      const deferrable = (await list(true)).toSorted((a, b) => (a.uuid < b.uuid ? -1 : 1));
-      return { punctual: await list(false), deferrable };
+      const all = await mounts.list(transaction, ({ periodicTask }) => periodicTask !== undefined);
+      const punctual = await mounts.list(
+        transaction,
+        ({ periodicTask: task }) => !!task && !task.isDeferrable,
+      );
+      return {
+        all: all.toSorted((a, b) => (a.uuid < b.uuid ? -1 : 1)),
+        punctual: new Set(punctual.map(({ uuid }) => uuid)),
+      };
     });
     if (changes === this.#mountChanges) this.#listed = result;
     return result;
@@ -132,7 +149,7 @@ export class EngineTasks extends PeriodicLeaderTask {
     const mount = this.#options.mounts.find(namespace, entry.path);
     const task = mount?.engine.periodicTask;
     if (!mount?.stored || !task || mount.entry.uuid !== entry.uuid) return undefined;
-    if (after === undefined && !(await hasData(transaction, entry))) return undefined;
+    if (after === undefined && !(await this.#hasData(transaction, entry))) return undefined;
     transaction.require(mount.stored.key, mount.stored.version);
     const owner = { namespace, accessor: entry.accessor };
     const views = {
@@ -141,13 +158,16 @@ export class EngineTasks extends PeriodicLeaderTask {
     };
     return task.step(mount.instance, views, after);
   }
-}
 
-/** Nothing is due in an empty mount. */
-async function hasData(transaction: Transaction, entry: MountEntry): Promise<boolean> {
-  const { namespace, uuid } = storedAt(entry);
-  for (const area of ["settings", "logical"] as const) {
-    if ((await transaction.keys(storageKey(area, namespace, `${uuid}/`), 1)).length > 0) return true;
+  /** Nothing is due in an empty mount. */
+  async #hasData(transaction: Transaction, entry: MountEntry): Promise<boolean> {
+    const { namespace, uuid } = storedAt(entry);
+    const has = async (area: KeyArea): Promise<boolean> =>
+      (await transaction.keys(storageKey(area, namespace, `${uuid}/`), 1)).length > 0;
+    const changes = this.#settingsChanges;
+    const hasData = (await has("settings")) || (await has("logical"));
+    if (hasData) this.#empty.delete(uuid);
+    else if (changes === this.#settingsChanges) this.#empty.add(uuid);
+    return hasData;
   }
-  return false;
 }

@@ -2,11 +2,11 @@
 // pause after each, so that counting a million tokens takes minutes but delays no request. Changes during a
 // count may or may not be included.
 import { VaultError } from "#lib/base/vault-error.ts";
-import { EXPIRY_PREFIX, storageKey } from "#storage/key-areas.ts";
+import { EXPIRY_PREFIX, type KeyArea, storageKey } from "#storage/key-areas.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { eventNamespace } from "../state/event-record.ts";
 import { parseExpiryKey } from "../state/expiry.ts";
-import { type MountEntry, pathFromRoot, storedAt, storedMounts } from "../state/mount-entry.ts";
+import { MAX_MOUNTS, type MountEntry, pathFromRoot, storedAt, storedMounts } from "../state/mount-entry.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 import { ttlBucket } from "./ttl-bucket.ts";
 
@@ -75,13 +75,12 @@ export class UsageCount {
     await this.#countEnding(names, endingByTime, signal);
     const secretsByMount = await this.#countSecrets(mounts, signal);
     const entities = new Tally();
+    const entityCounts = await this.#countByNamespace("identity", "entity/", signal);
+    const irrevocable = await this.#countByNamespace("lease-index", "irrevocable/", signal);
     let irrevocableLeases = 0;
     for (const [namespace, name] of names) {
-      entities.add(name, "", await this.#countKeys(storageKey("identity", namespace, "entity/"), signal));
-      irrevocableLeases += await this.#countKeys(
-        storageKey("lease-index", namespace, "irrevocable/"),
-        signal,
-      );
+      entities.add(name, "", entityCounts.get(namespace) ?? 0);
+      irrevocableLeases += irrevocable.get(namespace) ?? 0;
     }
     if (signal.aborted) return undefined;
     const endedAtMs = monotonicMs();
@@ -144,6 +143,17 @@ export class UsageCount {
       const { namespace, uuid } = storedAt(mount);
       const prefix = storageKey("logical", namespace, `${uuid}/${below}`);
       counts.add(eventNamespace(mount), pathFromRoot(mount), await this.#countKeys(prefix, signal));
+    }
+    return counts;
+  }
+
+  /** Namespaces without records in the area cost nothing. */
+  async #countByNamespace(area: KeyArea, below: string, signal: AbortSignal): Promise<Map<string, number>> {
+    const counts = new Map<string, number>();
+    // Every namespace has mounts, so there are fewer namespaces than this.
+    for (const folder of await this.#options.store.children({ prefix: `${area}/`, limit: MAX_MOUNTS })) {
+      const namespace = folder.slice(0, -1);
+      counts.set(namespace, await this.#countKeys(storageKey(area, namespace, below), signal));
     }
     return counts;
   }

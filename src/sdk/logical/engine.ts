@@ -95,7 +95,10 @@ export function defineEngine<E>(engine: Engine<E>): Engine<E> {
 
 export interface TaskViews extends MountViews, JobStarter {}
 
-/** Runs once a minute, on one thread of the leader, for each mount that stores anything. */
+/**
+ * Runs once a minute, on one thread of the leader, for each mount that stores anything. A mount that has
+ * nothing in `cachedStorage` may be noticed as late as a deferrable task.
+ */
 export interface PeriodicTask<E> {
   /** A delay weakens no rule. Among many mounts, such tasks take turns, and each runs at least hourly. */
   readonly isDeferrable?: true;

@@ -170,3 +170,24 @@ test("a mount that is enabled after a round runs in the next one", async () => {
   await untilLater(core, () => steps.includes("later/ half"), "the new mount's run");
   await core.stopLeaderTasks();
 });
+
+test("among many empty mounts, one that gets settings runs in the next round", async (t) => {
+  const { engine, steps } = counter();
+  const paths = Array.from({ length: 200 }, (_, at) => `m${at}/`);
+  const core = await aCore({ engines: [engine], mounts: paths.map((path) => ({ path, type: "counter" })) });
+  const listings = t.mock.method(core.store, "keys");
+  const ofMounts = () =>
+    listings.mock.calls.filter(({ arguments: [range] }) => range.prefix.startsWith("logical/"));
+  core.startLeaderTasks();
+  await untilLater(core, () => ofMounts().length >= 200, "a check of every mount");
+  const uuid = core.thread.mounts.at(ROOT_NAMESPACE, "m7/")?.uuid;
+  const key = `settings/${ROOT_NAMESPACE}/${uuid}/count`;
+  await core.node.turns.during(
+    core.thread.transactor.run((one) => one.write(countRecord, key, { count: 0 })),
+  );
+  const endMs = core.clock.monotonicMs() + 1.5 * ROUND_MS;
+  await untilLater(core, () => core.clock.monotonicMs() > endMs, "the second round");
+  assert.deepEqual(begun(steps), ["m7/ begin"]);
+  assert.equal(ofMounts().length, 200 + 50);
+  await core.stopLeaderTasks();
+});
