@@ -16,6 +16,9 @@ export function nodeFlags([command]: readonly string[]): string[] {
 export function preloaded([command]: readonly string[]): Readonly<Record<string, string>> {
   const machine = process.arch === "arm64" ? "aarch64" : "x86_64";
   return command === "server" || command === "local"
-    ? { LD_PRELOAD: `/usr/lib/${machine}-linux-gnu/libjemalloc.so.2`, MALLOC_CONF: "background_thread:true,max_background_threads:1" }
+    ? {
+        LD_PRELOAD: `/usr/lib/${machine}-linux-gnu/libjemalloc.so.2`,
+        MALLOC_CONF: "background_thread:true,max_background_threads:1",
+      }
     : {};
 }

@@ -164,7 +164,7 @@ function removeIfDead(views: MountViews, folder: string, key: string): void {
  */
 const tidyPath = definePath<Approle>()({
   pattern: "tidy/secret-id",
-  summary: "Delete expired secret IDs. The server also does this automatically once a minute.",
+  summary: "Delete expired secret IDs. The server also does this periodically.",
   operations: {
     update: writes(
       async (approle, call) => {

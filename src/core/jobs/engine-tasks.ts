@@ -49,7 +49,9 @@ export class EngineTasks extends PeriodicLeaderTask {
   #listed: TaskMounts | undefined;
   #mountChanges = 0;
   #settingsChanges = 0;
-  /** UUIDs of mounts that stored nothing when they were checked, and whose settings have not changed since. */
+  /**
+   * UUIDs of mounts that stored nothing when they were checked, and whose settings have not changed since.
+   */
   readonly #empty = new Set<string>();
   /** The last mount of the previous share. Random at first, so that frequent failovers starve no mount. */
   #lastUuid: string = randomUUID();

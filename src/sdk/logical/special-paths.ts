@@ -1,7 +1,9 @@
 // The access that a path of an external plugin requires.
 import type { Access } from "./path.ts";
 
-/** A plugin's paths with special access. Each is exact, or a prefix ending in `*`; `+` matches one segment. */
+/**
+ * A plugin's paths with special access. Each is exact, or a prefix ending in `*`; `+` matches one segment.
+ */
 export interface SpecialPaths {
   /** Usable without a token. */
   readonly open: readonly string[];

@@ -25,7 +25,9 @@ export class UnreadFields {
     this.#harmless = wordsOf(harmless);
   }
 
-  /** @param isListed the importer converts it as one of a folder @returns the record to give to the importer */
+  /**
+   * @param isListed the importer converts it as one of a folder @returns the record to give to the importer
+   */
   watch(name: string, stored: VaultRecord, isListed: boolean): VaultRecord {
     if (typeof stored !== "object" || stored === null) return stored;
     const read = this.#open.get(name)?.read ?? new Set();

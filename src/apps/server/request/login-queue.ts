@@ -1,5 +1,6 @@
-// Keeps a login storm from delaying other requests (docs/decisions/overload.md). Logins start a few at a time,
-// between other work. The rest wait in order, and those that exceed the queue are rejected before any work.
+// Keeps a login storm from delaying other requests (docs/decisions/overload.md). Logins start a few at a
+// time, between other work. The rest wait in order, and those that exceed the queue are rejected before any
+// work.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 

@@ -1,5 +1,6 @@
-// Returns a thread's memory to the system once after each load. An idle thread allocates too little to trigger
-// a collection, and V8's own memory reducer is off (bin/coffer), since it would also run between requests.
+// Returns a thread's memory to the system once after each load. An idle thread allocates too little to
+// trigger a collection, and V8's own memory reducer is off (bin/coffer), since it would also run between
+// requests.
 import { getHeapStatistics } from "node:v8";
 
 const PERIOD_MS = 30_000;

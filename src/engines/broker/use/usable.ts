@@ -11,7 +11,10 @@ export const usePathOf = ({ path }: BrokerMount, service: string): string => `${
 /** Proxies request all of an application's services every few seconds, in one response. */
 const MAX_TOTAL_MIB = 8;
 
-/** @param selected names; empty: all @throws VaultError invalid_request if their settings are too large in total */
+/**
+ * @param selected names; empty: all @throws VaultError invalid_request if their settings are too large in
+ * total
+ */
 export async function usableServices(
   mount: BrokerMount,
   cachedStorage: ReadStorageView,

@@ -2,7 +2,9 @@
 
 const TIMED_ID = /^[\da-f]{8}-[\da-f]{4}-7[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/;
 
-/** @param sequence below 4,096; orders the objects of one message, which share a time @param random 10 bytes */
+/**
+ * @param sequence below 4,096; orders the objects of one message, which share a time @param random 10 bytes
+ */
 export function objectId(nowMs: number, sequence: number, random: Uint8Array): string {
   const rest = Uint8Array.from(random);
   rest.set([0x70 | ((sequence >> 8) & 0x0f), sequence & 0xff, ((random[2] ?? 0) & 0x3f) | 0x80]);
