@@ -36,8 +36,8 @@ const DELETE_TIMEOUT_MS = 120_000;
 const MAX_DELETION_MS = 3_600_000;
 /** OpenBao's deletion stops only if its leader changes, so it is restarted this rarely. */
 const RESTART_MS = 900_000;
-/** Requests that may fail without starting the deletion, as when they reach an unresponsive node. */
-const MAX_LOST_DELETES = 4;
+/** Rounds of requests that may fail without starting the deletion, as on an unresponsive node. */
+const MAX_LOST_ROUNDS = 3;
 const POLL_MS = { short: 200, long: 2000 };
 const NAME = /^coffer-chaos-[0-9a-f]{16}$/;
 
@@ -117,7 +117,7 @@ export async function createEntry(
  * Does nothing unless the entry has its marker. Vault and OpenBao delete a mount's data before they respond,
  * and Vault cancels that when the request times out, so a large mount takes several requests. OpenBao
  * continues, and each further request would compete with the running deletion.
- * @param onSlow called after each request that did not finish
+ * @param onSlow called after each round of requests that did not finish
  * @throws ChaosError
  */
 export async function deleteOwned(
@@ -131,17 +131,20 @@ export async function deleteOwned(
   const isOwned = async (): Promise<boolean> => (await listOwned(requester, table)).includes(name);
   if (!(await isOwned())) return;
   const deadlineMs = performance.now() + MAX_DELETION_MS;
-  for (let lost = 0; ; ) {
-    const error = await slowFailureOf(requester, request);
+  for (let lost = 0, sendsTwice = false; ; ) {
+    let error = await slowFailureOf(requester, request);
+    // If reads separate them, a round-robin load balancer can send every DELETE to one unresponsive node.
+    if (error !== undefined && sendsTwice) error = await slowFailureOf(requester, request);
     if (error === undefined) break;
     if (performance.now() > deadlineMs) throw error;
     // In this order, because a mount whose deletion has just finished is no longer tainted.
     const hasStarted = await isTainted(requester, table, name);
     if (!(await isOwned())) break;
-    if (!hasStarted && ++lost === MAX_LOST_DELETES) throw error;
+    if (!hasStarted && ++lost === MAX_LOST_ROUNDS) throw error;
     onSlow();
     const isRunning = hasStarted && (await isOpenBao(requester));
     if (isRunning && (await becomesUnlisted(requester, table, name, RESTART_MS))) return;
+    sendsTwice = !isRunning;
   }
   // A namespace is deleted in the background. A large one may outlast this wait without harm.
   await becomesUnlisted(requester, table, name, DELETION_MS);

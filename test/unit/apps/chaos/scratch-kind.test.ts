@@ -17,6 +17,11 @@ interface Server {
   readonly finishesAtMs?: number;
 }
 
+function tableOf(exists: boolean): Result {
+  const description = `Temporary data of "coffer chaos" (${NAME}). A later run deletes it.`;
+  return resultOf(200, JSON.stringify({ data: exists ? { [`${NAME}/`]: { description } } : {} }), false);
+}
+
 /** @returns the number of DELETE requests */
 async function deleteFrom(t: TestContext, server: Server, table = MOUNTS): Promise<number> {
   const { failures, tookMs = 90_000, taintedPath = `${NAME}/`, finishesAnyway = false } = server;
@@ -32,8 +37,7 @@ async function deleteFrom(t: TestContext, server: Server, table = MOUNTS): Promi
       nowMs += 500_000;
       exists &&= nowMs < finishesAtMs;
     }
-    const description = `Temporary data of "coffer chaos" (${NAME}). A later run deletes it.`;
-    return resultOf(200, JSON.stringify({ data: exists ? { [`${NAME}/`]: { description } } : {} }), false);
+    return tableOf(exists);
   };
   const retry = async ({ path }: Request): Promise<Result> => {
     if (path === "sys/seal-status")
@@ -73,8 +77,29 @@ test("a DELETE that did not reach the server is repeated", async (t) => {
   assert.equal(await deleteFrom(t, { failures: 3, taintedPath: "other/" }), 4);
 });
 
+for (const nodes of [2, 3, 5]) {
+  test(`a round-robin load balancer of ${nodes} nodes does not send every DELETE to the unresponsive one`, async (t) => {
+    let [nowMs, exists] = [0, true];
+    // The first DELETE follows one read, and reaches node 0.
+    let turn = nodes - 1;
+    t.mock.method(performance, "now", () => nowMs);
+    const send = async ({ method }: Request): Promise<Result> => {
+      const isLost = turn++ % nodes === 0;
+      if (isLost && method === "GET") return await send({ method, path: "" });
+      if (isLost) {
+        nowMs += 120_000;
+        throw new ChaosError("no response");
+      }
+      if (method === "DELETE") exists = false;
+      return tableOf(exists);
+    };
+    await deleteOwned({ require: send, retry: send } as unknown as Requester, MOUNTS, NAME, () => {});
+    assert.equal(exists, false);
+  });
+}
+
 test("a deletion that the server never starts fails", async (t) => {
-  await assert.rejects(deleteFrom(t, { failures: 4, taintedPath: "other/" }), /context canceled/);
+  await assert.rejects(deleteFrom(t, { failures: 5, taintedPath: "other/" }), /context canceled/);
 });
 
 test("a deletion fails after an hour", async (t) => {
