@@ -19,7 +19,7 @@ export interface ProxiedResponse {
 /** @returns the wrong response, or `undefined` to forward the request unchanged */
 export type Bug = (
   request: ProxiedRequest,
-  forward: () => Promise<ProxiedResponse>,
+  forward: (changedHeaders?: Record<string, string>) => Promise<ProxiedResponse>,
 ) => Promise<ProxiedResponse | undefined>;
 
 export interface FaultyProxy extends AsyncDisposable {
@@ -33,8 +33,9 @@ export async function startFaultyProxy(target: string, bug: Bug): Promise<Faulty
     const passed = Object.entries(incoming.headers).filter(([name]) => name.startsWith("x-vault-"));
     const headers = Object.fromEntries(passed) as Record<string, string>;
     let forwarded: Promise<ProxiedResponse> | undefined;
-    const forward = (): Promise<ProxiedResponse> => {
-      forwarded ??= fetch(target + url, { method, headers, body: body || null }).then(async (response) => {
+    const forward: Parameters<Bug>[1] = (changedHeaders) => {
+      const sent = { method, headers: { ...headers, ...changedHeaders }, body: body || null };
+      forwarded ??= fetch(target + url, sent).then(async (response) => {
         return { status: response.status, body: await response.text() };
       });
       return forwarded;

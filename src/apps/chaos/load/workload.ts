@@ -10,6 +10,7 @@ import { KvLoad } from "./kv-load.ts";
 import { LoginRole } from "./login-role.ts";
 import { PolicyLoad } from "./policy-load.ts";
 import { Probes } from "./probes.ts";
+import { rejectInterferingProxies } from "./proxy-check.ts";
 import { RoleLoad } from "./role-load.ts";
 import { SingleUseLoad } from "./single-use-load.ts";
 import type { Load } from "./step.ts";
@@ -36,6 +37,7 @@ export class Workload {
   readonly probes: Probes;
   readonly #options: WorkloadOptions;
   readonly #loads: readonly Load[];
+  readonly #tokenRole: LoginRole;
   readonly #clients: Clients;
   readonly #subscribers: readonly Subscriber[];
   /** For setup and verification, while the probes' share is free. */
@@ -49,10 +51,11 @@ export class Workload {
     const context = { mount, findings };
     this.#options = options;
     this.#requester = limited(RATE_SHARES.probes + RATE_SHARES.clients);
+    this.#tokenRole = new LoginRole(mount, "tokens");
     this.#loads = [
       new KvLoad(context),
       new RoleLoad(context),
-      new TokenLoad(context, new LoginRole(mount, "tokens"), isIsolated),
+      new TokenLoad(context, this.#tokenRole, isIsolated),
       new SingleUseLoad(context, new LoginRole(mount, "single-use")),
       // Outside a scratch namespace, the permission to write policies would equal root access.
       ...(isIsolated ? [new PolicyLoad()] : []),
@@ -77,6 +80,7 @@ export class Workload {
   /** @throws ChaosError */
   async prepare(): Promise<void> {
     for (const load of this.#loads) await load.prepare?.(this.#requester);
+    await rejectInterferingProxies(this.#requester, this.#options.space.mount, this.#tokenRole);
     for (const subscriber of this.#subscribers) await subscriber.prepare();
   }
 

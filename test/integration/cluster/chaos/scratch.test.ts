@@ -12,6 +12,7 @@ import {
 } from "#apps/chaos/scratch/scratch-kind.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
+import { type Bug, type ProxiedResponse, startFaultyProxy } from "#test/chaos/faulty-proxy.ts";
 import { type CommandOptions, runCommand } from "#test/run-command.ts";
 import { startServer, type TestServer } from "#test/server-for-tests.ts";
 
@@ -123,6 +124,37 @@ test("a default policy without lookup-self skips the revocation check instead of
   const line = "chaos -namespace=hardened -scratch=mount -duration=1s -rate=300 -format=json";
   const checks: { name: string; status: string }[] = JSON.parse(await cli(line, token)).checks;
   assert.equal(checks.find(({ name }) => name === "revocation")?.status, "skipped");
+});
+
+/** Runs against the node and a proxy in front of it. @returns the error output */
+async function rejectionOf(namespace: string, behavior: Bug): Promise<string> {
+  await using proxy = await startFaultyProxy(server.address, behavior);
+  const line = `chaos -namespace=${namespace} -addresses=${server.address},${proxy.address} -duration=1s`;
+  const { code, stderr } = await runCommand(line, { environment: { VAULT_TOKEN: server.rootToken } });
+  assert.equal(code, 2, stderr);
+  assert.doesNotMatch(stderr, /load started/);
+  return stderr;
+}
+
+for (const policy of ["default", "chaos"]) {
+  test(`a proxy that forces a token with the ${policy} policy is rejected before the load can revoke it`, async () => {
+    const namespace = `forced-${policy}`;
+    const operator = await operatorIn(namespace, "");
+    const token = policy === "chaos" ? operator : await cli("token create -policy=default -field=token");
+    const stderr = await rejectionOf(namespace, (_, forward) => forward({ "x-vault-token": token }));
+    assert.match(stderr, /replaces the token of each request/);
+  });
+}
+
+test("a proxy that caches logins is rejected", async () => {
+  await cli("namespace create cached");
+  let login: Promise<ProxiedResponse> | undefined;
+  const stderr = await rejectionOf("cached", async ({ line }, forward) => {
+    if (!line.endsWith("/login")) return undefined;
+    login ??= forward();
+    return await login;
+  });
+  assert.match(stderr, /caches logins/);
 });
 
 test("the printed policy does not name the root namespace in its paths", async () => {
