@@ -70,6 +70,56 @@ test("a move that is cancelled deletes nothing, and goes on when it is started a
   (await root.get("/v1/secret/metadata/many?list=true")).expect(404);
 });
 
+test("a secret is not moved to an engine that would drop its values", { skip }, async () => {
+  (await root.put("/v1/sys/mounts/transit", { type: "transit" })).expect(204);
+  await put("keys/aes", { value: "key" });
+  await page().goto(at("secrets/secret/keys/aes"));
+  await logIn(page(), "root");
+  await choose("Copy or move…");
+  await page().getByLabel("New path").fill("transit/keys/aes");
+  await press("Move", panel("Copy or move…"));
+  await shown("transit/keys/aes is not in a KV secrets engine");
+  assert.equal(await readValue("keys/aes"), "key");
+});
+
+for (const [difference, source, destination, custom_metadata] of [
+  ["an earlier version", ["a", "same"], ["b", "same"], {}],
+  ["its metadata", ["same"], ["same"], { owner: "ann" }],
+  ["a later version", ["same", "a"], ["same"], {}],
+] as const) {
+  test(`a secret is not moved onto one that differs only in ${difference}`, { skip }, async () => {
+    const folder = difference.replaceAll(" ", "-");
+    for (const value of source) await put(`${folder}/from`, { value });
+    for (const value of destination) await put(`${folder}/to`, { value });
+    (await root.put(`/v1/secret/metadata/${folder}/from`, { custom_metadata })).expect(204);
+    await open(`secrets/secret/${folder}/from`);
+    await move(`secret/${folder}/to`);
+    await shown(`secret/${folder}/to exists already.`);
+    assert.equal(await readValue(`${folder}/from`), source.at(-1));
+    assert.equal(await readValue(`${folder}/to`), "same");
+  });
+}
+
+test("a move that failed between two versions continues, with all settings", { skip }, async () => {
+  for (const value of ["1", "2", "3"]) await put("half/from", { value });
+  (await root.put("/v1/secret/metadata/half/from", { metadata_cas_required: true })).expect(204);
+  let writes = 0;
+  await page().route("**/secret/data/half/to", (route) =>
+    route.request().method() === "POST" && ++writes === 2
+      ? route.fulfill({ status: 500, json: { errors: ["storage failed"] } })
+      : route.continue(),
+  );
+  await open("secrets/secret/half/from");
+  await move("secret/half/to");
+  await shown("storage failed");
+  await press("Move", panel("Copy or move…"));
+  await agree("Move");
+  await page().getByRole("heading", { level: 1, name: "to" }).waitFor();
+  const values = await Promise.all([1, 2, 3].map((version) => readValue(`half/to?version=${version}`)));
+  assert.deepEqual(values, ["1", "2", "3"]);
+  assert.equal((await root.get("/v1/secret/metadata/half/to")).json.data.metadata_cas_required, true);
+});
+
 test("a folder is deleted by somebody who types its name", { skip }, async () => {
   await put("moved/below/one", { value: "one" });
   await open("secrets/secret/moved/");

@@ -29,11 +29,11 @@ export interface Secret {
 
 export interface Metadata {
   readonly current: number;
-
   readonly created: string;
   readonly updated: string;
   readonly maxVersions: number;
   readonly casRequired: boolean;
+  readonly metadataCasRequired: boolean;
   readonly deleteAfter: string;
   readonly custom: JsonObject;
   /** Newest first. */
@@ -187,11 +187,11 @@ function metadataOf(data: JsonObject): Metadata {
   });
   return {
     current: numberOf(data.current_version),
-
     created: textOf(data.created_time),
     updated: textOf(data.updated_time),
     maxVersions: numberOf(data.max_versions),
     casRequired: data.cas_required === true,
+    metadataCasRequired: data.metadata_cas_required === true,
     deleteAfter: textOf(data.delete_version_after),
     custom: objectOf(data.custom_metadata),
     versions: versions.sort((a, b) => b.number - a.number),

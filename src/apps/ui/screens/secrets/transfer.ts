@@ -9,10 +9,12 @@ import { existsError } from "../../parts/safe-write.ts";
 import { isAllowedNow } from "../../state/capabilities.ts";
 import { findMount } from "../../state/find-mount.ts";
 import type { Mount } from "../../state/mounts.ts";
+import { namespace } from "../../state/namespace.ts";
 import type { TransferOptions } from "../../state/use-transfer.ts";
 import { fill, t } from "../../texts/texts.ts";
 import {
   createSecret,
+  isKv,
   type Metadata,
   readMetadata,
   readSecret,
@@ -54,8 +56,9 @@ export async function transfer(
   mounts: readonly Mount[],
   options: TransferOptions,
 ): Promise<boolean> {
-  const found = findMount(mounts, asked.to.replace(/\/$/, ""));
-  if (!found) throw new Error(fill(t.nothingMounted, { path: asked.to }));
+  // Other engines may accept the write without storing the values.
+  const found = findMount(mounts.filter(isKv), asked.to.replace(/\/$/, ""));
+  if (!found) throw new Error(fill(t.noKvMount, { path: asked.to }));
   const [to] = found;
   const target = asked.to.slice(to.path.length);
   const isFolder = asked.path === "" || asked.path.endsWith("/");
@@ -104,6 +107,9 @@ async function removeUnchanged(
   return changed;
 }
 
+/** Copies that this page began and did not finish. Any other existing secret is never written to. */
+const unfinished = new Set<string>();
+
 /** @returns the copied version; `undefined` for a deleted secret, which is not copied */
 async function copyOne(
   { from, withHistory, moves }: Transfer,
@@ -118,44 +124,65 @@ async function copyOne(
   const earlier = (takesAll ? (metadata?.versions ?? []) : [])
     .filter(({ number, deleted, isDestroyed }) => number !== newest.version && !deleted && !isDestroyed)
     .toReversed();
-  if (await isCopied(to, goal, { data: newest.data, versions: earlier.length + 1 })) return newest;
   const values: JsonObject[] = [];
   for (const { number } of earlier) {
     const secret = await readSecret(from, name, number);
     if (secret?.data) values.push(secret.data);
   }
   values.push(newest.data);
+  const settings = to.version === 2 ? metadata && settingsOf(metadata) : undefined;
+  const copied = await countCopied(to, goal, values, settings);
+  if (copied === values.length) return newest;
+  const id = JSON.stringify([namespace.value, from.path + name, to.path + goal]);
+  if (copied !== undefined && !unfinished.has(id)) throw existsError(to.path + goal);
+  unfinished.add(id);
   // Written before the values, since it contains the number of versions to keep.
-  if (to.version === 2 && metadata) await copySettings(metadata, `${to.path}metadata/${goal}`);
-  for (const [at, data] of values.entries()) {
+  if (copied === undefined && Object.keys(settings ?? {}).length > 0)
+    await send({
+      method: "POST",
+      path: `${to.path}metadata/${goal}`,
+      body: { ...settings, metadata_cas: 0 },
+    });
+  for (const [at, data] of [...values.entries()].slice(copied)) {
     await writeSecret(to, goal, data, to.version === 2 ? at : undefined);
   }
+  unfinished.delete(id);
   return newest;
 }
 
-/** A transfer that was interrupted can be started again. @throws Error if another secret has this path */
-async function isCopied(
+/**
+ * @returns how many of the versions an earlier transfer has written; `undefined` if nothing is at this path
+ * @throws Error if the secret there differs in its settings or in any version
+ */
+async function countCopied(
   to: Mount,
   goal: string,
-  { data, versions }: { data: JsonObject; versions: number },
-): Promise<boolean> {
+  values: readonly JsonObject[],
+  settings: JsonObject | undefined,
+): Promise<number | undefined> {
   const metadata = await readMetadata(to, goal);
-  if (to.version === 2 && !metadata) return false;
-  const there = await readSecret(to, goal);
-  if (!there && !metadata) return false;
-  if (isSame(there?.data, data) && (metadata?.current ?? versions) === versions) return true;
-  throw existsError(to.path + goal);
+  if (!metadata) {
+    const there = to.version === 1 && (await readSecret(to, goal));
+    if (there && !isSame(there.data, values[0])) throw existsError(to.path + goal);
+    return there ? 1 : undefined;
+  }
+  let isCopy = metadata.current <= values.length && (!settings || isSame(settingsOf(metadata), settings));
+  for (const { number } of metadata.versions)
+    isCopy &&= isSame((await readSecret(to, goal, number))?.data, values[number - 1]);
+  if (!isCopy) throw existsError(to.path + goal);
+  return metadata.current;
 }
 
-async function copySettings(metadata: Metadata, path: string): Promise<void> {
-  const { custom, maxVersions, deleteAfter, casRequired } = metadata;
-  const body = {
+/** Omits defaults, so that copying a plain secret needs no permission to write metadata. */
+function settingsOf(metadata: Metadata): JsonObject {
+  const { custom, maxVersions, deleteAfter, casRequired, metadataCasRequired } = metadata;
+  return {
     ...(Object.keys(custom).length > 0 && { custom_metadata: custom }),
     ...(maxVersions > 0 && { max_versions: maxVersions }),
     ...(!/^(0s)?$/.test(deleteAfter) && { delete_version_after: deleteAfter }),
     ...(casRequired && { cas_required: true }),
+    ...(metadataCasRequired && { metadata_cas_required: true }),
   };
-  if (Object.keys(body).length > 0) await send({ method: "POST", path, body: { ...body, metadata_cas: 0 } });
 }
 
 /** All secrets below a folder, by relative path. */

@@ -1,6 +1,6 @@
 // A console for `vault` commands, available on every screen.
 import type { TargetedKeyboardEvent } from "preact";
-import { useRef, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
 import { isObject, type JsonObject, textOf, textsOf } from "../../api/json.ts";
 import { Button } from "../../parts/button.tsx";
@@ -17,7 +17,7 @@ import { isKv } from "../secrets/kv.ts";
 import { ValueList } from "../secrets/secret-values.tsx";
 import type { TypedCommand } from "./typed-command.ts";
 
-/** Built from typed-command.ts (scripts/build/build-ui.ts), and loaded on first use. */
+/** Built from typed-command.ts (scripts/build/build-ui.ts), and loaded after login. */
 const PARSER = "/ui/typed-command.js";
 
 async function parse(line: string, mounts: readonly Mount[]): Promise<TypedCommand> {
@@ -55,6 +55,8 @@ async function confirmLoss({ request, shown }: TypedCommand, mounts: readonly Mo
 }
 
 export function CommandLine() {
+  // This node may have failed by the time of the first command.
+  useEffect(() => void import(PARSER).catch(() => {}), []);
   return (
     <details class="shell">
       <summary>{t.commandLine}</summary>

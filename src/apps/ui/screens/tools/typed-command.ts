@@ -4,11 +4,14 @@ import type { RepeatableRequest } from "../../api/repeatable-request.ts";
 import { findMount } from "../../state/find-mount.ts";
 
 type Reason =
+  | "commandArgument"
+  | "commandNoData"
   | "commandUnknown"
   | "commandPathMissing"
   | "commandOption"
   | "commandPlaceholder"
   | "commandVersion2"
+  | "nameTwice"
   | "nothingMounted";
 
 /** Thrown for an invalid command. The message is a UI text key. */
@@ -120,8 +123,19 @@ export function commandOf(line: string, mounts: readonly Mount[]): TypedCommand 
   if (path === "" && command === "help") return { shown, request: undefined, field };
   if (path === "") throw new CommandError("commandPathMissing", { example: EXAMPLE });
   const request = isKv ? kvRequest(name, typed, mounts) : (COMMANDS[name]?.(typed) as Request);
+  requireValuesUsed(request, typed);
   const wrapTtl = options["wrap-ttl"];
   return { shown, request: { ...request, ...(wrapTtl && { wrapTtl }) }, field };
+}
+
+/** A skipped value could widen a deletion, and a write without values could reset an object. */
+function requireValuesUsed({ method, query }: Request, { values, options }: Typed): void {
+  const [name] = Object.keys(values);
+  const writesValues = (method === "POST" || method === "PATCH") && !("versions" in options);
+  if (name !== undefined && !writesValues && query !== values)
+    throw new CommandError("commandOption", { option: `${name}=${PLACEHOLDER}` });
+  if (name === undefined && writesValues && !("f" in options || "force" in options))
+    throw new CommandError("commandNoData");
 }
 
 /** The path, names with values, and options, in any order. */
@@ -136,7 +150,11 @@ function typedOf(words: readonly string[], known: readonly string[]): Typed {
   const [path = "", ...pairs] = words.filter((word) => !word.startsWith("-"));
   const other = options.find(([name]) => !known.includes(name));
   if (other) throw new CommandError("commandOption", { option: `-${other[0]}` });
-  const values = pairs.map(pairOf);
+  // The CLI reads `@file` and `-` from a file and from standard input. `\@` stands for a literal `@`.
+  if (!pairs.every((word) => /^[^=]+=(?!@|-$)/.test(word))) throw new CommandError("commandArgument");
+  const values = pairs.map(pairOf).map(([name, value]) => [name, value.replace(/^\\@/, "@")] as const);
+  const twice = values.find(([name], at) => values.findIndex(([first]) => first === name) < at);
+  if (twice) throw new CommandError("nameTwice", { name: twice[0] });
   if (values.some(([, value]) => value === PLACEHOLDER)) throw new CommandError("commandPlaceholder");
   return {
     path: path.replace(/^\/(v1\/)?/, ""),
@@ -159,6 +177,9 @@ function kvRequest(command: string, { path, values, options }: Typed, mounts: re
   for (const [option, commands] of Object.entries(VERSION_OPTIONS))
     if (option in options && (mount.version === 1 || !commands.includes(command)))
       throw new CommandError("commandOption", { option: `-${option}` });
+  // It would be sent as null, which skips the check.
+  if (cas !== undefined && !/^\d+$/.test(cas))
+    throw new CommandError("commandOption", { option: `-cas=${cas}` });
   if (mount.version === 1) {
     return { method, path: mount.path + below, ...(method === "POST" && { body: values }) };
   }
