@@ -198,4 +198,15 @@ test("on a phone the tab of the current page is in view", { skip }, async () => 
   await phone.close();
 });
 
+test("a use limit is not dropped from a batch token", { skip }, async () => {
+  await page().goto(at("access/tokens"));
+  await logIn(page(), "root");
+  await press("New token");
+  const form = panel("New token");
+  await form.getByLabel("Uses", { exact: true }).fill("1");
+  await form.getByLabel("Type", { exact: true }).selectOption("batch");
+  await press("Create", form);
+  await shown('batch tokens cannot have "num_uses" set', form);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -203,7 +203,7 @@ function NewToken() {
       type,
       ...(ttl !== "" && { ttl }),
       ...(name !== "" && { display_name: name }),
-      ...(uses !== "" && type === "service" && { num_uses: Number(uses) }),
+      ...(uses !== "" && { num_uses: Number(uses) }),
     };
     const path = `auth/token/create${isOrphan ? "-orphan" : ""}`;
     const response = await send({ method: "POST", path, body });
