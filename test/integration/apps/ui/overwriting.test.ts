@@ -207,4 +207,16 @@ test("a mount's settings do not overwrite another user's change of the same fiel
   assert.equal((await read("sys/mounts/secret/tune")).description, "theirs");
 });
 
+test("an unedited policy is not reported as saved after another user changed it", { skip }, async () => {
+  const write = (path: string) =>
+    put("sys/policies/acl/app", { policy: `path "${path}" { policy = "read" }` });
+  await write("first");
+  await open("policies/app");
+  await page().getByRole("button", { name: "Save", exact: true }).waitFor();
+  await write("theirs");
+  await press("Save");
+  await shown("Another user changed this policy");
+  assert.match((await read("sys/policies/acl/app")).policy, /theirs/);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

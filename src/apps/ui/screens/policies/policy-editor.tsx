@@ -40,7 +40,7 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
     run(async () => {
       if (newName === "") throw new Error(t.nameMissing);
       try {
-        if (text !== replaced.text) setReplaced(await writePolicy(newName, text, replaced));
+        setReplaced(await writePolicy(newName, text, replaced));
       } catch (failure) {
         if (!isConflict(failure)) throw failure;
         if (name === "") throw existsError(newName);
@@ -137,6 +137,8 @@ export async function readPolicy(name: string, isQuiet = false): Promise<StoredP
  * @throws a conflict if it has changed since
  */
 async function writePolicy(name: string, text: string, replaced: StoredPolicy): Promise<StoredPolicy> {
+  // Unedited text creates no version, but still conflicts with another user's change.
+  if (text === replaced.text && text === (await readPolicy(name, true)).text) return replaced;
   const { version, settings } = replaced;
   const command = `vault policy write ${shellWord(name)} policy.hcl`;
   const body = { policy: text, cas: version, ...settings };
