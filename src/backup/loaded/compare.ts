@@ -33,6 +33,11 @@ export interface Difference {
 /** The values of a path as JSON by name; "deleted": it exists, but its current version is deleted. */
 type Content = ReadonlyMap<string, string> | "deleted" | undefined;
 
+interface Listed {
+  readonly path: string;
+  readonly isLive: boolean;
+}
+
 const MAX_PATHS = 1000;
 
 /**
@@ -121,9 +126,12 @@ class Comparison {
   /** @returns false if neither side has anything there */
   async compare(start: string, after: string): Promise<boolean> {
     if (!start.endsWith("/")) return await this.#compareOne(start);
+    const listing = await this.#list(start);
+    // Every page must choose the same interpretation of the path, so `after` has no say in this.
+    if (listing.length === 0) return start === this.#options.kvMount;
     let compared = 0;
     let last = after;
-    for await (const { path, isLive } of this.#walk(start, start + after)) {
+    for await (const { path, isLive } of this.#walk(listing, start + after)) {
       if (++compared > MAX_PATHS) {
         this.found.is_complete = false;
         this.found.next = last;
@@ -132,21 +140,28 @@ class Comparison {
       last = path.slice(start.length);
       if (!path.endsWith("/") && !(await this.#compareOne(path)) && !isLive) this.#noteMetadataOnly(path);
     }
-    return compared > 0 || after !== "" || start === this.#options.kvMount;
+    return true;
   }
 
   /** The secrets and folders of both sides that follow `after`, sorted by path. */
-  async *#walk(folder: string, after: string): AsyncGenerator<{ path: string; isLive: boolean }> {
+  async *#walk(listing: readonly Listed[], after: string): AsyncGenerator<Listed> {
+    for (const listed of listing) {
+      const { path } = listed;
+      if (path > after) yield listed;
+      if (path.endsWith("/") && (path > after || after.startsWith(path)))
+        yield* this.#walk(await this.#list(path), after);
+    }
+  }
+
+  async #list(folder: string): Promise<Listed[]> {
     const lists = await this.#onBothSides("list", this.#apiPath("metadata", folder));
     const [old = [], now = []] = lists.map(
       (response) => response?.data?.keys as readonly string[] | undefined,
     );
     const live = new Set(now);
-    for (const name of [...new Set([...old, ...now])].sort()) {
-      const path = folder + name;
-      if (path > after) yield { path, isLive: live.has(name) };
-      if (name.endsWith("/") && (path > after || after.startsWith(path))) yield* this.#walk(path, after);
-    }
+    return [...new Set([...old, ...now])]
+      .sort()
+      .map((name) => ({ path: folder + name, isLive: live.has(name) }));
   }
 
   async #compareOne(name: string): Promise<boolean> {

@@ -1,0 +1,45 @@
+// Every page of a snapshot comparison interprets the path as the first page does.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { HttpClient } from "#test/http-client/http-client.ts";
+import { startServer } from "#test/server-for-tests.ts";
+
+const server = await startServer();
+const client = new HttpClient(server).with({ token: server.rootToken });
+const LOAD = "/v1/sys/storage/raft/snapshot-load";
+let snapshotId: string;
+
+before(async () => {
+  (await client.put("/v1/sys/mounts/shop", { type: "kv", options: { version: "2" } })).expect(204);
+  for (const name of ["a", "b"])
+    (await client.put(`/v1/shop/data/mail/${name}`, { data: { name } })).expect(200);
+  const { bytes: body } = (await client.get("/v1/sys/storage/raft/snapshot")).expect(200);
+  snapshotId = (await client.send({ method: "POST", path: LOAD, body })).expect(200).data.snapshot_id;
+  for (const name of ["a", "b"]) (await client.delete(`/v1/shop/metadata/mail/${name}`)).expect(204);
+});
+after(async () => {
+  client[Symbol.dispose]();
+  await server[Symbol.asyncDispose]();
+});
+
+const compare = (path: string, last: string) =>
+  client.get(`${LOAD}/${snapshotId}/compare?path=${path}&after=${last}`);
+
+for (const [path, last] of [
+  ["shop/mail/", "a"],
+  ["shop/data/mail/", "a"],
+  ["shop/metadata/mail", "a"],
+  ["shop/data/", "mail/a"],
+] as const)
+  test(`a later page of ${path} has the remaining secrets`, async () => {
+    assert.deepEqual((await compare(path, last)).expect(200).data.deleted, ["shop/data/mail/b"]);
+  });
+
+test("a page after the last secret is empty and complete", async () => {
+  const { deleted, is_complete: isComplete } = (await compare("shop/mail/", "b")).expect(200).data;
+  assert.deepEqual([deleted, isComplete], [[], true]);
+});
+
+test("a later page of a missing folder is rejected", async () => {
+  assert.match((await compare("shop/none/", "a")).expect(400).json.errors[0], /nothing is stored at/);
+});
