@@ -1,6 +1,7 @@
 // A request that a plugin executes once. If its outcome cannot be committed, the plugin must undo it.
 import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { NOT_SENT } from "#sdk/logical/effects/delegated.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { CommitOutcome, CoreResponse, StartedEffect } from "../model/core-response.ts";
@@ -48,10 +49,15 @@ export class DelegatedRequest implements StartedEffect {
       return await this.#options.externalCalls.run(
         mount,
         WHERE,
-        (externalCall) => {
-          // The request may have waited for its turn, and nothing can stop the plugin's writes later.
-          authorizeAgain();
-          return this.#effect.execute(mount.instance, externalCall, NEVER);
+        async (externalCall) => {
+          for (;;) {
+            externalCall.signal.throwIfAborted();
+            // The request may have waited for its turn or for the plugin to start, and nothing can stop the
+            // plugin's writes later.
+            authorizeAgain();
+            const received = await this.#effect.execute(mount.instance, externalCall, NEVER);
+            if (received !== NOT_SENT) return received;
+          }
         },
         { clientWaitsMs },
       );

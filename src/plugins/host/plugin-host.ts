@@ -66,6 +66,8 @@ interface OpenMount {
   /** Time of the next periodic work. */
   dueMs: number;
   isRotating: boolean;
+  /** Set once the instance has started. */
+  running?: BackendInstance;
 }
 
 const POLL_MS = 1000;
@@ -107,7 +109,10 @@ export class PluginHost implements PluginPort {
   async handle({ mount, request, timeoutMs, authorizedBy }: PluginCall): Promise<PluginResult> {
     const { monotonicMs } = this.#options;
     const untilMs = monotonicMs() + timeoutMs;
+    const running = this.#open.get(this.#options.find(mount)?.uuid ?? "")?.running;
     const instance = await this.#instanceOf(mount, timeoutMs);
+    if (authorizedBy && instance !== running)
+      return { response: undefined, fault: undefined, walKeys: [], isUnsent: true };
     const { path = "" } = request;
     // The mount's record lacks the paths of an imported plugin or a new version until it has started.
     if (authorizedBy && accessOfPlugin(authorizedBy, path) !== accessOfPlugin(instance.facts, path))
@@ -291,6 +296,7 @@ export class PluginHost implements PluginPort {
         instance = await BackendInstance.open(taken.process, options);
         await started(mount, program, instance.facts);
         await instance.initialize();
+        opened.running = instance;
         return instance;
       } catch (error) {
         // The process may go on to serve other mounts.

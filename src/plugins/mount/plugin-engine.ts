@@ -4,7 +4,7 @@ import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
-import { defineDelegatedSecret, delegates } from "#sdk/logical/effects/delegated.ts";
+import { defineDelegatedSecret, delegates, NOT_SENT } from "#sdk/logical/effects/delegated.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import type { ExtendedSecret, Extension } from "#sdk/logical/effects/leased-secret.ts";
 import { defineEngine, type Engine } from "#sdk/logical/engine.ts";
@@ -62,12 +62,13 @@ class PluginMount {
     }
   }
 
-  ask(call: ReadCall, externalCall: ExternalCall): Promise<Received> {
-    return this.#send(
+  async ask(call: ReadCall, externalCall: ExternalCall): Promise<Received | typeof NOT_SENT> {
+    const received = await this.#send(
       { ...pluginRequest(call, this.#context), operation: call.operation },
       externalCall.remainingMs(),
       this.#context.specialPaths,
     );
+    return received.result.isUnsent ? NOT_SENT : received;
   }
 
   /** @throws VaultError for a response that this path or mount may not give */

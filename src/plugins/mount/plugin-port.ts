@@ -17,6 +17,8 @@ export interface PluginFault {
 }
 
 export interface PluginResult {
+  /** The client's request waited for the plugin to start. Authorize it again, then resend it. */
+  readonly isUnsent?: true;
   readonly response: PluginResponse | undefined;
   readonly fault: PluginFault | undefined;
   /** Keys of the plugin's storage to delete together with the commit of the response (wal-entries.ts). */
@@ -32,7 +34,7 @@ export interface PluginCall {
   readonly mount: MountId;
   readonly request: PluginRequest;
   readonly timeoutMs: number;
-  /** For a client's request. It is not sent to a plugin that requires other access for its path. */
+  /** For a client's request. It is sent only to a running plugin that requires the same access for its path. */
   readonly authorizedBy?: SpecialPaths | undefined;
 }
 

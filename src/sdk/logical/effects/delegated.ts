@@ -7,9 +7,12 @@ import type { Response } from "../response.ts";
 import type { ExternalCall } from "./external-call.ts";
 import { defineExternalSecret, type ExtendedSecret, type ExternalSecret } from "./leased-secret.ts";
 
+/** `ask` waited for the plugin and sent nothing, so that the core can authorize the request again first. */
+export const NOT_SENT = Symbol("not sent");
+
 export interface DelegatedSteps<E, F extends Fields, M> {
   /** Sent once. @throws VaultError if the plugin rejects the request */
-  ask(engine: E, call: WriteCall<F>, externalCall: ExternalCall): Promise<M>;
+  ask(engine: E, call: WriteCall<F>, externalCall: ExternalCall): Promise<M | typeof NOT_SENT>;
   /** Stores the result. May be retried. */
   commitOutcome(engine: E, received: M, call: WriteCall<F>): MaybePromise<Response | undefined>;
   /** Revokes what the plugin created if the outcome cannot be committed. */
