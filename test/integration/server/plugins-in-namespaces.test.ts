@@ -44,6 +44,32 @@ test("two teams have the same plugin at the same path, each with its own data", 
   (await server.root.get("/v1/books/notes/a")).expect(404);
 });
 
+test("a reload by name covers all namespaces from the root namespace, and only its own from another", async () => {
+  const { root } = server;
+  for (const version of ["v1.0.0", "v2.0.0"])
+    (
+      await root.put("/v1/sys/plugins/catalog/secret/pinned", { ...directory.registration(), version })
+    ).expect(204);
+  const pin = async (version: string) =>
+    (await root.put("/v1/sys/plugins/pins/secret/pinned", { version })).expect(200);
+  await pin("v1.0.0");
+  const teams = ["gold", "gray"];
+  for (const team of teams) {
+    (await root.put(`/v1/sys/namespaces/${team}`)).expect(200);
+    (await root.put(`/v1/${team}/sys/mounts/pinned`, { type: "pinned" })).expect(204);
+    (await root.get(`/v1/${team}/pinned/caller`)).expect(200);
+  }
+  const versionsAfter = async (reload: string) => {
+    (await root.put(`/v1/${reload}`)).expect(200);
+    const mounts = await Promise.all(teams.map((team) => root.get(`/v1/${team}/sys/mounts/pinned`)));
+    return mounts.map((mount) => mount.expect(200).json.data.running_plugin_version);
+  };
+  await pin("v2.0.0");
+  assert.deepEqual(await versionsAfter("gold/sys/plugins/reload/secret/pinned"), ["v2.0.0", "v1.0.0"]);
+  assert.deepEqual(await versionsAfter("sys/plugins/reload/auth/pinned"), ["v2.0.0", "v1.0.0"]);
+  assert.deepEqual(await versionsAfter("sys/plugins/reload/secret/pinned"), ["v2.0.0", "v2.0.0"]);
+});
+
 test("a team's administrator sees the plugins, and cannot add or remove one for the whole cluster", async () => {
   const admin = await aTeam("green");
   const path = "/v1/green/sys/plugins/catalog/secret";

@@ -210,6 +210,16 @@ test("a reload warns if the plugin does not start", async () => {
   assert.match(warnings.join(), /the plugin of broken\/ is not running: .*checksums did not match/);
 });
 
+test("a reload's warning does not name a mount that the caller may not see", async () => {
+  const policy = 'path "sys/plugins/reload/*" { capabilities = ["update"] }';
+  (await write("sys/policies/acl/reloader", { policy })).expect(204);
+  const { auth } = (await write("auth/token/create", { policies: ["reloader"] })).expect(200).json;
+  const response = await server.as(auth.client_token).put("/v1/sys/plugins/reload/secret/broken");
+  assert.deepEqual(response.expect(200).json.warnings, [
+    "the plugin of a mount is not running: see the server log",
+  ]);
+});
+
 test("a plugin cannot issue a token on a path that is not a login", async () => {
   assert.match((await write("auth/people/authenticated")).expect(502).json.errors[0], /returned a login/);
 });

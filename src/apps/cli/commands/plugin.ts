@@ -178,7 +178,8 @@ async function registeredPlugin(
 
 const reload = defineCommand({
   summary: "Reload mounts of a plugin",
-  description: "Reloads all mounts of a plugin, or the given mounts.",
+  description:
+    "Reloads the mounts of a plugin, or the given mounts. In the root namespace, -type also reloads an external plugin in all other namespaces.",
   examples: [["Reload a plugin:", "plugin reload -plugin=my-plugin"]],
   flags: {
     mounts: textsFlag("Paths of the mounts, separated by commas."),

@@ -1,12 +1,13 @@
 // sys/plugins/reload: reopens mounts, which clears their caches and restarts plugin processes. Terraform
 // calls it after changing the size of transit's cache.
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { type SystemWriteCall, systemPath, systemWrites } from "../../model/system-path.ts";
-import type { MountEntry } from "../../state/mount-entry.ts";
+import { type MountEntry, pathFromRoot, storedAt } from "../../state/mount-entry.ts";
 import { mountPath } from "../mount-names.ts";
 import type { Mounts } from "../mounts.ts";
 
@@ -17,11 +18,17 @@ const BY_NAME = {
   scope: SCOPE,
 };
 const BACKEND = {
-  plugin: text("Reload all mounts of this plugin."),
+  plugin: text("Reload all mounts of this plugin in this namespace."),
   mounts: textList("Reload these mounts. Example: transit/,auth/userpass/"),
   scope: SCOPE,
 };
 type BackendCall = SystemWriteCall<typeof BACKEND>;
+
+interface PluginName {
+  readonly name: string;
+  /** Default: any. */
+  readonly kind?: string | undefined;
+}
 
 interface ReloadOptions {
   readonly mounts: Mounts;
@@ -41,12 +48,15 @@ export function pluginReloadPaths(options: ReloadOptions): AnyPath<unknown>[] {
     systemPath(BY_NAME, {
       pattern: "plugins/reload/:type/:name",
       inNamespaces: true,
-      summary: "Reload all mounts of a plugin.",
+      summary:
+        "Reload all mounts of a plugin. In the root namespace, this includes external plugins in all namespaces.",
       operations: {
         update: systemWrites(async (call) => {
           const { type, name = "", scope } = call.fields;
           const kind = type === "unknown" ? undefined : type;
-          return reload(options, call, { entries: await mountsOf(mounts, call, { name, kind }), scope });
+          const own = await mountsOf(mounts, call, { name, kind });
+          const others = await mountsInOtherNamespaces(mounts, call, { name, kind });
+          return reload(options, call, { entries: [...own, ...others], scope });
         }),
       },
     }),
@@ -74,11 +84,26 @@ function mountAt(mounts: Mounts, { request }: SystemWriteCall, path: string): Mo
 async function mountsOf(
   mounts: Mounts,
   { transaction, request }: SystemWriteCall,
-  { name, kind }: { readonly name: string; readonly kind?: string | undefined },
+  { name, kind }: PluginName,
 ): Promise<MountEntry[]> {
   const kinds = (["secret", "auth"] as const).filter((one) => kind === undefined || one === kind);
   const entries = await Promise.all(kinds.map((one) => mounts.list(transaction, request.namespace, one)));
   return entries.flat().filter(({ type }) => type === name);
+}
+
+/** The catalog and its pins serve all namespaces, so an upgrade in the root namespace must reach them all. */
+async function mountsInOtherNamespaces(
+  mounts: Mounts,
+  { transaction, request }: SystemWriteCall,
+  { name, kind }: PluginName,
+): Promise<MountEntry[]> {
+  if (request.namespace !== ROOT_NAMESPACE) return [];
+  return (await mounts.ofPlugins(transaction)).filter(
+    (entry) =>
+      storedAt(entry).namespace !== ROOT_NAMESPACE &&
+      entry.type === name &&
+      (kind ?? entry.kind) === entry.kind,
+  );
 }
 
 /** Rewrites the mount's record: every thread of every node reopens a mount whose record has a new version. */
@@ -92,20 +117,33 @@ function reload(
   for (const entry of entries) {
     const { plugin } = entry;
     const renewed = plugin ? { ...entry, plugin: { ...plugin, reloadId: request.id } } : entry;
-    mounts.change(transaction, request.namespace, renewed);
+    mounts.change(transaction, storedAt(entry).namespace, renewed);
   }
   const response = { data: { reload_id: request.id }, ...(scope === "global" && { status: 202 }) };
-  const external = entries.filter(({ plugin }) => plugin);
+  const external = entries
+    .filter(({ plugin }) => plugin)
+    .map((entry) => ({ entry, shownPath: visiblePath(call, entry) }));
   // The new binary's access rules apply only once it has reported them.
   if (external.length > 0)
     call.afterCommit(async () => {
-      const failures = external.map(({ accessor, path }) =>
-        start({ namespace: request.namespace, accessor }).then(
+      const failures = external.map(({ entry, shownPath }) =>
+        start({ namespace: storedAt(entry).namespace, accessor: entry.accessor }).then(
           () => [],
-          (error: Error) => `the plugin of ${path} is not running: ${error.message}`,
+          (error: Error) =>
+            shownPath === undefined
+              ? "the plugin of a mount is not running: see the server log"
+              : `the plugin of ${shownPath} is not running: ${error.message}`,
         ),
       );
-      return { ...response, warnings: (await Promise.all(failures)).flat() };
+      return { ...response, warnings: [...new Set((await Promise.all(failures)).flat())] };
     });
   return entries.length === 0 ? { ...response, warnings: ["no plugins were reloaded"] } : response;
+}
+
+/** @returns the mount's path from the request's namespace, if the caller may know it */
+function visiblePath({ request, requests }: SystemWriteCall, entry: MountEntry): string | undefined {
+  const path = pathFromRoot(entry).slice(request.namespacePath?.length ?? 0);
+  const namespacePrefix = path.slice(0, -entry.path.length);
+  const table = `${namespacePrefix}sys/${entry.kind === "auth" ? "auth" : "mounts"}`;
+  return requests.reaches(path) || requests.check({ operation: "read", path: table }) ? path : undefined;
 }
