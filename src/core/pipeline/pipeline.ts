@@ -25,7 +25,7 @@ import type { Route } from "../model/route.ts";
 import type { RequestMeter } from "../model/services.ts";
 import { type LoadedSnapshots, routeInSnapshot } from "../model/snapshot-reads.ts";
 import { accessOf, withCallerToken } from "../model/tokenless-access.ts";
-import type { RateLimits } from "../quotas/rate-limits.ts";
+import type { Admission, RateLimits } from "../quotas/rate-limits.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { Proposer, Try } from "../state/proposer.ts";
 import { Attempt, type AttemptDependencies } from "./attempt.ts";
@@ -116,7 +116,14 @@ export class Pipeline {
     return { request, route, principal: undefined, rejection, dispatcher: this.#dispatcher };
   }
 
-  handle(incoming: Request): MaybePromise<CoreResponse> {
+  /** Counts a request toward its rate limit ahead of `handle`, which takes the result. @throws VaultError */
+  admit(incoming: Request): Admission | undefined {
+    const { findRoute, rateLimits } = this.#dependencies;
+    const request = this.place(incoming);
+    return rateLimits?.admit(request, findRoute(request.namespace, request.path));
+  }
+
+  handle(incoming: Request, counted?: Admission): MaybePromise<CoreResponse> {
     const { isSealed, cache, findRoute, rateLimits, meter } = this.#dependencies;
     if (isSealed()) return this.respondSealed(incoming);
     requireAwaited(incoming);
@@ -124,7 +131,7 @@ export class Pipeline {
     const located = resolveNamespace(this.#dependencies, incoming);
     const route = findRoute(located.namespace, located.path);
     const request = withCallerToken(located, route);
-    const admission = rateLimits?.admit(request, route);
+    const admission = counted ?? rateLimits?.admit(request, route);
     if (admission?.rejection && !admission.isAudited) throw admission.rejection;
     const pending = this.#pending(request, route, admission?.rejection);
     const result = meter ? meter.measure(pending, this.#handleSync) : this.#handleSync(pending);

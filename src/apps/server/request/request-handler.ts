@@ -153,10 +153,18 @@ export class RequestHandler {
    * core/pipeline/pipeline.ts routes, authenticates, authorizes, audits, runs the handler and commits.
    */
   serveAsLeader(request: Request): MaybePromise<CoreResponse> {
-    const { parts, logins } = this.#options;
-    return parts.paths.isLogin(request)
-      ? logins.run(() => serveWithProofOfLeadership(this.#leadership, request, this.#handle))
+    return this.#options.parts.paths.isLogin(request)
+      ? this.#serveLogin(request)
       : serveWithProofOfLeadership(this.#leadership, request, this.#handle);
+  }
+
+  /** A login that exceeds its rate limit quota must not take a place in the shared queue. */
+  #serveLogin(request: Request): MaybePromise<CoreResponse> {
+    const { parts, logins } = this.#options;
+    const admission = parts.pipeline.admit(request);
+    const serve = (): MaybePromise<CoreResponse> =>
+      serveWithProofOfLeadership(this.#leadership, request, () => parts.pipeline.handle(request, admission));
+    return admission?.rejection ? serve() : logins.run(serve);
   }
 
   #makeStandbyReads(): StandbyReads {

@@ -2,6 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { RequestHandler, type RequestHandlerOptions } from "#apps/server/request/request-handler.ts";
+import { approleEngine } from "#auth/approle/approle-engine.ts";
+import { quotaPaths } from "#core/quotas/quota-paths.ts";
+import type { VaultError } from "#lib/base/vault-error.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+import { aRequest } from "#test/forwarding/a-request.ts";
 
 test("a request that finds the node sealed is answered so, even if the node is unsealed at that moment", async () => {
   let looks = 0;
@@ -19,4 +24,32 @@ test("a request that finds the node sealed is answered so, even if the node is u
     forwarding: {},
   } as unknown as RequestHandlerOptions);
   assert.equal(await life.serve({} as never, { respond: () => undefined } as never), "sealed");
+});
+
+test("a login counts once toward its quota, and takes no place in the queue if it exceeds the quota", async () => {
+  const paths = quotaPaths(() => undefined);
+  const system = { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined } as const;
+  const mounts = [
+    { path: "sys/", type: "system" },
+    { path: "auth/approle/", type: "approle" },
+  ];
+  const core = await aCore({ engines: [system, approleEngine], mounts });
+  await core.post("sys/quotas/rate-limit/all", { rate: 2, interval: "1h" });
+  let queued = 0;
+  const run = async (login: () => unknown) => {
+    queued++;
+    return login();
+  };
+  const handler = new RequestHandler({
+    thread: { status: {}, consensus: { readGate: () => true } },
+    parts: { pipeline: core.thread.pipeline, paths: { isLogin: () => true } },
+    logins: { run },
+    data: {},
+  } as unknown as RequestHandlerOptions);
+  const login = async () =>
+    handler.serveAsLeader(aRequest({ path: "auth/approle/login", operation: "update" }));
+  const exceedsQuota = () => login().catch(({ message }: VaultError) => message.includes("quota exceeded"));
+  const results = await core.node.turns.during(Promise.all(Array.from({ length: 4 }, exceedsQuota)));
+  assert.deepEqual(results, [false, false, true, true]);
+  assert.equal(queued, 2);
 });
