@@ -66,16 +66,19 @@ export class ServeOrForward<Served> {
     const read = readHere?.(request);
     const own = read && (await read);
     if (own !== undefined) return own;
-    const untilMs = clock.monotonicMs() + (this.#options.leaderWaitMs?.() ?? LEADER_WAIT_MS);
+    const waitMs = this.#options.leaderWaitMs?.() ?? LEADER_WAIT_MS;
+    let untilMs = clock.monotonicMs() + waitMs;
     const first = leader()?.id;
     let isSame = true;
-    for (;;) {
+    for (let isFirst = true; ; isFirst = false) {
       // A sealed node can neither serve nor prove to the leader that it is a member.
       if (isSealed()) throw new VaultError("sealed", "Vault is sealed");
       requireAwaited(request);
       const response = await this.#attempt(request);
       if (response !== undefined) return response;
       isSame &&= leader()?.id === first;
+      // The time in a former leader's queue does not count as waiting for the next leader.
+      if (isFirst && !isSame) untilMs = clock.monotonicMs() + waitMs;
       if (clock.monotonicMs() >= untilMs) {
         const why = this.#options.whyNobodyLeads?.();
         if (why !== undefined) throw new VaultError("not_executed", why);

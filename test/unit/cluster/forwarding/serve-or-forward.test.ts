@@ -278,3 +278,16 @@ test("refusals by the leader's own rules are final", () => {
   };
   assert.throws(() => world.handle(), /permission denied/);
 });
+
+test("a request that waited in the former leader's queue is still sent to the next leader", async () => {
+  const world = new World();
+  world.leader = THERE;
+  world.changes = [[3100, { leader: { id: 3, apiAddress: "" } }]];
+  world.forward = () => {
+    if (world.forwarded.length > 1) return response;
+    Object.assign(world, { nowMs: 3000, leader: undefined });
+    throw new ForwardError("not-executed", "stepped down");
+  };
+  assert.equal(await world.handle(), response);
+  assert.deepEqual(world.forwarded, [2, 3]);
+});
