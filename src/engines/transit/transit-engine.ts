@@ -116,5 +116,5 @@ export const transitEngine = defineEngine<TransitMount>({
     }),
   vaultImport,
   rotatedKeys,
-  periodicTask: { isDeferrable: true, step: (mount, views, after) => rotateDue(mount, views, after) },
+  periodicTask: { step: (mount, views, after) => rotateDue(mount, views, after) },
 });

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { transitEngine } from "#engines/transit/transit-engine.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { decrypted, encrypted, made, withTransit } from "./transit-stage.ts";
 
@@ -80,4 +82,16 @@ test("soft-deleted keys, imported ones that may not rotate, and ones whose perio
   await aMinute(core);
   await core.stopLeaderTasks();
   for (const name of ["soft", "taken"]) assert.equal(await versionOf(core, name), 1, name);
+});
+
+test("among many mounts, every key that is due rotates within a minute", async () => {
+  const mounts = Array.from({ length: 60 }, (_, at) => ({ path: `t${at}/`, type: "transit" }));
+  const core = await aCore({ engines: [transitEngine], mounts });
+  for (const { path } of mounts) await core.post(`${path}keys/k`, { auto_rotate_period: "1h" });
+  core.clock.advanceSeconds(HOUR_SECONDS + 1);
+  core.startLeaderTasks();
+  await core.node.turns.during(core.clock.pause(5000));
+  await core.stopLeaderTasks();
+  for (const { path } of mounts)
+    assert.equal((await core.get(`${path}keys/k`)).data?.latest_version, 2, path);
 });
