@@ -29,8 +29,12 @@ export async function approvalStatus(
   const known = (stored?.decision?.usedBy ?? request.id) === request.id ? stored : undefined;
   if (!known) {
     const waiting = await storage.list(APPROVAL_FOLDER, { limit: MAX_APPROVALS });
-    if (waiting.length >= MAX_APPROVALS)
-      throwInvalid(`the mount already has ${MAX_APPROVALS} approval requests`);
+    if (waiting.length >= MAX_APPROVALS) {
+      // Tidy may not run for an hour.
+      const expired = waiting.find((other) => !findApproval(storage, other, nowMs));
+      if (expired === undefined) throwInvalid(`the mount already has ${MAX_APPROVALS} approval requests`);
+      deleteApproval(storage, expired);
+    }
     const pending = waiting.filter((other) => {
       const approval = findApproval(storage, other, nowMs);
       return approval?.program.accessor === program.accessor && !approval.decision;

@@ -1,6 +1,7 @@
 // People who are asked before a program may do something.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import { aBroker, done, KEY, type Stage } from "./broker-stage.ts";
 
 const MERGE = { method: "POST", path: "/repos/a/merges" };
@@ -115,4 +116,21 @@ test("a rule that could never match is rejected", async () => {
   for (const rule of ["POST|PUT /a", "/v*/refund", "/a/**/b", "/a/**", "/*.json"])
     assert.match((await write(rule)).errors.join(), /^approve: /, rule);
   for (const rule of ["* /a/*/b*", "post /*", "/a"]) await done(write(rule));
+});
+
+test("expired approval requests do not count toward the mount's limit before they are tidied", async () => {
+  const { core, fetch } = await withQuestion();
+  const stored = () => core.store.allKeys("logical/").filter((key) => key.includes("/approval/"));
+  const [first = ""] = stored();
+  const record = jsonRecord<object>("broker-approval", 1);
+  await core.node.turns.during(
+    core.thread.transactor.run((one) => {
+      for (let at = 1; at < 1000; at++) one.write(record, first + at, one.peek(record, first) ?? {});
+    }),
+  );
+  const next = { ...MERGE, path: "/repos/b/merges" };
+  assert.match((await fetch(next)).errors.join(), /already has 1000 approval requests/);
+  core.clock.advanceSeconds(3601);
+  assert.match((await fetch(next)).errors.join(), /waits for approval/);
+  assert.equal(stored().length, 1000);
 });
