@@ -159,7 +159,7 @@ function removeIfDead(views: MountViews, folder: string, key: string): void {
 }
 
 /**
- * Deletes expired secret IDs and those of deleted roles; logins already reject both. It runs every minute,
+ * Deletes expired secret IDs and those of deleted roles; logins already reject both. It runs periodically,
  * and `tidy/secret-id` exists for compatibility.
  */
 const tidyPath = definePath<Approle>()({

@@ -8,6 +8,7 @@ import { openLog } from "../logging/start-logging.ts";
 import type { ConsensusThreadData } from "../main/thread-data.ts";
 import { ConsensusTelemetry } from "../observability/threads/consensus-telemetry.ts";
 import { systemClock } from "../system-clock.ts";
+import { collectWhenIdle } from "./idle-collection.ts";
 import type { ThreadFailure } from "./worker-threads.ts";
 
 /** The main thread closes this thread last, when no other thread reads the state. */
@@ -32,8 +33,6 @@ function describe(error: unknown): Pick<Error, "message" | "stack"> {
   const message = `this node's log ends at entry ${lastIndex}, but it has acknowledged entries up to ${where}: its data is an older copy, its disk has lost writes, or another process ran as this member on a copy of its data directory. It must not rejoin with this data. Move ${data.dataDirectory} away and start the node with an empty one: it joins again and replaces its former record`;
   return { message, stack: message };
 }
-
-import { collectWhenIdle } from "./idle-collection.ts";
 
 rejectCodeFromStrings();
 const data = workerData as ConsensusThreadData;
