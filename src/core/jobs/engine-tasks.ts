@@ -1,7 +1,7 @@
 // Runs the periodic tasks of engines, such as key rotations, on one thread of the leader. Writes commit only
 // while the mount is unchanged and this node leads, so a task need not stop immediately.
-import { randomUUID } from "node:crypto";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { type KeyArea, storageKey } from "#storage/key-areas.ts";
 import type { OpenMount } from "../model/route.ts";
@@ -54,7 +54,7 @@ export class EngineTasks extends PeriodicLeaderTask {
    */
   readonly #empty = new Set<string>();
   /** The last mount of the previous share. Random at first, so that frequent failovers starve no mount. */
-  #lastUuid: string = randomUUID();
+  #lastUuid: string = randomUuid();
 
   constructor(options: EngineTasksOptions) {
     const { logger, pause } = options;
