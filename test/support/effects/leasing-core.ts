@@ -39,6 +39,7 @@ export async function leasingCore({
       ...mountPaths({ mounts, removal, upgrade: new MountUpgrade(mounts, jobs), withoutLeases }),
       ...remountPaths({ mounts, move, placeOf: (request, path) => placeBelow(cache, request, path) }),
       ...namespacePaths({
+        cache: thread.cache,
         mounts,
         removal: namespaceRemoval,
         outdatedMembers: () => [],

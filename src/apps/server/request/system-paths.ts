@@ -138,6 +138,7 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
       return shown.flatMap(({ entry }) => router.findMount(call.request.namespace, entry.path) ?? []);
     }),
     ...namespacePaths({
+      cache: thread.cache,
       mounts,
       removal: parts.namespaceRemoval,
       outdatedMembers: () => membership.withoutNamespaces(),

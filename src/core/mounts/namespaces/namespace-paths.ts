@@ -24,6 +24,7 @@ import {
   namespaceRecord,
   requireNamespaceUnlocked,
 } from "../../state/namespace-record.ts";
+import type { StateCache } from "../../state/state-cache.ts";
 import type { Transaction } from "../../state/transaction.ts";
 import type { NamespaceRemoval } from "./namespace-removal.ts";
 import { type NewNamespaceOptions, writeNewNamespace } from "./new-namespace.ts";
@@ -53,6 +54,7 @@ const MAX_METADATA_BYTES = 64 * 1024;
 const OMITTED_KEYS = ["", "(not set)"];
 
 export interface NamespacePathOptions extends NewNamespaceOptions {
+  readonly cache: StateCache;
   readonly removal: NamespaceRemoval;
   /** Names of members whose version does not know namespaces. */
   readonly outdatedMembers: () => readonly string[];
@@ -65,8 +67,8 @@ export function namespacePaths(options: NamespacePathOptions): AnyPath<unknown>[
       itemPaths: pathsOfListed,
       summary: "List child namespaces, or all descendants with SCAN.",
       operations: {
-        list: systemReads((call) => list(call, false)),
-        scan: systemReads((call) => list(call, true)),
+        list: systemReads((call) => list(options, call, false)),
+        scan: systemReads((call) => list(options, call, true)),
       },
     }),
     systemPath(DELETE_FIELDS, {
@@ -145,6 +147,7 @@ function describe(namespace: NamespaceRecord): JsonObject {
 
 /** `undefined` (404) for an empty list. */
 async function list(
+  { cache }: NamespacePathOptions,
   { transaction, request }: SystemReadCall,
   isDeep: boolean,
 ): Promise<Response | undefined> {
@@ -158,7 +161,7 @@ async function list(
     for (const key of page) {
       const name = key.slice(folder.length);
       const isDirect = name.indexOf("/") === name.length - 1;
-      const found = name === "" || !(isDeep || isDirect) ? undefined : transaction.read(namespaceRecord, key);
+      const found = name === "" || !(isDeep || isDirect) ? undefined : cache.read(namespaceRecord, key).value;
       if (!found) continue;
       keys.push(name);
       if (locked !== undefined && name.startsWith(locked)) continue;
