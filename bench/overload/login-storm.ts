@@ -3,7 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { fillKv } from "../kv/fill-kv.ts";
 import { requestOf } from "../kv/kv-requests.ts";
 import { Load } from "../load/load.ts";
-import type { Slice } from "../load/load-process.ts";
+import type { LoadOrder, Slice } from "../load/load-process.ts";
 import type { RequestParts } from "../load/request-parts.ts";
 import { prepareLogins, requestFor } from "../openbao/login-requests.ts";
 import { rssAnonMiB } from "../process/usage.ts";
@@ -16,6 +16,7 @@ const MAX_MEMORY_MIB = 512;
 const MAX_P99_MS = 1000;
 /** Reads count as normal again within this multiple of their latency before the storm. */
 const MAX_OF_CALM = 3;
+const FIRST_REQUESTS_MS = 100;
 const LOGIN = requestFor("approle login", "");
 
 export interface StormPlan {
@@ -39,14 +40,21 @@ export async function loginStorm(
   await prepareLogins(root);
   await fillKv({ target, token, keys: KEYS, rows: ["kv2 write"] });
   using loads = new DisposableStack();
-  const open = async (request: RequestParts, pace: { connections: number; perSecond?: number }) =>
-    loads.use(await Load.open({ target, request, keys: KEYS, ...pace }));
+  async function open(
+    request: RequestParts,
+    pace: Pick<LoadOrder, "connections" | "perSecond">,
+  ): Promise<Load> {
+    const load = loads.use(await Load.open({ target, request, keys: KEYS, ...pace }));
+    // The server closes a connection that does not send its first request soon.
+    await load.tried(FIRST_REQUESTS_MS);
+    return load;
+  }
   const term = async (): Promise<number> =>
     (await root.get("/v1/sys/storage/raft/autopilot/state")).expect(200).data.servers[
       cluster.targetOf(0).port
     ].last_term;
 
-  const logins = await open(LOGIN, { connections: 32 });
+  const logins = await open(LOGIN, { connections: Math.min(connections, 256) });
   await logins.slice(2 * calmMs);
   const capacity = await logins.slice(calmMs);
   const storm = await open(LOGIN, { connections, perSecond: factor * capacity.perSecond });
