@@ -136,8 +136,10 @@ export class CallerStream {
   #remainingMs(call: number, expiresAtMs: number): number {
     // Canceled, or the connection is closed.
     if (this.#isClosed || !this.#underWay.has(call)) return 0;
-    const endsAtMs = expiresAtMs > 0 ? Math.min(expiresAtMs, this.#lapsesAtMs) : this.#lapsesAtMs;
-    return Math.max(0, endsAtMs - this.#options.nowMs());
+    const nowMs = this.#options.nowMs();
+    // Each ping postpones the lapse, so it must not shorten the timeouts that handlers derive from this.
+    if (nowMs >= this.#lapsesAtMs) return 0;
+    return expiresAtMs > 0 ? Math.max(0, expiresAtMs - nowMs) : Number.POSITIVE_INFINITY;
   }
 }
 

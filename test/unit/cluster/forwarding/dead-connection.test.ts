@@ -84,6 +84,25 @@ test("what arrives after its client has heard that it took too long is not execu
   assert.deepEqual(served, ["first"]);
 });
 
+test("the leader gets the client's deadline, not the shorter timeout of the connection", async () => {
+  const asked: Request[] = [];
+  await using pair = await aForwardingPair({
+    serve: (request) => {
+      asked.push(request);
+      return new Promise<ForwardedResponse>(() => {});
+    },
+  });
+  let remainingMs = 90_000;
+  const gone = assert.rejects(
+    pair.links.forward(pair.leader, aRequest({ remainingMs: () => remainingMs })),
+    isUnknown,
+  );
+  const leftMs = (await until("the leader has it", () => asked[0])).remainingMs?.() ?? 0;
+  remainingMs = 0;
+  await gone;
+  assert.ok(leftMs > 80_000 && leftMs <= 90_000, `${leftMs}`);
+});
+
 test("a request under way at the leader is over once its client has gone", async () => {
   const asked: Request[] = [];
   await using pair = await aForwardingPair({
