@@ -7,6 +7,8 @@ import type { LoginRole } from "./login-role.ts";
 
 const INVALID_TOKEN = "coffer-chaos-invalid-token";
 const ADVICE = "use the address of a node or load balancer, without -agent-address or VAULT_AGENT_ADDR";
+/** Behind a load balancer, each replica of a proxy has its own cache, and must get two logins. */
+const MAX_REPLICAS = 8;
 
 /** @param role must exist, and issue renewable tokens. @throws ChaosError */
 export async function rejectInterferingProxies(
@@ -32,9 +34,13 @@ async function replacesTokens(requester: Requester, mount: string): Promise<bool
 }
 
 async function cachesLogins(requester: Requester, role: LoginRole): Promise<boolean> {
-  const logIn = async (): Promise<string> =>
-    textOf(objectOf((await requester.require(role.login())).body.auth).client_token);
-  const first = await logIn();
-  // A login that requires MFA returns no token.
-  return first !== "" && first === (await logIn());
+  const tokens = new Set<string>();
+  while (tokens.size <= MAX_REPLICAS) {
+    const token = textOf(objectOf((await requester.require(role.login())).body.auth).client_token);
+    // A login that requires MFA returns no token.
+    if (token === "") return false;
+    if (tokens.has(token)) return true;
+    tokens.add(token);
+  }
+  return false;
 }

@@ -146,16 +146,20 @@ for (const policy of ["default", "chaos"]) {
   });
 }
 
-test("a proxy that caches logins is rejected", async () => {
-  await cli("namespace create cached");
-  let login: Promise<ProxiedResponse> | undefined;
-  const stderr = await rejectionOf("cached", async ({ line }, forward) => {
-    if (!line.endsWith("/login")) return undefined;
-    login ??= forward();
-    return await login;
+for (const replicas of [1, 8]) {
+  test(`a proxy that caches logins is rejected, with ${replicas} round-robin replicas`, async () => {
+    await cli(`namespace create cached-${replicas}`);
+    const caches: Promise<ProxiedResponse>[] = [];
+    let turn = 0;
+    const stderr = await rejectionOf(`cached-${replicas}`, async ({ line }, forward) => {
+      if (!line.endsWith("/login")) return undefined;
+      const replica = turn++ % replicas;
+      caches[replica] ??= forward();
+      return await caches[replica];
+    });
+    assert.match(stderr, /caches logins/);
   });
-  assert.match(stderr, /caches logins/);
-});
+}
 
 test("the printed policy does not name the root namespace in its paths", async () => {
   const policyIn = (namespace: string): Promise<string> =>
