@@ -6,7 +6,7 @@ import { inBatches } from "./in-batches.ts";
 import { type Register, Registers } from "./register.ts";
 import {
   expectStatus,
-  isRejection,
+  isServer503,
   type Load,
   type LoadContext,
   readOf,
@@ -136,7 +136,7 @@ export class KvLoad implements Load {
       },
       fail: (result) => {
         if (result.outcome === "not executed") rejected.add(value);
-        if (isRejection(result)) findings.count("not-executed");
+        if (isServer503(result)) findings.count("not-executed");
       },
     };
   }

@@ -4,7 +4,7 @@ import { textsOf } from "#lib/client/json-text.ts";
 import { type Call, placeOf } from "../history/run-history.ts";
 import { dataOf, type Requester, summaryOf } from "../requester.ts";
 import type { Clients } from "./clients.ts";
-import { expectStatus, isRejection, type LoadContext } from "./step.ts";
+import { expectStatus, isServer503, type LoadContext } from "./step.ts";
 
 const KEYS_PER_LIST = 1000;
 
@@ -32,7 +32,7 @@ export class Probes {
       check: "linearizability",
       request: { method: "POST", path: `${mount}/data/${key}`, json: { data: { number } } },
       settle: (result) => void expectStatus(result, 200),
-      fail: (result) => findings.count("not-executed", Number(isRejection(result))),
+      fail: (result) => findings.count("not-executed", Number(isServer503(result))),
     });
     this.calls.set(key, call);
     if (call.outcome === "completed") this.acknowledgedAtMs = call.atMs + call.tookMs;

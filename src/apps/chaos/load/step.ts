@@ -62,7 +62,7 @@ export function readOf(key: string, value: number): Effect {
   return { key, kind: "read", expected: 0, value };
 }
 
-/** Whether a write reached a server that promised not to have executed it. */
-export function isRejection({ outcome, status }: Result): boolean {
-  return outcome === "not executed" && status !== 0;
+/** Whether the server itself returned 503. A quota's 429 or a redirect does not test that promise. */
+export function isServer503({ outcome, status }: Result): boolean {
+  return outcome === "not executed" && status === 503;
 }

@@ -126,6 +126,21 @@ test("a default policy without lookup-self skips the revocation check instead of
   assert.equal(checks.find(({ name }) => name === "revocation")?.status, "skipped");
 });
 
+for (const [status, expected] of [
+  [503, "passed"],
+  [429, "not exercised"],
+] as const) {
+  test(`after a write is rejected with ${status}, the not-executed check is ${expected}`, async () => {
+    await cli(`namespace create rejected-${status}`);
+    await using proxy = await startFaultyProxy(server.address, async ({ line }) =>
+      line.endsWith("/data/probes/0/0") ? { status, body: '{"errors":["try again"]}' } : undefined,
+    );
+    const line = `chaos -namespace=rejected-${status} -address=${proxy.address} -duration=1s -rate=300 -format=json`;
+    const checks: { name: string; status: string }[] = JSON.parse(await cli(line)).checks;
+    assert.equal(checks.find(({ name }) => name === "not-executed")?.status, expected);
+  });
+}
+
 /** Runs against the node and a proxy in front of it. @returns the error output */
 async function rejectionOf(namespace: string, behavior: Bug): Promise<string> {
   await using proxy = await startFaultyProxy(server.address, behavior);
