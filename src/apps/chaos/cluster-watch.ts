@@ -4,7 +4,7 @@ import { withoutBrackets } from "#lib/base/host-port.ts";
 import { textOf } from "#lib/client/json-text.ts";
 import { ChaosError } from "./chaos-error.ts";
 import { every } from "./pause.ts";
-import { type Request, type Requester, summaryOf, TIMEOUT_MS } from "./requester.ts";
+import { type Request, type Requester, type Result, summaryOf, TIMEOUT_MS } from "./requester.ts";
 
 export interface Product {
   readonly isCoffer: boolean;
@@ -17,6 +17,8 @@ export interface LeaderChange {
 }
 
 const STATUS_TIMEOUT_MS = 2000;
+/** A load balancer without health checks sends some of them to a node that is down or sealed. */
+const SEAL_STATUS_COPIES = 5;
 
 function statusRequest(path: string, timeoutMs = STATUS_TIMEOUT_MS): Request {
   return { method: "GET", path, token: "", namespace: "", timeoutMs };
@@ -27,7 +29,7 @@ export async function identifyProduct(requester: Requester): Promise<Product> {
   const clusters = new Set<unknown>();
   let product: Product = { isCoffer: false, description: "" };
   for (const [index, { name }] of requester.endpoints.entries()) {
-    const result = await requester.send(index, statusRequest("sys/seal-status", 30_000));
+    const result = await sealStatusOf(requester, index);
     const { sealed, version, coffer_version: cofferVersion, cluster_id: cluster } = result.body;
     if (typeof sealed !== "boolean")
       throw new ChaosError(`${name} reports no seal status: ${summaryOf(result)}`);
@@ -39,6 +41,16 @@ export async function identifyProduct(requester: Requester): Promise<Product> {
   }
   if (clusters.size > 1) throw new ChaosError("the addresses belong to different clusters");
   return product;
+}
+
+/** Sends concurrent copies instead of retrying, so that a mistyped address fails promptly. */
+async function sealStatusOf(requester: Requester, index: number): Promise<Result> {
+  const request = statusRequest("sys/seal-status", 30_000);
+  const copies = Array.from({ length: SEAL_STATUS_COPIES }, () => requester.send(index, request));
+  const all = Promise.all(copies).then((results) => results[0] as Result);
+  const ifUnsealed = (result: Result): Result | Promise<Result> =>
+    result.body.sealed === false ? result : all;
+  return await Promise.race(copies.map((copy) => copy.then(ifUnsealed)));
 }
 
 /** Vault reports a `build_date` instead. @throws ChaosError */

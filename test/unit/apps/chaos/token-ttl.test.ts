@@ -17,3 +17,13 @@ for (const [product, status, rate, needed] of [
     assert.match(stderr, new RegExp(`expires in 100 s, but the run and its cleanup need ${needed} s`));
   });
 }
+
+test("the TTL is checked although a load balancer fails the first lookup", async () => {
+  const body = JSON.stringify({ sealed: false, data: { ttl: 100 } });
+  let lookups = 0;
+  await using server = await startFaultyProxy("", async ({ line }) =>
+    line.endsWith("/lookup-self") && ++lookups === 1 ? { status: 502, body: "" } : { status: 200, body },
+  );
+  const environment = { VAULT_ADDR: server.address, VAULT_TOKEN: "any" };
+  assert.match((await runCommand("chaos -duration=100s", { environment })).stderr, /expires in 100 s/);
+});

@@ -105,7 +105,7 @@ async function checkTokenTtl(
   requester: Requester,
   { durationMs = DEFAULT_DURATION_MS, rate }: Settings,
 ): Promise<void> {
-  const { ttl } = dataOf(await requester.send(0, { method: "GET", path: "auth/token/lookup-self" }));
+  const { ttl } = dataOf(await requester.retry({ method: "GET", path: "auth/token/lookup-self" }));
   const share = requester.isCoffer ? VERIFICATION_SHARE : Math.max(1, rate / SLOW_CLEANUP_RATE);
   const needed = Math.ceil((durationMs + durationMs * share + RECOVERY_MS) / 1000);
   if (typeof ttl === "number" && ttl > 0 && ttl < needed)
