@@ -77,7 +77,9 @@ export async function compare(
   });
   if (route && !live)
     comparison.found.deleted_mount = `${shownPrefix}sys/${route.mount.entry.kind === "auth" ? "" : "mounts/"}${withoutLastSlashes(mount)}`;
-  for (const start of readingsOf(path, mount, kvMount !== undefined))
+  const readings = readingsOf(path, mount, kvMount !== undefined);
+  // A policy for one folder denies the other interpretations, which must not hide the allowed one.
+  for (const start of new Set([...readings.filter((one) => comparison.isAllowed(one)), ...readings]))
     if (await comparison.compare(start, after)) return comparison.found;
   return throwInvalid(`nothing is stored at ${requested}, neither in the snapshot nor now`);
 }
@@ -121,6 +123,14 @@ class Comparison {
 
   constructor(options: ComparisonOptions) {
     this.#options = options;
+  }
+
+  /** Whether the caller may read the secret, or list the folder, on both sides. */
+  isAllowed(start: string): boolean {
+    const targets = start.endsWith("/")
+      ? this.#targets("list", this.#apiPath("metadata", start))
+      : this.#targets("read", this.#apiPath("data", start));
+    return targets.every((target) => this.#options.requests.check(target));
   }
 
   /** @returns false if neither side has anything there */

@@ -1,4 +1,4 @@
-// Every page of a snapshot comparison interprets the path as the first page does.
+// How a snapshot comparison interprets its path: the same way on every page, and under narrow policies.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { HttpClient } from "#test/http-client/http-client.ts";
@@ -8,6 +8,8 @@ const server = await startServer();
 const client = new HttpClient(server).with({ token: server.rootToken });
 const LOAD = "/v1/sys/storage/raft/snapshot-load";
 let snapshotId: string;
+/** May compare only the folder `mail/`. */
+let narrowToken: string;
 
 before(async () => {
   (await client.put("/v1/sys/mounts/shop", { type: "kv", options: { version: "2" } })).expect(204);
@@ -16,6 +18,12 @@ before(async () => {
   const { bytes: body } = (await client.get("/v1/sys/storage/raft/snapshot")).expect(200);
   snapshotId = (await client.send({ method: "POST", path: LOAD, body })).expect(200).data.snapshot_id;
   for (const name of ["a", "b"]) (await client.delete(`/v1/shop/metadata/mail/${name}`)).expect(204);
+  const policy = `
+    path "shop/+/mail/*" { capabilities = ["read", "list"] }
+    path "sys/storage/raft/snapshot-load/+/compare" { capabilities = ["read"] }`;
+  (await client.put("/v1/sys/policies/acl/mail", { policy })).expect(204);
+  const created = await client.put("/v1/auth/token/create", { policies: ["mail"] });
+  narrowToken = created.expect(200).json.auth.client_token;
 });
 after(async () => {
   client[Symbol.dispose]();
@@ -42,4 +50,21 @@ test("a page after the last secret is empty and complete", async () => {
 
 test("a later page of a missing folder is rejected", async () => {
   assert.match((await compare("shop/none/", "a")).expect(400).json.errors[0], /nothing is stored at/);
+});
+
+const compareNarrowly = (path: string) =>
+  client.with({ token: narrowToken }).get(`${LOAD}/${snapshotId}/compare?path=${path}`);
+
+for (const [path, names] of [
+  ["shop/mail", ["a", "b"]],
+  ["shop/data/mail/", ["a", "b"]],
+  ["shop/data/mail/a", ["a"]],
+] as const)
+  test(`access to one folder is enough to compare ${path}`, async () => {
+    const deleted = names.map((name) => `shop/data/mail/${name}`);
+    assert.deepEqual((await compareNarrowly(path)).expect(200).data.deleted, deleted);
+  });
+
+test("a path with no allowed interpretation is denied", async () => {
+  assert.equal((await compareNarrowly("shop/data/")).status, 403);
 });
