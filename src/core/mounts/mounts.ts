@@ -56,6 +56,17 @@ export class Mounts {
     return this.#options.cache.read(mountRecord, mountKey(namespace, path)).value;
   }
 
+  /**
+   * Like `at`, but the transaction commits only while the entry is unchanged. Use it before `change`, `move`
+   * or `remove` if there is an await in between: by then, the cache may hold another request's change.
+   */
+  forChange(transaction: Transaction, namespace: string, path: string): MountEntry | undefined {
+    const key = mountKey(namespace, path);
+    const { value, version } = this.#options.cache.read(mountRecord, key);
+    transaction.require(key, version);
+    return value;
+  }
+
   /** All mounts of a kind, sorted by path. */
   async list(transaction: Transaction, namespace: string, kind: MountEntry["kind"]): Promise<MountEntry[]> {
     const all = await this.all(transaction, namespace);
@@ -114,7 +125,7 @@ export class Mounts {
   }
 
   change(transaction: Transaction, namespace: string, entry: MountEntry): void {
-    this.#requireAsSeen(transaction, namespace, entry.path);
+    this.forChange(transaction, namespace, entry.path);
     transaction.write(mountRecord, mountKey(namespace, entry.path), entry);
   }
 
@@ -125,9 +136,9 @@ export class Mounts {
     entry: MountEntry,
     to: string,
   ): Promise<MountEntry> {
+    this.forChange(transaction, namespace, entry.path);
     await this.requireFree(transaction, { ...entry, namespace, path: to });
     const moved = { ...entry, path: to };
-    this.#requireAsSeen(transaction, namespace, entry.path);
     transaction.delete(mountKey(namespace, entry.path));
     transaction.write(mountRecord, mountKey(namespace, to), moved);
     writeMountAccessor(transaction, namespace, moved);
@@ -138,17 +149,11 @@ export class Mounts {
 
   /** Removes a mount from the table. `MountRemoval` deletes its data. */
   remove(transaction: Transaction, namespace: string, entry: MountEntry): void {
-    this.#requireAsSeen(transaction, namespace, entry.path);
+    this.forChange(transaction, namespace, entry.path);
     transaction.delete(mountKey(namespace, entry.path));
     transaction.delete(mountAccessorKey(namespace, entry.accessor));
     bumpMountsGeneration(transaction);
     this.#options.pathUsers.removed(transaction, pathFromRoot(entry));
-  }
-
-  /** The transaction commits only while the stored entry is the one that `at` returned. */
-  #requireAsSeen(transaction: Transaction, namespace: string, path: string): void {
-    const key = mountKey(namespace, path);
-    transaction.require(key, this.#options.cache.read(mountRecord, key).version);
   }
 
   pathOfAccessor(transaction: Transaction, namespace: string, accessor: string): string | undefined {

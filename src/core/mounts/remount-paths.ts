@@ -70,7 +70,7 @@ async function remount(
   requireReachable(call, source);
   const from = movable(source.path);
   const to = movable(target.path);
-  const entry = mounts.at(namespace, from);
+  const entry = mounts.forChange(transaction, namespace, from);
   if (!entry) throwInvalid(`no matching mount at "${from}"`);
   if (from.startsWith("auth/") !== to.startsWith("auth/")) {
     throwInvalid(`cannot remount to destination ${to}`);

@@ -56,7 +56,7 @@ export function pluginReloadPaths(options: ReloadOptions): AnyPath<unknown>[] {
           const kind = type === "unknown" ? undefined : type;
           const own = await mountsOf(mounts, call, { name, kind });
           const others = await mountsInOtherNamespaces(mounts, call, { name, kind });
-          return reload(options, call, { entries: [...own, ...others], scope });
+          return reload(options, call, { listed: [...own, ...others], scope });
         }),
       },
     }),
@@ -68,11 +68,11 @@ async function reloadBackend(options: ReloadOptions, call: BackendCall): Promise
   const { plugin = "", mounts: paths = [], scope } = call.fields;
   if (plugin !== "" && paths.length > 0) throwInvalid("plugin and mounts cannot be set at the same time");
   if (plugin === "" && paths.length === 0) throwInvalid("plugin or mounts must be provided");
-  const entries =
+  const listed =
     plugin === ""
       ? paths.map((path) => mountAt(mounts, call, path))
       : await mountsOf(mounts, call, { name: plugin });
-  return reload(options, call, { entries, scope });
+  return reload(options, call, { listed, scope });
 }
 
 function mountAt(mounts: Mounts, { request }: SystemWriteCall, path: string): MountEntry {
@@ -110,10 +110,17 @@ async function mountsInOtherNamespaces(
 function reload(
   { mounts, start }: ReloadOptions,
   call: SystemWriteCall,
-  { entries, scope = "" }: { readonly entries: readonly MountEntry[]; readonly scope: string | undefined },
+  { listed, scope = "" }: { readonly listed: readonly MountEntry[]; readonly scope: string | undefined },
 ): Response {
   const { transaction, request } = call;
   if (scope !== "" && scope !== "global") throwInvalid("reload scope must be omitted or 'global'");
+  // Writing back a listed entry could undo a disable, move or tune that committed during the listing.
+  const entries = listed.flatMap((entry) => {
+    const { namespace, uuid } = storedAt(entry);
+    const current = mounts.forChange(transaction, namespace, entry.path);
+    if (current?.uuid === uuid) return current;
+    return mounts.byAccessor(transaction, namespace, entry.accessor) ?? [];
+  });
   for (const entry of entries) {
     const { plugin } = entry;
     const renewed = plugin ? { ...entry, plugin: { ...plugin, reloadId: request.id } } : entry;

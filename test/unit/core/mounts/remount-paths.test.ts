@@ -1,6 +1,7 @@
 // Moving mounts: tokens of the old path are revoked before the new path issues any.
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { mountsCore } from "./stage/mounts-core.ts";
@@ -123,3 +124,44 @@ test("a mount does not move up to where its neighbour lies below", async () => {
   await core.post("sys/mounts/team/b", { type: "kv" });
   assert.equal((await core.post("sys/remount", { from: "team/a", to: "team" })).status, 400);
 });
+
+/** Commits another request while the next move checks that its target is free. */
+function duringMove(t: TestContext, core: TestCore, other: () => Promise<unknown>): void {
+  const { mounts } = core.thread;
+  const { mock } = t.mock.method(mounts, "requireFree");
+  mock.mockImplementationOnce(async (...target) => {
+    await other();
+    core.thread.cache.refresh();
+    await mounts.requireFree(...target);
+  });
+}
+
+for (const [from, to, table] of [
+  ["kv", "moved", "sys/mounts"],
+  ["auth/people", "auth/moved", "sys"],
+] as const) {
+  test(`a move of ${from} fails if another move commits first`, async (t) => {
+    const { core } = await mountsCore();
+    duringMove(t, core, () => move(core, from, `${to}-first`));
+    const { errors } = await core.post("sys/remount", { from, to });
+    assert.deepEqual(errors, [`no matching mount at "${from}/"`]);
+  });
+
+  test(`a move of ${from} keeps a concurrent tune`, async (t) => {
+    const { core } = await mountsCore();
+    duringMove(t, core, () => core.post(`${table}/${from}/tune`, { max_lease_ttl: 60 }));
+    await move(core, from, to);
+    assert.equal((await core.get(`${table}/${to}/tune`)).data.max_lease_ttl, 60);
+  });
+
+  test(`a move of ${from} does not undo a concurrent disable`, async (t) => {
+    const { core } = await mountsCore();
+    const { mounts, transactor } = core.thread;
+    const entry = mounts.at(ROOT_NAMESPACE, `${from}/`) ?? assert.fail("not mounted");
+    duringMove(t, core, () =>
+      transactor.run((transaction) => mounts.remove(transaction, ROOT_NAMESPACE, entry)),
+    );
+    const { errors } = await core.post("sys/remount", { from, to });
+    assert.deepEqual(errors, [`no matching mount at "${from}/"`]);
+  });
+}

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { pluginReloadPaths } from "#core/mounts/plugins/reload-paths.ts";
+import type { MountEntry } from "#core/state/mount-entry.ts";
+import type { Transaction } from "#core/state/transaction.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { type AnyPath, definePath, reads } from "#sdk/logical/path.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
@@ -73,3 +76,37 @@ for (const [body, error] of [
     assert.deepEqual([status, errors], [400, [error]]);
   });
 }
+
+/** Commits `change` while a reload lists the mounts. @returns the mount after the reload */
+async function reloadDuring(
+  t: TestContext,
+  core: TestCore,
+  change: (transaction: Transaction, entry: MountEntry) => void,
+): Promise<MountEntry | undefined> {
+  const { mounts, transactor, cache } = core.thread;
+  const current = () => mounts.at(ROOT_NAMESPACE, "auth/people/");
+  t.mock.method(mounts, "ofPlugins").mock.mockImplementationOnce(async () => {
+    await transactor.run((transaction) => change(transaction, current() ?? assert.fail("not mounted")));
+    cache.refresh();
+    return [];
+  });
+  assert.equal((await core.post("sys/plugins/reload/auth/people")).status, 200);
+  cache.refresh();
+  return current();
+}
+
+test("a reload does not undo a concurrent disable", async (t) => {
+  const core = await aServer();
+  const after = await reloadDuring(t, core, (transaction, entry) =>
+    core.thread.mounts.remove(transaction, ROOT_NAMESPACE, entry),
+  );
+  assert.equal(after, undefined);
+});
+
+test("a reload keeps a concurrent tune", async (t) => {
+  const core = await aServer();
+  const after = await reloadDuring(t, core, (transaction, entry) =>
+    core.thread.mounts.change(transaction, ROOT_NAMESPACE, { ...entry, description: "tuned" }),
+  );
+  assert.equal(after?.description, "tuned");
+});
