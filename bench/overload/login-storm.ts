@@ -2,9 +2,10 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { fillKv } from "../kv/fill-kv.ts";
 import { requestOf } from "../kv/kv-requests.ts";
+import { Http1Client, type Target } from "../load/http1-client.ts";
 import { Load } from "../load/load.ts";
 import type { LoadOrder, Slice } from "../load/load-process.ts";
-import type { RequestParts } from "../load/request-parts.ts";
+import { type RequestParts, requestBytes } from "../load/request-parts.ts";
 import { prepareLogins, requestFor } from "../openbao/login-requests.ts";
 import { rssAnonMiB } from "../process/usage.ts";
 import type { VaultCluster } from "../process/vault-cluster.ts";
@@ -17,6 +18,8 @@ const MAX_P99_MS = 1000;
 /** Reads count as normal again within this multiple of their latency before the storm. */
 const MAX_OF_CALM = 3;
 const FIRST_REQUESTS_MS = 100;
+const PROBE_PAUSE_MS = 500;
+const HEALTH: RequestParts = { method: "GET", path: "/v1/sys/health?standbyok=true" };
 const LOGIN = requestFor("approle login", "");
 
 export interface StormPlan {
@@ -59,7 +62,7 @@ export async function loginStorm(
   const capacity = await logins.slice(calmMs);
   const storm = await open(LOGIN, { connections, perSecond: factor * capacity.perSecond });
   const others = {
-    "sys/health": await open({ method: "GET", path: "/v1/sys/health?standbyok=true" }, paced(10)),
+    "sys/health": await open(HEALTH, paced(10)),
     reads: await open(requestOf("kv2 read", token), paced(50)),
     writes: await open(requestOf("kv2 write", token), paced(10)),
   };
@@ -71,7 +74,11 @@ export async function loginStorm(
   const termBefore = await term();
   const before = await observe("before", calmMs);
   using memory = new PeakMemory(cluster.pids);
-  const [stormed, during] = await Promise.all([storm.tried(stormMs), observe("during", stormMs)]);
+  const [stormed, during, probeMs] = await Promise.all([
+    storm.tried(stormMs),
+    observe("during", stormMs),
+    slowestProbeMs(target, stormMs),
+  ]);
   await delay(calmMs);
   const after = await observe("after", calmMs);
   const loginsAfter = rowOf("logins, after", await logins.tried(calmMs));
@@ -91,6 +98,7 @@ export async function loginStorm(
       ),
       atMost("logins without 200, 429 or 503", stormed.responses - served - limited - unavailable, 0),
       atMost("p99 of sys/health during the storm, ms", p99Of("sys/health, during"), MAX_P99_MS),
+      atMost("slowest sys/health on a new connection during the storm, ms", probeMs, MAX_P99_MS),
       atMost("p99 of reads during the storm, ms", p99Of("reads, during"), MAX_P99_MS),
       atMost(
         "p99 of reads after it, relative to before",
@@ -100,6 +108,20 @@ export async function loginStorm(
       atMost("peak memory of a node, MiB", memory.mib, MAX_MEMORY_MIB),
     ],
   };
+}
+
+/** Like a Kubernetes probe, which opens a connection each time. */
+async function slowestProbeMs(target: Target, forMs: number): Promise<number> {
+  const probe = { parts: HEALTH, bytes: requestBytes(HEALTH) };
+  let slowestMs = 0;
+  for (const endMs = performance.now() + forMs; performance.now() < endMs; await delay(PROBE_PAUSE_MS)) {
+    const startMs = performance.now();
+    const client = await Http1Client.open(target);
+    const status = await client.send(probe).finally(() => client.close());
+    if (status !== 200) throw new Error(`sys/health returned ${status}`);
+    slowestMs = Math.max(slowestMs, performance.now() - startMs);
+  }
+  return slowestMs;
 }
 
 /** Enough connections to keep the rate while responses take up to a second. */
