@@ -61,7 +61,7 @@ export class EngineTasks extends PeriodicLeaderTask {
     super({
       name: "listing the mounts with periodic tasks",
       everyMs: EVERY_MS,
-      work: (_isFirst, signal) => this.#runAll(signal),
+      work: (isFirst, signal) => this.#runAll(isFirst, signal),
       logger,
       pause,
     });
@@ -83,7 +83,9 @@ export class EngineTasks extends PeriodicLeaderTask {
   }
 
   /** Starts the tasks that are due in this round, unless their last run has not finished. */
-  async #runAll(signal: AbortSignal): Promise<void> {
+  async #runAll(isFirst: boolean, signal: AbortSignal): Promise<void> {
+    // A task that ran under another leader must not wait for its turn here.
+    if (isFirst) this.#empty.clear();
     const { all, punctual } = await this.#mountsWithTasks();
     const { due = [], others = [] } = Object.groupBy(all, ({ uuid }) =>
       punctual.has(uuid) && !this.#empty.has(uuid) ? "due" : "others",

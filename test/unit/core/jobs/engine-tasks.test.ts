@@ -191,3 +191,21 @@ test("among many empty mounts, one that gets settings runs in the next round", a
   assert.equal(ofMounts().length, 200 + 50);
   await core.stopLeaderTasks();
 });
+
+test("a returning leader runs the task of a mount that was empty in its last term", async (t) => {
+  const { engine, steps } = counter();
+  const paths = Array.from({ length: 200 }, (_, at) => `m${at}/`);
+  const core = await aCore({ engines: [engine], mounts: paths.map((path) => ({ path, type: "counter" })) });
+  const listings = t.mock.method(core.store, "keys");
+  const checked = () =>
+    listings.mock.calls.filter(({ arguments: [range] }) => range.prefix.startsWith("logical/")).length;
+  core.startLeaderTasks();
+  await untilLater(core, () => checked() >= 200, "a check of every mount");
+  await core.stopLeaderTasks();
+  for (const path of paths.slice(0, 60)) await core.post(`${path}any`);
+  const endMs = core.clock.monotonicMs() + ROUND_MS - 1000;
+  core.startLeaderTasks();
+  await untilLater(core, () => core.clock.monotonicMs() > endMs, "the first round of the new term");
+  assert.equal(begun(steps).length, 60);
+  await core.stopLeaderTasks();
+});
