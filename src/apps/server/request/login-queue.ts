@@ -3,6 +3,7 @@
 // work.
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { MAX_FORWARDED_CALLS } from "./forwarding/request-forwarding.ts";
 
 /** Starts per event loop turn: a few milliseconds of work. */
 const PER_TURN = 16;
@@ -11,6 +12,8 @@ const MAX_WAITING = 1024;
 const MAX_WAIT_MS = 3000;
 /** Enough pending writes to keep replication busy. More would only delay the writes of other clients. */
 const ENOUGH_WRITES = 128;
+/** The rest of a standby's stream to the leader is reserved for other requests. */
+const MAX_FORWARDED = MAX_FORWARDED_CALLS - 1024;
 
 export interface LoginQueueOptions {
   /** The number of this thread's writes that are waiting to be committed. */
@@ -34,6 +37,7 @@ export class LoginQueue {
   readonly #waiting: Waiting[] = [];
   #startedInTurn = 0;
   #running = 0;
+  #forwarded = 0;
   #isTurnDue = false;
 
   constructor(options: LoginQueueOptions) {
@@ -50,6 +54,21 @@ export class LoginQueue {
       const start = (): void => resolve(this.#start(login));
       this.#waiting.push({ sinceMs: this.#options.monotonicMs(), start, reject });
     });
+  }
+
+  /**
+   * On a standby, where logins do not wait: the leader queues them.
+   * @throws VaultError too_many_requests without calling `send`, and what `send` throws
+   */
+  async forward<T>(send: () => Promise<T>): Promise<T> {
+    if (this.#forwarded >= MAX_FORWARDED)
+      throw this.#rejection(`${MAX_FORWARDED} logins are already waiting for the leader`);
+    this.#forwarded++;
+    try {
+      return await send();
+    } finally {
+      this.#forwarded--;
+    }
   }
 
   /**

@@ -188,7 +188,7 @@ export class RequestHandler {
   }
 
   #forward(leader: Leader, request: Request) {
-    const { forwarding, snapshots } = this.#options;
+    const { forwarding, snapshots, parts, logins } = this.#options;
     if (isSnapshotRequest(request)) {
       return saveLocalSnapshot(request, {
         forward: (asked) => forwarding.forward(leader, asked),
@@ -196,7 +196,9 @@ export class RequestHandler {
       });
     }
     this.#warmUp.consider(request);
-    return forwarding.forward(leader, request);
+    return parts.paths.isLogin(request)
+      ? logins.forward(() => forwarding.forward(leader, request))
+      : forwarding.forward(leader, request);
   }
 }
 

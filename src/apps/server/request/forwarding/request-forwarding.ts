@@ -25,7 +25,7 @@ const DIAL_MS = 1500;
 const MAX_MESSAGE_BYTES = 1024 * 1024;
 /** Room for names, headers and a certificate. A response may also be larger than its request. */
 const AROUND_BYTES = 1024 * 1024;
-const MAX_CALLS = 4096;
+export const MAX_FORWARDED_CALLS = 4096;
 /** Longer than the second after which `haveProvedSince` is called again. */
 const PROBE_ALL_MS = 3000;
 
@@ -41,7 +41,7 @@ export class RequestForwarding {
     this.#options = options;
     const maxRequestBytes = Math.max(...options.data.listeners.map(({ limits }) => limits.maxRequestBytes));
     const maxBytes = 2 * maxRequestBytes + AROUND_BYTES;
-    this.limits = { maxBytes, maxTotalBytes: 4 * maxBytes, maxCalls: MAX_CALLS };
+    this.limits = { maxBytes, maxTotalBytes: 4 * maxBytes, maxCalls: MAX_FORWARDED_CALLS };
     this.#links = new LeaderLinks({
       leader: () => this.leader,
       successors: () => this.#successors(),

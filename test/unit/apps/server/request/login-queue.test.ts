@@ -97,3 +97,11 @@ test("an empty queue schedules nothing", () => {
   turns(2);
   assert.ok(isIdle());
 });
+
+test("forwarded logins free their places, whether they succeed or fail", async () => {
+  const { queue } = aQueue();
+  const outcomes = [() => Promise.resolve(), () => Promise.reject(new Error("lost"))];
+  for (const send of outcomes)
+    await Promise.allSettled(Array.from({ length: 3072 }, () => queue.forward(send)));
+  assert.equal(await queue.forward(async () => "token"), "token");
+});

@@ -1,6 +1,7 @@
 // Which part of a node answers a request while the node's state changes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { LoginQueue, type LoginQueueOptions } from "#apps/server/request/login-queue.ts";
 import { RequestHandler, type RequestHandlerOptions } from "#apps/server/request/request-handler.ts";
 import { approleEngine } from "#auth/approle/approle-engine.ts";
 import { quotaPaths } from "#core/quotas/quota-paths.ts";
@@ -52,4 +53,25 @@ test("a login counts once toward its quota, and takes no place in the queue if i
   const results = await core.node.turns.during(Promise.all(Array.from({ length: 4 }, exceedsQuota)));
   assert.deepEqual(results, [false, false, true, true]);
   assert.equal(queued, 2);
+});
+
+test("a standby rejects a login beyond 3,072 forwarded ones, and still forwards other requests", async () => {
+  const login = aRequest({ path: "auth/approle/login", operation: "update" });
+  const seen = { forwarded: 0, rejected: 0 };
+  const forward = (_leader: unknown, request: unknown) => {
+    seen.forwarded++;
+    return request === login ? new Promise(() => {}) : Promise.resolve("written");
+  };
+  const handler = new RequestHandler({
+    thread: { status: { get: () => 0 }, barrier: {}, clock: { monotonicMs: () => 0 } },
+    parts: { pipeline: { warmUp: async () => {} }, paths: { isLogin: (asked: unknown) => asked === login } },
+    forwarding: { leader: { id: 2 }, forward },
+    logins: new LoginQueue({ onRejected: () => void seen.rejected++ } as LoginQueueOptions),
+    confirmed: {},
+    data: {},
+  } as unknown as RequestHandlerOptions);
+  const logins = Array.from({ length: 3073 }, () => handler.serveOwn(login));
+  assert.equal(await handler.serveOwn(aRequest({ path: "kv/a", operation: "update" })), "written");
+  assert.deepEqual(seen, { forwarded: 3073, rejected: 1 });
+  await assert.rejects(Promise.race(logins), { code: "too_many_requests", message: /3072 logins/ });
 });
