@@ -188,4 +188,14 @@ test("a snapshot is not restored by somebody who cancels while the page looks fo
   assert.equal(restored, 0);
 });
 
+test("a secret is not moved to the cubbyhole", { skip }, async () => {
+  await put("lasting", { value: "kept" });
+  await open("secrets/secret/lasting");
+  await choose("Copy or move…");
+  await page().getByLabel("New path").fill("cubbyhole/lasting");
+  await press("Move", panel("Copy or move…"));
+  await shown("A cubbyhole is destroyed with its token");
+  assert.equal(await readValue("lasting"), "kept");
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

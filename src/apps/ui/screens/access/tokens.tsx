@@ -219,6 +219,7 @@ function NewToken() {
             names={input.policies}
             onNames={(policies) => set({ policies })}
             options={useKnownNames(POLICY_NAMES)}
+            hint={t.tokenPoliciesHint}
           />
           <Field label={t.lifetime} apiName="ttl" {...partOf("ttl")} hint={t.asDuration} />
           <Field label={t.displayName} apiName="display_name" {...partOf("name")} />

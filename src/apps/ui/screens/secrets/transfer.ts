@@ -60,6 +60,8 @@ export async function transfer(
   const found = findMount(mounts.filter(isKv), asked.to.replace(/\/$/, ""));
   if (!found) throw new Error(fill(t.noKvMount, { path: asked.to }));
   const [to] = found;
+  if (asked.moves && to.type === "cubbyhole" && asked.from.type !== to.type)
+    throw new Error(t.moveToCubbyhole);
   const target = asked.to.slice(to.path.length);
   const isFolder = asked.path === "" || asked.path.endsWith("/");
   const names = isFolder ? await listAll(asked.from, asked.path) : [asked.path];

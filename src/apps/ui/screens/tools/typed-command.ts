@@ -9,7 +9,9 @@ type Reason =
   | "commandUnknown"
   | "commandPathMissing"
   | "commandOption"
+  | "commandOptionValue"
   | "commandPlaceholder"
+  | "commandQuote"
   | "commandVersion2"
   | "nameTwice"
   | "nothingMounted";
@@ -73,7 +75,8 @@ const KV_COMMANDS: Readonly<Record<string, readonly [RepeatableRequest["method"]
 
 const KV_1_COMMANDS: readonly string[] = ["get", "put", "list", "delete"];
 
-const OPTIONS: readonly string[] = ["field", "wrap-ttl", "f", "force"];
+const FLAGS: readonly string[] = ["f", "force"];
+const OPTIONS: readonly string[] = ["field", "wrap-ttl", ...FLAGS];
 /** Options of version 2, with the commands that honor them. */
 const VERSION_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   version: ["get"],
@@ -87,10 +90,13 @@ const EXAMPLE = "read secret/data/app/db";
 /** Stands for a value in displayed commands. */
 const PLACEHOLDER = "…";
 
+const WORD = /(?:[^\s"'\\]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+/g;
+
 /** Splits like a shell: at spaces, except within quotes or after a backslash. */
 function wordsOf(line: string): readonly string[] {
-  const found = line.matchAll(/(?:[^\s"'\\]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+/g);
-  return Array.from(found, ([word]) =>
+  // Skipping an unclosed quote would store a truncated value.
+  if (line.replace(WORD, "").trim() !== "") throw new CommandError("commandQuote");
+  return Array.from(line.matchAll(WORD), ([word]) =>
     word.replace(
       /'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)/g,
       (_, plain?: string, quoted?: string, one?: string) =>
@@ -123,6 +129,8 @@ export function commandOf(line: string, mounts: readonly Mount[]): TypedCommand 
   if (path === "" && command === "help") return { shown, request: undefined, field };
   if (path === "") throw new CommandError("commandPathMissing", { example: EXAMPLE });
   const request = isKv ? kvRequest(name, typed, mounts) : (COMMANDS[name]?.(typed) as Request);
+  if (/^(undelete|destroy)$/.test(name) && !options.versions)
+    throw new CommandError("commandOptionValue", { option: "-versions" });
   requireValuesUsed(request, typed);
   const wrapTtl = options["wrap-ttl"];
   return { shown, request: { ...request, ...(wrapTtl && { wrapTtl }) }, field };
@@ -150,11 +158,14 @@ function typedOf(words: readonly string[], known: readonly string[]): Typed {
   const [path = "", ...pairs] = words.filter((word) => !word.startsWith("-"));
   const other = options.find(([name]) => !known.includes(name));
   if (other) throw new CommandError("commandOption", { option: `-${other[0]}` });
+  const unclear = options.find(([name, value]) => (FLAGS.includes(name) ? !/^(true)?$/.test(value) : !value));
+  if (unclear) throw new CommandError("commandOptionValue", { option: `-${unclear[0]}` });
   // The CLI reads `@file` and `-` from a file and from standard input. `\@` stands for a literal `@`.
   if (!pairs.every((word) => /^[^=]+=(?!@|-$)/.test(word))) throw new CommandError("commandArgument");
   const values = pairs.map(pairOf).map(([name, value]) => [name, value.replace(/^\\@/, "@")] as const);
-  const twice = values.find(([name], at) => values.findIndex(([first]) => first === name) < at);
-  if (twice) throw new CommandError("nameTwice", { name: twice[0] });
+  const names = [...values.map(([name]) => name), ...options.map(([name]) => `-${name}`)];
+  const twice = names.find((name, at) => names.indexOf(name) < at);
+  if (twice) throw new CommandError("nameTwice", { name: twice });
   if (values.some(([, value]) => value === PLACEHOLDER)) throw new CommandError("commandPlaceholder");
   return {
     path: path.replace(/^\/(v1\/)?/, ""),
