@@ -58,7 +58,7 @@ export async function buildPage(root: string, folder: string): Promise<PageBuild
     outdir: folder,
     entryPoints: {
       style: "src/apps/ui/styles/style.css",
-      // Loaded by the page when a user imports a file, logs in or initializes a cluster.
+      // Loaded by the page when a user logs in or initializes a cluster.
       "read-secret-file": "src/lib/secret-files/read-secret-file.ts",
       "typed-command": "src/apps/ui/screens/tools/typed-command.ts",
       "pgp-keys": "src/apps/ui/screens/start/pgp-keys.ts",

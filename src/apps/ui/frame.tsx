@@ -21,6 +21,7 @@ import { Cluster, OF_CLUSTER, rightsForCluster } from "./screens/cluster/cluster
 import { Home } from "./screens/home/home.tsx";
 import { Login } from "./screens/login/login.tsx";
 import { OF_POLICIES, Policies } from "./screens/policies/policies.tsx";
+import { preloadFileReader } from "./screens/secrets/file-reader.ts";
 import { OF_SECRETS, Secrets } from "./screens/secrets/secrets.tsx";
 import { nodeState } from "./screens/start/node-state.ts";
 import { Unseal } from "./screens/start/unseal.tsx";
@@ -78,6 +79,7 @@ export function Frame() {
   const node = useStore(nodeState);
   const isOver = useStore(session)?.isOver === true;
   useEffect(loadMoreScreens, []);
+  useEffect(preloadFileReader, []);
   const [first = "", ...rest] = segments;
   const area = AREAS.find(({ to }) => to === `${first}/`) ?? HOME;
   return (

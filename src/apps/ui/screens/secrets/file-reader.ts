@@ -1,4 +1,4 @@
-// Reads a file of secrets. The parsers are a separate script, loaded on first use.
+// Reads a file of secrets. The parsers are a separate script, loaded after login.
 import type { AmbiguousFile, ReadOptions, SecretFile } from "#lib/secret-files/secret-file.ts";
 import { fill, t } from "../../texts/texts.ts";
 
@@ -31,6 +31,11 @@ export class LockedFileError extends Error {}
 /** Thrown if the user must choose how the file is read. */
 export class AmbiguousFileError extends Error {
   declare readonly cause: AmbiguousFile;
+}
+
+/** This node may have failed by the time of the first import. */
+export function preloadFileReader(): void {
+  import(READER).catch(() => {});
 }
 
 /** @throws Error that says what to do */
