@@ -169,6 +169,7 @@ interface FoundListProps {
 
 function FoundList({ all, found, hint, chosen, onOpen }: FoundListProps) {
   const list = useRef<HTMLDivElement>(null);
+  const { groups, described } = useStore(searchIndex);
   useEffect(() => {
     list.current?.querySelector('[aria-selected="true"]')?.scrollIntoView({ block: "nearest" });
   }, [chosen]);
@@ -177,7 +178,7 @@ function FoundList({ all, found, hint, chosen, onOpen }: FoundListProps) {
       <div id="found" role="listbox" aria-label={t.found} ref={list}>
         {found.length === 0 && (
           <div role="option" tabIndex={-1} aria-selected={false} aria-disabled="true" class="empty">
-            {t.nothingFound}
+            {groups.length === 0 || described !== undefined ? t.loading : t.nothingFound}
           </div>
         )}
         {found.map((item, at) => {

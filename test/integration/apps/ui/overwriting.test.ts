@@ -212,11 +212,26 @@ test("an unedited policy is not reported as saved after another user changed it"
     put("sys/policies/acl/app", { policy: `path "${path}" { policy = "read" }` });
   await write("first");
   await open("policies/app");
-  await page().getByRole("button", { name: "Save", exact: true }).waitFor();
+  await press("Save");
+  await shown("Saved.");
   await write("theirs");
   await press("Save");
   await shown("Another user changed this policy");
+  assert.equal(await page().getByText("Saved.", { exact: true }).count(), 0);
   assert.match((await read("sys/policies/acl/app")).policy, /theirs/);
+});
+
+test("the form at a transit key's config path has the stored values", { skip }, async () => {
+  await put("sys/mounts/transit", { type: "transit" });
+  await put("transit/keys/box", { auto_rotate_period: "48h" });
+  await put("transit/keys/box/config", { deletion_allowed: true });
+  await open("secrets/transit/keys/box/config");
+  await press("Change");
+  await page().getByLabel("Allow deletion").uncheck();
+  await press("Save");
+  await shown("Saved.");
+  const { deletion_allowed, auto_rotate_period } = await read("transit/keys/box");
+  assert.deepEqual([deletion_allowed, auto_rotate_period], [false, 48 * 3600]);
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -130,9 +130,14 @@ test("a flat folder of more than 1,000 secrets is compared page by page", { skip
   const environment = { VAULT_ADDR: place.address, VAULT_TOKEN: "root" };
   const { stdout } = await runCommand(["recover", "-compare", "-format=json", "flat/"], { environment });
   assert.deepEqual(JSON.parse(stdout).deleted, ["flat/m/1", "flat/m/2", "flat/z"]);
+  (await root.put("/v1/flat/m/1", { name: "created again" })).expect(204);
   await press("Recover all deleted (3)");
   await agree("Recover");
-  await shown("Items recovered: 3.");
+  await shown("Items recovered: 2.");
+  await page()
+    .getByRole("row", { name: /deleted since/ })
+    .first()
+    .waitFor({ state: "detached" });
   assert.equal((await root.get("/v1/flat/z")).expect(200).data.name, "z");
 });
 

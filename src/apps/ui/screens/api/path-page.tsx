@@ -11,6 +11,7 @@ import { Link } from "../../parts/link.tsx";
 import { May } from "../../parts/may.tsx";
 import { Failure, Notice, Waiting } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
+import { sendIfAllowed } from "../../state/capabilities.ts";
 import { addressOf, go } from "../../state/place.ts";
 import { announceChange, type Loaded, useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -42,13 +43,21 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
   const item = itemOf(paths, path.template);
   const address = isComplete ? filled(path.template, values) : undefined;
   const readsAtOnce = address !== undefined && isStored(path);
-  const stored = useLoaded(
+  // A key's `config` cannot be read, but the key has its values.
+  const isConfig =
+    path.read === undefined &&
+    paths.some((one) => `${one.template}/config` === path.template && isStored(one));
+  const stored = useLoaded(async () => {
     // A 404 means that it does not exist yet: the form creates it.
-    async () => (readsAtOnce ? unless([404], send({ method: "GET", path: mount + address })) : undefined),
-    [mount, address],
-  );
+    if (readsAtOnce) return unless([404], send({ method: "GET", path: mount + address }));
+    if (!isConfig || !address) return undefined;
+    return unless(
+      [403, 404],
+      sendIfAllowed({ method: "GET", path: mount + address.replace(/\/config$/, "") }),
+    );
+  }, [mount, address]);
   useChanges(stored.reload);
-  if (stored.isLoading && readsAtOnce && !stored.value) return <Waiting />;
+  if (stored.isLoading && (readsAtOnce || isConfig) && !stored.value) return <Waiting />;
   return (
     <>
       <Failure error={stored.error} />
@@ -131,7 +140,7 @@ function Stored(props: StoredProps) {
       path={changing}
       values={values}
       stored={data}
-      {...(isStored(path) && { title: t.settings, action: t.save })}
+      {...((data || isStored(path)) && { title: t.settings, action: t.save })}
       {...(data && { onCancel: () => setChanging(false) })}
       onSent={({ status }) => {
         announceChange();

@@ -124,8 +124,9 @@ function useRecovery(id: string) {
       const text = done.length === 1 ? t.wasRecovered : t.recoveredCount;
       setOutcome({ done: fill(text, { name: done.join(), count: numberText(done.length) }), failures });
       // Comparing again would discard the later pages.
+      const gone = new Set([...done, ...skipped]);
       if (found?.hasPages)
-        return setFound({ ...found, all: found.all.filter(({ path }) => !done.includes(path)) });
+        return setFound({ ...found, all: found.all.filter(({ path }) => !gone.has(path)) });
       setFound(undefined);
       setFound(await compare(id, found?.path ?? ""));
     });

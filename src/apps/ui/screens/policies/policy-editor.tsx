@@ -38,6 +38,7 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
   useUnsaved(text !== kept);
   const save = (): Promise<void> =>
     run(async () => {
+      setSaved(false);
       if (newName === "") throw new Error(t.nameMissing);
       try {
         setReplaced(await writePolicy(newName, text, replaced));
