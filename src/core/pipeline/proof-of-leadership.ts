@@ -44,6 +44,15 @@ export function serveWithProofOfLeadership(
       });
 }
 
+/** For work that waits after the proof. The result throws VaultError no_leader once the term has changed. */
+export function inSameTerm<T>(leadership: Leadership, work: () => T): () => T {
+  const term = leadership.openTerm();
+  return () => {
+    requireLeading(term !== undefined && leadership.openTerm() === term);
+    return work();
+  };
+}
+
 /** Logins and `sys/` paths have effects other than their writes, which a deposed leader must not cause. */
 function isWriteOfAnEngine({ operation, path }: Request): boolean {
   return WRITES.has(operation) && isEnginePath(path);

@@ -13,6 +13,7 @@ import { isEventSubscription } from "#core/events/subscribe-path.ts";
 import { type CoreResponse, systemResponse } from "#core/model/core-response.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import {
+  inSameTerm,
   type Leadership,
   leadershipOf,
   serveWithProofOfLeadership,
@@ -158,13 +159,17 @@ export class RequestHandler {
       : serveWithProofOfLeadership(this.#leadership, request, this.#handle);
   }
 
-  /** A login that exceeds its rate limit quota must not take a place in the shared queue. */
+  /**
+   * A login that exceeds its rate limit quota must not take a place in the shared queue. Leadership is proved
+   * first: otherwise all logins that wait for one proof would run in the same turn.
+   */
   #serveLogin(request: Request): MaybePromise<CoreResponse> {
     const { parts, logins } = this.#options;
     const admission = parts.pipeline.admit(request);
-    const serve = (): MaybePromise<CoreResponse> =>
-      serveWithProofOfLeadership(this.#leadership, request, () => parts.pipeline.handle(request, admission));
-    return admission?.rejection ? serve() : logins.run(serve);
+    const handle = (): MaybePromise<CoreResponse> => parts.pipeline.handle(request, admission);
+    return serveWithProofOfLeadership(this.#leadership, request, () =>
+      admission?.rejection ? handle() : logins.run(inSameTerm(this.#leadership, handle)),
+    );
   }
 
   #makeStandbyReads(): StandbyReads {
