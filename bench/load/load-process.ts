@@ -14,6 +14,8 @@ export interface LoadOrder {
   keys: number;
   /** At most so many, evenly spaced; without: each client sends again as soon as it is answered. */
   perSecond?: number;
+  /** Sent on each new connection, because servers soon close those that send nothing. */
+  firstRequest?: RequestParts;
 }
 
 /** `each`: every key once, in order. That and `answers` take as long as they take. */
@@ -29,6 +31,7 @@ export interface Slice {
 }
 
 const PREPARED = 100_000;
+const OPENED_AT_ONCE = 256;
 
 let order: LoadOrder;
 let clients: LoadClient[] = [];
@@ -48,7 +51,16 @@ async function respond(call: LoadCall): Promise<Slice | undefined> {
     order = call.open;
     const { target, connections } = order;
     const open = target.protocol === "http2" ? Http2Client.open : Http1Client.open;
-    clients = await Promise.all(Array.from({ length: connections }, () => open(target)));
+    async function connect(): Promise<LoadClient> {
+      const client = await open(target);
+      if (order.firstRequest)
+        await client.send({ parts: order.firstRequest, bytes: requestBytes(order.firstRequest) });
+      return client;
+    }
+    while (clients.length < connections) {
+      const length = Math.min(OPENED_AT_ONCE, connections - clients.length);
+      clients = clients.concat(await Promise.all(Array.from({ length }, connect)));
+    }
     return undefined;
   }
   if ("each" in call) return eachOnce();

@@ -17,7 +17,6 @@ const MAX_MEMORY_MIB = 512;
 const MAX_P99_MS = 1000;
 /** Reads count as normal again within this multiple of their latency before the storm. */
 const MAX_OF_CALM = 3;
-const FIRST_REQUESTS_MS = 100;
 const PROBE_PAUSE_MS = 500;
 const HEALTH: RequestParts = { method: "GET", path: "/v1/sys/health?standbyok=true" };
 const LOGIN = requestFor("approle login", "");
@@ -47,10 +46,7 @@ export async function loginStorm(
     request: RequestParts,
     pace: Pick<LoadOrder, "connections" | "perSecond">,
   ): Promise<Load> {
-    const load = loads.use(await Load.open({ target, request, keys: KEYS, ...pace }));
-    // The server closes a connection that does not send its first request soon.
-    await load.tried(FIRST_REQUESTS_MS);
-    return load;
+    return loads.use(await Load.open({ target, request, keys: KEYS, firstRequest: HEALTH, ...pace }));
   }
   const term = async (): Promise<number> =>
     (await root.get("/v1/sys/storage/raft/autopilot/state")).expect(200).data.servers[
@@ -58,7 +54,7 @@ export async function loginStorm(
     ].last_term;
 
   const logins = await open(LOGIN, { connections: Math.min(connections, 256) });
-  await logins.slice(2 * calmMs);
+  await logins.slice(3 * calmMs);
   const capacity = await logins.slice(calmMs);
   const storm = await open(LOGIN, { connections, perSecond: factor * capacity.perSecond });
   const others = {
