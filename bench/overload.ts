@@ -28,6 +28,7 @@ const plan = {
   factor,
   stormMs: (options.seconds ?? (isQuick ? 0.5 : 20)) * 1000,
   calmMs: isQuick ? 200 : 5000,
+  warmupResponses: isQuick ? 32 : 25_000,
   connections: options.connections ?? (isQuick ? 32 : 2000),
   node: standby ? 1 : 0,
 };

@@ -27,6 +27,7 @@ export interface StormPlan {
   readonly stormMs: number;
   /** The length of each other phase, and of the pause after the storm. */
   readonly calmMs: number;
+  readonly warmupResponses: number;
   readonly connections: number;
   /** The index of the node that gets all requests. */
   readonly node: number;
@@ -34,7 +35,7 @@ export interface StormPlan {
 
 export async function loginStorm(
   cluster: VaultCluster,
-  { factor, stormMs, calmMs, connections, node }: StormPlan,
+  { factor, stormMs, calmMs, warmupResponses, connections, node }: StormPlan,
 ): Promise<Pick<Report, "rows" | "gates">> {
   const { token } = cluster;
   const target = cluster.targetOf(node);
@@ -54,7 +55,7 @@ export async function loginStorm(
     ].last_term;
 
   const logins = await open(LOGIN, { connections: Math.min(connections, 256) });
-  await logins.slice(3 * calmMs);
+  await logins.responses(warmupResponses);
   const capacity = await logins.slice(calmMs);
   const storm = await open(LOGIN, { connections, perSecond: factor * capacity.perSecond });
   const others = {

@@ -34,7 +34,9 @@ export interface PluginCall {
   readonly mount: MountId;
   readonly request: PluginRequest;
   readonly timeoutMs: number;
-  /** For a client's request. It is sent only to a running plugin that requires the same access for its path. */
+  /**
+   * For a client's request. It is sent only to a running plugin that requires the same access for its path.
+   */
   readonly authorizedBy?: SpecialPaths | undefined;
 }
 

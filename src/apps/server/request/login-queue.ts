@@ -6,9 +6,12 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { MAX_FORWARDED_CALLS } from "./forwarding/request-forwarding.ts";
 
 /** Starts per event loop turn: a few milliseconds of work. */
-const PER_TURN = 16;
-/** About a second of work. */
+const PER_TURN = 8;
 const MAX_WAITING = 1024;
+/**
+ * A queue that lasts this long is limited to the logins that started in that time, so that waits stay short.
+ */
+const WINDOW_MS = 1000;
 const MAX_WAIT_MS = 3000;
 /** Enough pending writes to keep replication busy. More would only delay the writes of other clients. */
 const ENOUGH_WRITES = 128;
@@ -39,15 +42,23 @@ export class LoginQueue {
   #running = 0;
   #forwarded = 0;
   #isTurnDue = false;
+  #maxWaiting = MAX_WAITING;
+  /** Undefined: no login is waiting. */
+  #window: { readonly sinceMs: number; started: number } | undefined;
 
   constructor(options: LoginQueueOptions) {
     this.#options = options;
   }
 
+  /** @throws VaultError too_many_requests if the queue is full */
+  requireRoom(): void {
+    if (this.#waiting.length >= this.#maxWaiting)
+      throw this.#rejection(`${this.#waiting.length} logins are already waiting`);
+  }
+
   /** @throws VaultError too_many_requests without calling `login`, and what `login` throws */
-  run<T>(login: () => MaybePromise<T>): Promise<T> {
-    if (this.#waiting.length >= MAX_WAITING)
-      return Promise.reject(this.#rejection(`${MAX_WAITING} logins are already waiting`));
+  async run<T>(login: () => MaybePromise<T>): Promise<T> {
+    this.requireRoom();
     this.#scheduleTurn();
     if (this.#waiting.length === 0 && this.#mayStart) return this.#start(login);
     return new Promise((resolve, reject) => {
@@ -85,6 +96,7 @@ export class LoginQueue {
 
   async #start<T>(login: () => MaybePromise<T>): Promise<T> {
     this.#startedInTurn++;
+    if (this.#window) this.#window.started++;
     this.#running++;
     try {
       return await login();
@@ -106,7 +118,21 @@ export class LoginQueue {
     while ((this.#waiting[0]?.sinceMs ?? oldestMs) < oldestMs)
       this.#waiting.shift()?.reject(this.#rejection(`the login has waited for ${MAX_WAIT_MS / 1000} s`));
     while (this.#waiting.length > 0 && this.#mayStart) this.#waiting.shift()?.start();
+    this.#adaptLimit();
     if (this.#waiting.length > 0 || this.#startedInTurn > 0) this.#scheduleTurn();
+  }
+
+  #adaptLimit(): void {
+    if (this.#waiting.length === 0) {
+      this.#window = undefined;
+      this.#maxWaiting = MAX_WAITING;
+      return;
+    }
+    const nowMs = this.#options.monotonicMs();
+    this.#window ??= { sinceMs: nowMs, started: 0 };
+    if (nowMs - this.#window.sinceMs < WINDOW_MS) return;
+    this.#maxWaiting = Math.min(MAX_WAITING, Math.max(ENOUGH_WRITES, this.#window.started));
+    this.#window = { sinceMs: nowMs, started: 0 };
   }
 
   #rejection(reason: string): VaultError {

@@ -166,6 +166,7 @@ export class RequestHandler {
   #serveLogin(request: Request): MaybePromise<CoreResponse> {
     const { parts, logins } = this.#options;
     const admission = parts.pipeline.admit(request);
+    if (!admission?.rejection) logins.requireRoom();
     const handle = (): MaybePromise<CoreResponse> => parts.pipeline.handle(request, admission);
     return serveWithProofOfLeadership(this.#leadership, request, () =>
       admission?.rejection ? handle() : logins.run(inSameTerm(this.#leadership, handle)),

@@ -37,27 +37,27 @@ test("a login on a quiet node starts at once and returns its result", async () =
   assert.equal(await queue.run(() => "token"), "token");
 });
 
-test("a burst starts in order, 16 logins per turn", () => {
+test("a burst starts in order, 8 logins per turn", () => {
   const { state, send, turns } = aQueue();
-  send(40);
+  send(20);
+  assert.equal(state.started.length, 8);
+  turns(1);
   assert.equal(state.started.length, 16);
   turns(1);
-  assert.equal(state.started.length, 32);
-  turns(1);
-  assert.deepEqual(state.started, [...Array(40).keys()]);
+  assert.deepEqual(state.started, [...Array(20).keys()]);
 });
 
 test("a login beyond 1,024 waiting ones is rejected at once, counted and never started", async () => {
   const { state, send, turns } = aQueue();
-  await assert.rejects(Promise.race(send(16 + 1024 + 1)), { ...OVERLOADED, message: /1024 logins/ });
-  turns(100);
-  assert.deepEqual([state.started.length, state.rejected], [16 + 1024, 1]);
+  await assert.rejects(Promise.race(send(8 + 1024 + 1)), { ...OVERLOADED, message: /1024 logins/ });
+  turns(200);
+  assert.deepEqual([state.started.length, state.rejected], [8 + 1024, 1]);
 });
 
 test("logins that wait for an external system do not block others", () => {
   const { state, send, turns } = aQueue();
   send(1000);
-  turns(100);
+  turns(200);
   assert.equal(state.started.length, 1000);
 });
 
@@ -65,27 +65,27 @@ test("logins stop starting while commits lag, and resume afterward", () => {
   const { state, send, turns } = aQueue();
   state.pendingWrites = 5000;
   send(200);
-  turns(100);
+  turns(200);
   assert.equal(state.started.length, 128);
   state.pendingWrites = 0;
-  turns(100);
+  turns(200);
   assert.equal(state.started.length, 200);
 });
 
 test("a login that has waited for three seconds is rejected", async () => {
   const { state, send, turns } = aQueue();
-  const logins = send(17);
+  const logins = send(9);
   state.nowMs = 3001;
   turns(1);
   await assert.rejects(Promise.race(logins), { ...OVERLOADED, message: /waited for 3 s/ });
-  assert.equal(state.started.length, 16);
+  assert.equal(state.started.length, 8);
 });
 
 test("failed logins free their places", async () => {
   const { queue, state, send, turns } = aQueue();
   state.pendingWrites = 5000;
   const failing = Array.from({ length: 128 }, () => queue.run(() => Promise.reject(new Error("denied"))));
-  turns(10);
+  turns(20);
   await Promise.allSettled(failing);
   send(1);
   assert.equal(state.started.length, 1);
@@ -93,7 +93,7 @@ test("failed logins free their places", async () => {
 
 test("an empty queue schedules nothing", () => {
   const { send, turns, isIdle } = aQueue();
-  send(20);
+  send(10);
   turns(2);
   assert.ok(isIdle());
 });
@@ -104,4 +104,18 @@ test("forwarded logins free their places, whether they succeed or fail", async (
   for (const send of outcomes)
     await Promise.allSettled(Array.from({ length: 3072 }, () => queue.forward(send)));
   assert.equal(await queue.forward(async () => "token"), "token");
+});
+
+test("a lasting queue is limited to the logins of one second, until it is empty", async () => {
+  const { queue, state, send, turns } = aQueue();
+  send(1000);
+  turns(25);
+  state.nowMs = 1000;
+  turns(1);
+  await assert.rejects(Promise.race(send(1)), OVERLOADED);
+  turns(73);
+  assert.throws(() => queue.requireRoom(), { message: /200 logins/ });
+  turns(25);
+  send(1000);
+  assert.equal(state.rejected, 2);
 });

@@ -42,9 +42,9 @@ test("a login counts once toward its quota, and takes no place in the queue if i
     return login();
   };
   const handler = new RequestHandler({
-    thread: { status: {}, consensus: { readGate: () => true } },
+    thread: { status: { openLeaderTerm: 1 }, consensus: { readGate: () => true } },
     parts: { pipeline: core.thread.pipeline, paths: { isLogin: () => true } },
-    logins: { run },
+    logins: { run, requireRoom() {} },
     data: {},
   } as unknown as RequestHandlerOptions);
   const login = async () =>
@@ -74,4 +74,21 @@ test("a standby rejects a login beyond 3,072 forwarded ones, and still forwards 
   assert.equal(await handler.serveOwn(aRequest({ path: "kv/a", operation: "update" })), "written");
   assert.deepEqual(seen, { forwarded: 3073, rejected: 1 });
   await assert.rejects(Promise.race(logins), { code: "too_many_requests", message: /3072 logins/ });
+});
+
+test("a login that has waited in the queue is not executed in a later term", async () => {
+  const status = { openLeaderTerm: 1 };
+  const run = async (login: () => unknown) => {
+    status.openLeaderTerm = 3;
+    return login();
+  };
+  const pipeline = { admit() {}, handle: () => assert.fail("the proof of leadership is outdated") };
+  const handler = new RequestHandler({
+    thread: { status, consensus: { readGate: () => true } },
+    parts: { pipeline, paths: { isLogin: () => true } },
+    logins: { run, requireRoom() {} },
+    data: {},
+  } as unknown as RequestHandlerOptions);
+  const login = aRequest({ path: "auth/approle/login", operation: "update" });
+  await assert.rejects(async () => handler.serveAsLeader(login), { code: "no_leader" });
 });
