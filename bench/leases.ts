@@ -78,7 +78,7 @@ async function withoutLeases(): Promise<Row> {
   mkdirSync(join(scratch, "without"));
   await using app = await AppCluster.start(join(scratch, "without"));
   await app.fill(KEYS);
-  return lifeOf(app, WITHOUT, plan);
+  return await lifeOf(app, WITHOUT, plan);
 }
 
 try {

@@ -17,6 +17,11 @@ export async function warmUp(
   using load = await Load.open({ target, request, keys, connections: CONNECTIONS });
   let given = 0;
   for (let slice = 0; slice < MAX_SLICES && given < responses; slice++) {
-    given += (await load.slice(SLICE_MS)).responses;
+    // A cluster that has just restarted may still change its leader.
+    const { statuses, responses: count } = await load.tried(SLICE_MS);
+    const failed = Object.keys(statuses).filter((status) => !status.startsWith("2"));
+    if (failed.length > 0) console.error(`responses during the warm-up: ${JSON.stringify(statuses)}`);
+    if (failed.some((status) => status !== "503")) throw new Error("the warm-up failed");
+    given += count;
   }
 }
