@@ -25,7 +25,8 @@ export async function restarts({ cluster }: AppCluster): Promise<Row> {
   await until("a write", () => isWritten(cluster.root(leader)), TIMEOUT_MS);
   const votesMs = performance.now() - startedMs;
   const isWhole = (): true | undefined =>
-    /the state's checksums are valid|verified the hash of the state/.test(standby.output.slice(from)) || undefined;
+    /the state's checksums are valid|verified the hash of the state/.test(standby.output.slice(from)) ||
+    undefined;
   await until("a checked state", isWhole, TIMEOUT_MS);
   const wholeMs = performance.now() - startedMs;
   await other.start();
