@@ -17,7 +17,7 @@ export async function warmUp(
   using load = await Load.open({ target, request, keys, connections: CONNECTIONS });
   let given = 0;
   for (let slice = 0; slice < MAX_SLICES && given < responses; slice++) {
-    // A cluster that has just restarted may still change its leader.
+    // A 503 is safe to retry, so it is reported but does not stop the benchmark.
     const { statuses, responses: count } = await load.tried(SLICE_MS);
     const failed = Object.keys(statuses).filter((status) => !status.startsWith("2"));
     if (failed.length > 0) console.error(`responses during the warm-up: ${JSON.stringify(statuses)}`);
