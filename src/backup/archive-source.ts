@@ -58,8 +58,8 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
     records: RecordSnapshot,
     { store, barrier, ticket: number }: ArchiveSourceOptions,
   ): Promise<ArchiveSource | undefined> {
-    const applied = records.getRaw(APPLIED_STATE_KEY);
-    const keyring = records.getRaw(KEYRING_KEY);
+    const applied = await records.getRaw(APPLIED_STATE_KEY);
+    const keyring = await records.getRaw(KEYRING_KEY);
     if (!applied || !keyring) return undefined;
     const ticket = ticketOf(barrier, number);
     // Otherwise the ticket may be encrypted with a key that the archive does not hold.

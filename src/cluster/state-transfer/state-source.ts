@@ -38,7 +38,7 @@ export async function freezeState({
 }
 
 async function snapshotOf(records: RecordSnapshot, membershipAt: StateSourceOptions["membershipAt"]) {
-  const bytes = records.getRaw(APPLIED_STATE_KEY);
+  const bytes = await records.getRaw(APPLIED_STATE_KEY);
   if (bytes === undefined) return undefined;
   const { index, term } = decodeAppliedState(bytes);
   for (let poll = 0; poll < MAX_POLLS; poll++) {

@@ -35,13 +35,34 @@ export interface PageSize {
   readonly records: number;
 }
 
-/** Raw records as of the request for the first page, or as of a snapshot. */
+export interface RecordIterator {
+  seek(key: string): void;
+  nextv(count: number): Promise<RawRecord[]>;
+  close(): Promise<void>;
+}
+
+/**
+ * An iterator that may stay open for long. The binding's iterators hold a LevelDB snapshot, during which
+ * compaction can reorder the versions of a key (docs/decisions/leveldb.md). LevelDB's iterator needs none: it
+ * keeps its own tables. So it gets an explicit snapshot, which is released at once.
+ * @param bytes a read returns once it has this many
+ */
+export function pinnedIterator(database: LevelDatabase, range: Bounds, bytes: number): RecordIterator {
+  const snapshot = database.snapshot();
+  const iterator = database.iterator({ ...range, snapshot, fillCache: false, highWaterMarkBytes: bytes });
+  // The iterator calls these around each read, and `ref` throws once the snapshot is closed.
+  Object.assign(snapshot, { ref(): void {}, unref(): void {} });
+  void snapshot.close();
+  return iterator;
+}
+
+/** Raw records as of the request for the first page. */
 export async function* pagesOf(
   database: LevelDatabase,
-  range: LevelReadOptions & { gt?: string; lt?: string },
+  range: Bounds,
   { bytes, records }: PageSize,
 ): AsyncIterable<readonly RawRecord[]> {
-  const iterator = database.iterator({ ...range, fillCache: false, highWaterMarkBytes: bytes });
+  const iterator = pinnedIterator(database, range, bytes);
   try {
     for (;;) {
       const page = await iterator.nextv(records);

@@ -1,31 +1,72 @@
-// A point-in-time copy of the store, in pages of bounded size, for members that lag behind.
+// A point-in-time view of all records, read in pages of bounded size: for backups, state transfers and
+// checks. It holds one iterator instead of a LevelDB snapshot (see `pinnedIterator`), and its readers take
+// turns.
 import type { RawRecord } from "../state/applied-state.ts";
-import { type LevelDatabase, type PageSize, pagesOf, upTo } from "./level-ranges.ts";
+import { type LevelDatabase, type PageSize, pinnedIterator, type RecordIterator } from "./level-ranges.ts";
 
 /** For the stream to a peer. */
 const SMALL_PAGES: PageSize = { bytes: 48 * 1024, records: 512 };
+/** Appended to a key, it gives the first possible key after it. */
+const LOWEST = "\u0000";
+
+interface Reader {
+  /** The next read starts at this key. */
+  from: string;
+}
 
 export class RecordSnapshot implements AsyncDisposable {
-  readonly #database: LevelDatabase;
-  readonly #snapshot: ReturnType<LevelDatabase["snapshot"]>;
+  readonly #iterator: RecordIterator;
+  /** The reader at whose position the iterator is. */
+  #positioned: Reader | undefined;
+  #lastRead: Promise<unknown> = Promise.resolve();
 
   constructor(database: LevelDatabase) {
-    this.#database = database;
-    this.#snapshot = database.snapshot();
+    this.#iterator = pinnedIterator(database, {}, SMALL_PAGES.bytes);
   }
 
-  getRaw(key: string): Uint8Array | undefined {
-    return this.#database.getSync(key, { snapshot: this.#snapshot });
+  async getRaw(key: string): Promise<Uint8Array | undefined> {
+    const [first] = await this.#read({ from: key }, 1);
+    return first?.[0] === key ? first[1] : undefined;
   }
 
   /** @param prefix of the keys; all by default */
-  pages(size: PageSize = SMALL_PAGES, prefix?: string): AsyncIterable<readonly RawRecord[]> {
-    const range = prefix === undefined ? {} : { gt: prefix, ...upTo(prefix) };
-    return pagesOf(this.#database, { snapshot: this.#snapshot, ...range }, size);
+  async *pages(size: PageSize = SMALL_PAGES, prefix = ""): AsyncIterable<readonly RawRecord[]> {
+    const reader = { from: prefix + LOWEST };
+    for (;;) {
+      const page = await this.#page(reader, size);
+      const own = prefix === "" ? page : page.filter(([key]) => key.startsWith(prefix));
+      if (own.length > 0) yield own;
+      if (own.length === 0 || own.length < page.length) return;
+    }
+  }
+
+  async #page(reader: Reader, { bytes, records }: PageSize): Promise<RawRecord[]> {
+    const page: RawRecord[] = [];
+    for (let reads = 0; reads * SMALL_PAGES.bytes < bytes && page.length < records; reads++) {
+      const part = await this.#read(reader, records - page.length);
+      page.push(...part);
+      // One large record can fill a page.
+      const last = part.at(-1);
+      if (last === undefined || last[1].length > SMALL_PAGES.bytes) break;
+    }
+    return page;
+  }
+
+  #read(reader: Reader, count: number): Promise<RawRecord[]> {
+    const read = this.#lastRead.then(async () => {
+      if (this.#positioned !== reader) this.#iterator.seek(reader.from);
+      this.#positioned = reader;
+      const part = await this.#iterator.nextv(count);
+      const last = part.at(-1);
+      if (last) reader.from = last[0] + LOWEST;
+      return part;
+    });
+    this.#lastRead = read.catch(() => {});
+    return read;
   }
 
   async close(): Promise<void> {
-    await this.#snapshot.close();
+    await this.#iterator.close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

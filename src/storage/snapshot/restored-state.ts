@@ -36,7 +36,7 @@ const PAGES: PageSize = { bytes: 256 * 1024, records: 500 };
 /** Durable when it resolves. @throws StateDamageError when a piece or record has changed */
 export async function buildRestoredState(options: RestoredStateOptions): Promise<void> {
   const { before, target, entry } = options;
-  const bytes = before.getRaw(APPLIED_STATE_KEY);
+  const bytes = await before.getRaw(APPLIED_STATE_KEY);
   const change = switchOf(decodePayload(entry.data));
   assert(bytes !== undefined && change !== undefined, "a restore follows upon a state");
   const applied = decodeAppliedState(bytes);

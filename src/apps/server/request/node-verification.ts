@@ -132,7 +132,7 @@ export class NodeVerification {
       await thread.pause(PAUSE_FACTOR * (thread.monotonicMs() - startedMs), signal);
       if (signal.aborted) return undefined;
     }
-    const applied = state.getRaw(APPLIED_STATE_KEY);
+    const applied = await state.getRaw(APPLIED_STATE_KEY);
     if (!applied) return undefined;
     const { index, setHash } = decodeAppliedState(applied);
     const marks = await peers.consensus.call("stateMarks");

@@ -1,0 +1,95 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import { Level } from "level";
+import { type LevelDatabase, pagesOf } from "#storage/level/level-ranges.ts";
+import { RecordSnapshot } from "#storage/level/record-snapshot.ts";
+
+const PAGE = { bytes: 100_000, records: 7 };
+const KEYS = ["a", "b", "c"].flatMap((folder) =>
+  Array.from({ length: 20 }, (_, at) => `${folder}/${10 + at}`),
+);
+const VALUE_BYTES = 10_000;
+
+interface Sized {
+  approximateSize(start: string, end: string): Promise<number>;
+}
+
+async function aDatabase(t: TestContext) {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-record-snapshot-"));
+  const database = new Level(folder, { valueEncoding: "view", compression: false }) as LevelDatabase;
+  await database.open();
+  t.after(() => database.close().then(() => rmSync(folder, { recursive: true })));
+  const fill = (byte: number) =>
+    database.batch(KEYS.map((key) => ({ type: "put", key, value: new Uint8Array(VALUE_BYTES).fill(byte) })));
+  await fill(1);
+  /** @returns how many versions of each record the tables hold afterward */
+  async function overwriteAndCompact() {
+    for (const byte of [2, 3, 4]) {
+      await fill(byte);
+      await database.compactRange("a", "d");
+    }
+    const bytes = await (database as unknown as Sized).approximateSize("a", "d");
+    return Math.round(bytes / (KEYS.length * VALUE_BYTES));
+  }
+  return { database, overwriteAndCompact };
+}
+
+const keysOf = (pages: readonly (readonly (readonly [string, Uint8Array])[])[]) =>
+  pages.flat().map(([key]) => key);
+
+// google/leveldb#320 needs several versions of a key in the tables of one level.
+test("an open view does not make compaction keep old versions", async (t) => {
+  const { database, overwriteAndCompact } = await aDatabase(t);
+  await using _view = new RecordSnapshot(database);
+  assert.equal(await overwriteAndCompact(), 1);
+});
+
+test("a scan in progress does not make compaction keep old versions", async (t) => {
+  const { database, overwriteAndCompact } = await aDatabase(t);
+  for await (const _page of pagesOf(database, {}, { ...PAGE, records: 1 })) {
+    assert.equal(await overwriteAndCompact(), 1);
+    break;
+  }
+});
+
+test("a view keeps its records through later writes, deletes and compactions", async (t) => {
+  const { database, overwriteAndCompact } = await aDatabase(t);
+  await using view = new RecordSnapshot(database);
+  await database.put("b/new", Uint8Array.of(9));
+  await overwriteAndCompact();
+  await database.del("a/10");
+  for (const _pass of [1, 2]) {
+    const records = (await Array.fromAsync(view.pages())).flat();
+    assert.deepEqual(
+      records.map(([key, value]) => [key, value[0]]),
+      KEYS.map((key) => [key, 1]),
+    );
+  }
+});
+
+test("concurrent readers of one view each get their own records", async (t) => {
+  const { database } = await aDatabase(t);
+  await using view = new RecordSnapshot(database);
+  const [all, some, none, found, absent, beyond] = await Promise.all([
+    Array.fromAsync(view.pages(PAGE)),
+    Array.fromAsync(view.pages(PAGE, "b/")),
+    Array.fromAsync(view.pages(PAGE, "bb/")),
+    view.getRaw("c/15"),
+    view.getRaw("b/1"),
+    view.getRaw("z"),
+  ]);
+  assert.deepEqual(keysOf(all), KEYS);
+  assert.deepEqual(keysOf(some), KEYS.slice(20, 40));
+  assert.deepEqual([none, found?.length, absent, beyond], [[], VALUE_BYTES, undefined, undefined]);
+  assert.equal(Math.max(...all.map((page) => page.length)), PAGE.records);
+});
+
+test("a closed view fails instead of ending early", async (t) => {
+  const { database } = await aDatabase(t);
+  const view = new RecordSnapshot(database);
+  await view.close();
+  await assert.rejects(Array.fromAsync(view.pages()), { code: "LEVEL_ITERATOR_NOT_OPEN" });
+});
