@@ -30,6 +30,8 @@ export interface Request extends Pick<ApiRequest, "method" | "path" | "query" | 
   readonly repeatable?: boolean;
   /** It changes nothing, so `retry` may have several copies in flight. Default: true for GET. */
   readonly readOnly?: boolean;
+  /** Makes `retry` give up after the current attempt. */
+  readonly interrupted?: AbortSignal;
 }
 
 /** One address of the cluster: a node or a load balancer. */
@@ -162,6 +164,7 @@ export class Requester {
         this.#preferred = index;
         return result;
       }
+      if (request.interrupted?.aborted) throw failure(request, result);
       if (performance.now() > deadlineMs)
         throw new ChaosError(`${describe(request, result)} (retried for ${RECOVERY_MS / 1000} s)`);
       await pause(RETRY_MS);

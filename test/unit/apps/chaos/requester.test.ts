@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { Requester, type Result, resultOf, summaryOf } from "#apps/chaos/requester.ts";
+import { type Endpoint, Requester, type Result, resultOf, summaryOf } from "#apps/chaos/requester.ts";
 
 const ERROR = '{"errors":["no"]}';
 
@@ -107,4 +107,13 @@ describe("while an attempt gets no response,", { concurrency: true }, () => {
     await written;
     assert.deepEqual(events, ["sent 0", "timed out", "sent 1"]);
   });
+});
+
+test("an interrupted request is not retried", async () => {
+  const endpoints = [{ name: "node" } as Endpoint];
+  const requester = new Requester({ endpoints, namespace: "", isCoffer: true, perSecond: 2000 });
+  const responses = [resultOf(503, '{"errors":["no leader"]}', true), resultOf(200, "{}", true)];
+  requester.sendNow = async () => responses.shift() as Result;
+  const request = { method: "GET", path: "any", interrupted: AbortSignal.abort() };
+  await assert.rejects(requester.retry(request), /GET any: 503 no leader$/);
 });

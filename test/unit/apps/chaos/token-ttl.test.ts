@@ -27,3 +27,21 @@ test("the TTL is checked although a load balancer fails the first lookup", async
   const environment = { VAULT_ADDR: server.address, VAULT_TOKEN: "any" };
   assert.match((await runCommand("chaos -duration=100s", { environment })).stderr, /expires in 100 s/);
 });
+
+for (const path of ["sys/seal-status", "auth/token/lookup-self"]) {
+  test(`Ctrl-C exits without waiting for a response to ${path}`, async () => {
+    const interruption = new AbortController();
+    const exited = Promise.withResolvers<void>();
+    await using server = await startFaultyProxy("", async ({ line }) => {
+      if (line.endsWith(path)) {
+        interruption.abort();
+        await exited.promise;
+      }
+      return { status: 200, body: '{"sealed":false}' };
+    });
+    const environment = { VAULT_ADDR: server.address, VAULT_TOKEN: "any" };
+    const { code, stderr } = await runCommand("chaos", { environment, interrupted: interruption.signal });
+    exited.resolve();
+    assert.deepEqual([code, stderr], [2, "interrupted before the load started\n"]);
+  });
+}

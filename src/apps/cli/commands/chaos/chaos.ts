@@ -1,4 +1,5 @@
 // `chaos`: tests a cluster's failover under load, and checks what clients were told.
+import { addAbortListener } from "node:events";
 import { ChaosError, UsageError } from "#apps/chaos/chaos-error.ts";
 import { identifyProduct } from "#apps/chaos/cluster-watch.ts";
 import type { Dependencies } from "#apps/chaos/local/local-target.ts";
@@ -68,9 +69,13 @@ type RunSettings = Settings & Pick<Surroundings, "interrupted">;
 
 async function runAgainst(target: Target, call: ChaosCall, settings: RunSettings): Promise<number> {
   const { endpoints, namespace } = target;
-  const { rate, seed, maxOutageMs } = settings;
+  const { rate, seed, maxOutageMs, interrupted } = settings;
   const unidentified = new Requester({ endpoints, namespace, isCoffer: false, perSecond: rate });
-  const { isCoffer, description: product } = await identifyProduct(unidentified);
+  const { isCoffer, description: product } = await preflight(
+    call,
+    interrupted,
+    identifyProduct(unidentified),
+  );
   const scratch = settings.scratch ?? (isCoffer ? "namespace" : "mount");
   if (call.shared["output-policy"]) {
     const stepsDown = call.flags.fault.length > 0;
@@ -78,7 +83,7 @@ async function runAgainst(target: Target, call: ChaosCall, settings: RunSettings
     return 0;
   }
   const requester = unidentified.with({ isCoffer });
-  await checkTokenTtl(requester, settings);
+  await preflight(call, interrupted, checkTokenTtl(requester, settings));
   const startedAt = new Date().toISOString().replace(/\.\d+/, "");
   const say = (line: string): void => sayProgress(call, line);
   const run = new ChaosRun({ ...settings, ...target, requester, scratch, say });
@@ -95,6 +100,20 @@ async function runAgainst(target: Target, call: ChaosCall, settings: RunSettings
   return EXIT_CODES[report.verdict];
 }
 
+/** A check can wait a minute for the cluster. There is nothing to clean up yet, so Ctrl-C abandons it. */
+async function preflight<T>(
+  { terminal }: ChaosCall,
+  interrupted: AbortSignal,
+  check: Promise<T>,
+): Promise<T> {
+  const { promise: abandoned, reject } = Promise.withResolvers<never>();
+  using _progress = new Progress(terminal, () => "Waiting for the cluster");
+  using _listener = addAbortListener(interrupted, () =>
+    reject(new ChaosError("interrupted before the load started")),
+  );
+  return await Promise.race([check, abandoned]);
+}
+
 async function withProgress({ terminal }: ChaosCall, run: ChaosRun): ReturnType<ChaosRun["run"]> {
   using _progress = new Progress(terminal, () => run.status);
   return await run.run();
@@ -103,9 +122,10 @@ async function withProgress({ terminal }: ChaosCall, run: ChaosRun): ReturnType<
 /** A token that expires during the run could not clean up. One that may not look itself up is not checked. */
 async function checkTokenTtl(
   requester: Requester,
-  { durationMs = DEFAULT_DURATION_MS, rate }: Settings,
+  { durationMs = DEFAULT_DURATION_MS, rate, interrupted }: RunSettings,
 ): Promise<void> {
-  const { ttl } = dataOf(await requester.retry({ method: "GET", path: "auth/token/lookup-self" }));
+  const lookup = { method: "GET", path: "auth/token/lookup-self", interrupted };
+  const { ttl } = dataOf(await requester.retry(lookup));
   const share = requester.isCoffer ? VERIFICATION_SHARE : Math.max(1, rate / SLOW_CLEANUP_RATE);
   const needed = Math.ceil((durationMs + durationMs * share + RECOVERY_MS) / 1000);
   if (typeof ttl === "number" && ttl > 0 && ttl < needed)
