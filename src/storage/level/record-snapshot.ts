@@ -24,9 +24,13 @@ export class RecordSnapshot implements AsyncDisposable {
     this.#iterator = pinnedIterator(database, {}, SMALL_PAGES.bytes);
   }
 
+  /** For keys that normally exist: a miss reads all later records. */
   async getRaw(key: string): Promise<Uint8Array | undefined> {
-    const [first] = await this.#read({ from: key }, 1);
-    return first?.[0] === key ? first[1] : undefined;
+    const reader = { from: key };
+    const [first] = await this.#read(reader, 1);
+    if (first?.[0] === key) return first[1];
+    await this.#throwIfCorrupt(reader);
+    return undefined;
   }
 
   /** @param prefix of the keys; all by default */
@@ -36,8 +40,13 @@ export class RecordSnapshot implements AsyncDisposable {
       const page = await this.#page(reader, size);
       const own = prefix === "" ? page : page.filter(([key]) => key.startsWith(prefix));
       if (own.length > 0) yield own;
-      if (own.length === 0 || own.length < page.length) return;
+      if (own.length === 0 || own.length < page.length) return await this.#throwIfCorrupt(reader);
     }
+  }
+
+  /** LevelDB skips a corrupt block, and the binding reports that only after the last record. */
+  async #throwIfCorrupt(reader: Reader): Promise<void> {
+    while ((await this.#read(reader, SMALL_PAGES.records)).length > 0);
   }
 
   async #page(reader: Reader, { bytes, records }: PageSize): Promise<RawRecord[]> {

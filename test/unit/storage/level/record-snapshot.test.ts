@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
@@ -34,7 +34,15 @@ async function aDatabase(t: TestContext) {
     const bytes = await (database as unknown as Sized).approximateSize("a", "d");
     return Math.round(bytes / (KEYS.length * VALUE_BYTES));
   }
-  return { database, overwriteAndCompact };
+  /** Overwrites the middle of the only table, which holds keys of `b/`. */
+  async function corrupt() {
+    await database.compactRange("a", "d");
+    await database.close();
+    const table = join(folder, readdirSync(folder).find((name) => name.endsWith(".ldb")) ?? "");
+    writeFileSync(table, readFileSync(table).fill(0xff, 28 * VALUE_BYTES, 33 * VALUE_BYTES));
+    await database.open();
+  }
+  return { database, overwriteAndCompact, corrupt };
 }
 
 const keysOf = (pages: readonly (readonly (readonly [string, Uint8Array])[])[]) =>
@@ -93,3 +101,17 @@ test("a closed view fails instead of ending early", async (t) => {
   await view.close();
   await assert.rejects(Array.fromAsync(view.pages()), { code: "LEVEL_ITERATOR_NOT_OPEN" });
 });
+
+const READS: Record<string, (view: RecordSnapshot) => Promise<unknown>> = {
+  "all records": (view) => Array.fromAsync(view.pages(PAGE)),
+  "a prefix": (view) => Array.fromAsync(view.pages(PAGE, "b/")),
+  "one key": (view) => view.getRaw("b/20"),
+};
+
+for (const [name, read] of Object.entries(READS))
+  test(`reading ${name} from a corrupt table fails instead of omitting records`, async (t) => {
+    const { database, corrupt } = await aDatabase(t);
+    await corrupt();
+    await using view = new RecordSnapshot(database);
+    await assert.rejects(read(view), { code: "LEVEL_CORRUPTION" });
+  });
