@@ -36,6 +36,11 @@ export interface KvStore extends KvReader {
   snapshot(): KvSnapshot;
 }
 
+/** Orders keys as the store does: by their UTF-8 bytes. */
+export function compareKeys(one: string, other: string): number {
+  return Buffer.compare(Buffer.from(one), Buffer.from(other));
+}
+
 const LAST_LETTER = 0x10ffff;
 const LAST_BEFORE_SURROGATES = 0xd7ff;
 const FIRST_AFTER_SURROGATES = 0xe000;

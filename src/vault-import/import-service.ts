@@ -17,6 +17,7 @@ import type { Request } from "#sdk/logical/request.ts";
 import { isNoSpace } from "#storage/disk/disk-space.ts";
 import { sizeOfFiles } from "#storage/disk/free-bytes.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
+import type { RecordSnapshot } from "#storage/level/record-snapshot.ts";
 import {
   encodeContentEnd,
   encodeContentHeader,
@@ -50,6 +51,7 @@ export interface ImportServiceOptions {
   readonly maxEntryBytes: number;
   readonly record: { readonly nodeId: string };
   readonly openSeal: OpenSeal;
+  readonly peers: { freeze(): RecordSnapshot };
   /** Assembles a core from the given resources. */
   readonly assemble: (thread: CoreResources) => CoreServices;
   /** Names of members whose version does not know namespaces, which an import may contain. */
@@ -114,7 +116,7 @@ export class ImportService {
       await using source = await receiveVault(received, place);
       await using staged = await this.#open(id);
       await using base = await this.#open(id, false, BASE);
-      await using live = thread.store.snapshot();
+      await using live = this.#options.peers.freeze();
       const isWhole = source.choice.only.length === 0;
       const earlier = isWhole ? this.#earlierImport(source.vault) : undefined;
       if (since && !earlier)

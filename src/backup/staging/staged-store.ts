@@ -10,7 +10,15 @@ import { OWNER_KEY } from "#core/state/effects-owner-record.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { Consensus, Outcome, Proposal } from "#storage/consensus.ts";
 import { isAnnounced } from "#storage/key-areas.ts";
-import type { ChildRange, KeyRange, KvReader, KvSnapshot, KvStore, StoredValue } from "#storage/kv-store.ts";
+import {
+  type ChildRange,
+  compareKeys,
+  type KeyRange,
+  type KvReader,
+  type KvSnapshot,
+  type KvStore,
+  type StoredValue,
+} from "#storage/kv-store.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
 import type { ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import { decodeStored, ELEMENT_BYTES, encodeStored } from "#storage/state/stored-value.ts";
@@ -266,7 +274,7 @@ export class StagedStore implements KvStore, Consensus {
     for (const one of await read(staged, wider)) found.set(keyOf(one), one);
     return [...found]
       .filter(([key]) => !this.#deleted.has(key))
-      .sort(([a], [b]) => Buffer.compare(Buffer.from(a), Buffer.from(b)))
+      .sort(([a], [b]) => compareKeys(a, b))
       .slice(0, range.limit)
       .map(([, one]) => one);
   }

@@ -1,6 +1,7 @@
 // A point-in-time view of all records, read in pages of bounded size: for backups, state transfers and
 // checks. It holds one iterator instead of a LevelDB snapshot (see `pinnedIterator`), and its readers take
 // turns.
+import { compareKeys } from "../kv-store.ts";
 import type { RawRecord } from "../state/applied-state.ts";
 import { type LevelDatabase, type PageSize, pinnedIterator, type RecordIterator } from "./level-ranges.ts";
 
@@ -31,6 +32,21 @@ export class RecordSnapshot implements AsyncDisposable {
     if (first?.[0] === key) return first[1];
     await this.#throwIfCorrupt(reader);
     return undefined;
+  }
+
+  /** The records that exist under `keys`. One read covers all keys up to its last record. */
+  async find(keys: readonly string[]): Promise<Map<string, Uint8Array>> {
+    const wanted = new Set(keys);
+    const found = new Map<string, Uint8Array>();
+    let covered: string | undefined;
+    for (const from of keys.toSorted(compareKeys)) {
+      if (covered !== undefined && compareKeys(from, covered) <= 0) continue;
+      const part = await this.#read({ from }, SMALL_PAGES.records);
+      for (const [key, value] of part) if (wanted.has(key)) found.set(key, value);
+      covered = part.at(-1)?.[0];
+      if (covered === undefined) break;
+    }
+    return found;
   }
 
   /** @param prefix of the keys; all by default */

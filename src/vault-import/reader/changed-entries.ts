@@ -1,5 +1,6 @@
 // Compares the entries of a Vault with those at an earlier time. Both are sorted by key, so one pass over
 // each is enough, and unchanged entries are not decrypted.
+import { compareKeys } from "#storage/kv-store.ts";
 import type { EntryStore } from "./entry-store.ts";
 
 export interface ChangedEntry {
@@ -54,9 +55,8 @@ function compared(present: Walk, former: Walk): ChangedEntry[] {
   return changed;
 }
 
-/** Byte order, as in the stores. */
 function isBefore([one]: Entry, [other]: Entry): boolean {
-  return Buffer.compare(Buffer.from(one), Buffer.from(other)) < 0;
+  return compareKeys(one, other) < 0;
 }
 
 function changeOf([key, value]: Entry, isGone: boolean): ChangedEntry {

@@ -4,7 +4,7 @@ import type { Mounts } from "#core/mounts/mounts.ts";
 import { searchedNamesOf } from "#core/mounts/secret-names-path.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { type MountEntry, pathFromRoot, storedMounts } from "#core/state/mount-entry.ts";
-import type { KvReader } from "#storage/kv-store.ts";
+import { compareKeys, type KvReader } from "#storage/kv-store.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
 
 interface Options {
@@ -64,9 +64,9 @@ export async function* sharedKeys(one: KvReader, other: KvReader, prefix: string
     const pages = await Promise.all([one.keys(range), other.keys(range)]);
     const [ours, theirs] = pages;
     if (ours.length === 0 || theirs.length === 0) return;
-    const [, start = ""] = pages.map(([first = ""]) => first).sort(byBytes);
-    const [end = ""] = pages.map((page) => page.at(-1) ?? "").sort(byBytes);
-    if (byBytes(end, start) < 0) {
+    const [, start = ""] = pages.map(([first = ""]) => first).sort(compareKeys);
+    const [end = ""] = pages.map((page) => page.at(-1) ?? "").sort(compareKeys);
+    if (compareKeys(end, start) < 0) {
       // One store has nothing before `start`, so the other's keys there are skipped.
       if (one.get(start) && other.get(start)) yield start;
       after = start;
@@ -76,8 +76,4 @@ export async function* sharedKeys(one: KvReader, other: KvReader, prefix: string
       after = end;
     }
   }
-}
-
-function byBytes(one: string, other: string): number {
-  return Buffer.compare(Buffer.from(one), Buffer.from(other));
 }

@@ -11,9 +11,10 @@ import { Transaction } from "#core/state/transaction.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Check } from "#storage/consensus.ts";
-import type { KvReader } from "#storage/kv-store.ts";
+import type { KvReader, Write } from "#storage/kv-store.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
-import { ELEMENT_BYTES, encodeStored } from "#storage/state/stored-value.ts";
+import type { RecordSnapshot } from "#storage/level/record-snapshot.ts";
+import { decodeStored, ELEMENT_BYTES, encodeStored } from "#storage/state/stored-value.ts";
 import { sharedKeys } from "./changes-since-plan.ts";
 import { IMPORTED_KEY } from "./earlier-import.ts";
 
@@ -55,17 +56,24 @@ function generationKeysOf(staged: KvReader): string[] {
 
 /** @param live the cluster's state from before the conversion @param read keys that were only read */
 export async function recordBase(
-  { live, staged, base }: Plan & { readonly live: KvReader },
+  { live, staged, base }: Plan & { readonly live: Pick<RecordSnapshot, "find"> },
   read: Iterable<string>,
 ): Promise<void> {
-  const save = (keys: readonly string[]): Promise<void> =>
-    base.write(
-      keys.map((key) => ({ key, value: encodeStored(versionIn(live, key), NO_ELEMENT, EMPTY_BYTES) })),
-    );
-  const keys = generationKeysOf(staged);
-  for (const source of [read, sharedKeys(live, staged, "")])
-    for await (const key of source) if (keys.push(key) >= BATCH) await save(keys.splice(0));
-  await save(keys);
+  const dependencies = [...generationKeysOf(staged), ...read];
+  for (let at = 0; at < dependencies.length; at += BATCH) {
+    const keys = dependencies.slice(at, at + BATCH);
+    const found = await live.find(keys);
+    await base.write(keys.map((key) => baseRecord(key, found.get(key))));
+  }
+  for await (const page of staged.rawPages("")) {
+    const found = await live.find(page.map(([key]) => key));
+    await base.write([...found].map(([key, stored]) => baseRecord(key, stored)));
+  }
+}
+
+function baseRecord(key: string, stored: Uint8Array | undefined): Write {
+  const version = stored ? decodeStored(stored).version : 0;
+  return { key, value: encodeStored(version, NO_ELEMENT, EMPTY_BYTES) };
 }
 
 /** @throws VaultError if the commit could undo a change that the operator was not shown */

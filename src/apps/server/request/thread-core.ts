@@ -153,14 +153,14 @@ export function createThreadCore(options: ThreadCoreOptions) {
     lastUses,
     plugins,
   };
-  const { parts, loaded } = withArchives(data, snapshots, { data, ...own });
+  const { parts, loaded } = withArchives(data, { snapshots, peers }, { data, ...own });
   return { ...own, parts, loaded, keyThreads, verifier, forwarding, confirmed, siteSteps, snapshots };
 }
 
 /** Adds the archive paths. Imports and loaded snapshots get separate cores. */
 function withArchives(
   { index, dataDirectory, maxEntryBytes, record }: RequestThreadData,
-  snapshots: SnapshotService,
+  { snapshots, peers }: { readonly snapshots: SnapshotService; readonly peers: ClusterEndpoint },
   options: Omit<AssembleOptions, "archivePaths">,
 ): { readonly parts: ServerServices; readonly loaded: LoadedSnapshots } {
   const { thread, members, membership } = options;
@@ -174,7 +174,11 @@ function withArchives(
       assemble({ ...options, thread: staged, archivePaths: [], isAudited: false }),
     outdatedMembers: () => membership.withoutNamespaces(),
   };
-  const imports = new ImportService({ ...archives, openSeal: (named) => openSeal(named, thread.logger) });
+  const imports = new ImportService({
+    ...archives,
+    peers,
+    openSeal: (named) => openSeal(named, thread.logger),
+  });
   const loaded = new LoadedSnapshots({
     ...archives,
     requireFreePorts: (snapshot, entry) =>

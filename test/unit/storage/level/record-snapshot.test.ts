@@ -95,6 +95,19 @@ test("concurrent readers of one view each get their own records", async (t) => {
   assert.equal(Math.max(...all.map((page) => page.length)), PAGE.records);
 });
 
+test("a view finds the records that existed under unsorted keys", async (t) => {
+  const { database } = await aDatabase(t);
+  await database.batch(
+    ["d/\uffff", "d/😀"].map((key) => ({ type: "put", key, value: new Uint8Array(60_000) })),
+  );
+  await using view = new RecordSnapshot(database);
+  await database.del("b/17");
+  await database.put("b/new", Uint8Array.of(9));
+  const present = ["a/10", "a/11", "b/17", "c/29", "d/\uffff", "d/😀"];
+  const found = await view.find(["z", "b/new", "0", ...present.toReversed(), "b/1"]);
+  assert.deepEqual([...found.keys()], present);
+});
+
 test("a closed view fails instead of ending early", async (t) => {
   const { database } = await aDatabase(t);
   const view = new RecordSnapshot(database);

@@ -35,7 +35,9 @@ async function aPlan() {
   const writes = [SECRET, SECRET_ID, ISSUER, SALT].map((key) => ({ key, value: utf8("b") }));
   await store.propose({ checks: [], writes } as never);
   await store.flush();
-  await recordBase({ live, staged, base }, store.dependencies);
+  const find = async (keys: readonly string[]) =>
+    new Map(keys.flatMap((key) => (live.get(key) ? [[key, live.getRaw(key) as Uint8Array] as const] : [])));
+  await recordBase({ live: { find }, staged, base }, store.dependencies);
   const thread = { store: live, barrier: {}, logTimeMs: () => 0, pause: async () => {} };
   /** @param race runs once, just before the leader evaluates the checks */
   const commit = (race?: () => Promise<void>) =>
