@@ -29,6 +29,7 @@ export class PkiMount {
   readonly egress: Egress;
   readonly #work: KeyWork;
   readonly #findManagedKey: FindManagedKey;
+  readonly #requireUpgraded: (() => void) | undefined;
 
   constructor(context: MountContext, work: KeyWork) {
     const { limits, random, wallMs, egress, managedKey = withoutManagedKeys } = context;
@@ -38,6 +39,12 @@ export class PkiMount {
     this.wallMs = wallMs;
     this.egress = egress;
     this.#work = work;
+    this.#requireUpgraded = context.requireUpgraded;
+  }
+
+  /** @throws VaultError not_executed while a member could not use a key or role of this key type */
+  requireSupported(keyType: string | undefined): void {
+    if (keyType === "mldsa") this.#requireUpgraded?.();
   }
 
   /** RSA key generation is slow, so it is queued. */
@@ -57,7 +64,8 @@ export class PkiMount {
   signerOf(key: AsymmetricKey, choice: SignatureChoice = {}): Signer {
     if (key.managedKeyId !== undefined) return this.#managedSignerOf(key, key.managedKeyId, choice);
     const signer = signerOf(key, choice);
-    if (shapeOf(key)?.type !== "rsa") return signer;
+    const type = shapeOf(key)?.type;
+    if (type !== "rsa" && type !== "mldsa") return signer;
     return { ...signer, sign: (message) => this.#work.use(() => signer.sign(message)) };
   }
 

@@ -34,7 +34,7 @@ import {
   writeIssuer,
 } from "./issuers/stored-issuers.ts";
 import { keepRevocations } from "./kept-revocations.ts";
-import { addKey, keyById, readPrivateKey } from "./keys/stored-keys.ts";
+import { keyById, readPrivateKey, storeKey } from "./keys/stored-keys.ts";
 import { rotateLists } from "./revocation/crl-config.ts";
 import { absentCaIdOf, caIdOf, findRevocation, noteRemoval, writeRevocation } from "./revocation/revoked.ts";
 
@@ -68,7 +68,7 @@ async function fillAuthorities(mount: ImportedMount): Promise<void> {
   await mount.change(({ cachedStorage }) => forgetReplaced(cachedStorage));
   for await (const [id, { name = "", private_key }] of data.records("config/key/")) {
     const key = readPrivateKey(private_key);
-    if (key) await mount.change(({ cachedStorage }) => addKey(cachedStorage, key, name, id));
+    if (key) await mount.change(({ cachedStorage }) => storeKey(cachedStorage, key, name, id));
     else mount.left(`the key ${name || id}`, "it is of a type that Coffer does not support");
   }
   for await (const [id, record] of data.records("config/issuer/")) {

@@ -108,12 +108,16 @@ export const transitEngine = defineEngine<TransitMount>({
     keysConfigPath,
     cacheConfigPath,
   ],
-  open: ({ random, keyWork: work = ownKeyWork, managedKey = withoutManagedKeys }) =>
-    new TransitMount(random, {
-      use: (use) => work.use(use),
-      make: (make, request) => work.make(make, request),
-      managedKey,
-    }),
+  open: ({ random, keyWork: work = ownKeyWork, managedKey = withoutManagedKeys, requireUpgraded }) =>
+    new TransitMount(
+      random,
+      {
+        use: (use) => work.use(use),
+        make: (make, request) => work.make(make, request),
+        managedKey,
+      },
+      requireUpgraded,
+    ),
   vaultImport,
   rotatedKeys,
   periodicTask: { step: (mount, views, after) => rotateDue(mount, views, after) },

@@ -5,6 +5,7 @@ import {
   createPublicKey,
   diffieHellman,
   generateKeyPair,
+  generateKeyPairSync,
   type KeyObject,
   type X509Certificate,
 } from "node:crypto";
@@ -22,10 +23,14 @@ import { generateRsaOnPool, type RsaGenerator } from "./rsa-generation.ts";
 
 export type CurveName = "P-256" | "P-384" | "P-521";
 
+export const ML_DSA_PARAMETER_SETS = [44, 65, 87] as const;
+export type MlDsaParameterSet = (typeof ML_DSA_PARAMETER_SETS)[number];
+
 export type KeyKind =
   | { type: "rsa"; bits: number }
   | { type: "ec"; curve: CurveName }
   | { type: "ed25519" }
+  | { type: "mldsa"; set: MlDsaParameterSet }
   | { type: "other" };
 
 /** Both halves as DER. */
@@ -139,6 +144,8 @@ export class AsymmetricKey {
     const { asymmetricKeyType: type, asymmetricKeyDetails: details } = this.publicHalf;
     if (type === "rsa") return { type, bits: details?.modulusLength ?? 0 };
     if (type === "ed25519") return { type };
+    const set = ML_DSA_PARAMETER_SETS.find((one) => type === `ml-dsa-${one}`);
+    if (set) return { type: "mldsa", set };
     const curve = CURVES.get(details?.namedCurve ?? "");
     return type === "ec" && curve ? { type, curve } : { type: "other" };
   }
@@ -197,12 +204,18 @@ const DER = {
   privateKeyEncoding: { format: "der", type: "pkcs8" },
 } as const;
 
-/** Generates a key on another thread. */
+/** Takes less than a millisecond. */
+export function generateMlDsa(set: MlDsaParameterSet): AsymmetricKey {
+  return AsymmetricKey.ofPair(generateKeyPairSync(`ml-dsa-${set}`));
+}
+
+/** Generates a key, on another thread if that is slow. */
 export async function generateKeyBytes(
   kind: Exclude<KeyKind, { type: "other" }>,
   generateRsa: RsaGenerator = generateRsaOnPool,
 ): Promise<KeyPairBytes> {
   if (kind.type === "rsa") return AsymmetricKey.ofSecret(await generateRsa(kind.bits)).toBytes();
+  if (kind.type === "mldsa") return generateMlDsa(kind.set).toBytes();
   const { privateKey: secret, publicKey } = await (kind.type === "ec"
     ? generate("ec", { namedCurve: opensslCurve(kind.curve), ...DER })
     : generate("ed25519", DER));

@@ -56,6 +56,11 @@ export interface MountContext {
   otherListeners?(): Promise<readonly string[]>;
   /** Whether the server lets this mount listen at `host:port`. Absent: anywhere. */
   mayListen?(address: string): boolean;
+  /**
+   * Call before storing data that the previous release cannot use. Absent: all members are upgraded.
+   * @throws VaultError not_executed, naming the members that run an earlier release
+   */
+  requireUpgraded?(): void;
   /** Absent: no plugin may run. */
   databases?: DatabasePrograms;
   /**

@@ -2,6 +2,7 @@
 // node see each other's writes as in production: through the store and the ring of changed keys.
 
 import { createEffectServices, type EffectServices } from "#apps/server/request/effect-services.ts";
+import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import { Barrier } from "#core/barrier/barrier.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
 import { LeavingMembers } from "#core/identity/group-members.ts";
@@ -331,6 +332,7 @@ export class TestThread {
       logger: this.#node.logger.named(`mount.${entry.accessor}`),
       keyWork: this.#keyWork,
       passwords: plainPasswords,
+      requireUpgraded: () => requireUpgraded(this.outdatedMembers),
       makePassword: (policy) => this.#passwordPolicies.makePassword(namespace, policy),
       egress: this.#options.egress(),
       ownIdentity: this.#options.ownIdentity,

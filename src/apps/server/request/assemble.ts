@@ -1,4 +1,6 @@
 // Assembles the core on one request thread.
+
+import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import { LeavingMembers } from "#core/identity/group-members.ts";
 import { Identity } from "#core/identity/identity.ts";
 import { identityEngine } from "#core/identity/identity-engine.ts";
@@ -206,6 +208,7 @@ function declaredPaths(
 
 interface ContextSources {
   data: AssembleOptions["data"];
+  membership: AssembleOptions["membership"];
   thread: CoreResources;
   mounts: Mounts;
   passwords: PasswordPolicies;
@@ -223,7 +226,7 @@ function databasePrograms(plugins: PluginRegistry, port: PluginPort): DatabasePr
 }
 
 function mountContext(
-  { data, thread, mounts, passwords, databases, tokensOf, managedKeys }: ContextSources,
+  { data, thread, membership, mounts, passwords, databases, tokensOf, managedKeys }: ContextSources,
   entry: MountEntry,
 ): MountContext {
   const egress = new MountEgress({ proxy: PROXY });
@@ -252,6 +255,7 @@ function mountContext(
     otherListeners: () => otherListeners({ thread, mounts, namespacePorts: data.kmipNamespacePorts }, entry),
     mayListen: (address) => mayListen(data.kmipNamespacePorts, entry, address),
     managedKey: (reference) => managedKeys.find(entry, reference),
+    requireUpgraded: () => requireUpgraded(membership.below(KNOWS_V0_2)),
     databases,
     commitPart: partWriter({ ...thread, namespace }, entry),
     keyWork: thread.keyWork,

@@ -17,7 +17,7 @@ import {
 } from "#core/pipeline/core-resources.ts";
 import { LastUses } from "#core/tokens/last-uses.ts";
 import type { Clock, Pause } from "#lib/base/clock.ts";
-import { KNOWS_SITES } from "#lib/base/feature-levels.ts";
+import { KNOWS_SITES, KNOWS_V0_2 } from "#lib/base/feature-levels.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { alignedDelayMs } from "#raft/grpc/aligned-interval.ts";
 import { KeyWorkQueue } from "#sdk/framework/key-work-queue.ts";
@@ -172,7 +172,7 @@ function withArchives(
     record,
     assemble: (staged: CoreResources) =>
       assemble({ ...options, thread: staged, archivePaths: [], isAudited: false }),
-    outdatedMembers: () => membership.withoutNamespaces(),
+    outdatedMembers: () => membership.below(KNOWS_V0_2),
   };
   const imports = new ImportService({
     ...archives,

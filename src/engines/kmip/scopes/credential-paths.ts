@@ -115,7 +115,8 @@ async function sign(mount: KmipMount, call: WriteCall<typeof signFields>): Promi
   const request = readCertificateRequest(csr);
   if (!request?.isSigned) throwInvalid("csr must be one PEM-encoded CSR with a valid signature");
   const shape = shapeOf(request.key);
-  if (!shape || hasWeakNumbers(request.key) || (shape.type === "rsa" && shape.bits < 2048))
+  const isAllowed = shape && shape.type !== "mldsa" && (shape.type !== "rsa" || shape.bits >= 2048);
+  if (!isAllowed || hasWeakNumbers(request.key))
     throwInvalid("csr: the key must be ec, ed25519, or rsa with at least 2048 bits");
   return issueTo(mount, call, { role, client: request });
 }

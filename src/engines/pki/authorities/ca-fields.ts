@@ -1,4 +1,5 @@
 // Parameters of paths that create CAs, and the pseudo role that they imply.
+
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { derValue } from "#lib/crypto/x509/der.ts";
 import type { KeyUsage, NameLimits } from "#lib/crypto/x509/extensions.ts";
@@ -12,6 +13,7 @@ import type { CaConstraints } from "../certificates/build-certificate.ts";
 import { formatFields } from "../certificates/response.ts";
 import { subjectFields } from "../certificates/subject.ts";
 import { validityFields } from "../certificates/validity.ts";
+import { KEY_BITS_HELP } from "../keys/key-shape.ts";
 import { nameFields } from "../names/requested-names.ts";
 import { extendedUsagesOf, keyUsagesOf, warnOfUnknownUsages } from "../roles/key-usages.ts";
 import { FREE_ROLE, type Role } from "../roles/role.ts";
@@ -62,10 +64,8 @@ export const newKeyFields = {
   exported: text(
     "internal: the key is not returned. exported: it is returned once. existing: use key_ref. kms: a managed key.",
   ),
-  key_type: text("Type of the key: rsa (default), ec or ed25519."),
-  key_bits: integer(
-    "Size of the key: 2048 (default), 3072, 4096, 8192 for rsa; 224, 256 (default), 384, 521 for ec.",
-  ),
+  key_type: text("Type of the key: rsa (default), ec, ed25519 or mldsa."),
+  key_bits: integer(`Size of the key: ${KEY_BITS_HELP}`),
   key_name: text("Name of the new key."),
   key_ref: text('With type existing: key ID, key name or "default".'),
   ...managedKeyFields,

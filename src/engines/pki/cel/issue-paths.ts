@@ -161,7 +161,7 @@ function store(
 }
 
 // Programs see a CSR as `parsed_csr`, with the names of Go's crypto/x509.
-const ALGORITHMS = { rsa: "RSA", ec: "ECDSA", ed25519: "Ed25519" } as const;
+const ALGORITHMS = { rsa: "RSA", ec: "ECDSA", ed25519: "Ed25519", mldsa: "ML-DSA" } as const;
 
 function describeRequest(csr: CertificateRequest): Readonly<Record<string, unknown>> {
   const { subjectAttributes: name, extensions, names } = csr;

@@ -11,7 +11,7 @@ export function requireSigningRequest(pem: string): CertificateRequest {
   const request =
     readCertificateRequest(pem) ??
     throwInvalid(
-      "csr must be a certificate request in PEM, the only one, with a key of type rsa, ec or ed25519",
+      "csr must be a certificate request in PEM, the only one, with a key of type rsa, ec, ed25519 or mldsa",
     );
   return request.isSigned ? request : throwInvalid("csr: its signature does not match its key");
 }

@@ -127,9 +127,10 @@ const IMPOSSIBLE: Readonly<Record<PublicKeyType, readonly KeyUsage[]>> = {
   rsa: ["keyagreement", "encipheronly", "decipheronly"],
   ec: ["keyencipherment", "dataencipherment"],
   ed25519: ["keyencipherment", "dataencipherment", "keyagreement", "encipheronly", "decipheronly"],
+  mldsa: ["keyencipherment", "dataencipherment", "keyagreement", "encipheronly", "decipheronly"],
 };
 
-/** Keeps the role's usages that the key type supports (RFC 3279 §2.3.1, RFC 5480 §3, RFC 8410 §5). */
+/** Keeps the usages that the key type supports (RFC 3279 §2.3.1, RFC 5480 §3, RFC 8410 §5, RFC 9881 §5). */
 function usagesForKey(usages: readonly KeyUsage[], type: PublicKeyType | undefined): KeyUsage[] {
   const impossible = type ? IMPOSSIBLE[type] : [];
   return usages.filter((usage) => !impossible.includes(usage));

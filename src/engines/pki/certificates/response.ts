@@ -46,7 +46,8 @@ function caText(der: Uint8Array, format: ResponseFormat): string {
 
 /** PKCS #1 or SEC 1 where the key has such a form, as in Vault. */
 export function privateKeyText(key: AsymmetricKey, { format, isPkcs8 }: ResponseFormat): string {
-  const isTraditional = !isPkcs8 && shapeOf(key)?.type !== "ed25519";
+  const type = shapeOf(key)?.type;
+  const isTraditional = !isPkcs8 && (type === "rsa" || type === "ec");
   const pem = isTraditional ? key.traditionalPem().trim() : pemOf("PRIVATE KEY", key.toBytes().secret);
   if (format !== "der") return pem;
   const [block] = pemBlocks(pem);

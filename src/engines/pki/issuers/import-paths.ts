@@ -33,8 +33,8 @@ const bundlePaths = ["issuers/import/bundle", "config/ca"].map((pattern) =>
     pattern,
     summary: "Import CAs with their keys.",
     operations: {
-      update: writes((_mount, { cachedStorage, fields, warn }) =>
-        importBundle(cachedStorage, blocksOf("pem_bundle", fields.pem_bundle, true), warn),
+      update: writes((mount, { cachedStorage, fields, warn }) =>
+        importBundle(mount, cachedStorage, blocksOf("pem_bundle", fields.pem_bundle, true), warn),
       ),
     },
   }),
@@ -44,8 +44,8 @@ const certificatesPath = definePath<PkiMount>()(certificatesField, {
   pattern: "issuers/import/cert",
   summary: "Import certificates of CAs.",
   operations: {
-    update: writes((_mount, { cachedStorage, fields, warn }) =>
-      importBundle(cachedStorage, blocksOf("pem_bundle", fields.pem_bundle, false), warn),
+    update: writes((mount, { cachedStorage, fields, warn }) =>
+      importBundle(mount, cachedStorage, blocksOf("pem_bundle", fields.pem_bundle, false), warn),
     ),
   },
 });
@@ -55,8 +55,8 @@ const signedPath = definePath<PkiMount>()(signedField, {
   summary: "The signed certificate of an intermediate CA.",
   operations: {
     update: writes(
-      (_mount, { cachedStorage, fields, warn }) =>
-        importBundle(cachedStorage, blocksOf("certificate", fields.certificate, false), warn),
+      (mount, { cachedStorage, fields, warn }) =>
+        importBundle(mount, cachedStorage, blocksOf("certificate", fields.certificate, false), warn),
       { summary: "Import the certificate of an intermediate whose key this mount has." },
     ),
   },
@@ -72,6 +72,7 @@ function blocksOf(field: string, pem: string | undefined, mayHaveKeys: boolean):
 }
 
 async function importBundle(
+  mount: PkiMount,
   cachedStorage: StorageView,
   blocks: readonly PemBlock[],
   warn: (warning: string) => void,
@@ -81,7 +82,7 @@ async function importBundle(
   await loadKeys(cachedStorage);
   const keys = await mapInSlices(
     blocks.filter((block) => !isCertificate(block)),
-    (block) => importKey(cachedStorage, block, ""),
+    (block) => importKey(mount, cachedStorage, block, ""),
   );
   const certificates = await mapInSlices(blocks.filter(isCertificate), ({ der }, at) => {
     const certificate = readCertificate(der) ?? throwInvalid(`certificate ${at + 1} cannot be read`);
@@ -124,12 +125,13 @@ function chooseDefault(cachedStorage: StorageView, imported: readonly string[]):
 }
 
 export function importKey(
+  mount: PkiMount,
   cachedStorage: StorageView,
   { label, der }: PemBlock,
   name: string,
 ): ReturnType<typeof addKey> {
   const key = readPrivateKey(pemOf(label, der)) ?? throwInvalid("a private key cannot be read");
-  return addKey(cachedStorage, key, name);
+  return addKey(mount, cachedStorage, { key, name });
 }
 
 /** The key of the mount that belongs to a certificate; "": none. */

@@ -52,6 +52,7 @@ const REVOCATION_ALGORITHMS = {
 
 export function revocationAlgorithms({ native }: Certificate): readonly string[] {
   const shape = shapeOf(AsymmetricKey.ofCertificate(native));
+  if (shape?.type === "mldsa") return [`MLDSA${shape.bits}`];
   return shape ? REVOCATION_ALGORITHMS[shape.type] : [];
 }
 

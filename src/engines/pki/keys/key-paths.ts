@@ -14,7 +14,7 @@ import { catalogueOf, pageOfEntries, requireFreeName, writeCatalogue } from "../
 import { bundleBlocks, connectKeys, importKey } from "../issuers/import-paths.ts";
 import { allIssuers } from "../issuers/stored-issuers.ts";
 import type { PkiMount } from "../pki-mount.ts";
-import { newKeyShape, requireShape } from "./key-shape.ts";
+import { KEY_BITS_HELP, newKeyShape, requireShape } from "./key-shape.ts";
 import {
   addKey,
   deleteKey,
@@ -30,10 +30,8 @@ const makeFields = {
   exported: text("internal: the key is not returned. exported: it is returned once. kms: a managed key."),
   ...managedKeyFields,
   key_name: text("Name of the key."),
-  key_type: text("Type of the key: rsa (default), ec or ed25519."),
-  key_bits: integer(
-    "Size of the key: 2048 (default), 3072, 4096, 8192 for rsa; 224, 256 (default), 384, 521 for ec.",
-  ),
+  key_type: text("Type of the key: rsa (default), ec, ed25519 or mldsa."),
+  key_bits: integer(`Size of the key: ${KEY_BITS_HELP}`),
 };
 const importFields = {
   key_name: text("Name of the key."),
@@ -129,7 +127,7 @@ async function generate(
       ? requireShape(await mount.managedPair(managedKeyIn(fields)), type, bits)
       : await mount.makeKey(newKeyShape(type, bits), request);
   await loadKeys(cachedStorage);
-  const { id } = addKey(cachedStorage, key, name);
+  const { id } = addKey(mount, cachedStorage, { key, name });
   const shown = exported === "exported" && {
     private_key: privateKeyText(key, { format: "pem", isPkcs8: false }),
   };
@@ -137,7 +135,7 @@ async function generate(
 }
 
 async function importOne(
-  _mount: PkiMount,
+  mount: PkiMount,
   { cachedStorage, fields, warn }: WriteCall<typeof importFields>,
 ): Promise<Response> {
   const { key_name: name = "" } = fields;
@@ -146,7 +144,7 @@ async function importOne(
   if (!block || blocks.length > 1 || !block.label.includes("KEY"))
     throwInvalid("pem_bundle must contain one private key in PEM");
   await loadKeys(cachedStorage);
-  const { id, name: kept } = importKey(cachedStorage, block, name);
+  const { id, name: kept } = importKey(mount, cachedStorage, block, name);
   if (name !== "" && name !== kept) warn("The mount already has this key: its name is unchanged");
   await connectKeys(cachedStorage);
   const stored = keyById(cachedStorage, id);

@@ -9,15 +9,25 @@ import {
   type SignatureChoice,
   shapeOf,
 } from "#lib/crypto/x509/signer.ts";
-import type { Role } from "../roles/role.ts";
 
-const SIZES = { rsa: [2048, 3072, 4096, 8192], ec: [256, 224, 384, 521], ed25519: [256] } as const;
+const SIZES = {
+  rsa: [2048, 3072, 4096, 8192],
+  ec: [256, 224, 384, 521],
+  ed25519: [256],
+  mldsa: [44, 65, 87],
+} as const;
 type KeyType = keyof typeof SIZES;
 
-/** @param type "" for rsa. @param bits 0 for the usual size. */
+export const KEY_BITS_HELP =
+  "2048 (default), 3072, 4096, 8192 for rsa; 224, 256 (default), 384, 521 for ec; 44 (default), 65, 87 for mldsa.";
+
+/** @param type "" for rsa; `ml-dsa-65` for mldsa with 65. @param bits 0 for the usual size. */
 export function newKeyShape(type: string, bits: number): KeyShape {
+  const set = SIZES.mldsa.find((one) => type === `ml-dsa-${one}`);
+  if (set && bits !== 0 && bits !== set) throwInvalid(`key_bits must be ${set} for key_type ${type}`);
+  if (set) return { type: "mldsa", bits: set };
   const known = type === "" ? "rsa" : type;
-  if (!isKeyType(known)) return throwInvalid("key_type must be rsa, ec or ed25519");
+  if (!isKeyType(known)) return throwInvalid("key_type must be rsa, ec, ed25519 or mldsa");
   // Ed25519 has only one size.
   if (bits === 0 || known === "ed25519") return { type: known, bits: SIZES[known][0] };
   if ((SIZES[known] as readonly number[]).includes(bits)) return { type: known, bits };
@@ -58,19 +68,20 @@ export function signatureChoice({
   return { bits: signatureBits(bits), isPss };
 }
 
-const LEAST_BITS = { rsa: 2048, ec: 224, ed25519: 256 } as const;
+const LEAST_BITS = { rsa: 2048, ec: 224, ed25519: 256, mldsa: 44 } as const;
 
 /** @throws VaultError invalid_request, naming the rule */
-export function requireAllowedKey(role: Pick<Role, "key_type" | "key_bits">, key: AsymmetricKey): void {
+export function requireAllowedKey(role: Required<KeyValues>, key: AsymmetricKey): void {
   const shape =
-    shapeOf(key) ?? throwInvalid("csr: its key must be of type rsa, ec (P-224 to P-521) or ed25519");
+    shapeOf(key) ?? throwInvalid("csr: its key must be of type rsa, ec (P-224 to P-521), ed25519 or mldsa");
   const { type, bits } = shape;
   if (role.key_type !== "any" && role.key_type !== type)
     throwInvalid(`csr: its key is of type ${type}, but the role has key_type = ${role.key_type}`);
   const least = role.key_type === "any" ? LEAST_BITS[type] : Math.max(role.key_bits, LEAST_BITS[type]);
   if (bits < least) {
     const rule = least === role.key_bits ? "the role has key_bits" : `the minimum for ${type} is`;
-    throwInvalid(`csr: its key has ${bits} bits, but ${rule} = ${least}`);
+    const size = type === "mldsa" ? `parameter set ${bits}` : `${bits} bits`;
+    throwInvalid(`csr: its key has ${size}, but ${rule} = ${least}`);
   }
   if (hasWeakNumbers(key)) throwInvalid("csr: its RSA key is unsafe: invalid exponent or modulus");
 }
@@ -81,7 +92,11 @@ interface KeyValues {
 }
 
 /** The key that `issue` generates. With key_type "any", the request chooses. */
-export function keyForRole(role: Role, fields: KeyValues, warn: (warning: string) => void): KeyShape {
+export function keyForRole(
+  role: Required<KeyValues>,
+  fields: KeyValues,
+  warn: (warning: string) => void,
+): KeyShape {
   if (role.key_type === "any") {
     if (!fields.key_type)
       throwInvalid("key_type is missing: the role has key_type = any, so the request must choose");

@@ -43,7 +43,7 @@ const rolePath = definePath<PkiMount>()(roleFields, {
   exists: (_mount, { cachedStorage, fields }) => storedRoles.has(cachedStorage, fields.name ?? ""),
   operations: {
     read: reads(showRole, { summary: "Show a role." }),
-    update: writes((_mount, call) => storeRole(call, DEFAULT_ROLE), {
+    update: writes((mount, call) => storeRole(mount, call, DEFAULT_ROLE), {
       summary: "Create or replace a role.",
     }),
     patch: writes(changeRole, { summary: "Change some settings of a role." }),
@@ -67,14 +67,15 @@ function showRole(_mount: PkiMount, { cachedStorage, fields }: RoleCall): Respon
   return role && { data: shown(role) };
 }
 
-function changeRole(_mount: PkiMount, call: RoleWrite): Response {
+function changeRole(mount: PkiMount, call: RoleWrite): Response {
   const before = storedRoles.find(call.cachedStorage, call.fields.name ?? "");
   if (!before) throw new VaultError("not_found", "there is no such role");
-  return storeRole(call, before);
+  return storeRole(mount, call, before);
 }
 
-function storeRole({ cachedStorage, fields, warn }: RoleWrite, before: Role): Response {
+function storeRole(mount: PkiMount, { cachedStorage, fields, warn }: RoleWrite, before: Role): Response {
   const role = checkedRole(before, fields);
+  mount.requireSupported(role.key_type);
   warnOfUnknownUsages(role, warn);
   if (fields.no_store && fields.generate_lease)
     warn("no_store and generate_lease are mutually exclusive: no_store takes precedence");

@@ -1,4 +1,5 @@
 // A role limits which certificates may be issued. It is stored as the API shows it.
+
 import type { JsonValue } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Policy } from "#lib/crypto/x509/extensions.ts";
@@ -9,6 +10,7 @@ import { allowing, type Field, type FieldValues, narrowing } from "#sdk/logical/
 import { boolean, integer, jsonOf, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
+import { KEY_BITS_HELP } from "../keys/key-shape.ts";
 
 // Certificate policies are OIDs, or objects with a user notice or CPS URL.
 const OID = /^[0-2](?:\.\d{1,39}){1,64}$/;
@@ -67,10 +69,8 @@ export const roleSettings = {
   ext_key_usage_oids: textList("Additional extended key usages, as OIDs."),
   basic_constraints_valid_for_non_ca: boolean("Add basic constraints that mark certificates as not a CA."),
   policy_identifiers: policyList("Certificate policies: OIDs, or objects with oid, notice and cps."),
-  key_type: text("Type of keys: rsa (default), ec, ed25519, or any for CSRs."),
-  key_bits: integer(
-    "Size of keys: 2048 (default), 3072, 4096, 8192 for rsa; 224, 256 (default), 384, 521 for ec.",
-  ),
+  key_type: text("Type of keys: rsa (default), ec, ed25519, mldsa, or any for CSRs."),
+  key_bits: integer(`Size of keys: ${KEY_BITS_HELP}`),
   signature_bits: integer("Signature hash size: 256, 384, 512, or 0 to choose by key."),
   use_pss: boolean("Use PSS signatures with RSA issuers."),
   country: textList("Country of all subjects."),

@@ -138,6 +138,7 @@ export function publicBlob(key: AsymmetricKey): Uint8Array {
       return concatBytes(string(`ecdsa-sha2-${curveSuffix(kind.curve)}`), ecdsaPart(key, kind.curve));
     case "ed25519":
       return concatBytes(string("ssh-ed25519"), string(rawEd25519Public(key.toBytes())));
+    case "mldsa":
     case "other":
       return throwInvalid("private_key must be an RSA, ECDSA or Ed25519 key");
   }

@@ -81,11 +81,11 @@ function rejectForm(): never {
 
 /** Key material in Vault's backups: bytes for symmetric keys and Ed25519, plain numbers for others. */
 export interface BackupMaterial {
-  /** The key itself; for Ed25519 its seed and public key. */
+  /** The key itself; for Ed25519 its seed and public key; for ML-DSA its seed. */
   key?: Uint8Array;
   ec?: EcNumbers;
   rsa?: Pick<RsaNumbers, "n" | "e" | "d" | "p" | "q"> & Partial<RsaNumbers>;
   rsaPublic?: RsaPublicNumbers;
-  /** PEM; for Ed25519 the bytes in base64. */
+  /** PEM; for Ed25519 and ML-DSA the bytes in base64. */
   publicKey?: string;
 }

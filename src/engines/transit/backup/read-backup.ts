@@ -14,6 +14,7 @@ const KDF_HKDF = 1;
 const CONVERGENT_VERSION = 3;
 /** Only HMAC keys have a size. OpenBao uses Vault's HMAC type number for XChaCha20. */
 const HMAC_NUMBERS = [11, 10];
+const VAULT_ML_DSA = 14;
 
 export interface BackedUpKey {
   name: string;
@@ -48,10 +49,16 @@ export function readBackup(bytes: Uint8Array): BackedUpKey {
 function typeOf(policy: BackupNode): KeyType {
   const number = policy.at("type").integer();
   const isHmac = HMAC_NUMBERS.includes(number) && policy.at("key_size").integer() > 0;
-  const type = keyTypes().find(({ backupNumber, sizes }) =>
-    isHmac ? sizes : backupNumber === number && !sizes,
+  if (number === VAULT_ML_DSA && policy.at("ParameterSet").text() !== "")
+    rejectBackup("Vault Enterprise's format of ML-DSA keys is not supported: import the key as PKCS #8");
+  const set = policy.at("parameter_set").text();
+  const type = keyTypes().find(({ backupNumber, sizes, parameterSet = "" }) =>
+    isHmac ? sizes : backupNumber === number && !sizes && parameterSet === set,
   );
-  return type ?? rejectBackup("the type of the key is not supported");
+  // Vault's CMAC keys have the numbers of OpenBao's ML-DSA keys, but no public key.
+  const versions = policy.at("keys").members();
+  const isCmac = type?.isMlDsa && versions.every(([, entry]) => entry.at("public_key").text() === "");
+  return type && !isCmac ? type : rejectBackup("the type of the key is not supported");
 }
 
 function settingsOf(policy: BackupNode): KeySettings {

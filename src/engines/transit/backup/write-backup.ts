@@ -56,6 +56,8 @@ function policyOf(key: TransitKey, keys: JsonValue): JsonValue {
     deletion_allowed: settings.deletionAllowed,
     convergent_version: settings.convergent ? CONVERGENT_PER_VERSION : 0,
     type: type.backupNumber,
+    // Only Coffer reads this, to restore the spelling of the type.
+    ...(type.parameterSet && { parameter_set: type.parameterSet }),
     backup_info: momentOf(key.backedUp),
     restore_info: momentOf(key.restored),
     allow_plaintext_backup: settings.allowPlaintextBackup,

@@ -81,6 +81,8 @@ function describe(kind: KeyKind): string {
       return `the curve ${kind.curve}`;
     case "ed25519":
       return "Ed25519";
+    case "mldsa":
+      return `ML-DSA-${kind.set}`;
     case "other":
       return "another type";
   }

@@ -10,6 +10,8 @@ import type { KeyMaterial, KeySettings, KeyVersion } from "../keys/key-settings.
 
 export interface KeyType {
   readonly name: string;
+  /** Tells apart the types that share Vault's name `ml-dsa`. */
+  readonly parameterSet?: string;
   /** Number of the type in Vault's backups. */
   readonly backupNumber: number;
   /** Name of a version in responses; "" for symmetric keys. */
@@ -23,6 +25,7 @@ export interface KeyType {
   readonly canAgree?: true;
   /** The private key is in an HSM. */
   readonly isManaged?: true;
+  readonly isMlDsa?: true;
   /** Size of a symmetric key in bytes, where it is fixed. */
   readonly keyBytes?: number;
   /** Range of sizes in bytes, where the client chooses. */

@@ -1,8 +1,10 @@
 // The table of key types, with the numbers of Vault's backups; OpenBao has others for hmac and xchacha20.
+// ML-DSA has OpenBao's numbers, since Vault's format of these keys is not published.
 import { ecdsa } from "./ecdsa.ts";
 import { ed25519 } from "./ed25519.ts";
 import type { KeyType } from "./key-type.ts";
 import { managedKey } from "./managed-key.ts";
+import { mlDsa } from "./ml-dsa.ts";
 import { rsa } from "./rsa.ts";
 import { aead, hmac } from "./symmetric-keys.ts";
 
@@ -21,18 +23,30 @@ const KEY_TYPES: readonly KeyType[] = [
   rsa({ name: "rsa-2048", backupNumber: 3 }, 2048),
   rsa({ name: "rsa-3072", backupNumber: 9 }, 3072),
   rsa({ name: "rsa-4096", backupNumber: 4 }, 4096),
+  ...mlDsa(44, 12),
+  ...mlDsa(65, 13),
+  ...mlDsa(87, 14),
   managedKey(10),
   hmac({ name: "hmac", backupNumber: 11 }, { min: 32, max: 512 }),
 ];
 
 export const DEFAULT_KEY_TYPE = "aes256-gcm96";
 
-const byName = new Map(KEY_TYPES.map((type) => [type.name, type]));
+const byId = new Map(KEY_TYPES.map((type) => [typeId(type), type]));
 
-export const KEY_TYPE_HELP = `Type of the key: ${[...byName.keys()].map((name) => `"${name}"`).join(", ")}; default ${DEFAULT_KEY_TYPE}.`;
+export const KEY_TYPE_NAMES: readonly string[] = [...new Set(KEY_TYPES.map(({ name }) => name))];
 
-export function findKeyType(name: string): KeyType | undefined {
-  return byName.get(name);
+export const KEY_TYPE_HELP = `Type of the key: ${KEY_TYPE_NAMES.map((name) => `"${name}"`).join(", ")}; default ${DEFAULT_KEY_TYPE}.`;
+
+export const PARAMETER_SET_HELP = 'Type ml-dsa: parameter set, "44", "65" or "87".';
+
+/** Identifies a type in stored keys. */
+export function typeId({ name, parameterSet }: KeyType): string {
+  return parameterSet ? `${name}/${parameterSet}` : name;
+}
+
+export function findKeyType(id: string): KeyType | undefined {
+  return byId.get(id);
 }
 
 export function keyTypes(): readonly KeyType[] {

@@ -17,6 +17,7 @@ export function describeKey(
   return {
     name: key.name,
     type: type.name,
+    ...(type.parameterSet && { parameter_set: type.parameterSet }),
     ...describeSettings(key),
     latest_version: key.latest,
     ...(type.sizes

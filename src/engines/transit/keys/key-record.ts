@@ -6,7 +6,7 @@ import { ByteReader } from "#lib/base/byte-reader.ts";
 import type { ByteWriter } from "#lib/base/byte-writer.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { bytesCodec } from "#sdk/logical/record.ts";
-import { findKeyType } from "../key-types/key-types.ts";
+import { findKeyType, typeId } from "../key-types/key-types.ts";
 import type { KeySettings, KeyVersion } from "./key-settings.ts";
 import type { KeyMoment, TransitKey } from "./transit-key.ts";
 
@@ -27,7 +27,12 @@ export const keyRecord = bytesCodec<TransitKey>("transit-key", 1, { encode: enco
 function encodeKey(out: ByteWriter, key: TransitKey): void {
   const { settings } = key;
   const flags = FLAGS.reduce((bits, flag, at) => bits | (settings[flag] ? 1 << at : 0), 0);
-  out.text16(key.name).text16(key.type.name).u16(flags).u64(settings.autoRotateSeconds).u32(settings.keySize);
+  out
+    .text16(key.name)
+    .text16(typeId(key.type))
+    .u16(flags)
+    .u64(settings.autoRotateSeconds)
+    .u32(settings.keySize);
   out.u32(settings.minDecryption).u32(settings.minEncryption).u32(settings.minAvailable);
   out.u32(key.latest).u32(key.archived);
   for (const moment of [key.backedUp, key.restored]) out.u64(moment?.timeMs ?? 0).u32(moment?.version ?? 0);

@@ -2,16 +2,21 @@ import { assert } from "#lib/base/assert.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { KeyType } from "../key-types/key-type.ts";
-import { findKeyType, keyTypes } from "../key-types/key-types.ts";
+import { KEY_TYPE_NAMES, keyTypes } from "../key-types/key-types.ts";
 import { type KeySettings, type KeyVersion, NEW_KEY_SETTINGS } from "./key-settings.ts";
 import { findVersion, type NewVersion, withVersion, writeKey } from "./stored-keys.ts";
 import { newestOf, type TransitKey } from "./transit-key.ts";
 
-export function requireKeyType(name: string): KeyType {
-  const type = findKeyType(name);
+export function requireKeyType(name: string, parameterSet = ""): KeyType {
+  const named = keyTypes().filter((type) => type.name === name);
+  if (named.length === 0) throwInvalid(`unknown key type: expected one of ${KEY_TYPE_NAMES.join(", ")}`);
+  const sets = named.flatMap((type) => type.parameterSet ?? []);
+  const type = named.find((one) => (one.parameterSet ?? "") === parameterSet);
   if (type) return type;
-  const known = keyTypes().map((each) => each.name);
-  throwInvalid(`unknown key type: expected one of ${known.join(", ")}`);
+  if (sets.length > 0) throwInvalid(`parameter_set must be one of ${sets.join(", ")} for key type ${name}`);
+  // Vault ignores it for other types, but here it could contradict the name.
+  if (named[0] && !named[0].isMlDsa) return named[0];
+  throwInvalid(`parameter_set is not valid for key type ${name}, whose name includes the parameter set`);
 }
 
 export interface NewKeyRequest {

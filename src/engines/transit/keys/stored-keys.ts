@@ -5,7 +5,7 @@ import { keyRecord, readVersions, writeVersions } from "./key-record.ts";
 import type { KeyMaterial, KeyVersion } from "./key-settings.ts";
 import type { TransitKey } from "./transit-key.ts";
 
-/** An RSA key of 4096 bits with certificates takes 20 KiB: a chunk is at most a third of a log entry. */
+/** A version with certificates takes up to 28 KiB: a chunk is less than half of a log entry. */
 const CHUNK_VERSIONS = 16;
 
 /**

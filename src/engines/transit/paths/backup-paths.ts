@@ -52,10 +52,11 @@ function backUp(_mount: TransitMount, call: WriteCall<typeof backupFields>): Res
   return { data: { backup } };
 }
 
-function restore(_mount: TransitMount, call: RestoreCall): undefined {
+function restore(mount: TransitMount, call: RestoreCall): undefined {
   const { fields, cachedStorage } = call;
   if (!fields.backup || fields.backup.length === 0) return throwInvalid("'backup' must be supplied");
   const backup = readBackup(fields.backup);
+  mount.requireSupported(backup.type);
   const name = fields.name || backup.name;
   if (!/^\w(?:[\w.-]*\w)?$/.test(name))
     throwInvalid("the name of the key is not one of letters, digits, '.', '-' and '_'");

@@ -13,8 +13,8 @@ import type { TransitMount } from "../transit-mount.ts";
 import { nameField, nameOf, requireKey } from "./keys-paths.ts";
 
 const versionField = integer("Version of the key; default: the latest.");
-/** Enough for a chain of the longest keys. The record of a key holds the chains of many versions. */
-const MAX_CHAIN_LENGTH = 16 * 1024;
+/** Fits two ML-DSA-87 certificates. The record of a key holds up to 32 chains and must fit a log entry. */
+const MAX_CHAIN_LENGTH = 24 * 1024;
 
 const csrFields = {
   name: nameField,

@@ -7,7 +7,7 @@ import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { keyOfMaterial } from "../key-types/asymmetric-material.ts";
 import type { KeyType } from "../key-types/key-type.ts";
-import { DEFAULT_KEY_TYPE, KEY_TYPE_HELP } from "../key-types/key-types.ts";
+import { DEFAULT_KEY_TYPE, KEY_TYPE_HELP, PARAMETER_SET_HELP } from "../key-types/key-types.ts";
 import type { KeyMaterial } from "../keys/key-settings.ts";
 import { createKey, type NewKeyRequest, requireKeyType } from "../keys/new-key.ts";
 import { findVersion, withChanged, withVersion, writeKey } from "../keys/stored-keys.ts";
@@ -38,6 +38,7 @@ type MaterialCall = WriteCall<typeof materialFields>;
 const importFields = {
   ...materialFields,
   type: text(KEY_TYPE_HELP),
+  parameter_set: text(PARAMETER_SET_HELP),
   allow_rotation: boolean("Allow rotation by this mount."),
   derived: boolean("Derive a separate key for each context."),
   exportable: boolean("Allow the key to be exported. Cannot be disabled again."),
@@ -79,7 +80,8 @@ async function importKey(mount: TransitMount, call: WriteCall<typeof importField
     throwInvalid(
       "the import path cannot be used with an existing key; use import_version to add a version to it",
     );
-  const type = requireKeyType(call.fields.type ?? DEFAULT_KEY_TYPE);
+  const type = requireKeyType(call.fields.type ?? DEFAULT_KEY_TYPE, call.fields.parameter_set);
+  mount.requireSupported(type);
   const material = await givenMaterial(mount, call, type);
   const request = newKeyRequestOf(call, type, material);
   createKey(call.cachedStorage, request, mount.versionOf(type, material, call.nowMs));

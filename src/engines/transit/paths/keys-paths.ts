@@ -9,7 +9,7 @@ import { narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
-import { DEFAULT_KEY_TYPE, KEY_TYPE_HELP } from "../key-types/key-types.ts";
+import { DEFAULT_KEY_TYPE, KEY_TYPE_HELP, PARAMETER_SET_HELP } from "../key-types/key-types.ts";
 import { describeKey } from "../keys/describe-key.ts";
 import type { KeySettings, KeyVersion } from "../keys/key-settings.ts";
 import {
@@ -28,6 +28,7 @@ export const nameField = text("Name of the key.");
 const keyFields = {
   name: nameField,
   type: text(KEY_TYPE_HELP),
+  parameter_set: text(PARAMETER_SET_HELP),
   derived: boolean("Derive a separate key for each context."),
   convergent_encryption: boolean(
     "Enable convergent encryption: the same plaintext and context produce the same ciphertext.",
@@ -80,6 +81,7 @@ async function makeKey(mount: TransitMount, call: WriteCall<typeof keyFields>): 
   }
   const request = newKeyRequestOf(call);
   const { settings, type } = checkedNewKey(request);
+  mount.requireSupported(type);
   const managedKey = managedKeyIn(call.fields);
   const first = await mount.newVersion(type, settings.keySize, call.nowMs, managedKey);
   return described(call, createKey(call.cachedStorage, request, first));
@@ -89,7 +91,7 @@ function newKeyRequestOf(call: KeyCall): NewKeyRequest {
   const { fields } = call;
   return {
     name: nameOf(call),
-    type: requireKeyType(fields.type ?? DEFAULT_KEY_TYPE),
+    type: requireKeyType(fields.type ?? DEFAULT_KEY_TYPE, fields.parameter_set),
     settings: {
       derived: fields.derived ?? false,
       convergent: fields.convergent_encryption ?? false,

@@ -35,6 +35,7 @@ interface Values {
 }
 
 export function schemeOf(values: Values, { type }: Pick<TransitKey, "type">): SignatureScheme {
+  if (type.isMlDsa) requirePureMlDsa(values);
   const scheme: SignatureScheme = {
     hash: hashOf(values),
     padding: paddingOf(values, type.name.startsWith("rsa-")),
@@ -43,9 +44,20 @@ export function schemeOf(values: Values, { type }: Pick<TransitKey, "type">): Si
     marshaling: oneOf(values.marshaling_algorithm, ["asn1", "jws"], "marshaling type"),
     isDigest: values.prehashed ?? false,
   };
-  if (scheme.hash === "none" && !(scheme.isDigest && scheme.padding === "pkcs1v15"))
+  if (scheme.hash === "none" && !type.isMlDsa && !(scheme.isDigest && scheme.padding === "pkcs1v15"))
     throwInvalid("hash_algorithm=none requires both prehashed=true and signature_algorithm=pkcs1v15");
   return scheme;
+}
+
+/** Accepts the default values, which generated clients send with every request. */
+function requirePureMlDsa(values: Values): void {
+  const hash = values.urlalgorithm || values.hash_algorithm || values.algorithm || DEFAULT_HASH;
+  const option =
+    (hash !== DEFAULT_HASH && hash !== "none" && "hash_algorithm") ||
+    (values.prehashed && "prehashed") ||
+    ((values.signature_algorithm || "pss") !== "pss" && "signature_algorithm") ||
+    ((values.salt_length ?? "auto") !== "auto" && "salt_length");
+  if (option) throwInvalid(`${option} is not supported for ML-DSA keys, which sign the whole input`);
 }
 
 /** Clients also send a signature algorithm for non-RSA keys, with arbitrary values. */

@@ -1,6 +1,6 @@
 // Generates certificate keys. Only RSA is slow enough to be worth another thread.
 import { generateKeyPairSync } from "node:crypto";
-import { AsymmetricKey } from "../asymmetric-key.ts";
+import { AsymmetricKey, generateMlDsa, ML_DSA_PARAMETER_SETS } from "../asymmetric-key.ts";
 import { generateRsaOnPool, type RsaGenerator } from "../rsa-generation.ts";
 import { type KeyShape, noteShape } from "./signer.ts";
 
@@ -11,7 +11,7 @@ const CURVES: Readonly<Record<number, string>> = {
   521: "secp521r1",
 };
 
-/** @throws RangeError for a curve that is not known */
+/** @throws RangeError for a curve or parameter set that is not known */
 export async function makeKey(
   shape: KeyShape,
   generateRsa: RsaGenerator = generateRsaOnPool,
@@ -19,6 +19,11 @@ export async function makeKey(
   const { type, bits } = shape;
   if (type === "rsa") return AsymmetricKey.ofSecret(await generateRsa(bits));
   if (type === "ed25519") return AsymmetricKey.ofPair(generateKeyPairSync("ed25519"));
+  if (type === "mldsa") {
+    const set = ML_DSA_PARAMETER_SETS.find((one) => one === bits);
+    if (!set) throw new RangeError("not an ML-DSA parameter set");
+    return generateMlDsa(set);
+  }
   const namedCurve = CURVES[bits];
   if (!namedCurve) throw new RangeError("not a size of an elliptic curve");
   const common = AsymmetricKey.ofCurve(namedCurve);

@@ -1,15 +1,17 @@
-// Signatures of certificates, CSRs and CRLs (RFC 5280 §4.1.1, RFC 4055, RFC 5758, RFC 8410).
+// Signatures of certificates, CSRs and CRLs (RFC 5280 §4.1.1, RFC 4055, RFC 5758, RFC 8410, RFC 9881).
 import { constants, hash as digest, sign, verify } from "node:crypto";
 import { promisify } from "node:util";
 import type { AsymmetricKey } from "../asymmetric-key.ts";
+import { signMlDsa } from "../ml-dsa.ts";
 import type { Certificate } from "./certificate.ts";
 import { derValue, derValues, oidText } from "./der.ts";
 import { bitString, explicit, integer, NULL, objectId, sequence } from "./write-der.ts";
 
-export type PublicKeyType = "rsa" | "ec" | "ed25519";
+export type PublicKeyType = "rsa" | "ec" | "ed25519" | "mldsa";
 
 export interface KeyShape {
   readonly type: PublicKeyType;
+  /** For ML-DSA, the parameter set. */
   readonly bits: number;
 }
 
@@ -34,10 +36,11 @@ export function shapeOf(key: AsymmetricKey): KeyShape | undefined {
   return shapes.get(key);
 }
 
-function readShape({ publicHalf }: AsymmetricKey): KeyShape | undefined {
+function readShape({ publicHalf, kind }: AsymmetricKey): KeyShape | undefined {
   const { asymmetricKeyType: type, asymmetricKeyDetails: details } = publicHalf;
   if (type === "rsa") return { type, bits: details?.modulusLength ?? 0 };
   if (type === "ed25519") return { type, bits: 256 };
+  if (kind.type === "mldsa") return { type: kind.type, bits: kind.set };
   const bits = CURVE_BITS[details?.namedCurve ?? ""];
   return type === "ec" && bits !== undefined ? { type, bits } : undefined;
 }
@@ -77,13 +80,18 @@ const ECDSA_IDS = {
 const PSS_ID = "1.2.840.113549.1.1.10";
 const MGF1_ID = "1.2.840.113549.1.1.8";
 const ED25519_ID = "1.3.101.112";
+const ML_DSA_IDS: Readonly<Record<number, string>> = {
+  44: "2.16.840.1.101.3.4.3.17",
+  65: "2.16.840.1.101.3.4.3.18",
+  87: "2.16.840.1.101.3.4.3.19",
+};
 
 const signOnPool = promisify<string | null, Uint8Array, Parameters<typeof sign>[2], Buffer>(sign);
 
 /** @throws RangeError for a key of another type */
 export function signerOf(key: AsymmetricKey, { bits: chosen, isPss = false }: SignatureChoice = {}): Signer {
   const shape = shapeOf(key);
-  if (!shape) throw new RangeError("certificates are signed with keys of type rsa, ec or ed25519");
+  if (!shape) throw new RangeError("certificates are signed with keys of type rsa, ec, ed25519 or mldsa");
   const bits = chosen ?? usualBits(shape);
   const hash = HASHES[bits];
   switch (shape.type) {
@@ -91,6 +99,11 @@ export function signerOf(key: AsymmetricKey, { bits: chosen, isPss = false }: Si
       return {
         algorithm: sequence(objectId(ED25519_ID)),
         sign: async (message) => sign(null, message, key.privateHalf),
+      };
+    case "mldsa":
+      return {
+        algorithm: sequence(objectId(ML_DSA_IDS[shape.bits] ?? "")),
+        sign: (message) => signMlDsa(key, message),
       };
     case "ec":
       return {
@@ -150,7 +163,7 @@ export async function signed(signer: Signer, body: Uint8Array): Promise<Uint8Arr
 export function signedSync(key: AsymmetricKey, bodyFor: (algorithm: Uint8Array) => Uint8Array): Uint8Array {
   const { algorithm } = signerOf(key);
   const shape = shapeOf(key);
-  const hash = shape && shape.type !== "ed25519" ? HASHES[usualBits(shape)] : null;
+  const hash = shape?.type === "rsa" || shape?.type === "ec" ? HASHES[usualBits(shape)] : null;
   const body = bodyFor(algorithm);
   return sequence(body, algorithm, bitString(sign(hash, body, key.privateHalf)));
 }
@@ -178,7 +191,8 @@ export function isSignedBy(signature: Signature, key: AsymmetricKey): boolean {
 function verifies({ body, algorithm, bytes }: Signature, key: AsymmetricKey): boolean {
   const [id, parameters] = derValues(algorithm);
   const name = id ? oidText(id.content) : "";
-  const type = shapeOf(key)?.type;
+  const { type, bits: size = 0 } = shapeOf(key) ?? {};
+  if (type === "mldsa") return name === ML_DSA_IDS[size] && verify(null, body, key.publicHalf, bytes);
   if (name === ED25519_ID) return type === "ed25519" && verify(null, body, key.publicHalf, bytes);
   if (name === PSS_ID)
     return (
