@@ -64,9 +64,9 @@ export function parseBody(
 ): ReadonlyMap<string, Parameter> {
   const body = withoutMark(bytes);
   const first = firstLetter(body);
-  if (first === undefined) return NO_PARAMETERS;
+  if (first === undefined) return new Map();
   if (contentType?.startsWith(FORM) && first !== OPEN_OBJECT && first !== OPEN_LIST) return parseForm(body);
-  return isNull(body) ? NO_PARAMETERS : parseJson(body, limits);
+  return isNull(body) ? new Map() : parseJson(body, limits);
 }
 
 /** Editors on Windows write a byte order mark, and curl sends the file as it is. */

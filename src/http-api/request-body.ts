@@ -18,7 +18,7 @@ import {
 import { bodyTimedOut, hasOwnLimits } from "#lib/http/streamed-body.ts";
 import type { Parameter, Request } from "#sdk/logical/request.ts";
 import type { RequestLimits } from "./limits.ts";
-import { NO_PARAMETERS, parseBody } from "./parameters.ts";
+import { parseBody } from "./parameters.ts";
 import type { PathLookup } from "./path-lookup.ts";
 import type { PickedHeaders } from "./request-headers.ts";
 
@@ -67,7 +67,8 @@ export function readParameters(
     goOn(exchange);
     return "streamed";
   }
-  if (!hasBody(incoming)) return NO_PARAMETERS;
+  // Not a shared constant: `OncePerRequest` keeps a result as long as its map exists.
+  if (!hasBody(incoming)) return new Map();
   return wholeBodyOf(exchange, request, options, (bytes) =>
     raw?.field === undefined
       ? parseBody(bytes, headers.contentType, options.limits.json)

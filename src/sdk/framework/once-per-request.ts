@@ -3,20 +3,21 @@
 import type { Request } from "#sdk/logical/request.ts";
 
 interface Kept {
+  readonly id: string;
   readonly settings: string;
   readonly outcome: Promise<unknown>;
 }
 
 export class OncePerRequest {
-  /** Keyed by the request's parameters, which all attempts share. */
+  /** Keyed by the parameters, which all attempts share. Other requests may share an empty map, too. */
   readonly #kept = new WeakMap<object, Kept>();
 
   /** @param settings other inputs of the result; it is fetched again if they change */
-  run<T>({ parameters }: Request, ask: () => Promise<T>, settings = ""): Promise<T> {
+  run<T>({ id, parameters }: Request, ask: () => Promise<T>, settings = ""): Promise<T> {
     const kept = this.#kept.get(parameters);
-    if (kept?.settings === settings) return kept.outcome as Promise<T>;
+    if (kept?.id === id && kept.settings === settings) return kept.outcome as Promise<T>;
     const outcome = ask();
-    this.#kept.set(parameters, { settings, outcome });
+    this.#kept.set(parameters, { id, settings, outcome });
     return outcome;
   }
 }

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import type { Request } from "#sdk/logical/request.ts";
 
-const requestWith = (parameters: Request["parameters"]) => ({ parameters }) as Request;
+const requestWith = (parameters: Request["parameters"], id = "one") => ({ id, parameters }) as Request;
 
 test("the second run of a request gets the answer of the first, other requests ask for themselves", async () => {
   const asked = new OncePerRequest();
@@ -20,4 +20,11 @@ test("settings that have changed between the runs make the answer stale", async 
   const request = requestWith(new Map());
   assert.equal(await asked.run(request, async () => "of a", "a"), "of a");
   assert.equal(await asked.run(request, async () => "of b", "b"), "of b");
+});
+
+test("requests that share an empty parameter map do not share a result", async () => {
+  const asked = new OncePerRequest();
+  const shared = new Map();
+  await asked.run(requestWith(shared, "one"), async () => "ann");
+  assert.equal(await asked.run(requestWith(shared, "two"), async () => "bob"), "bob");
 });
