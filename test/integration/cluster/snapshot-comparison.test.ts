@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { HttpClient } from "#test/http-client/http-client.ts";
+import { runCommand } from "#test/run-command.ts";
 import { startServer } from "#test/server-for-tests.ts";
 
 const server = await startServer();
@@ -67,4 +68,12 @@ for (const [path, names] of [
 
 test("a path with no allowed interpretation is denied", async () => {
   assert.equal((await compareNarrowly("shop/data/")).status, 403);
+});
+
+test("recover does not take a readable secret below data/ for the API path of another one", async () => {
+  (await client.put("/v1/shop/data/data/mail/b", { data: { name: "new" } })).expect(200);
+  const environment = { VAULT_ADDR: server.address, VAULT_TOKEN: server.rootToken };
+  const { stderr } = await runCommand("recover shop/data/mail/b", { environment });
+  assert.match(stderr, /no data in the snapshot/);
+  (await client.get("/v1/shop/data/mail/b")).expect(404);
 });

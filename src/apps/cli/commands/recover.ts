@@ -3,6 +3,7 @@
 import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { isJsonObject, type JsonObject, objectOf, textsOf } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../call.ts";
 import { CliError } from "../cli-error.ts";
 import { defineCommand } from "../command.ts";
@@ -56,7 +57,7 @@ interface Recovery {
   readonly source?: string | undefined;
 }
 
-/** Tries the next interpretation of a path only if the previous one is absent or denied. */
+/** Tries the next interpretation of a path only if the caller can see no secret at the previous one. */
 async function recoverFirst(
   call: RecoverCall,
   id: string,
@@ -68,9 +69,10 @@ async function recoverFirst(
     const warnings = await call.request(`Error recovering ${target}`, (client) =>
       client.json({ method: "PUT", path: target, headers }).then(
         (body) => (isJsonObject(body) ? textsOf(body.warnings) : []),
-        (error: unknown) => {
-          if (at < readings.length - 1 && isMissing(error)) return undefined;
-          throw error;
+        async (error: unknown) => {
+          if (at === readings.length - 1 || !isMissing(error)) throw error;
+          if (await isVisible(client, id, source ?? target)) throw error;
+          return undefined;
         },
       ),
     );
@@ -78,6 +80,18 @@ async function recoverFirst(
     printWarnings(call, warnings);
     return void printDone(call, `Success! Data written to: ${target}`);
   }
+}
+
+/** Whether the caller can read a secret in the snapshot or live. `-compare` decides the same way. */
+async function isVisible(client: VaultClient, id: string, path: string): Promise<boolean> {
+  for (const query of [[["read_snapshot_id", id] as const], []]) {
+    try {
+      if (await client.read(path, query)) return true;
+    } catch (error) {
+      if (!(error instanceof ApiError && error.status === 403)) throw error;
+    }
+  }
+  return false;
 }
 
 function isMissing(error: unknown): boolean {
