@@ -16,7 +16,7 @@ import {
 } from "#sdk/framework/token-settings.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
-import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { boolean, defaultTrue, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { bytesRecord, jsonRecord } from "#sdk/logical/record.ts";
 import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
@@ -31,7 +31,7 @@ export const ROLE_FIELDS = {
   }),
   bind_secret_id: setting(
     "bindSecretId",
-    narrowing(boolean("Whether logins require a secret ID. Default: true.")),
+    narrowing(defaultTrue("Whether logins require a secret ID. Default: true.")),
     { first: true },
   ),
   bound_cidr_list: oldNameOf("secret_id_bound_cidrs", textList),

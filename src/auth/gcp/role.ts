@@ -15,7 +15,7 @@ import {
 } from "#sdk/framework/token-settings.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
-import { boolean, ignored, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { boolean, defaultTrue, ignored, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -49,7 +49,7 @@ const ACCOUNT_FIELDS = {
   ),
   allow_gce_inference: setting(
     "allowsMachines",
-    boolean("Type iam: machines can log in with the token of their service account. Default: true."),
+    defaultTrue("Type iam: machines can log in with the token of their service account. Default: true."),
     { first: true },
   ),
 };

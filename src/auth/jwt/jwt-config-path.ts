@@ -7,7 +7,7 @@ import { isWebAddress } from "#sdk/framework/web-address.ts";
 import { object, objects, pemList, textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { keepFlag, keptOnRequest } from "#sdk/logical/fields/keep-flag.ts";
-import { boolean, ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { boolean, defaultTrue, ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { namesSet, type Response } from "#sdk/logical/response.ts";
 import {
@@ -37,7 +37,7 @@ const configFields = {
   jwt_supported_algs: textList("Allowed signature algorithms. Default: all asymmetric ones."),
   bound_issuer: narrowing(text("Required issuer of tokens.")),
   default_role: { ...text("Default role for logins."), isCaseless: true as const },
-  namespace_in_state: boolean("Pass the login's namespace in the OAuth state. Default: true."),
+  namespace_in_state: defaultTrue("Pass the login's namespace in the OAuth state. Default: true."),
   skip_jwks_validation: boolean("Store the configuration even if the provider does not respond."),
   provider_config: object(
     '{"provider": "azure"} queries Entra ID for the groups of users who have more than 200.',

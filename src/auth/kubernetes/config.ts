@@ -9,7 +9,7 @@ import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts"
 import type { Egress } from "#sdk/logical/egress.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
 import { keepFlag, keptOnRequest } from "#sdk/logical/fields/keep-flag.ts";
-import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { boolean, defaultTrue, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { namesSet, type Response } from "#sdk/logical/response.ts";
@@ -41,7 +41,7 @@ const configFields = {
   issuer: setting("issuer", text("Issuer that tokens must name, if disable_iss_validation is false.")),
   disable_iss_validation: setting(
     "disableIssValidation",
-    boolean("Do not validate the token's issuer. This is the default."),
+    defaultTrue("Do not validate the token's issuer. This is the default."),
     { first: true },
   ),
   disable_local_ca_jwt: setting("disableLocalCaJwt", boolean("Do not use the local pod's CA and token.")),

@@ -130,7 +130,7 @@ function bodySchema(
   };
 }
 
-function property(field: Field<unknown>, byDefault: JsonValue | undefined): JsonObject {
+function property(field: Field<unknown>, byDefault: JsonValue | undefined = field.byDefault): JsonObject {
   return {
     ...typeOf(field),
     description: field.description,

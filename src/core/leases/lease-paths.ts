@@ -4,7 +4,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { defaultTrue, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath, Effect } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { requireStoredPath } from "../model/acl.ts";
@@ -73,7 +73,7 @@ const BY_ID = {
   lease_id: text("Lease ID."),
   url_lease_id: text("Lease ID, as part of the path."),
   increment: seconds("Requested TTL, counted from now."),
-  sync: boolean("Wait until the revocation is complete. Default: true."),
+  sync: defaultTrue("Wait until the revocation is complete. Default: true."),
   ...SCAN_FIELDS,
 };
 const BY_PREFIX = { prefix: text("Lease ID prefix."), sync: BY_ID.sync, ...SCAN_FIELDS };

@@ -3,7 +3,7 @@ import { formatDuration } from "#lib/base/duration.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import { boolean, integer, seconds } from "#sdk/logical/fields/scalars.ts";
+import { defaultTrue, integer, seconds } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import {
@@ -28,7 +28,7 @@ import {
 } from "./rotation.ts";
 
 const CONFIG = {
-  enabled: boolean("Enable automatic rotation."),
+  enabled: defaultTrue("Enable automatic rotation."),
   max_operations: integer(`Number of encryptions before a rotation: ${MIN_OPERATIONS} to ${MAX_OPERATIONS}.`),
   interval: seconds("Maximum age of the key; at least 24 hours, 0 for no limit."),
 };

@@ -3,7 +3,7 @@ import { describeDurationFault, parseDurationSeconds } from "#lib/base/duration.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { itemsIn, textMap } from "#sdk/logical/fields/collections.ts";
 import { type Field, type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
-import { boolean, integer, jsonOf, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { boolean, defaultTrue, integer, jsonOf, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { normalizePolicyNames, type PolicyNames } from "#sdk/logical/policy-names.ts";
 
 const MAX_NAMES = 1024;
@@ -38,7 +38,7 @@ export const CREATE_FIELDS = {
   limit_identity_policies: boolean(
     "Inherit only those entity and group policies that are listed in policies, and no access grants.",
   ),
-  renewable: boolean("Whether it can be renewed. Default: true."),
+  renewable: defaultTrue("Whether it can be renewed. Default: true."),
   ttl: text("Time to live. Default: the mount's."),
   lease: oldNameOf("ttl", text),
   explicit_max_ttl: narrowing(text("Maximum lifetime, which renewals cannot extend.")),

@@ -4,7 +4,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { anyPolicies, textList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, givesAnyRight, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
-import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { boolean, defaultTrue, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { grantablePolicies, normalizePolicyNames } from "#sdk/logical/policy-names.ts";
 import type { OldRoleField, TokenRole } from "./token-roles.ts";
 
@@ -17,7 +17,7 @@ export const ROLE_FIELDS = {
     anyPolicies("Like disallowed_policies, with * at either end of a name."),
   ),
   orphan: boolean("Create orphan tokens."),
-  renewable: boolean("Create renewable tokens. Default: true."),
+  renewable: defaultTrue("Create renewable tokens. Default: true."),
   path_suffix: text("Suffix for the path of the tokens, for revocation by prefix."),
   allowed_entity_aliases: narrowing(
     givesAnyRight(textList("Entity aliases that its tokens may be created for.")),

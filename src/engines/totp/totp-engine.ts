@@ -20,7 +20,7 @@ import { formatOtpauthUrl, type OtpauthUrl, parseOtpauthUrl } from "#sdk/framewo
 import { qrPng } from "#sdk/framework/totp/qr-png.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
-import { boolean, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { boolean, defaultTrue, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -139,7 +139,7 @@ const MAX_PERIOD_SECONDS = 86_400 * 365;
 const newKeyFields = {
   name: text("Name of the key."),
   generate: boolean("Generate a new key. Otherwise `key` or `url` sets the key of another service."),
-  exported: boolean("Return the URL and QR code of the new key; default true."),
+  exported: defaultTrue("Return the URL and QR code of the new key; default true."),
   key_size: integer(`Size of a new key in bytes, at most ${MAX_KEY_BYTES}; default ${DEFAULT_KEY_BYTES}.`),
   key: secretText("The key of another service, in base32."),
   url: secretText("The otpauth:// URL from another service. Its values override the other parameters."),

@@ -120,8 +120,17 @@ const SPECIAL: Readonly<Record<string, readonly unknown[]>> = {
   object: [{}],
 };
 
+/** The form for a new object omits untouched checkboxes, so they must show what the server then stores. */
+async function defaultFaults(form: Form): Promise<string[]> {
+  const [shown, stored = {}] = [typedOf(form.fields, undefined), await read(form)];
+  return form.fields
+    .filter(({ name, type }) => type === "boolean" && !(name in form.body) && name in stored)
+    .filter(({ name }) => (stored[name] === true) !== (shown[name] === "true") && !form.isException(name))
+    .map(({ name }) => `${name} is ${stored[name]} by default, but a new form shows the opposite`);
+}
+
 export async function unchangedFaults(given: Form): Promise<string[]> {
-  const faults: string[] = [];
+  const faults = await defaultFaults(given);
   for (const fill of [
     async () => given,
     () => full(given),

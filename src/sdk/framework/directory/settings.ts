@@ -5,7 +5,15 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { itemsIn } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
-import { boolean, commaText, integer, seconds, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import {
+  boolean,
+  commaText,
+  defaultTrue,
+  integer,
+  seconds,
+  secretText,
+  text,
+} from "#sdk/logical/fields/scalars.ts";
 import { namesSet } from "#sdk/logical/response.ts";
 import { firstValues } from "../setting.ts";
 import { requireKnownServers, secretHalf } from "../stored-secret.ts";
@@ -29,7 +37,7 @@ export const DIRECTORY_FIELDS = {
   discoverdn: boolean("Use an anonymous bind to search for users."),
   anonymous_group_search: boolean("Use an anonymous bind to search for groups."),
   username_as_alias: boolean("Use the login username as the entity alias instead of the value of userattr."),
-  deny_null_bind: narrowing(boolean("Stored but ignored: Coffer always rejects empty passwords.")),
+  deny_null_bind: narrowing(defaultTrue("Stored but ignored: Coffer always rejects empty passwords.")),
   case_sensitive_names: boolean(
     "Treat user and group names in Coffer as case-sensitive. LDAP matching is unaffected.",
   ),

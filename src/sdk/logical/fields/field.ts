@@ -9,6 +9,8 @@ export interface Field<T> {
   expected: string;
   /** `undefined`: the value is invalid. Never throws. */
   parse(parameter: Parameter): T | undefined;
+  /** The value of an omitted parameter, for OpenAPI and forms. The handler still has to apply it. */
+  byDefault?: true;
   /** Marked as secret in OpenAPI and never part of a message. */
   sensitive?: boolean;
   /** Policies compare its values case-insensitively. */

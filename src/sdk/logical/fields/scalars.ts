@@ -56,6 +56,11 @@ export const number = fieldOf("number", "a number", (value) => {
 /** Accepts what Go's strconv.ParseBool accepts, numbers and null. */
 export const boolean = fieldOf("boolean", "a boolean", booleanOf);
 
+/** A boolean that is true if omitted. Without this, a form would show it as off. */
+export function defaultTrue(description: string): Field<boolean> {
+  return { ...boolean(description), byDefault: true };
+}
+
 export function booleanOf(value: JsonValue): boolean | undefined {
   if (typeof value === "boolean") return value;
   if (typeof value === "number") return value !== 0;

@@ -23,7 +23,10 @@ runEngineContract({
     serial: "7",
     operations: "get",
   },
-  settings: { "listener/:name": { ca: "second", address: "127.0.0.1:5697" } },
+  settings: {
+    "scope/:scope/role/:role": { operation_get: true },
+    "listener/:name": { ca: "second", address: "127.0.0.1:5697" },
+  },
   async prepare(core) {
     await done(core.post("kmip/config"));
     await done(core.post("kmip/ca/second/generate"));
