@@ -8,6 +8,7 @@ import { fetchList } from "../api/read.ts";
 import { pathsOf } from "../screens/api/description.ts";
 import { itemOf } from "../screens/api/match.ts";
 import type { ApiPath } from "../screens/api/open-api.ts";
+import { fitsInPath } from "../screens/identity/names.ts";
 import { aboutMount } from "../screens/mounts/about.ts";
 import { isKv } from "../screens/secrets/kv.ts";
 import { isAllowed } from "../state/capabilities.ts";
@@ -115,7 +116,9 @@ class IndexUpdate {
     if (!(await isAllowed(path, ["list"]))) return;
     await ignoringRejections(async () => {
       const { data } = await send({ method: "LIST", path, isBackground: true });
-      this.#add({ kind, base, names: textsOf(data.keys), toOf: (name) => to + name });
+      // The list screen links such a name by its ID.
+      const toOf = (name: string): string => (kind === "part" || fitsInPath(name) ? to + name : to);
+      this.#add({ kind, base, names: textsOf(data.keys), toOf });
     });
   }
 

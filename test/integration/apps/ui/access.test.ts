@@ -263,7 +263,7 @@ test("people are found by the names that they log in with", { skip }, async () =
   await put("identity/group", { name: "office" });
   await open("access/identity/group/name/office");
   const members = panel("Members");
-  await members.getByLabel("Entity name").fill("lou");
+  await members.getByLabel("Entity name").fill("lou @ office");
   await press("Add", members);
   await members.getByRole("link", { name: "lou @ office" }).click();
   await heading("lou @ office");

@@ -234,4 +234,62 @@ test("the form at a transit key's config path has the stored values", { skip }, 
   assert.deepEqual([deletion_allowed, auto_rotate_period], [false, 48 * 3600]);
 });
 
+test("a key's form does not overwrite another user's change of the same field", { skip }, async () => {
+  await open("secrets/transit/keys/box");
+  await press("Change");
+  await put("transit/keys/box/config", { auto_rotate_period: "72h" });
+  await fill(page(), { auto_rotate_period: "24h" });
+  await press("Save");
+  await shown("Another user changed");
+  assert.equal((await read("transit/keys/box")).auto_rotate_period, 72 * 3600);
+  await press("Cancel");
+});
+
+test("a user name without its auth method adds nobody to a group", { skip }, async () => {
+  for (const mount of ["staff", "guests"]) {
+    const { id: canonical_id } = (await put("identity/entity", {})).data;
+    const { accessor: mount_accessor } = await read(`sys/auth/${mount}`);
+    await put("identity/entity-alias", { name: "kim", mount_accessor, canonical_id });
+  }
+  await put("identity/group", { name: "admins" });
+  await open("access/identity/group/name/admins");
+  const members = panel("Members");
+  await members.getByLabel("Entity name").fill("kim");
+  await press("Add", members);
+  await shown("Include the auth method in the name: kim @ guests, kim @ staff", members);
+  await members.getByLabel("Entity name").fill("kim @ staff");
+  await press("Add", members);
+  await members.getByRole("link", { name: "kim @ staff" }).waitFor();
+  assert.equal((await read("identity/group/name/admins")).member_entity_ids.length, 1);
+});
+
+test("the access check does not choose between users of the same name", { skip }, async () => {
+  await open("policies/default");
+  await page().getByLabel("Who", { exact: true }).selectOption("entity");
+  await fill(page(), { Name: "kim", Path: "old/db" });
+  await page().keyboard.press("Enter");
+  await shown("Include the auth method in the name: kim @ guests, kim @ staff");
+});
+
+for (const name of ["/admins", "../name/admins"]) {
+  test(`the link of the group ${name} does not open the group admins`, { skip }, async () => {
+    await put("identity/group", { name });
+    await open("access/identity/group/name/");
+    await page().getByRole("link", { name, exact: true }).click();
+    await page().getByRole("heading", { level: 1, name, exact: true }).waitFor();
+  });
+}
+
+test("a failed token lookup removes the previous token's Revoke button", { skip }, async () => {
+  const { accessor } = (await put("auth/token/create", { policies: ["default"] })).json.auth;
+  await open(`access/tokens/${accessor}`);
+  const form = panel("Look up a token");
+  const revoke = form.getByRole("button", { name: "Revoke" });
+  await revoke.waitFor();
+  await fill(form, { "Token or accessor": "hvs.unknown" });
+  await press("Look up", form);
+  await shown("bad token", form);
+  assert.equal(await revoke.count(), 0);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

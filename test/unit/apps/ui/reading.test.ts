@@ -117,6 +117,7 @@ for (const [line, reason] of [
   ["kv put old/app password=abc\\", { reason: "commandQuote" }],
   ["kv destroy -versions=1 -versions=2 secret/app", { reason: "nameTwice" }],
   ["kv undelete secret/app", { reason: "commandOptionValue" }],
+  ["kv delete -versions=, secret/app", { reason: "commandOptionValue" }],
   ["read -wrap-ttl old/app", { reason: "commandOptionValue" }],
   ["write -f=false pki/roles/web", { reason: "commandOptionValue" }],
   ["write pki/roles/web", { reason: "commandNoData" }],

@@ -33,7 +33,12 @@ export function FoundToken({ accessor: first }: { accessor: string }) {
   const [found, setFound] = useState<ApiResponse | undefined>(undefined);
   const { isBusy, error, run } = useAction();
   const accessor = textOf(found?.data.accessor);
-  const look = (): Promise<void> => run(async () => setFound(await lookUp(typed.trim())));
+  const look = (): Promise<void> =>
+    run(async () => {
+      // After a failed lookup, Revoke must not act on the previous token.
+      setFound(undefined);
+      setFound(await lookUp(typed.trim()));
+    });
   useEffect(() => {
     if (first !== "") void look();
   }, []);

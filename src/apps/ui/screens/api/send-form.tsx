@@ -206,13 +206,14 @@ function isOpen({ name, isSensitive }: ApiField): boolean {
 }
 
 /** Reads the object again, since it may have changed while the form was open. */
-async function current({ read }: ApiPath, path: string, input: Input): Promise<Input> {
-  // A path without a read, such as a key's `config`, changes only the fields that it gets.
-  if (!input.stored || read === undefined) return { ...input, stored: undefined };
+async function current({ read }: ApiPath, written: string, input: Input): Promise<Input> {
+  if (!input.stored) return input;
+  // A key's `config` is read at the key, and changes only the fields that it gets.
+  const path = read === undefined ? written.replace(/\/config$/, "") : written;
   try {
     const found = await unless([404], send({ method: "GET", path, isQuiet: true }));
     if (!found) throw new Error(fill(t.changedMeanwhile, { name: path }));
-    return rebased(input, storedIn(found));
+    return { ...rebased(input, storedIn(found)), ...(read === undefined && { stored: undefined }) };
   } catch (error) {
     // The next form starts with the current values.
     if (error instanceof InputError) announceChange();

@@ -17,7 +17,7 @@ import { EntityScreen } from "./entity-screen.tsx";
 import { GroupScreen } from "./group-screen.tsx";
 import { IdentityHead } from "./identity-settings.tsx";
 import { MfaMethods } from "./mfa.tsx";
-import { displayName, type Kind, otherNames, useIdentities } from "./names.ts";
+import { displayName, fitsInPath, type Kind, otherNames, useIdentities } from "./names.ts";
 
 export function IdentityScreen({ segments }: { segments: readonly string[] }) {
   const [kind, by, ...rest] = segments;
@@ -58,7 +58,6 @@ function IdentityList({ kind }: { kind: Kind }) {
   const { value, error } = useIdentities(kind, false);
   const [isNew, setNew] = useState(false);
   const words = WORDS[kind];
-  const base = `access/identity/${kind}/name/`;
   return (
     <>
       <Head title={words.title} above={[[t.access, "access/"]]} text={words.hint}>
@@ -85,7 +84,7 @@ function IdentityList({ kind }: { kind: Kind }) {
         <NameList
           items={value.map((one) => ({
             name: displayName(one),
-            to: base + one.name,
+            to: `access/identity/${kind}/${fitsInPath(one.name) ? `name/${one.name}` : `id/${one.id}`}`,
             more: otherNames(one).join(", "),
           }))}
           label={words.title}

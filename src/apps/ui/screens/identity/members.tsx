@@ -10,7 +10,7 @@ import { confirmed } from "../../parts/confirm.tsx";
 import { Icon } from "../../parts/icon.tsx";
 import { Link } from "../../parts/link.tsx";
 import { useMay } from "../../parts/may.tsx";
-import { Failure } from "../../parts/notice.tsx";
+import { Failure, messageOf } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { useAction } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -67,7 +67,8 @@ export function Members({ title, empty, kind, ids, all, at, addLabel, children, 
         <Pick
           label={addLabel}
           action={t.add}
-          among={all?.filter(({ id }) => !ids.includes(id))}
+          among={all}
+          taken={ids}
           isBusy={isBusy}
           onPick={({ id }) => void run(() => add(id))}
         />
@@ -82,21 +83,24 @@ interface PickProps {
   action: string;
   /** `undefined`: not loaded, so no name can be looked up yet. */
   among: readonly Identity[] | undefined;
+  /** IDs that are not suggested. Their names still resolve to them, and not to an alias of someone else. */
+  taken?: readonly string[];
   isBusy: boolean;
   onPick(someone: Identity): void;
 }
 
-export function Pick({ label, action, among, isBusy, onPick }: PickProps) {
+export function Pick({ label, action, among, taken, isBusy, onPick }: PickProps) {
   const id = useId();
   const [typed, setTyped] = useState("");
-  const [isUnknown, setUnknown] = useState(false);
+  const { error, run } = useAction();
   const submit = (event: Event): void => {
     event.preventDefault();
-    const found = findIdentity(among ?? [], typed.trim());
-    setUnknown(found === undefined);
-    if (!found) return;
-    setTyped("");
-    onPick(found);
+    void run(async () => {
+      const found = findIdentity(among ?? [], typed.trim());
+      if (!found) throw new Error(t.nobodyOfThisName);
+      setTyped("");
+      onPick(found);
+    });
   };
   return (
     <form class="row" onSubmit={submit}>
@@ -108,20 +112,22 @@ export function Pick({ label, action, among, isBusy, onPick }: PickProps) {
         value={typed}
         autoComplete="off"
         spellcheck={false}
-        aria-invalid={isUnknown}
+        aria-invalid={error !== undefined}
         onInput={(event) => setTyped(event.currentTarget.value)}
       />
       <datalist id={id}>
-        {among?.map((one) => (
-          <option key={one.id} value={displayName(one)}>
-            {one.aliases.map(aliasText).join(", ")}
-          </option>
-        ))}
+        {among
+          ?.filter((one) => !taken?.includes(one.id))
+          .map((one) => (
+            <option key={one.id} value={displayName(one)}>
+              {one.aliases.map(aliasText).join(", ")}
+            </option>
+          ))}
       </datalist>
       <Button type="submit" disabled={isBusy || !among || typed.trim() === ""} text={action} />
-      {isUnknown && (
+      {error !== undefined && (
         <span class="hint wrong" role="alert">
-          {t.nobodyOfThisName}
+          {messageOf(error)}
         </span>
       )}
     </form>

@@ -4,7 +4,7 @@ import { isObject, type JsonObject, listOf, objectOf, textOf, textsOf } from "..
 import { fetchList } from "../../api/read.ts";
 import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
-import { byName } from "../../texts/texts.ts";
+import { byName, fill, t } from "../../texts/texts.ts";
 
 export type Kind = "entity" | "group";
 
@@ -83,13 +83,29 @@ export function displayName({ name, aliases: [alias] }: Identity): string {
   return GENERATED_NAME.test(name) && alias ? aliasText(alias) : name;
 }
 
-/** @param typed name of the entity or of an alias */
+/**
+ * @param typed name of the entity or group, or an alias with its auth method
+ * @throws Error for an alias without its auth method: the same name at another one is another user
+ */
 export function findIdentity(all: readonly Identity[], typed: string): Identity | undefined {
-  const isMeant = (alias: Alias): boolean => alias.name === typed || aliasText(alias) === typed;
-  return all.find(({ name }) => name === typed) ?? all.find(({ aliases }) => aliases.some(isMeant));
+  const found =
+    all.find(({ name }) => name === typed) ??
+    all.find(({ aliases }) => aliases.some((alias) => aliasText(alias) === typed));
+  const meant = found ? [] : all.flatMap(({ aliases }) => aliases).filter(({ name }) => name === typed);
+  if (meant.length > 0) throw ambiguousError(meant.map(aliasText));
+  return found;
 }
 
-/** For example "ann at userpass". */
+export function ambiguousError(names: readonly string[]): Error {
+  return new Error(fill(t.enterFullName, { names: names.join(", ") }));
+}
+
+/** Whether a name stays the same in a URL. The browser or the server drops empty and relative segments. */
+export function fitsInPath(name: string): boolean {
+  return !/(^|\/)\.{0,2}(\/|$)/.test(name);
+}
+
+/** For example "ann @ userpass". */
 export function aliasText({ name, mountPath }: Pick<Alias, "name" | "mountPath">): string {
   return `${name} @ ${mountPath.replace(/^auth\//, "").replace(/\/$/, "")}`;
 }

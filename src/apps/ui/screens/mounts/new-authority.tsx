@@ -7,6 +7,7 @@ import { Link } from "../../parts/link.tsx";
 import { Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { SubmitForm } from "../../parts/submit-form.tsx";
+import { isAllowedNow } from "../../state/capabilities.ts";
 import { mounts } from "../../state/mounts.ts";
 import { useStore } from "../../state/store.ts";
 import { announceChange } from "../../state/use-loaded.ts";
@@ -74,7 +75,10 @@ async function createIntermediate({ mount, parent, name, ttl }: Wanted): Promise
   ]) {
     const { data } = await post(take, { pem_bundle: pem });
     const [id] = textsOf(data.imported_issuers);
-    if (id) await send({ method: "PATCH", path: `${mount}issuer/${id}`, body: { issuer_name } });
+    const path = `${mount}issuer/${id}`;
+    // The name is optional, and many policies lack `patch`.
+    if (id && (await isAllowedNow(path, ["patch"])))
+      await send({ method: "PATCH", path, body: { issuer_name } });
   }
 }
 

@@ -5,7 +5,14 @@ import { dataAt, namesAt, unless } from "../../api/read.ts";
 import { knownMounts, loadMounts, mounts } from "../../state/mounts.ts";
 import { descriptionOf } from "../../texts/catalog.ts";
 import { fill, t } from "../../texts/texts.ts";
-import { aliasText, findIdentity, type Identity, identityOf, listIdentities } from "../identity/names.ts";
+import {
+  aliasText,
+  ambiguousError,
+  findIdentity,
+  type Identity,
+  identityOf,
+  listIdentities,
+} from "../identity/names.ts";
 
 export type SubjectKind = "self" | "policies" | "entity" | "role" | "token" | "accessor";
 
@@ -24,18 +31,22 @@ export async function subjectOf(kind: SubjectKind, name: string): Promise<Subjec
     return { path: "capabilities", fields: { policies: name.split(/[\s,]+/).filter(Boolean) } };
   }
   if (kind === "role") return { path: "capabilities", fields: { policies: await policiesOfRole(name) } };
-  const person = await findEntity(name);
-  if (person) return subjectOfEntity(person);
-  return { path: "capabilities", fields: { policies: await policiesOfUser(name) } };
-}
-
-/** Uses the user names of logins, since the names of entities are often generated. */
-async function findEntity(name: string): Promise<Identity | undefined> {
   const data = await unless([404], dataAt(`identity/entity/name/${name}`));
-  return data ? identityOf(textOf(data.id), data) : findIdentity(await listIdentities("entity", true), name);
+  if (data) return subjectOfEntity(identityOf(textOf(data.id), data));
+  const login = await withAuthMethod(name);
+  const entity = findIdentity(await listIdentities("entity", true), login);
+  if (entity) return subjectOfEntity(entity);
+  return { path: "capabilities", fields: { policies: await policiesOfUser(login) } };
 }
 
-/** Users of an auth method that have no entity before their first login, as "ann" or "ann @ userpass". */
+/** Completes "ann" to "ann @ userpass". @throws Error if several auth methods have this user name */
+async function withAuthMethod(name: string): Promise<string> {
+  const logins = (await subjectNames("entity")).filter((one) => one.startsWith(`${name} @ `));
+  if (logins.length > 1) throw ambiguousError(logins);
+  return logins[0] ?? name;
+}
+
+/** Users of an auth method that have no entity before their first login, as "ann @ userpass". */
 async function usersWithoutEntity(): Promise<readonly { readonly text: string; readonly path: string }[]> {
   // The auth method may be new as well.
   await loadMounts();
@@ -54,9 +65,7 @@ async function usersWithoutEntity(): Promise<readonly { readonly text: string; r
 }
 
 async function policiesOfUser(name: string): Promise<readonly string[]> {
-  const user = (await usersWithoutEntity()).find(
-    ({ text, path }) => text === name || path.endsWith(`/users/${name}`),
-  );
+  const user = (await usersWithoutEntity()).find(({ text }) => text === name);
   if (!user) throw new Error(fill(t.nobodyKnown, { name }));
   return policiesOfRole(user.path);
 }

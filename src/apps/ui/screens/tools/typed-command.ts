@@ -129,7 +129,8 @@ export function commandOf(line: string, mounts: readonly Mount[]): TypedCommand 
   if (path === "" && command === "help") return { shown, request: undefined, field };
   if (path === "") throw new CommandError("commandPathMissing", { example: EXAMPLE });
   const request = isKv ? kvRequest(name, typed, mounts) : (COMMANDS[name]?.(typed) as Request);
-  if (/^(undelete|destroy)$/.test(name) && !options.versions)
+  const hasVersions = "versions" in options || /^(undelete|destroy)$/.test(name);
+  if (hasVersions && !/^\d+(,\d+)*$/.test(options.versions ?? ""))
     throw new CommandError("commandOptionValue", { option: "-versions" });
   requireValuesUsed(request, typed);
   const wrapTtl = options["wrap-ttl"];
