@@ -156,6 +156,11 @@ export class Mounts {
     this.#options.pathUsers.removed(transaction, pathFromRoot(entry));
   }
 
+  /** Deletes the records that refer to a deleted namespace by its path, as `remove` does for a mount. */
+  releaseNamespacePath(transaction: Transaction, path: string): void {
+    this.#options.pathUsers.removed(transaction, path);
+  }
+
   pathOfAccessor(transaction: Transaction, namespace: string, accessor: string): string | undefined {
     return transaction.read(mountAccessorRecord, mountAccessorKey(namespace, accessor))?.path;
   }

@@ -64,6 +64,7 @@ export class NamespaceRemoval implements JobKind<NamespaceRemovalState> {
     if (!(await this.#options.revokeTokens(transaction, id))) return state;
     if (await deleteRecords(transaction, id)) return state;
     transaction.delete(namespaceKey(path));
+    this.#options.mounts.releaseNamespacePath(transaction, path);
     bumpMountsGeneration(transaction);
     return undefined;
   }
