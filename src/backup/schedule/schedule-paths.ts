@@ -10,7 +10,9 @@ import type { Fields, FieldValues } from "#sdk/logical/fields/field.ts";
 import { keepFlag, keptOnRequest } from "#sdk/logical/fields/keep-flag.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
+import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import { clusterKey } from "#storage/key-areas.ts";
 import { LOADED_KEY, loadedRecord } from "../loaded/loaded-record.ts";
 import { bucketOf, locationOf, requireOutsideData } from "./destination.ts";
 import {
@@ -138,9 +140,15 @@ function show(schedule: Schedule | undefined): Response | undefined {
   };
 }
 
+const GENERATION_KEY = clusterKey("guard", "snapshot-schedules");
+const generationRecord = jsonRecord<Record<string, never>>("schedules-guard", 1);
+
 async function save(call: WriteCall, dataDirectory: string): Promise<undefined> {
   const { fields, transaction } = call;
   const { name = "" } = fields;
+  // The rules below cover all schedules, and listing them adds no commit condition.
+  transaction.requireUnchanged(GENERATION_KEY);
+  transaction.write(generationRecord, GENERATION_KEY, {});
   const names = await transaction.children(SCHEDULES, { limit: MAX_SCHEDULES });
   if (!names.includes(name) && names.length >= MAX_SCHEDULES)
     throwInvalid(`the limit of ${MAX_SCHEDULES} schedules is reached`);

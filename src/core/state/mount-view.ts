@@ -45,6 +45,10 @@ export class TransactionView implements StorageView {
     this.transaction.delete(this.prefix + key);
   }
 
+  touch(key: string): void {
+    this.transaction.touch(this.prefix + key);
+  }
+
   noteTarget(type: string, id: string): void {
     this.transaction.note?.add(type, id);
   }

@@ -12,7 +12,7 @@
 // - `get`, `has` and `read` see the buffered writes, and otherwise add a check. `peek` does neither, and
 //   `readOnce` only adds a check. A cached value needs an explicit `require`. Writing a key adds no check.
 // - Listings see only applied state and add no check. Code that depends on a set of keys must require a
-//   generation key, which every change to the set writes.
+//   generation key, which every change to the set writes, or read a parent that additions `touch`.
 // - Reads do not come from a snapshot unless `store` is one. The checks catch inconsistent reads if the
 //   transaction writes. If it does not, nothing is checked, so the pipeline uses `reads` to detect them.
 // - `nowMs` and the seal epoch are fixed when the transaction is created.
@@ -58,6 +58,7 @@ export class Transaction {
   #writes: Map<string, Uint8Array | undefined> | undefined;
   /** Writes that bypass the keyring: plaintext ones, and those under the root key. */
   #sealed: Map<string, Uint8Array> | undefined;
+  #touched: Set<string> | undefined;
   #events: EventRecord[] | undefined;
   #hasEventGap = false;
   #reads = 0;
@@ -93,8 +94,10 @@ export class Transaction {
     return [...this.#versions.keys()];
   }
 
+  /** Omits records that were only touched. */
   get writtenKeys(): string[] {
-    return [...(this.#writes?.keys() ?? []), ...(this.#sealed?.keys() ?? [])];
+    const keys = [...(this.#writes?.keys() ?? []), ...(this.#sealed?.keys() ?? [])];
+    return keys.filter((key) => !this.#touched?.has(key));
   }
 
   hasWritten(key: string): boolean {
@@ -160,6 +163,16 @@ export class Transaction {
   put(key: string, value: Uint8Array | undefined): void {
     this.#writes ??= new Map();
     this.#writes.set(key, value);
+    this.#touched?.delete(key);
+  }
+
+  /** Rewrites a record unchanged, if it exists, so that transactions that have read it conflict. */
+  touch(key: string): void {
+    const value = this.hasWritten(key) ? undefined : this.get(key);
+    if (!value) return;
+    this.put(key, value);
+    this.#touched ??= new Set();
+    this.#touched.add(key);
   }
 
   write<T>(kind: RecordKind<T>, key: string, value: T): void {

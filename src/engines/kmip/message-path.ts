@@ -6,14 +6,15 @@ import { onlyReads } from "#integrations/kmip/message/vocabulary.ts";
 import { decodeBase64, EMPTY_BYTES, encodeBase64 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
-import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
+import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import type { MountViews } from "#sdk/logical/storage-view.ts";
 import { clientOf } from "./clients.ts";
 import type { KmipMount } from "./kmip-mount.ts";
 import { ObjectStore } from "./objects/object-store.ts";
 import { allRejected, runBatch } from "./operations/run-batch.ts";
 import { readRole } from "./scopes/role.ts";
-import { dataOfScope } from "./scopes/scope-paths.ts";
+import { dataOfScope, protectObjects } from "./scopes/scope-paths.ts";
 
 const fields = {
   serial: text("Serial number of the client's certificate, for the audit log."),
@@ -46,7 +47,7 @@ export const messagePath = definePath<KmipMount>()(fields, {
 interface Served {
   readonly response: Response;
   /** Absent: nothing has changed. */
-  readonly save?: (call: Pick<WriteCall, "storage">) => Promise<void>;
+  readonly save?: (call: MountViews) => Promise<void>;
 }
 
 const UNKNOWN_CLIENT = new KmipRejection(
@@ -77,10 +78,11 @@ async function serve(mount: KmipMount, call: MessageCall): Promise<Served> {
   if (response.length > request.maxResponseBytes)
     return { response: respondWith(allRejected(request.operations, TOO_LARGE).results) };
   const changes = isKept && !onlyReads(request.operations);
-  return {
-    response: responseOf(response, results),
-    ...(changes && { save: ({ storage: open }) => objects.save(open.below(folder)) }),
+  const save = async (views: MountViews): Promise<void> => {
+    await protectObjects(views, client.scope, folder);
+    await objects.save(views.storage.below(folder));
   };
+  return { response: responseOf(response, results), ...(changes && { save }) };
 }
 
 const DENIALS: readonly number[] = [REASON.authenticationNotSuccessful, REASON.permissionDenied];

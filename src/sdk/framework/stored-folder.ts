@@ -28,6 +28,10 @@ export class StoredFolder<T> {
     view.write(this.#record, this.folder + name, value);
   }
 
+  touch(view: StorageView, name: string): void {
+    view.touch(this.folder + name);
+  }
+
   delete(view: StorageView, name: string): void {
     view.delete(this.folder + name);
   }

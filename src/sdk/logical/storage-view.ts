@@ -30,6 +30,11 @@ export interface StorageView extends ReadStorageView {
   put(key: string, value: Uint8Array): void;
   write<T>(kind: RecordKind<T>, key: string, value: T): void;
   delete(key: string): void;
+  /**
+   * Rewrites a record unchanged. A listing is not a commit condition, so touch a parent when you add a child
+   * or a reference to it. A delete that reads the parent before it lists them then cannot miss the new one.
+   */
+  touch(key: string): void;
   below(prefix: string): StorageView;
   /** Identifies what these writes affect, if the request does not, in case a DR failover loses them. */
   noteTarget(type: "serial_number" | "secret_id_accessor", id: string): void;

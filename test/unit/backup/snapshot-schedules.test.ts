@@ -9,6 +9,7 @@ import { SELF_INIT_KEY, selfInitRecord } from "#core/sealing/self-init-record.ts
 import { GcsBucket } from "#physical/objects/gcs-bucket.ts";
 import { readArchive } from "#storage/snapshot/read-archive.ts";
 import { cloudContext } from "#test/cloud-context.ts";
+import { overlapping } from "#test/core-harness/overlapping.ts";
 import { ACCOUNT, FakeBlobs } from "#test/object-stores/fake-blobs.ts";
 import { BUCKET, FakeGcs } from "#test/object-stores/fake-gcs.ts";
 import { inChunks } from "#test/snapshot-archive.ts";
@@ -286,4 +287,14 @@ test("the first snapshot waits until self-initialization has finished", async ()
   await core.node.turns.during(transactor.run((one) => one.delete(SELF_INIT_KEY)));
   await look();
   assert.equal(filesIn("self-init").length, 1);
+});
+
+test("two schedules that are created concurrently cannot share a location", async () => {
+  const core = await scheduling();
+  const create = (name: string) => () => core.post(`${CONFIG}/${name}`, inFolder("concurrent"));
+  const responses = await overlapping(core, create("daily"), create("hourly"));
+  assert.deepEqual(
+    responses.map(({ status }) => status),
+    [204, 400],
+  );
 });

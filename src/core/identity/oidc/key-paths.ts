@@ -168,6 +168,7 @@ async function writeRole(keyWork: KeyWork, call: SystemWriteCall<typeof ROLE_FIE
   if (ttlSeconds > key.verificationSeconds) {
     throwInvalid("a role's token ttl cannot be longer than the verification_ttl of the key it references");
   }
+  if (keyName !== before?.key) storage.touch(KEYS + keyName);
   storage.write(roleRecord, ROLES + name, {
     key: keyName,
     clientId: fields.client_id || before?.clientId || randomBase62(26),

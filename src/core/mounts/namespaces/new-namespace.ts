@@ -41,6 +41,8 @@ export async function writeNewNamespace(
     ...wanted,
   };
   transaction.write(namespaceRecord, namespaceKey(path), created);
+  // A concurrent delete of the parent must not miss this child.
+  if (above !== "") transaction.touch(namespaceKey(above));
   writeFirstMounts(transaction, created.id, path);
   seedPolicies(transaction, created.id);
   return created;

@@ -176,6 +176,7 @@ async function changeAccessKey(
   accessKeysOf(application).write(cachedStorage, name, after);
   call.emitEvent("config/access-key-write");
   if (before) return undefined;
+  applications.touch(cachedStorage, application);
   if (after.policies.length === 0) call.warn("the key has no policies yet: its clients cannot read anything");
   return { data: { key: name, secret: after.secret, policies: after.policies } };
 }

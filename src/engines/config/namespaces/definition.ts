@@ -83,6 +83,10 @@ export function writeDefinition(cachedStorage: StorageView, definition: Definiti
     cachedStorage.write(nameRecord, childKey(definition.inherits, definition), { application, name });
 }
 
+export function touchDefinition(cachedStorage: StorageView, name: NamespaceName): void {
+  cachedStorage.touch(keyOf(name));
+}
+
 export function deleteDefinition(cachedStorage: StorageView, definition: Definition): void {
   unlink(cachedStorage, definition);
   cachedStorage.delete(spellingKey(definition));

@@ -5,7 +5,7 @@ import { caseless } from "#sdk/logical/fields/field.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
-import { requireApplication } from "../applications/application.ts";
+import { applications, requireApplication } from "../applications/application.ts";
 import { type ConfigMount, requireComment, requireName } from "../place.ts";
 import { deleteHeads, emitChange, nextNotification } from "../releases/stored-release.ts";
 import { type IncludedLayer, requireNotDenied, requireReadable } from "../require-readable.ts";
@@ -24,6 +24,7 @@ import {
   MAX_LEVELS,
   type NamespaceName,
   removeContent,
+  touchDefinition,
   writeDefinition,
 } from "./definition.ts";
 import { formatOf } from "./format.ts";
@@ -128,6 +129,8 @@ export async function changeNamespace(mount: ConfigMount, call: ChangeCall): Pro
   const { inherits: _, ...plain } = after;
   const changed = inherits ? { ...plain, inherits } : plain;
   await requirePublicity(call, before, changed);
+  if (!stored) applications.touch(cachedStorage, name.application);
+  if (inherits && !isParentOf(before, inherits)) touchDefinition(cachedStorage, inherits);
   writeDefinition(cachedStorage, changed);
   emitChange(call, "config/namespace-write", { ...place, notification: changed.notification });
 }

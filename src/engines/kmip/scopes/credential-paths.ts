@@ -6,6 +6,7 @@ import { readCertificate, readCertificates } from "#lib/crypto/x509/certificate.
 import { hasWeakNumbers } from "#lib/crypto/x509/new-key.ts";
 import { readCertificateRequest } from "#lib/crypto/x509/request.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
+import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -25,7 +26,7 @@ import {
   writeCredential,
 } from "./credentials.ts";
 import { revokeImported, revokeIssued } from "./revocation.ts";
-import { type Role, type RoleName, readRole } from "./role.ts";
+import { type Role, type RoleName, readRole, touchRole } from "./role.ts";
 
 const FORMATS = ["pem", "pem_bundle", "der"] as const;
 type Format = (typeof FORMATS)[number];
@@ -96,6 +97,9 @@ function requireRole(cachedStorage: ReadStorageView, scope: string, role: string
   return readRole(cachedStorage, scope, role) ?? throwInvalid("role not found: create it first");
 }
 
+/** Concurrent requests for one role conflict, and generating an RSA key again would take too long. */
+const generated = new OncePerRequest();
+
 async function generate(mount: KmipMount, call: WriteCall<typeof generateFields>): Promise<Response> {
   const { cachedStorage, fields } = call;
   const { scope = "", role: name = "" } = fields;
@@ -104,7 +108,7 @@ async function generate(mount: KmipMount, call: WriteCall<typeof generateFields>
   const shape = role.keyType
     ? shapeFor(role.keyType, role.keyBits)
     : shapeFor(config.clientKeyType, role.keyBits || config.clientKeyBits);
-  const key = await newKey(mount, shape);
+  const key = await generated.run(call.request, () => newKey(mount, shape), JSON.stringify(shape));
   const client = { subject: commonName(name, scope), publicKey: key.publicDer() };
   return issueTo(mount, call, { role, client, privateKey: keyPem(key) });
 }
@@ -152,6 +156,7 @@ async function issueTo(
   };
   const serialNumber = decimalSerial(made);
   writeCredential(cachedStorage, serialNumber, credential);
+  touchRole(cachedStorage, credential);
   return { data: { ...written(credential, kind, privateKey), serial_number: serialNumber } };
 }
 

@@ -5,7 +5,7 @@ import { type AnyPath, definePath, reads, writes } from "#sdk/logical/path.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 import { deleteCredentialsOf } from "./credentials.ts";
 import { deleteRole, describeRole, listRoles, readRole, roleAfter, roleFields, writeRole } from "./role.ts";
-import { requireScope } from "./scope-paths.ts";
+import { requireScope, touchScope } from "./scope-paths.ts";
 
 const rolesFields = { scope: text("Name of the scope."), ...listFields };
 
@@ -38,7 +38,9 @@ export const rolePaths: readonly AnyPath<KmipMount>[] = [
           const { cachedStorage } = call;
           const { scope = "", role = "" } = call.fields;
           requireScope(cachedStorage, scope);
-          writeRole(cachedStorage, { scope, role }, roleAfter(readRole(cachedStorage, scope, role), call));
+          const before = readRole(cachedStorage, scope, role);
+          if (!before) touchScope(cachedStorage, scope);
+          writeRole(cachedStorage, { scope, role }, roleAfter(before, call));
         },
         { summary: "Create or update a role. The change applies to its clients immediately." },
       ),

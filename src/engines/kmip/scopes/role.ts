@@ -83,8 +83,13 @@ export function listRoles(
   return cachedStorage.list(folderOf(scope), page);
 }
 
+export function touchRole(cachedStorage: StorageView, { scope, role }: RoleName): void {
+  cachedStorage.touch(folderOf(scope) + role);
+}
+
+/** Call it before listing the role's credentials: the read makes a concurrent new one a conflict. */
 export function deleteRole(cachedStorage: StorageView, { scope, role }: RoleName): void {
-  cachedStorage.delete(folderOf(scope) + role);
+  if (cachedStorage.has(folderOf(scope) + role)) cachedStorage.delete(folderOf(scope) + role);
 }
 
 export async function deleteRoles(cachedStorage: StorageView, scope: string): Promise<void> {

@@ -5,7 +5,7 @@ import { namesPath } from "#sdk/framework/list-names.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { MountViews, ReadStorageView } from "#sdk/logical/storage-view.ts";
+import type { MountViews, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 import { deleteCredentialsOf } from "./credentials.ts";
 import { deleteRoles } from "./role.ts";
@@ -31,6 +31,21 @@ export function dataOfScope(cachedStorage: ReadStorageView, scope: string): stri
 /** @throws VaultError invalid_request when there is none */
 export function requireScope(cachedStorage: ReadStorageView, scope: string): void {
   if (!cachedStorage.has(FOLDER + scope)) throwInvalid("scope not found: create it first");
+}
+
+export function touchScope(cachedStorage: StorageView, scope: string): void {
+  cachedStorage.touch(FOLDER + scope);
+}
+
+/** Keeps a concurrent delete without `force` from taking the scope for empty. @param folder of its data */
+export async function protectObjects(
+  { storage, cachedStorage }: MountViews,
+  scope: string,
+  folder: string,
+): Promise<void> {
+  // Only for the first object, because touching the scope makes all of its writers take turns.
+  const [first] = await storage.scan(folder, { after: "", limit: 1 });
+  if (first === undefined) touchScope(cachedStorage, scope);
 }
 
 const folderOf = (id: string) => `data/${id}/`;

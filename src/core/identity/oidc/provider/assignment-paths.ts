@@ -45,6 +45,7 @@ export function assignmentPaths(): AnyPath<unknown>[] {
 async function remove({ storage, fields }: WriteAssignment): Promise<undefined> {
   const { name = "" } = fields;
   if (name === ALLOW_ALL) throwInvalid(`deletion of assignment "${ALLOW_ALL}" not allowed`);
+  if (!assignments.has(storage, name)) return;
   const users = await clients.namesWhere(storage, (client) => client.assignments.includes(name));
   requireUnreferenced(`assignment ${JSON.stringify(name)}`, "clients", users);
   assignments.delete(storage, name);

@@ -8,7 +8,7 @@ import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../model/system-path.ts";
-import { DEFAULT_KEY, readSettings, writeKey } from "../signing-key.ts";
+import { DEFAULT_KEY, KEYS, readSettings, writeKey } from "../signing-key.ts";
 import { listPath } from "./list-path.ts";
 import { assignments, type Client, clients, deleteClient, distinct, saveClient } from "./provider-records.ts";
 
@@ -91,6 +91,8 @@ async function write(keyWork: KeyWork, call: WriteClient): Promise<undefined> {
     );
   }
   if (key === DEFAULT_KEY) await writeKey({ ...call, keyWork }, DEFAULT_KEY);
+  if (!before) storage.touch(KEYS + keyName);
+  assignments.touch(storage, after.assignments);
   saveClient(storage, name, after);
 }
 

@@ -112,6 +112,7 @@ function write({ storage, fields, warn }: WriteProvider): undefined {
   };
   const unknown = after.scopes.find((scope) => scope === OPENID || !scopes.has(storage, scope));
   if (unknown !== undefined) throwInvalid(`scope ${JSON.stringify(unknown)} does not exist`);
+  scopes.touch(storage, after.scopes);
   const conflict = conflictBetween(storage, after.scopes);
   if (conflict) warn(`${conflict}: a client cannot request both`);
   if (issuer) {

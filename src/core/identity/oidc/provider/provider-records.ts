@@ -65,6 +65,10 @@ export class NamedRecords<T> {
     storage.write(this.#record, this.folder + name, value);
   }
 
+  touch(storage: StorageView, names: readonly string[]): void {
+    for (const name of names) storage.touch(this.folder + name);
+  }
+
   delete(storage: StorageView, name: string): void {
     storage.delete(this.folder + name);
   }

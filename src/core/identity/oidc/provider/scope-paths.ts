@@ -46,6 +46,7 @@ export function scopePaths(): AnyPath<unknown>[] {
 
 async function remove({ storage, fields }: WriteScope): Promise<undefined> {
   const { name = "" } = fields;
+  if (!scopes.has(storage, name)) return;
   const users = await providers.namesWhere(storage, (provider) => provider.scopes.includes(name));
   requireUnreferenced(`scope ${JSON.stringify(name)}`, "providers", users);
   scopes.delete(storage, name);
