@@ -14,7 +14,8 @@ import {
   decodeAppliedState,
   type RawRecord,
 } from "#storage/state/applied-state.ts";
-import { ELEMENT_BYTES, encodeStored, storedVersion } from "#storage/state/stored-value.ts";
+import { SetHash } from "#storage/state/set-hash.ts";
+import { ELEMENT_BYTES, encodeStored, storedVersion, verifiedElement } from "#storage/state/stored-value.ts";
 
 export interface ArchiveSourceOptions {
   readonly freeze: () => RecordSnapshot;
@@ -22,6 +23,15 @@ export interface ArchiveSourceOptions {
   readonly store: Pick<KvReader, "get">;
   /** Issued before this node's state is frozen. */
   readonly ticket: number;
+  /** Skips the integrity check, to rescue what is left of the only copy. */
+  readonly allowsDamage: boolean;
+}
+
+export class DamagedStateError extends Error {
+  constructor(reason: string) {
+    super(`this node's data is damaged (${reason}): run "coffer operator verify"`);
+    this.name = "DamagedStateError";
+  }
 }
 
 const PAGES: PageSize = { bytes: 512 * 1024, records: 2048 };
@@ -32,8 +42,15 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
   readonly #records: RecordSnapshot;
   readonly #applied: AppliedState;
   readonly #ticket: RawRecord;
+  #needsCheck: boolean;
 
-  private constructor(records: RecordSnapshot, applied: AppliedState, ticket: RawRecord) {
+  private constructor(
+    records: RecordSnapshot,
+    applied: AppliedState,
+    ticket: RawRecord,
+    needsCheck: boolean,
+  ) {
+    this.#needsCheck = needsCheck;
     this.#records = records;
     this.#applied = applied;
     this.#ticket = ticket;
@@ -56,7 +73,7 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
 
   static async #of(
     records: RecordSnapshot,
-    { store, barrier, ticket: number }: ArchiveSourceOptions,
+    { store, barrier, ticket: number, allowsDamage }: ArchiveSourceOptions,
   ): Promise<ArchiveSource | undefined> {
     const applied = await records.getRaw(APPLIED_STATE_KEY);
     const keyring = await records.getRaw(KEYRING_KEY);
@@ -64,7 +81,7 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
     const ticket = ticketOf(barrier, number);
     // Otherwise the ticket may be encrypted with a key that the archive does not hold.
     if (storedVersion(keyring) !== store.get(KEYRING_KEY)?.version) return undefined;
-    return new ArchiveSource(records, decodeAppliedState(applied), ticket);
+    return new ArchiveSource(records, decodeAppliedState(applied), ticket, !allowsDamage);
   }
 
   get id(): string {
@@ -83,15 +100,35 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
     return this.#applied.logTimeMs;
   }
 
+  /**
+   * The first pass verifies the records: the archive's own checksums would also match damaged ones.
+   * @throws DamagedStateError
+   */
   async *pages(): AsyncIterable<readonly RawRecord[]> {
+    const hash = this.#needsCheck ? new SetHash() : undefined;
     for await (const page of this.#records.pages(PAGES)) {
+      if (hash) addVerified(hash, page);
       yield page.filter(([key]) => isArchived(key) && key !== LAST_TICKET_KEY);
     }
+    if (hash && !hash.equals(SetHash.decode(this.#applied.setHash)))
+      throw new DamagedStateError("records are missing or outdated");
+    this.#needsCheck = false;
     yield [this.#ticket];
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.#records.close();
+  }
+}
+
+function addVerified(hash: SetHash, page: readonly RawRecord[]): void {
+  for (const [key, bytes] of page) {
+    // The state machine's own records are not hashed.
+    if (key.startsWith("!")) continue;
+    const element = verifiedElement(key, bytes);
+    // The rest of a key may be a secret, and more users can read a schedule's status than sys/verification.
+    if (!element) throw new DamagedStateError("a record does not match its hash");
+    hash.add(element);
   }
 }
 

@@ -15,7 +15,7 @@ import { SECOND_STATE_LEAVES_BYTES } from "#storage/level/second-state.ts";
 import { isSealOfSums, sealSums } from "#storage/snapshot/archive-sums.ts";
 import { writeArchive } from "#storage/snapshot/write-archive.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
-import { ArchiveSource } from "./archive-source.ts";
+import { ArchiveSource, DamagedStateError } from "./archive-source.ts";
 import { ArchiveStaging, stage } from "./archive-staging.ts";
 
 export interface SnapshotServiceOptions {
@@ -48,7 +48,7 @@ export class SnapshotService implements SnapshotPort {
     return (await this.#options.thread.transactor.run(nextTicket)).result;
   }
 
-  async save(ticket: number): Promise<ReadableStream<Uint8Array>> {
+  async save(ticket: number, allowsDamage = false): Promise<ReadableStream<Uint8Array>> {
     if (this.#saves >= MAX_SAVES) {
       throw new VaultError("too_many_requests", `${MAX_SAVES} snapshots are already being taken`);
     }
@@ -56,10 +56,20 @@ export class SnapshotService implements SnapshotPort {
     try {
       const { thread, peers } = this.#options;
       await this.#waitForTicket(ticket);
-      const state = await ArchiveSource.open({ ...thread, ticket, freeze: () => peers.freeze() });
+      const state = await ArchiveSource.open({
+        ...thread,
+        ticket,
+        allowsDamage,
+        freeze: () => peers.freeze(),
+      });
       const seal = (sums: string): string => thread.barrier.withRootKey((key) => sealSums(key, sums));
       const archive = writeArchive({ state, createdMs: thread.clock.wallMs(), seal });
       archive.once("close", () => this.#saves--);
+      // The response has begun, so the client sees only an aborted download.
+      archive.once("error", (error) => {
+        if (error instanceof DamagedStateError)
+          thread.logger.error("cannot save a snapshot", { error: error.message });
+      });
       return Readable.toWeb(archive) as ReadableStream<Uint8Array>;
     } catch (error) {
       this.#saves--;

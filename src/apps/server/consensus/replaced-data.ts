@@ -63,6 +63,8 @@ async function saveState({ state, barrier }: ReplacedDataOptions, path: string):
     barrier,
     store,
     ticket: createdMs,
+    // This may be the only copy, and a failure would keep the node from rejoining.
+    allowsDamage: true,
   });
   const seal = (sums: string): string => barrier.withRootKey((key) => sealSums(key, sums));
   const temporary = `${path}.new`;

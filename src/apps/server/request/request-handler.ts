@@ -198,7 +198,7 @@ export class RequestHandler {
     if (isSnapshotRequest(request)) {
       return saveLocalSnapshot(request, {
         forward: (asked) => forwarding.forward(leader, asked),
-        save: (ticket) => snapshots.save(ticket),
+        save: (ticket, allowsDamage) => snapshots.save(ticket, allowsDamage),
       });
     }
     this.#warmUp.consider(request);
@@ -225,8 +225,8 @@ export async function saveLocalSnapshot(
   const parameters = new Map(request.parameters).set("only_ticket", "true");
   const result = await forward({ ...request, parameters });
   if (result.status !== 200 || result.body === undefined) return result;
-  const { data } = JSON.parse(utf8Text(result.body)) as { data: { ticket: number } };
-  return systemResponse(request, archiveResponse(await save(data.ticket)));
+  const { data } = JSON.parse(utf8Text(result.body)) as { data: { ticket: number; allow_damaged?: true } };
+  return systemResponse(request, archiveResponse(await save(data.ticket, data.allow_damaged)));
 }
 
 interface NodeState {

@@ -9,8 +9,11 @@ import type { Response } from "#sdk/logical/response.ts";
 export interface SnapshotPort {
   /** Issues a ticket, on the leader. Every archive needs one. @throws VaultError */
   ticket(): Promise<number>;
-  /** Creates an archive of this node's state, on any node. @throws VaultError */
-  save(ticket: number): Promise<ReadableStream<Uint8Array>>;
+  /**
+   * Creates an archive of this node's state, on any node.
+   * @param allowsDamage without it, the stream fails if the state is damaged @throws VaultError
+   */
+  save(ticket: number, allowsDamage?: boolean): Promise<ReadableStream<Uint8Array>>;
   /**
    * Replaces all data with the archive's. Resolves when the node serves it, or is sealed because the archive
    * has another root key.
@@ -28,6 +31,7 @@ export interface RestoreOptions {
 
 const SAVE = {
   only_ticket: boolean("For a standby that creates the snapshot itself: request a ticket from the leader."),
+  allow_damaged: boolean("Save the snapshot even if the node's data fails its integrity check."),
 };
 
 /** Each node serves a read from its own data. */
@@ -42,7 +46,9 @@ export function snapshotPaths(snapshots: SnapshotPort): AnyPath<unknown>[] {
       operations: {
         read: systemReads(async ({ fields }) => {
           const ticket = await snapshots.ticket();
-          return fields.only_ticket ? { data: { ticket } } : archiveResponse(await snapshots.save(ticket));
+          const { only_ticket, allow_damaged } = fields;
+          if (only_ticket) return { data: { ticket, ...(allow_damaged && { allow_damaged }) } };
+          return archiveResponse(await snapshots.save(ticket, allow_damaged));
         }),
         update: restores(snapshots, false),
       },
