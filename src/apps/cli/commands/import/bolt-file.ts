@@ -8,6 +8,7 @@ const PAGE_HEADER_BYTES = 16;
 const ELEMENT_BYTES = 16;
 const BRANCH = 0x01;
 const IS_BUCKET = 0x01;
+const COPY_AGAIN = "if it is a copy, stop the old server and copy it again";
 
 interface Element {
   readonly flags: number;
@@ -17,14 +18,16 @@ interface Element {
 
 export class BoltFile implements AsyncDisposable {
   readonly #file: FileHandle;
+  readonly #path: string;
   #pageBytes = 4096;
 
-  private constructor(file: FileHandle) {
+  private constructor(file: FileHandle, path: string) {
+    this.#path = path;
     this.#file = file;
   }
 
   static async open(path: string): Promise<BoltFile> {
-    return new BoltFile(await open(path, "r"));
+    return new BoltFile(await open(path, "r"), path);
   }
 
   /** Yields a bucket's pairs in key order. @throws Error if the file is not a bbolt database */
@@ -58,6 +61,9 @@ export class BoltFile implements AsyncDisposable {
   async *#walk(number: number): AsyncGenerator<Element> {
     const at = number * this.#pageBytes;
     const page = await this.#read(at, this.#pageBytes);
+    // A page that a copy left blank would otherwise count as empty.
+    if (page.readBigUInt64LE(0) !== BigInt(number))
+      throw new Error(`${this.#path} is damaged at page ${number}: ${COPY_AGAIN}`);
     const more = page.readUInt32LE(12);
     const bytes = more === 0 ? page : await this.#read(at, (1 + more) * this.#pageBytes);
     if ((page.readUInt16LE(8) & BRANCH) === 0) {
@@ -85,7 +91,8 @@ export class BoltFile implements AsyncDisposable {
 
   async #read(position: number, length: number): Promise<Buffer> {
     const buffer = Buffer.alloc(length);
-    await this.#file.read(buffer, 0, length, position);
+    const { bytesRead } = await this.#file.read(buffer, 0, length, position);
+    if (bytesRead < length) throw new Error(`${this.#path} is truncated: ${COPY_AGAIN}`);
     return buffer;
   }
 

@@ -123,7 +123,9 @@ async function* inParts(found: AsyncIterable<VaultEntry>): AsyncGenerator<Uint8A
 /** `storage "file"`: one file per entry, named `_…`, and one directory per key segment. */
 async function* fileEntries(folder: string, prefix = ""): AsyncGenerator<VaultEntry> {
   for (const item of await readdir(join(folder, prefix), { withFileTypes: true })) {
-    if (item.isDirectory()) yield* fileEntries(folder, `${prefix}${item.name}/`);
+    // The old server follows links, such as one to a directory on another disk.
+    const target = item.isSymbolicLink() ? await stat(join(folder, prefix, item.name)) : item;
+    if (target.isDirectory()) yield* fileEntries(folder, `${prefix}${item.name}/`);
     else if (item.name.startsWith("_")) {
       const { Value } = JSON.parse(await readFile(join(folder, prefix, item.name), "utf8"));
       yield { key: withLostSlash(prefix + item.name.slice(1)), value: decodeBase64(Value) ?? EMPTY_BYTES };

@@ -93,7 +93,11 @@ function logPath(folder: string): string {
 function hasLog(folder: string): Promise<boolean> {
   return access(logPath(folder)).then(
     () => true,
-    () => false,
+    (error: NodeJS.ErrnoException) => {
+      // An unreadable log may hold the last writes.
+      if (error.code !== "ENOENT") throw error;
+      return false;
+    },
   );
 }
 

@@ -2,11 +2,12 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
+import { findSource } from "#apps/cli/commands/import/import-source.ts";
 import { raftEntries } from "#apps/cli/commands/import/raft-folder.ts";
 import { foreignTool } from "../../../../../compatibility/foreign-tool.ts";
 
@@ -43,6 +44,7 @@ function boltFile(buckets: Readonly<Record<string, readonly Pair[]>>): Buffer {
     ([name, pairs]) => [Buffer.from(name), Buffer.concat([Buffer.alloc(16), leaf(pairs)])] as const,
   );
   leaf(root, IS_BUCKET).copy(file, 2 * PAGE_BYTES);
+  file.writeBigUInt64LE(2n, 2 * PAGE_BYTES);
   return file;
 }
 
@@ -83,6 +85,29 @@ test("writes that only the log of a stopped server has come too", async () => {
   } finally {
     rmSync(folder, { recursive: true });
   }
+});
+
+const INCOMPLETE = {
+  truncated: (file: Buffer) => file.subarray(0, -1),
+  damaged: (file: Buffer) => file.fill(0, 2 * PAGE_BYTES),
+};
+
+for (const [fault, copy] of Object.entries(INCOMPLETE))
+  test(`a ${fault} copy of the database is rejected`, async (t) => {
+    const folder = mkdtempSync(join(tmpdir(), "coffer-raft-folder-"));
+    t.after(() => rmSync(folder, { recursive: true }));
+    writeFileSync(join(folder, "vault.db"), copy(boltFile({ data: [] })));
+    await assert.rejects(Array.fromAsync(raftEntries(folder)), new RegExp(`vault.db is ${fault}`));
+  });
+
+test("file storage is read through symbolic links", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-file-folder-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  for (const name of ["data/core", "disk"]) mkdirSync(join(folder, name), { recursive: true });
+  writeFileSync(join(folder, "disk/_db"), '{"Value":"YQ=="}');
+  symlinkSync(join(folder, "disk"), join(folder, "data/logical"));
+  const parts = await Array.fromAsync((await findSource(join(folder, "data"))).data());
+  assert.match(Buffer.concat(parts).toString(), /logical\/db/);
 });
 
 const flock = foreignTool("flock", ["--version"]);
