@@ -277,8 +277,13 @@ export class ImportService {
   }
 }
 
-/** Unreadable data is the client's error. */
 function rejectionOf(error: unknown): unknown {
+  // Replacing the cluster's state closes the view of the state that the plan is based on.
+  if (error instanceof Error && "code" in error && error.code === "LEVEL_ITERATOR_NOT_OPEN")
+    return new VaultError(
+      "invalid_request",
+      "not imported: a restore or another import has replaced this cluster's data: import again",
+    );
   if (error instanceof DamagedEntryError) return new VaultError("invalid_request", error.message);
   if (!(error instanceof ArchiveError)) return error;
   const { message, isTooLarge } = error;

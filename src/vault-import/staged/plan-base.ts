@@ -44,6 +44,8 @@ const CONFIRMED = /^(?:logical|settings|identity)\//;
 const SECRET_ID = /^logical\/[^/]+\/[^/]+\/secret-id\/[\da-f]{32}\//;
 /** And for issuers and ACME accounts, whose change may be a revocation. */
 const REVOCABLE = /^(?:settings\/[^/]+\/[^/]+\/issuer|logical\/[^/]+\/[^/]+\/acme\/account)\//;
+/** These set a CRL's time. The plan's earlier time would drop later revocations from it. */
+const CRL_TIME = /^(?:logical|settings)\/[^/]+\/[^/]+\/(?:crl-(?:latest\/|tidied\/|rotated$)|catalogue$)/;
 /** Indexes, and generation keys that each new child token or lease rewrites. */
 const DERIVED = /^(?:token-(?:accessor|parent|login)|lease-index)\//;
 
@@ -138,6 +140,7 @@ function isHarmless({ store, barrier, logTimeMs }: Thread, { staged, base }: Pla
   const planned = staged.get(key);
   const isDeletion = planned?.value.length === 0;
   if (!store.get(key)) return isDeletion;
+  if (CRL_TIME.test(key)) return false;
   if (planned && (SECRET_ID.test(key) || REVOCABLE.test(key))) return isDeletion;
   // Other new records may depend on a new setting, such as the salt of an AppRole mount.
   if (key.startsWith("settings/") && !base.get(key)) return false;

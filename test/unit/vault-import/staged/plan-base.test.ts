@@ -17,10 +17,11 @@ const SECRET = "logical/root/kv/db";
 const SECRET_ID = `logical/root/approle/secret-id/${"0".repeat(32)}/id`;
 const SALT = "settings/root/approle/salt";
 const ISSUER = "settings/root/pki/issuer/id";
+const CRL_TIMES = ["logical/root/pki/crl-rotated", "logical/root/pki/crl-latest/ca"] as const;
 const PARENT = tokenKey("parent");
 const GUARD = childrenGenerationKey("childless");
 
-/** A plan that writes a secret, a secret ID, an issuer and a salt, and has read the token and the absent guard. */
+/** A plan that writes the records above, and has only read the token and the absent guard. */
 async function aPlan() {
   const [live, staged, base] = [0, 1, 2].map(() => new MemoryStore() as unknown as LevelStore);
   assert.ok(live && staged && base);
@@ -28,11 +29,11 @@ async function aPlan() {
   const write = (key: string) =>
     live.write([{ key, value: encodeStored(++version, new Uint8Array(ELEMENT_BYTES), utf8("a")) }]);
   const remove = (key: string) => live.write([{ key, value: undefined }]);
-  for (const key of [SECRET, SECRET_ID, ISSUER, PARENT]) await write(key);
+  for (const key of [SECRET, SECRET_ID, ISSUER, PARENT, ...CRL_TIMES]) await write(key);
   const changes = new ChangeRingWriter(new SharedArrayBuffer(CHANGE_RING_BYTES));
   const store = new StagedStore({ staged, live, changes, firstVersion: 100, monotonicMs: () => 0 });
   for (const key of [PARENT, GUARD]) store.get(key);
-  const writes = [SECRET, SECRET_ID, ISSUER, SALT].map((key) => ({ key, value: utf8("b") }));
+  const writes = [SECRET, SECRET_ID, ISSUER, SALT, ...CRL_TIMES].map((key) => ({ key, value: utf8("b") }));
   await store.propose({ checks: [], writes } as never);
   await store.flush();
   const find = async (keys: readonly string[]) =>
@@ -56,6 +57,8 @@ const CONFLICTS = [
   ["a secret ID is used up", "remove", SECRET_ID],
   ["a secret ID loses a use", "write", SECRET_ID],
   ["an issuer is revoked", "write", ISSUER],
+  ["a CRL is rotated", "write", CRL_TIMES[0]],
+  ["a certificate is revoked", "write", CRL_TIMES[1]],
 ] as const;
 
 for (const [what, change, key] of CONFLICTS) {
