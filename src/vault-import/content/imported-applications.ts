@@ -83,7 +83,7 @@ export async function importApplications(
     const prefix = `${identityPrefix}oidc_provider/${folder}`;
     for await (const { name, value, isGone } of vault.changedEntries(prefix)) {
       // This assignment is built in.
-      if (name === ALLOW_ALL) continue;
+      if (folder === "assignment/" && name === ALLOW_ALL) continue;
       const isImported = !isGone && admits?.(report, name, jsonOf(value)) !== false;
       await core.run((transaction) => {
         const { storage } = viewsOfMount(transaction, { namespace: core.namespace, uuid: mount.uuid });

@@ -27,7 +27,7 @@ export async function importIdentityTokens(part: ImportPart, identityPrefix: str
       path: `identity/oidc/key/${name}`,
       // The built-in key would stay in place, and allows every client.
       restricts: name === "default",
-      wasImported: former !== undefined,
+      wasImported: former !== undefined && !isUntouched(former),
       parameters: keyParameters(stored),
     };
     const publicKey = (id: string) => vault.json(`${folder}public_keys/${id}`);

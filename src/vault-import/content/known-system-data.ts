@@ -12,7 +12,8 @@ export const SYSTEM_RECORDS = `core/mounts core/mounts/ core/local-mounts core/l
   sys/token/ sys/expire/ sys/policy/ sys/policy-egp/ sys/policy-rgp/ sys/password_policy/ sys/login-mfa/method/
   sys/login-mfa/enforcement/ sys/mfa/totpkeys/ sys/quotas/config sys/quotas/rate-limit/ sys/quotas/lease-count/
   sys/quotas/default_rate_limit_exempt_paths_toggle sys/config/cors sys/audited-headers-config/ sys/uiconfig
-  sys/uiconfig_plaintext sys/config/ui/ sys/sys/config/ui/ sys/activation-flags/ sys/billing/ sys/counters/`;
+  sys/uiconfig_plaintext sys/config/ui/ sys/sys/config/ui/ sys/activation-flags sys/activation-flags/
+  sys/billing/ sys/counters/`;
 
 /** All fields of the JSON records below each prefix. Token roles are checked when they are written. */
 export const SYSTEM_FIELDS: Readonly<Record<string, string>> = {

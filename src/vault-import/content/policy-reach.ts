@@ -96,7 +96,7 @@ function withCollections(_name: string, value: unknown): unknown {
   return value instanceof Map || value instanceof Set ? [...value].sort() : value;
 }
 
-export function textOf({ pattern }: Rule): string {
+function textOf({ pattern }: Rule): string {
   return pattern.parts
     .map((part) => (typeof part === "string" ? part : TEMPLATE + JSON.stringify(part).replaceAll("/", "|")))
     .join("");

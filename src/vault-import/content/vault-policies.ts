@@ -2,22 +2,36 @@
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { StoredJson } from "#vault-import/reader/stored-vault.ts";
-import { isExplicitRestriction, textOf } from "./policy-reach.ts";
+import { isSameRule } from "./policy-reach.ts";
 
-/** The paths that each grants. Depending on the server, users can edit these or reuse their names. */
-const PATHS: ReadonlyMap<string, RegExp> = new Map([
-  ["control-group", /^(?:cubbyhole\/control-group|sys\/wrapping\/unwrap)$/],
-  ["default-ceiling", /^(?:agent-registry\/.*|policy\/default(?:-ceiling)?)$/],
+/** The capabilities that each grants, by path. Depending on the server, users can edit or create them. */
+const GRANTS: ReadonlyMap<string, Readonly<Record<string, readonly string[]>>> = new Map([
+  [
+    "control-group",
+    { "cubbyhole/control-group": ["create", "read", "update"], "sys/wrapping/unwrap": ["update"] },
+  ],
+  [
+    "default-ceiling",
+    {
+      "agent-registry/registration/entity_id/{{identity.entity.id}}": ["read"],
+      "policy/default": ["read"],
+      "policy/default-ceiling": ["read"],
+    },
+  ],
 ]);
 
-/** False if users have written other rules under the name. */
+/** False if the rules differ at all: even a rule that only grants overrides broader ones of other policies. */
 export function isVaultPolicy(name: string, stored: StoredJson | undefined): boolean {
   if (name === "response-wrapping") return true;
-  const paths = PATHS.get(name);
-  if (!paths) return false;
+  const grants = GRANTS.get(name);
+  if (!grants) return false;
+  const path = Object.entries(grants).map(([one, capabilities]) => [one, { capabilities }]);
+  const builtIn = parsePolicy(JSON.stringify({ path: Object.fromEntries(path) })).rules;
   try {
     const { rules } = parsePolicy(String(stored?.Raw ?? ""));
-    return rules.every((rule) => paths.test(textOf(rule)) && !isExplicitRestriction(rule));
+    return (
+      rules.length === builtIn.length && builtIn.every((one) => rules.some((rule) => isSameRule(rule, one)))
+    );
   } catch (error) {
     if (error instanceof VaultError) return false;
     throw error;

@@ -58,6 +58,7 @@ test("repeated imports", { skip: archivesMissing }, async (t) => {
 
   await t.test("the default key keeps its restrictions before it has key pairs", async () => {
     putKey(vault, { signing_key: null, allowed_client_ids: ["app"] }, "default");
+    assert.equal((await planEntries(server, vault.entries, { since: true })).overwritten, undefined);
     await importChanges();
     assert.deepEqual((await root.get("/v1/identity/oidc/key/default")).data.allowed_client_ids, ["app"]);
   });
@@ -70,13 +71,27 @@ test("repeated imports", { skip: archivesMissing }, async (t) => {
 
   await t.test("Vault's own policies are skipped, unless they have other rules", async () => {
     (await root.get("/v1/sys/policies/acl/default-ceiling")).expect(404);
-    vault.put("sys/policy/default-ceiling", { Raw: DENY });
+    for (const Raw of ['path "policy/default" { capabilities = ["read"] }', DENY]) {
+      vault.put("sys/policy/default-ceiling", { Raw });
+      await importChanges();
+      assert.equal((await root.get("/v1/sys/policies/acl/default-ceiling")).expect(200).data.policy, Raw);
+    }
+  });
+
+  await t.test("allow_all is built in only as an assignment", async () => {
+    vault.put(`${folderOf("identity/")}oidc_provider/scope/allow_all`, { description: "all claims" });
     await importChanges();
-    assert.equal((await root.get("/v1/sys/policies/acl/default-ceiling")).data.policy, DENY);
+    (await root.get("/v1/identity/oidc/scope/allow_all")).expect(200);
+  });
+
+  await t.test("an activation flag does not stop the import", async () => {
+    vault.put("sys/activation-flags", { "force-identity-deduplication": true });
+    assert.equal(await obstacles(), "");
   });
 
   await t.test("a policy with a name that Coffer reserves stops the import", async () => {
-    vault.put("sys/policy/control-group", { Raw: DENY });
+    const Raw = 'path "cubbyhole/control-group" { capabilities = ["read"] }';
+    vault.put("sys/policy/control-group", { Raw });
     assert.match(await obstacles(), /the policy control-group cannot be imported/);
   });
 });
