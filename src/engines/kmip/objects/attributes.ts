@@ -45,7 +45,7 @@ export const LIFECYCLE_DATES: ReadonlySet<string> = new Set([
 ]);
 const NUMBERS: ReadonlySet<string> = new Set([
   ...LIFECYCLE_DATES,
-  ...["Cryptographic Algorithm", "Cryptographic Length", "Cryptographic Usage Mask", "State"],
+  ...["Cryptographic Algorithm", "Cryptographic Length", "Cryptographic Usage Mask", "State", "Initial Date"],
 ]);
 
 export function sizeOf(attributes: Attributes): number {

@@ -1,6 +1,6 @@
 // A scope's objects as one batch sees them. Its changes are buffered and written together or not at all.
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
-import { encodeItem, numberIn, sameValue, TYPE } from "#integrations/kmip/message/ttlv.ts";
+import { encodeItem, type Item, numberIn, sameValue, TYPE } from "#integrations/kmip/message/ttlv.ts";
 import { item } from "#integrations/kmip/message/vocabulary.ts";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
@@ -47,7 +47,11 @@ function testsOf(name: string, wanted: Attributes): readonly ((attribute: Attrib
       return (one) =>
         value.items.every((field) => {
           const actual = one.value.items.find(({ tag }) => tag === field.tag);
-          return actual !== undefined && sameValue(actual, field);
+          if (actual === undefined) return false;
+          // The count and total of Usage Limits are minimums.
+          const isMinimum =
+            name === "Usage Limits" && [actual, field].every(({ type }) => type === TYPE.longInteger);
+          return isMinimum ? bigIntIn(actual) >= bigIntIn(field) : sameValue(actual, field);
         });
     if (name !== "Cryptographic Usage Mask") return (one) => sameValue(one.value, value);
     const bits = numberIn(value);
@@ -55,7 +59,11 @@ function testsOf(name: string, wanted: Attributes): readonly ((attribute: Attrib
   });
 }
 
-function secondsOf({ value: { value } }: Attribute): bigint {
+function secondsOf({ value }: Attribute): bigint {
+  return bigIntIn(value);
+}
+
+function bigIntIn({ value }: Item): bigint {
   return new DataView(value.buffer, value.byteOffset, value.length).getBigInt64(0);
 }
 

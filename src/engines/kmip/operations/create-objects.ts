@@ -1,6 +1,6 @@
 // Create, Create Key Pair, Register, Import and Re-key.
 import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
-import { type Content, type Item, numberIn, sameValue } from "#integrations/kmip/message/ttlv.ts";
+import { type Content, type Item, numberIn, sameValue, TYPE } from "#integrations/kmip/message/ttlv.ts";
 import {
   ALGORITHM,
   find,
@@ -172,6 +172,12 @@ export async function importObject(payload: Item, batch: Batch): Promise<Content
     rejectKmip("objectAlreadyExists", "an object with this identifier already exists");
   const object = objectIn(payload);
   const attributes = withEmbedded(supported(attributesIn(payload)), object.body);
+  requireStorable(attributes);
+  const state = stateOf({ attributes });
+  if (state < STATE.preActive || state > STATE.compromised)
+    rejectKmip("invalidField", "State must be Pre-Active, Active, Deactivated or Compromised");
+  if ((firstValue(attributes, "Initial Date")?.type ?? TYPE.dateTime) !== TYPE.dateTime)
+    rejectKmip("invalidField", "Initial Date must be a Date-Time");
   await batch.objects.requireFreeNames(attributes, id);
   add(batch, { ...object, id, attributes });
   return [item.text("uniqueIdentifier", id)];
@@ -253,8 +259,10 @@ function add(batch: Batch, { id = newId(batch), type, body, attributes: given }:
   const { nowSeconds } = batch.objects;
   const named = withValue(given, "Unique Identifier", item.text("attributeValue", id));
   const typed = withValue(named, "Object Type", item.enumeration("attributeValue", type));
-  const state = firstValue(given, "State") ? stateOf({ attributes: given }) : STATE.preActive;
-  const attributes = withDate(inState(withKeyFacts(typed, body), state), "Initial Date", nowSeconds);
+  // Only Import passes these two on.
+  const state = stateOf({ attributes: given });
+  const initialSeconds = numberValue(given, "Initial Date") ?? nowSeconds;
+  const attributes = withDate(inState(withKeyFacts(typed, body), state), "Initial Date", initialSeconds);
   batch.id = id;
   return batch.objects.put({ id, body, attributes });
 }

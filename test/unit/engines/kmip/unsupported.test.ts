@@ -1,7 +1,7 @@
 // Fields and attributes that the server does not implement are rejected by name.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Content, type Item, textIn } from "#integrations/kmip/message/ttlv.ts";
+import { type Content, type Item, TYPE, textIn } from "#integrations/kmip/message/ttlv.ts";
 import {
   bytesOf,
   find,
@@ -195,6 +195,55 @@ test("Locate returns the newest object first, whatever its identifier", async ()
     created.unshift(imported ?? (await aKey(client)));
   }
   assert.deepEqual(findAll(await ask(client, "locate", []), "uniqueIdentifier").map(textIn), created);
+});
+
+test("Import keeps the Initial Date, so a migration keeps the order of keys", async () => {
+  const client = await aClient();
+  const initial = (seconds: number) => attribute("Initial Date", item.dateTime("attributeValue", seconds));
+  const locate = async (...criteria: Item[]) =>
+    findAll(await ask(client, "locate", criteria), "uniqueIdentifier").map(textIn);
+  await ask(client, "import", [id("new"), initial(2000), keyWith()]);
+  client.core.clock.advanceMs(2000);
+  await ask(client, "import", [id("old"), initial(1000), keyWith()]);
+  assert.deepEqual(await locate(), ["new", "old"]);
+  assert.deepEqual(await locate(initial(0), initial(1500)), ["old"]);
+  const wrong = attribute("Initial Date", item.text("attributeValue", "2020"));
+  await assert.rejects(
+    ask(client, "import", [id("a"), wrong, keyWith()]),
+    /Initial Date must be a Date-Time/,
+  );
+});
+
+test("Import rejects a state that has no key material, or is unknown", async () => {
+  const client = await aClient();
+  const importIn = (state: number) =>
+    ask(client, "import", [
+      id("a"),
+      attribute("State", item.enumeration("attributeValue", state)),
+      keyWith(),
+    ]);
+  for (const state of [0, 5, 6, 7]) await assert.rejects(importIn(state), /State must be/);
+  await importIn(4);
+});
+
+test("Locate takes Usage Limits as a minimum", async () => {
+  const client = await aClient();
+  const USAGE_LIMITS_TOTAL = 0x420097;
+  const field = (total: number): Item => ({
+    ...item.dateTime("attributeValue", total),
+    tag: USAGE_LIMITS_TOTAL,
+    type: TYPE.longInteger,
+  });
+  const limits = (total: number) => attribute("Usage Limits", item.structure("attributeValue", field(total)));
+  const key = await aKey(client, limits(100));
+  for (const [total, expected] of [
+    [10, [key]],
+    [100, [key]],
+    [101, []],
+  ] as const) {
+    const found = await ask(client, "locate", [limits(total)]);
+    assert.deepEqual(findAll(found, "uniqueIdentifier").map(textIn), expected);
+  }
 });
 
 test("the order of a Name's fields does not matter", async () => {
