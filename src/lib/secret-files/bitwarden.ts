@@ -1,5 +1,5 @@
 // Reads Bitwarden's JSON exports, also those that are encrypted with a password.
-import { FoundItems } from "./found-items.ts";
+import { displayName, FoundItems } from "./found-items.ts";
 import { parseJson } from "./json-file.ts";
 import { base64Bytes, isRecord, type Json, listIn, recordIn, textIn } from "./json-parts.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
@@ -38,10 +38,6 @@ function itemsOf(data: Json): SecretFile {
   const names = new Map(folders.map((folder) => [textIn(folder, "id"), textIn(folder, "name")]));
   for (const item of listIn(data, "items")) {
     const title = textIn(item, "name");
-    if (textIn(item, "deletedDate") !== "") {
-      found.leaveOut(title, "deleted");
-      continue;
-    }
     const [collection = ""] = Array.isArray(item.collectionIds) ? item.collectionIds : [];
     const folder = names.get(textIn(item, "folderId")) ?? names.get(collection) ?? "";
     const own = listIn(item, "fields").filter(({ type }) => type !== LINKED);
@@ -54,11 +50,16 @@ function itemsOf(data: Json): SecretFile {
       ["notes", item.notes] as const,
       ...own.map((field) => [textIn(field, "name"), field.value] as const),
     ];
+    const shown = displayName({ title, values });
+    if (textIn(item, "deletedDate") !== "") {
+      found.leaveOut(shown, "deleted");
+      continue;
+    }
     found.add({ folder, title, values });
     if (listIn(recordIn(item, "login"), "fido2Credentials").length > 0)
-      found.leaveOut(`${title}: passkey`, "not supported");
+      found.leaveOut(`${shown}: passkey`, "not supported");
     for (const file of listIn(item, "attachments"))
-      found.leaveOut(`${title}: ${textIn(file, "fileName")}`, "attachment");
+      found.leaveOut(`${shown}: ${textIn(file, "fileName")}`, "attachment");
   }
   return found.file;
 }

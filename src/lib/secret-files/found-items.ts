@@ -1,4 +1,5 @@
 // Collects the items of an export as secrets, each with a unique path.
+import { containsText } from "#lib/base/text-search.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
 import type { FoundSecret, LeftOut, SecretFile } from "./secret-file.ts";
 
@@ -7,7 +8,7 @@ export interface Item {
   readonly folder: string;
   readonly title: string;
   /** Values by name. What is empty is left out. */
-  readonly values: Iterable<readonly [name: string, value: unknown]>;
+  readonly values: readonly (readonly [name: string, value: unknown])[];
   /** Whether some of the values may be lines of one value. */
   readonly isSplit?: boolean;
 }
@@ -27,20 +28,16 @@ export class FoundItems {
   }
 
   add({ folder, title, values, isSplit }: Item): void {
-    const filled = [...values].filter(([, value]) => value !== undefined && value !== null && value !== "");
-    const isReference = (value: unknown): boolean => KEEPASS_REFERENCE.test(textOf(value));
-    const data = valuesByName(filled.filter(([, value]) => !isReference(value)));
-    const shown = shownTitle(title, data);
-    const names = [shown, hostOf(data.url), textOf(data.username)];
-    const name = names.map(segment).find(Boolean) ?? "secret";
-    for (const [key, value] of filled)
+    const data = dataOf(values);
+    const name = segment(nameOf(title, data));
+    for (const [key, value] of values)
       if (isReference(value)) this.leaveOut(`${name}: ${key}`, "not supported");
     if (Object.keys(data).length === 0) {
       this.leaveOut(name, "empty");
       return;
     }
     // The path has only a part of such a title, and the rest must not be lost.
-    const isLost = shown !== title && title !== data.url;
+    const isLost = shownTitle(title, data) !== title && title !== data.url;
     const stored = isLost ? valuesByName([...Object.entries(data), ["title", title]]) : data;
     const path = this.addSecret(`${folder.replaceAll("\\", "/")}/${name}`, stored);
     if (isSplit) this.#splitPaths.push(path);
@@ -69,8 +66,8 @@ export class FoundItems {
   }
 
   /** Two logins at one site differ by their users. */
-  #freePath(path: string, { username }: FoundSecret["data"]): string {
-    const user = segment(textOf(username));
+  #freePath(path: string, data: FoundSecret["data"]): string {
+    const user = segment(shownUser(data));
     const candidates = [path, ...(user === "" ? [] : [`${path} (${user})`])];
     const free = candidates.find((one) => !this.#secrets.has(one));
     if (free !== undefined) return free;
@@ -79,6 +76,23 @@ export class FoundItems {
     this.#lastNumbers.set(path, number);
     return `${path} (${number})`;
   }
+}
+
+/** A name that is safe to display, for an item that is left out in whole or in part. */
+export function displayName({ title, values }: Pick<Item, "title" | "values">): string {
+  return nameOf(title, dataOf(values));
+}
+
+function nameOf(title: string, data: FoundSecret["data"]): string {
+  return [shownTitle(title, data), hostOf(data.url), shownUser(data)].find(segment) ?? "secret";
+}
+
+function dataOf(values: Item["values"]): FoundSecret["data"] {
+  return valuesByName(values.filter(([, value]) => (value ?? "") !== "" && !isReference(value)));
+}
+
+function isReference(value: unknown): boolean {
+  return KEEPASS_REFERENCE.test(textOf(value));
 }
 
 /** A name that occurs twice keeps both values. */
@@ -115,24 +129,40 @@ const PLAIN_ORIGIN = /^[\w.-]*(?::\d+)?\/?:?$/;
 const CREDENTIAL_SETTING = /[;?& ]?\b\w*(?:password|pwd|secret|token|key)=/i;
 /** A shorter password may be an ordinary word of the title, such as "admin". */
 const MIN_UNIQUE_LENGTH = 8;
-/** Unlike a word or a host name, a token mixes letters and digits. */
 const LONG_WORD = /\w{20,}/g;
+const LONG_WORD_WITH_DASHES = /[\w-]{20,}/g;
+const CARD_NUMBER = /^(\d[ -]?){13,19}$/;
+const HOST_AND_PATH = /^[\w-]+\.[\w.-]+(?::\d+)?([/?].*)/s;
 
 /** @returns "" if the title is no safe name */
 function shownTitle(title: string, { url, password }: FoundSecret["data"]): string {
   // Such a URL may lack a scheme, or contain spaces.
   const [, scheme = "", rest = ""] = (title === url && /^([\w+.:-]+:\/\/)?(.*)$/s.exec(title)) || [];
   const shown = withoutCredentials(PLAIN_ORIGIN.test(rest) ? title : scheme + hostOf(rest));
-  const secret = textOf(password);
-  return secret.length >= MIN_UNIQUE_LENGTH && shown.includes(secret) ? "" : shown;
+  return revealsPassword(shown, textOf(password)) ? "" : shown;
 }
 
-/** Whether it is a URL or connection string with a password, a query or a token. */
+/** Some APIs take a token as the username, and browsers save card numbers as one. @returns "" for those */
+function shownUser({ username, password }: FoundSecret["data"]): string {
+  const user = textOf(username);
+  const isSecret = hasToken(user, LONG_WORD_WITH_DASHES) || mayHoldCredential(user);
+  return isSecret || revealsPassword(user, textOf(password)) ? "" : user;
+}
+
+function revealsPassword(name: string, password: string): boolean {
+  return name === password || (password.length >= MIN_UNIQUE_LENGTH && containsText(name, password));
+}
+
+/** Unlike a word or a host name, a token mixes letters and digits. */
+function hasToken(text: string, words: RegExp): boolean {
+  return (text.match(words) ?? []).some((word) => /\d/.test(word) && /[a-z]/i.test(word));
+}
+
+/** Whether it is a card number, or a URL or connection string with a password, a query or a token. */
 export function mayHoldCredential(text: string): boolean {
-  const [, rest = ""] = text.split("://", 2);
-  const hasToken = (rest.match(LONG_WORD) ?? []).some((word) => /\d/.test(word) && /[a-z]/i.test(word));
-  const hasQuery = rest.includes("?") && rest.includes("=");
-  return hasToken || hasQuery || URL_WITH_PASSWORD.test(text) || CREDENTIAL_SETTING.test(text);
+  const rest = text.split("://", 2)[1] ?? HOST_AND_PATH.exec(text)?.[1] ?? "";
+  if (hasToken(rest, LONG_WORD) || (rest.includes("?") && rest.includes("="))) return true;
+  return [URL_WITH_PASSWORD, CREDENTIAL_SETTING, CARD_NUMBER].some((pattern) => pattern.test(text));
 }
 
 /** Password managers use an entry's URL as its default title, and any part but the host may be a secret. */

@@ -1,6 +1,6 @@
 // Reads KeePass' XML exports (KeePass 2, KeePassXC).
 import { parseXml, XmlElement, XmlError } from "@rgrove/parse-xml";
-import { FoundItems } from "./found-items.ts";
+import { displayName, FoundItems, type Item } from "./found-items.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
 import { type SecretFile, UnreadableFile } from "./secret-file.ts";
 
@@ -23,7 +23,7 @@ export function readKeePass(text: string): SecretFile {
   const addGroup = (group: XmlElement, folder: string, isInBin: boolean): void => {
     const isDeleted = isInBin || (bin !== "" && textOf(group, "UUID") === bin);
     for (const entry of childrenOf(group, "Entry")) {
-      if (isDeleted) found.leaveOut(titleOf(entry), "deleted");
+      if (isDeleted) found.leaveOut(displayName(itemOf(entry)), "deleted");
       else addEntry(found, folder, entry);
     }
     for (const inner of childrenOf(group, "Group")) {
@@ -37,14 +37,19 @@ export function readKeePass(text: string): SecretFile {
 }
 
 function addEntry(found: FoundItems, folder: string, entry: XmlElement): void {
-  const title = titleOf(entry);
+  const item = itemOf(entry);
+  found.add({ folder, ...item });
+  const shown = displayName(item);
+  for (const file of childrenOf(entry, "Binary"))
+    found.leaveOut(`${shown}: ${textOf(file, "Key")}`, "attachment");
+}
+
+function itemOf(entry: XmlElement): Pick<Item, "title" | "values"> {
   // Standard fields come first, so that no custom field takes their names.
   const values = valuesOf(entry)
     .filter(([name]) => name !== "Title")
     .sort(([a], [b]) => Number(NAMES.has(b)) - Number(NAMES.has(a)));
-  found.add({ folder, title, values: values.map(([name, value]) => [NAMES.get(name) ?? name, value]) });
-  for (const file of childrenOf(entry, "Binary"))
-    found.leaveOut(`${title}: ${textOf(file, "Key")}`, "attachment");
+  return { title: titleOf(entry), values: values.map(([name, value]) => [NAMES.get(name) ?? name, value]) };
 }
 
 function valuesOf(entry: XmlElement): readonly (readonly [string, string])[] {

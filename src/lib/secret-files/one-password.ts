@@ -1,5 +1,5 @@
 // Reads `export.data` of 1Password's archives (.1pux).
-import { FoundItems } from "./found-items.ts";
+import { displayName, FoundItems } from "./found-items.ts";
 import { isRecord, type Json, listIn, recordIn, textIn } from "./json-parts.ts";
 import type { SecretFile } from "./secret-file.ts";
 
@@ -20,17 +20,12 @@ export function readOnePassword(data: Json): SecretFile {
 function addItem(found: FoundItems, folder: string, item: Json): void {
   const [details, overview] = [recordIn(item, "details"), recordIn(item, "overview")];
   const title = textIn(overview, "title");
-  if (item.trashed === true) {
-    found.leaveOut(title, "deleted");
-    return;
-  }
   const fields = listIn(details, "sections").flatMap((section) => listIn(section, "fields"));
   const files = [
     recordIn(details, "documentAttributes"),
     ...fields.map((field) => recordIn(recordIn(field, "value"), "file")),
   ];
   const names = files.map((file) => textIn(file, "fileName")).filter(Boolean);
-  for (const name of names) found.leaveOut(`${title}: ${name}`, "attachment");
   const urls = listIn(overview, "urls").map((one) => textIn(one, "url"));
   const logins = listIn(details, "loginFields");
   const isDesignated = (field: Json): boolean => textIn(field, "designation") !== "";
@@ -45,6 +40,12 @@ function addItem(found: FoundItems, folder: string, item: Json): void {
       .map((field) => [textIn(field, "name"), field.value] as const),
     ...fields.map((field) => [textIn(field, "title"), insideOf(recordIn(field, "value"))] as const),
   ];
+  const shown = displayName({ title, values });
+  if (item.trashed === true) {
+    found.leaveOut(shown, "deleted");
+    return;
+  }
+  for (const name of names) found.leaveOut(`${shown}: ${name}`, "attachment");
   const isOnlyFile = names.length > 0 && values.every(([, value]) => !value);
   if (!isOnlyFile) found.add({ folder, title, values });
 }

@@ -1,7 +1,7 @@
 // Reads CSV: exports of password managers and browsers by their columns, other tables by their first column.
 import { firstColumnOf, isTitleColumn, normalized, productOf, type Role, roleOf } from "./columns.ts";
 import type { Row } from "./csv.ts";
-import { FoundItems, mayHoldCredential, valuesByName } from "./found-items.ts";
+import { displayName, FoundItems, mayHoldCredential, valuesByName } from "./found-items.ts";
 import {
   AmbiguousFile,
   FIRST_COLUMNS,
@@ -17,8 +17,6 @@ type Pair = readonly [name: string, value: string];
 /** KeePassXC's CSV marks deleted entries only by the localized name of their group. */
 const RECYCLE_BIN =
   /^[^/]*\/(Recycle Bin|Papierkorb|Corbeille|Papelera(?: de reciclaje)?|Cestino|Lixeira|Reciclagem|Prullenbak|Kosz|Koš|Kôš|Papperskorg|Papirkurv|Roskakori|Lomtár|Coș de gunoi|Geri Dönüşüm Kutusu|Корзина|Смітник|Кошик|휴지통|ごみ箱|ゴミ箱|回收站|回收桶)(\/|$)/i;
-
-const CARD_NUMBER = /^(\d[ -]?){13,19}$/;
 
 /** The first line of a PEM block, or a full line of wrapped base64. */
 const CONTINUED = /(?:-----BEGIN [^-]{1,40}-----|[\w+/-]{40})$/;
@@ -67,8 +65,9 @@ function rejectContinuations(rows: readonly Row[], width: number, { shortRows }:
 
 function inferredFirstColumn({ header, rows }: Table): FirstColumn | undefined {
   const inferred = header ? firstColumnOf(header) : "names";
-  const isSecret = (cell = ""): boolean => mayHoldCredential(cell) || CARD_NUMBER.test(cell);
-  return inferred === "names" && rows.some(({ cells }) => isSecret(cells[0])) ? undefined : inferred;
+  return inferred === "names" && rows.some(({ cells }) => mayHoldCredential(cells[0] ?? ""))
+    ? undefined
+    : inferred;
 }
 
 function addLogins(found: FoundItems, { header = [], rows }: Table): void {
@@ -99,7 +98,7 @@ function addLogins(found: FoundItems, { header = [], rows }: Table): void {
     const custom = customFields(cells[customAt] ?? "");
     // Custom fields come last, so that they cannot take the name of a standard column.
     const values = [...cells.flatMap(pairsOf), ...custom];
-    if (isKeePass && RECYCLE_BIN.test(group)) found.leaveOut(title, "deleted");
+    if (isKeePass && RECYCLE_BIN.test(group)) found.leaveOut(displayName({ title, values }), "deleted");
     else found.add({ folder, title, values, isSplit: custom.length > 1 });
   }
 }

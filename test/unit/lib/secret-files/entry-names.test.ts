@@ -54,10 +54,46 @@ test("a skipped entry is listed without the password in its title", async () => 
   assert.deepEqual(leftOut, [{ name: "https://host", why: "deleted" }]);
 });
 
+test("a skipped entry or attachment is listed under the name that an imported entry gets", async () => {
+  for (const [name, url, password, shown] of [
+    ["Wi-Fi Made4upWord", "https://host", "Made4upWord", "host"],
+    ["bob:hunter2@db:5432", "bob:hunter2@db:5432", "p", "db"],
+  ]) {
+    const login = { name, login: { password, uris: [{ uri: url }] } };
+    const items = [
+      { ...login, deletedDate: "2026-01-01" },
+      { ...login, attachments: [{ fileName: "f" }] },
+    ];
+    const fields = Object.entries({ Title: name, URL: url, Password: password })
+      .map(([key, value]) => `<String><Key>${key}</Key><Value>${value}</Value></String>`)
+      .join("");
+    const bin = `<Group><UUID>bin</UUID><Entry>${fields}</Entry></Group>`;
+    const group = `<Group><Entry>${fields}<Binary><Key>f</Key></Binary></Entry>${bin}</Group>`;
+    for (const text of [
+      JSON.stringify({ folders: [], items }),
+      `<KeePassFile><Meta><RecycleBinUUID>bin</RecycleBinUUID></Meta><Root>${group}</Root></KeePassFile>`,
+    ]) {
+      const { leftOut } = await read("export", text);
+      assert.deepEqual(leftOut.map((one) => one.name).sort(), [shown, `${shown}: f`]);
+    }
+  }
+});
+
+test("a username is part of a path only if it does not look like a secret", async () => {
+  const pathsWith = async (user: string) => {
+    const text = `name,url,username,password\nShop,,a,b\nShop,,${user},hunter2\n,,${user},hunter2`;
+    return (await read("a.csv", text)).secrets.map(({ path }) => path);
+  };
+  assert.deepEqual(await pathsWith("bob@host"), ["Shop", "Shop (bob@host)", "bob@host"]);
+  for (const user of [`ghp_${"t4".repeat(18)}`, "t4t4-".repeat(7), "4111 1111 1111 1111", "hunter2"])
+    assert.deepEqual(await pathsWith(user), ["Shop", "Shop (2)", "secret"], user);
+});
+
 test("a first column with a token in a URL is not taken for names", async () => {
   for (const url of [
     `https://${"t".repeat(40)}@host`,
     `https://host/services/T0/${"t4".repeat(12)}`,
+    `hooks.example.com/services/T0/${"t4".repeat(12)}`,
     "https://host/v1?sig=hunter2",
     "Server=db Password=hunter2",
   ])
