@@ -57,6 +57,7 @@ export const servicePaths = [
 ];
 
 const HEADER_NAMES = /^[\w!#$%&'*+.^`|~-]+(?: *, *[\w!#$%&'*+.^`|~-]+)*$/;
+const COMMON_METHOD = /^(?:[/*]|(?:GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS) )/i;
 const NO_SOURCES: readonly string[] = ["cubbyhole", "identity", "system", "token"];
 const TOKEN_BOUND =
   "The service stops working when your token expires or is revoked. To avoid this, write it as a user whose entity or group may read the source";
@@ -88,6 +89,11 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   if (service.place === "path" && !service.placeFormat.startsWith("/")) call.warn(ANYWHERE_IN_PATH);
   if (sent.place_format && service.place !== "header" && service.place !== "path")
     call.warn(`place_format has no effect with place=${service.place}`);
+  const unusual = sent.approve?.find((rule) => !COMMON_METHOD.test(rule));
+  if (unusual !== undefined)
+    call.warn(
+      `approve: ${unusual.split(" ", 1)[0]} is not a common HTTP method, so the rule may never match`,
+    );
   const start = TEMPLATES[service.template]?.form;
   const length = typeof credential === "object" ? credential.text.length : start?.length;
   const placeholder = service.placeholder || placeholderOf(start?.start, length);

@@ -102,7 +102,7 @@ export const serviceFields = {
   ),
   approve: setting(
     "approve",
-    narrowing(textList("Requests that need approval, such as `POST /repos/*/merges`. Default: none.")),
+    narrowing(textList("Requests that need approval, such as `POST /repos/*/*/merges`. Default: none.")),
     {
       take: (patterns) => patterns.map(requireApprovalRule),
     },

@@ -186,6 +186,14 @@ test("a header name that no request can carry is rejected", async () => {
   await done(write("X-Api-Key, Authorization"));
 });
 
+test("an approval rule with a misspelled method gets a warning", async () => {
+  const { core } = await aBroker();
+  const warnings = async (approve: string) =>
+    String((await core.post("broker/services/github", { approve })).body?.warnings);
+  assert.match(await warnings("POST /a,PSOT /b"), /PSOT is not a common HTTP method/);
+  assert.doesNotMatch(await warnings("post /a,* /b,/c"), /HTTP method/);
+});
+
 test("an approval rule in another router's syntax is rejected", async () => {
   const { core } = await aBroker();
   const write = (approve: string) => core.post("broker/services/github", { approve });
