@@ -1,6 +1,6 @@
 // Parses the ARNs of IAM users and roles, and matches them against a role's constraints
 // (docs.aws.amazon.com/IAM/latest/UserGuide/reference_identifiers.html).
-import { matchesGlob } from "#lib/base/glob.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
 
 export interface Principal {
   readonly partition: string;
@@ -64,7 +64,8 @@ export async function boundThatHolds(
   const whole = patterns.find((pattern) => [`${ofAccount}*`, `${ofAccount}${kind}/*`].includes(pattern));
   if (whole !== undefined || patterns.length === 0) return whole;
   const full = await fullArn();
-  return patterns.find((pattern) => matchesGlob(pattern, full));
+  const budget = new MatchBudget("the role's bound_iam_principal_arn");
+  return patterns.find((pattern) => budget.matchesGlob(pattern, full));
 }
 
 /** Whether the role still has the constraint that matched. */

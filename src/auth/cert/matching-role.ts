@@ -1,6 +1,5 @@
 // Finds the role that a client's certificate may log in with.
 import { sameBytes } from "#lib/base/bytes.ts";
-import { matchesGlob } from "#lib/base/glob.ts";
 import { MatchBudget } from "#lib/base/match-budget.ts";
 import { type Certificate, extensionText } from "#lib/crypto/x509/certificate.ts";
 import { trustedChains } from "#lib/crypto/x509/trusted-chain.ts";
@@ -137,12 +136,14 @@ function unmetConstraint(constraints: Constraints, certificate: Certificate): ke
     );
     if (patterns.length > 0 && !isMet) return name;
   }
-  const hasAll = constraints.required_extensions.every((required) => hasExtension(certificate, required));
+  const hasAll = constraints.required_extensions.every((required) =>
+    hasExtension(certificate, required, budget),
+  );
   return hasAll ? undefined : "required_extensions";
 }
 
 /** @param required `oid:text` or `hex:oid:bytes` */
-function hasExtension({ extensions }: Certificate, required: string): boolean {
+function hasExtension({ extensions }: Certificate, required: string, budget: MatchBudget): boolean {
   const isHex = required.startsWith("hex:");
   const rest = isHex ? required.slice("hex:".length) : required;
   const colon = rest.indexOf(":");
@@ -150,6 +151,6 @@ function hasExtension({ extensions }: Certificate, required: string): boolean {
   const extension = extensions.find(({ oid }) => oid === rest.slice(0, colon));
   if (!extension) return false;
   return isHex
-    ? matchesGlob(wanted.toLowerCase(), extension.value.toHex())
-    : matchesGlob(wanted, extensionText(extension));
+    ? budget.matchesGlob(wanted.toLowerCase(), extension.value.toHex())
+    : budget.matchesGlob(wanted, extensionText(extension));
 }

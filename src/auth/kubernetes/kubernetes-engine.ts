@@ -1,6 +1,7 @@
 // kubernetes: pods log in with the tokens of their service accounts.
-import { matchesGlob } from "#lib/base/glob.ts";
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { claimsOf, parsePublicKeys, signedClaims } from "#sdk/framework/jwt/key-set.ts";
@@ -171,7 +172,8 @@ async function requireBound(
 ): Promise<void> {
   const { role, roleName } = login;
   const { name, namespace } = account;
-  if (!role.accountNames.some((pattern) => matchesGlob(pattern, name))) {
+  const budget = new MatchBudget("the role's bound service accounts");
+  if (!role.accountNames.some((pattern) => budget.matchesGlob(pattern, name))) {
     throw rejections.errorFor({
       role: roleName,
       reason: `the role is not bound to the service account ${name}`,
@@ -179,7 +181,7 @@ async function requireBound(
       message: "service account name not authorized",
     });
   }
-  if (role.namespaces.some((pattern) => matchesGlob(pattern, namespace))) return;
+  if (role.namespaces.some((pattern) => budget.matchesGlob(pattern, namespace))) return;
   if (await isSelected(login, namespace)) return;
   throw rejections.errorFor({
     role: roleName,

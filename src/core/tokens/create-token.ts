@@ -1,6 +1,6 @@
 // auth/token/create, create-orphan and create/<role>: decides policies and TTL of the new token.
 import { formatDurationShort } from "#lib/base/duration.ts";
-import { matchesAtEnds } from "#lib/base/glob.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
 import { invalidToken, permissionDenied } from "#lib/base/permission-denied.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
@@ -265,7 +265,9 @@ function requireValidId(id: string | undefined): void {
 function requireEntityAlias({ entityAlias }: NewTokenRequest, role: TokenRole | undefined): void {
   if (entityAlias === undefined) return;
   if (!role) throwInvalid("'entity_alias' is only allowed in combination with token role");
-  const isAllowed = role.allowedEntityAliases?.some((glob) => matchesAtEnds(glob, entityAlias.toLowerCase()));
+  const budget = new MatchBudget("the role's allowed_entity_aliases");
+  const alias = entityAlias.toLowerCase();
+  const isAllowed = role.allowedEntityAliases?.some((glob) => budget.matchesAtEnds(glob, alias));
   if (!isAllowed) throwInvalid("invalid 'entity_alias' value");
 }
 

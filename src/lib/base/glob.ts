@@ -1,3 +1,5 @@
+import { containsText, indexOfText } from "./text-search.ts";
+
 /** Whether `text` matches a pattern in which `*` matches any string, even "". Takes linear time. */
 export function matchesGlob(pattern: string, text: string): boolean {
   return matchesParts(partsOfGlob(pattern), text);
@@ -22,7 +24,7 @@ export function matchesParts({ first, middle, last }: GlobParts, text: string): 
   if (!text.startsWith(first)) return false;
   let at = first.length;
   for (const part of middle) {
-    const found = text.indexOf(part, at);
+    const found = indexOfText(text, part, at);
     if (found < 0) return false;
     at = found + part.length;
   }
@@ -34,7 +36,7 @@ export function matchesAtEnds(pattern: string, text: string): boolean {
   const isOpenBefore = pattern.startsWith("*");
   const isOpenAfter = pattern.endsWith("*");
   const core = pattern.slice(isOpenBefore ? 1 : 0, isOpenAfter && pattern.length > 1 ? -1 : undefined);
-  if (isOpenBefore && isOpenAfter) return text.includes(core);
+  if (isOpenBefore && isOpenAfter) return containsText(text, core);
   if (isOpenBefore) return text.endsWith(core);
   return isOpenAfter ? text.startsWith(core) : text === core;
 }

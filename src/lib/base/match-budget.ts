@@ -8,6 +8,8 @@ const MAX_STEPS = 30_000_000;
 const GLOB_STEPS = 32;
 /** The fixed cost of searching for one string between two wildcards. */
 const SEARCH_STEPS = 16;
+/** Per character of a searched text: frequent partial matches slow a search down. */
+const SCAN_STEPS = 4;
 
 export class MatchBudget {
   readonly #subject: string;
@@ -34,15 +36,17 @@ export class MatchBudget {
       parts = partsOfGlob(pattern);
       this.#globs.set(pattern, parts);
     }
-    this.spend(GLOB_STEPS + SEARCH_STEPS * parts.middle.length + pattern.length + text.length);
+    const searches = parts.middle.length;
+    const scanned = searches > 0 ? text.length : 0;
+    this.spend(GLOB_STEPS + SEARCH_STEPS * searches + pattern.length + SCAN_STEPS * scanned);
     return matchesParts(parts, text);
   }
 
   /** @throws VaultError invalid_request */
   matchesAtEnds(pattern: string, text: string): boolean {
-    // Only a `*text*` pattern scans the whole string, and frequent partial matches slow it down.
+    // Only a `*text*` pattern scans the whole string.
     const isSearch = pattern.startsWith("*") && pattern.endsWith("*");
-    this.spend(GLOB_STEPS + (isSearch ? 4 * text.length : pattern.length));
+    this.spend(GLOB_STEPS + (isSearch ? SCAN_STEPS * text.length : pattern.length));
     return matchesAtEnds(pattern, text);
   }
 }

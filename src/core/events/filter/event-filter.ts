@@ -1,7 +1,9 @@
 // Filter expressions in the language of hashicorp/go-bexpr, over the fields of an event:
 //   data_path == "secret/data/app" and operation != "data-delete"
 //   "prod" in data_path or not (event_type matches "^kv-v2/data-")
+
 import { compileRegex, RegexBudget, RegexLimitError } from "#lib/base/regex-limits.ts";
+import { containsText } from "#lib/base/text-search.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 
 export type EventFields = (name: string) => string | undefined;
@@ -117,11 +119,11 @@ class FilterParser {
     }
     if (this.#takes("in")) {
       const right = this.#operand();
-      return (fields) => fieldOf(right, fields).includes(left.value);
+      return (fields) => containsText(fieldOf(right, fields), left.value);
     }
     if (this.#takes("contains")) {
       const right = this.#operand();
-      return (fields) => fieldOf(left, fields).includes(right.value);
+      return (fields) => containsText(fieldOf(left, fields), right.value);
     }
     if (!this.#takes("matches"))
       throwInvalid(`filter: expected an operator after ${JSON.stringify(left.value)}`);

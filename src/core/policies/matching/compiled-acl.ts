@@ -17,7 +17,7 @@ import {
 import type { Grant } from "./grant.ts";
 import { meetsConstraints } from "./meets-constraints.ts";
 import { type RuleOrigin, restrictingPolicies } from "./restricting-policies.ts";
-import type { UnresolvedDeny } from "./unresolved-deny.ts";
+import { isCoveredByAny, type UnresolvedDeny } from "./unresolved-deny.ts";
 import { countUpTo, WildcardIndex } from "./wildcard-index.ts";
 import { bySpecificity, matchesAfterStem, type WildcardRule } from "./wildcard-rules.ts";
 
@@ -167,9 +167,7 @@ export class CompiledAcl implements Acl {
 
   #isDeniedByTemplate(path: string): boolean {
     const { unresolvedDenies } = this.rules;
-    if (unresolvedDenies.length === 0) return false;
-    const bare = path.endsWith("/") ? path.slice(0, -1) : path;
-    return unresolvedDenies.some((deny) => deny.covers(path) || deny.covers(bare));
+    return unresolvedDenies.length > 0 && isCoveredByAny(unresolvedDenies, path);
   }
 }
 

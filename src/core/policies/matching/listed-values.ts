@@ -1,7 +1,9 @@
 // The values that a policy lists for one parameter, indexed so that a lookup does not scan them all.
+
 import { utf8 } from "#lib/base/bytes.ts";
 import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
 import type { MatchBudget } from "#lib/base/match-budget.ts";
+import { containsText } from "#lib/base/text-search.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
 import type { ParameterValue } from "../document/rule.ts";
@@ -41,7 +43,7 @@ export class TextPatterns {
     }
     for (const infix of this.#infixes) {
       budget.spend(STEPS_TO_FIND + text.length * STEPS_TO_SEARCH);
-      if (text.includes(infix)) return true;
+      if (containsText(text, infix)) return true;
     }
     return false;
   }

@@ -1,11 +1,23 @@
 // A deny rule whose template has no value for this caller. Without it, the caller could do what the rule
 // prevents. So it denies every path that any value could match, before all other rules.
+
 import { matchesGlob } from "#lib/base/glob.ts";
+import { indexOfText } from "#lib/base/text-search.ts";
 import type { PathPattern } from "../document/path-pattern.ts";
 import type { TemplatePart } from "../document/path-template.ts";
 
 /** The literal parts of one path segment around its templates. Without a template there is one part. */
 type Segment = readonly [string, ...string[]];
+
+/** Each rule may search the whole path. */
+const MAX_SEARCHED_CHARACTERS = 4_000_000;
+
+/** Also true if the check would block the thread, so that a long path cannot avoid a rule. */
+export function isCoveredByAny(denies: readonly UnresolvedDeny[], path: string): boolean {
+  if (denies.length * path.length > MAX_SEARCHED_CHARACTERS) return true;
+  const bare = path.endsWith("/") ? path.slice(0, -1) : undefined;
+  return denies.some((deny) => deny.covers(path) || (bare !== undefined && deny.covers(bare)));
+}
 
 export class UnresolvedDeny {
   readonly #segments: readonly Segment[];
@@ -65,7 +77,7 @@ function fits(segment: Segment, word: string, isOpenEnd: boolean): boolean {
   let at = first.length;
   for (const text of others) {
     if (at === word.length) return false;
-    const found = word.indexOf(text, at + 1);
+    const found = indexOfText(word, text, at + 1);
     if (found < 0) return false;
     at = found + text.length;
   }

@@ -1,7 +1,7 @@
 // Stored connection settings. The root password is a separate credential, so it can be rotated safely and no
 // response shows it.
 
-import { matchesGlob } from "#lib/base/glob.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -59,8 +59,9 @@ export function requireConnection(cachedStorage: ReadStorageView, name: string):
   return found ?? throwInvalid(`failed to find entry for connection with name: ${JSON.stringify(name)}`);
 }
 
-export function requireAllowed({ allowedRoles }: ConnectionRecord, role: string): void {
-  if (allowedRoles.some((pattern) => matchesGlob(pattern, role))) return;
+export function requireAllowed({ allowedRoles }: Pick<ConnectionRecord, "allowedRoles">, role: string): void {
+  const budget = new MatchBudget("the connection's allowed_roles");
+  if (allowedRoles.some((pattern) => budget.matchesGlob(pattern, role))) return;
   throwInvalid(`${JSON.stringify(role)} is not an allowed role`);
 }
 

@@ -1,4 +1,5 @@
 // consul-template's functions for lists and maps.
+import { containsText } from "#lib/base/text-search.ts";
 import { FunctionError } from "../function-error.ts";
 import { quote } from "../text/quoted.ts";
 import { integerOf, kindOf, textOf, typeName } from "../values/kinds.ts";
@@ -19,7 +20,7 @@ function isIn(container: Value, value: Value): boolean {
     );
   }
   if (text !== undefined)
-    return typeName(container) === typeName(value) && text.includes(textOf(value) ?? "");
+    return typeName(container) === typeName(value) && containsText(text, textOf(value) ?? "");
   return container instanceof List && container.items.some((item) => isAlike(item, value));
 }
 

@@ -1,5 +1,6 @@
 // consul-template's string functions
 // (https://github.com/hashicorp/consul-template/blob/main/docs/templating-language.md).
+import { indexOfText, splitAtText } from "#lib/base/text-search.ts";
 import { digestOf, hmacOf, md5Of } from "#lib/crypto/hash-function.ts";
 import { FunctionError } from "../function-error.ts";
 import { fromBytes, ofBuffer, toBuffer, toBytes } from "../text/byte-text.ts";
@@ -45,7 +46,7 @@ function firstFault(text: string, alphabet: Alphabet): number {
 
 /** An empty separator splits between all characters. */
 export function splitText(text: string, separator: string): string[] {
-  if (separator !== "") return text.split(separator);
+  if (separator !== "") return splitAtText(text, separator);
   return Array.from(fromBytes(text), toBytes);
 }
 
@@ -68,7 +69,9 @@ export function trimSet(text: string, set: string): string {
 
 /** An empty string matches before every character and at the end. */
 export function replaceText(text: string, from: string, to: string): string {
-  return from === "" ? to + joinTexts([...splitText(text, ""), ""], to) : joinTexts(text.split(from), to);
+  return from === ""
+    ? to + joinTexts([...splitText(text, ""), ""], to)
+    : joinTexts(splitAtText(text, from), to);
 }
 
 export const TEXT_FUNCTIONS: Functions = {
@@ -102,7 +105,7 @@ export const TEXT_FUNCTIONS: Functions = {
   splitToMap: define(["string", "string", "string"], (separator, sign, text) => {
     const trimmed = trimSpace(text);
     const parts = trimmed === "" ? [] : splitText(trimmed, separator);
-    const pairs = parts.map((part) => [part, part.indexOf(sign)] as const).filter(([, at]) => at >= 0);
+    const pairs = parts.map((part) => [part, indexOfText(part, sign)] as const).filter(([, at]) => at >= 0);
     return textDict(pairs.map(([part, at]) => [part.slice(0, at), part.slice(at + sign.length)] as const));
   }),
   toLower: define(["string"], toLower),

@@ -45,6 +45,14 @@ test("a caller that can wait loads large policies first, and small ones at once"
   assert.equal(may(aclFor("large"), "read", SELF), true);
 });
 
+test("a path that is too long to check against all unresolved deny rules is denied", async () => {
+  const rule = (at: number) => `path "cubbyhole/{{identity.entity.id}}b${at}" { capabilities = ["deny"] }`;
+  const policy = ['path "cubbyhole/*" { capabilities = ["read"] }', ...range(200, rule)].join("\n");
+  const { core, token } = await withToken({ policy });
+  assert.equal((await core.get(`cubbyhole/${"a".repeat(10_000)}`, token)).status, 404);
+  assert.equal((await core.get(`cubbyhole/${"a".repeat(30_000)}`, token)).status, 403);
+});
+
 test("one policy with the most paths is parsed in slices, with the same result", async () => {
   const text = range(10_000, (at) => `path "${at}" { allowed_parameters = { a = [1] } }`).join("\n");
   let hasYielded = false;

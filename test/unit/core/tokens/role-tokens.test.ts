@@ -197,6 +197,13 @@ test("a batch token is no way around a role's limits", async () => {
   }
 });
 
+test("matching an entity alias against the role's patterns has a limit", async () => {
+  const core = await roleCore();
+  await putRole(core, "r", { allowed_entity_aliases: Array.from({ length: 1000 }, (_, at) => `*b${at}*`) });
+  const { errors } = await makeBy(core, "r", { entity_alias: "a".repeat(100_000) });
+  assert.match(errors.join(), /allowed_entity_aliases exceeds the limit/);
+});
+
 test("a role makes tokens for the entity aliases that it allows, always the same entity for one alias", async () => {
   const core = await roleCore();
   await putRole(core, "r", { allowed_entity_aliases: "x*" });

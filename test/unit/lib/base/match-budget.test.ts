@@ -11,6 +11,15 @@ test("searches in a long text use up the budget, but prefix comparisons do not",
   }, /against the role's globs exceeds the limit of 30000000 steps/);
 });
 
+test("a glob pays for the length of the text only if it searches it", () => {
+  const matchOften = (pattern: string): void => {
+    const budget = new MatchBudget("the role's globs");
+    for (let round = 0; round < 100; round++) budget.matchesGlob(pattern, "a".repeat(100_000));
+  };
+  assert.doesNotThrow(() => matchOften("a*a"));
+  assert.throws(() => matchOften("*b*"), /exceeds the limit/);
+});
+
 test("a wildcard costs more than a literal character", () => {
   const matchOften = (pattern: string): void => {
     const budget = new MatchBudget("the role's globs");

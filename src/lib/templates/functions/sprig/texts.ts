@@ -1,4 +1,5 @@
 // sprig's string functions (https://masterminds.github.io/sprig/strings.html).
+import { containsText } from "#lib/base/text-search.ts";
 import { FunctionError } from "../../function-error.ts";
 import { printf } from "../../print/printf.ts";
 import { printValue } from "../../print/values.ts";
@@ -124,7 +125,7 @@ const PARTS: Functions = {
   nospace: define(["string"], (text) =>
     WHITE_SPACE.test(text) ? bytesAsLetters(text.split(WHITE_SPACE).join("")) : text,
   ),
-  contains: define(["string", "string"], (part, text) => text.includes(part)),
+  contains: define(["string", "string"], (part, text) => containsText(text, part)),
   hasPrefix: define(["string", "string"], (prefix, text) => text.startsWith(prefix)),
   hasSuffix: define(["string", "string"], (suffix, text) => text.endsWith(suffix)),
   split: define(["string", "string"], (separator, text) => numbered(splitText(text, separator))),
