@@ -170,12 +170,16 @@ function lookUp(
   return { data: { ...written(credential, formatOf(fields.format)), serial_number: serialNumber } };
 }
 
+const MAX_CHAIN = 100;
+
 /** Succeeds only if the certificate is rejected from then on. */
 async function revoke(_mount: KmipMount, call: WriteCall<typeof revokeFields>): Promise<undefined> {
   const { cachedStorage, fields, nowMs } = call;
   const { scope = "", role = "", serial_number: given = "", certificate = "" } = fields;
   if ((given === "") === (certificate === ""))
     throwInvalid("exactly one of serial_number and certificate is required");
+  if (certificate.split("-----BEGIN ").length - 1 > MAX_CHAIN)
+    throwInvalid(`certificate: contains more than ${MAX_CHAIN} certificates`);
   const shown = certificate === "" ? undefined : readCertificate(certificate);
   if (certificate !== "" && !shown) throwInvalid("certificate must be a PEM-encoded client certificate");
   const isOwn = (name: RoleName | undefined): boolean => name?.scope === scope && name.role === role;

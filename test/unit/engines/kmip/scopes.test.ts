@@ -74,6 +74,13 @@ test("a revoked certificate lets nobody in any more, whoever else knows its numb
   await assert.rejects(ask(client, "query", []), /unknown or revoked/);
 });
 
+test("the certificate chain of a revocation has a limit", async () => {
+  const { core } = await aClient();
+  const certificate = `${(await done(core.get("kmip/ca"))).ca_pem}\n`.repeat(101);
+  const { errors } = await core.post(`${ROLE}/credential/revoke`, { certificate });
+  assert.match(String(errors), /more than 100 certificates/);
+});
+
 test("a scope with keys is deleted only by force, with all that it had; a new one of its name is empty", async () => {
   const client = await aClient();
   const { core } = client;
