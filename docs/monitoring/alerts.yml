@@ -63,6 +63,11 @@ groups:
         for: 15m
         annotations:
           summary: "The cluster integrity check failed: run coffer operator verify"
+      - alert: CofferSecretExpiring
+        expr: min by (job, namespace, mount_point) (coffer_kv_next_secret_expiration_time_seconds) - time() < 7 * 86400
+        for: 15m
+        annotations:
+          summary: "A secret in {{ $labels.mount_point }} has expired or expires within 7 days: rotate it and update its expires_at"
       - alert: CofferErrors
         expr: >-
           sum by (instance) (rate(vault_core_response_status_code{type="5xx"}[5m]))

@@ -2,12 +2,13 @@
 // while the mount is unchanged and this node leads, so a task need not stop immediately.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
-import type { AnyEngine } from "#sdk/logical/engine.ts";
+import type { AnyEngine, TaskViews } from "#sdk/logical/engine.ts";
 import { type KeyArea, storageKey } from "#storage/key-areas.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
+import { eventOfRequest } from "../state/event-record.ts";
 import { PeriodicLeaderTask } from "../state/leader-task.ts";
-import { type MountEntry, storedAt } from "../state/mount-entry.ts";
+import { type MountEntry, mountKey, storedAt } from "../state/mount-entry.ts";
 import { beginMountJob } from "../state/mount-job.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -22,6 +23,7 @@ const MAX_ROUNDS = 60;
 
 interface MountsWithTasks {
   list(transaction: Transaction, has: (engine: AnyEngine) => boolean): Promise<readonly MountEntry[]>;
+  engineOf(entry: MountEntry): AnyEngine | undefined;
   find(namespace: string, path: string): OpenMount | undefined;
 }
 
@@ -39,12 +41,15 @@ interface TaskMounts {
 interface Step {
   entry: MountEntry;
   after: string | undefined;
+  memory: TaskViews["memory"];
 }
 
 export class EngineTasks extends PeriodicLeaderTask {
   readonly #options: EngineTasksOptions;
   /** By the mount's UUID. */
   readonly #running = new Map<string, Promise<void>>();
+  /** By the storage key of the mount. */
+  readonly #memories = new Map<string, TaskViews["memory"]>();
   /** Kept until a mount changes. */
   #listed: TaskMounts | undefined;
   #mountChanges = 0;
@@ -66,7 +71,9 @@ export class EngineTasks extends PeriodicLeaderTask {
       pause,
     });
     this.#options = options;
-    options.cache.onChange("mount", () => {
+    options.cache.onChange("mount", (key) => {
+      if (key === undefined) this.#memories.clear();
+      else this.#memories.delete(key);
       this.#mountChanges++;
       this.#listed = undefined;
     });
@@ -85,7 +92,10 @@ export class EngineTasks extends PeriodicLeaderTask {
   /** Starts the tasks that are due in this round, unless their last run has not finished. */
   async #runAll(isFirst: boolean, signal: AbortSignal): Promise<void> {
     // A task that ran under another leader must not wait for its turn here.
-    if (isFirst) this.#empty.clear();
+    if (isFirst) {
+      this.#empty.clear();
+      this.#memories.clear();
+    }
     const { all, punctual } = await this.#mountsWithTasks();
     const { due = [], others = [] } = Object.groupBy(all, ({ uuid }) =>
       punctual.has(uuid) && !this.#empty.has(uuid) ? "due" : "others",
@@ -105,11 +115,12 @@ export class EngineTasks extends PeriodicLeaderTask {
     if (this.#listed) return this.#listed;
     const changes = this.#mountChanges;
     const { result } = await transactor.run(async (transaction): Promise<TaskMounts> => {
-      const all = await mounts.list(transaction, ({ periodicTask }) => periodicTask !== undefined);
-      const punctual = await mounts.list(
-        transaction,
-        ({ periodicTask: task }) => !!task && !task.isDeferrable,
-      );
+      const taskOf = (entry: MountEntry) => {
+        const engine = mounts.engineOf(entry);
+        return (engine?.forOptions?.(entry.options ?? {}) ?? engine)?.periodicTask;
+      };
+      const all = (await mounts.list(transaction, () => true)).filter(taskOf);
+      const punctual = all.filter((entry) => !taskOf(entry)?.isDeferrable);
       return {
         all: all.toSorted((a, b) => (a.uuid < b.uuid ? -1 : 1)),
         punctual: new Set(punctual.map(({ uuid }) => uuid)),
@@ -139,15 +150,18 @@ export class EngineTasks extends PeriodicLeaderTask {
   }
 
   async #runSteps(entry: MountEntry, signal: AbortSignal): Promise<void> {
+    const key = mountKey(storedAt(entry).namespace, entry.path);
+    const memory = this.#memories.get(key) ?? new Map();
+    this.#memories.set(key, memory);
     let after: string | undefined;
     do {
-      const step = { entry, after };
+      const step = { entry, after, memory };
       const { result } = await this.#options.transactor.run((transaction) => this.#step(step, transaction));
       after = result;
     } while (after !== undefined && !signal.aborted);
   }
 
-  async #step({ entry, after }: Step, transaction: Transaction): Promise<string | undefined> {
+  async #step({ entry, after, memory }: Step, transaction: Transaction): Promise<string | undefined> {
     const at = storedAt(entry);
     const { namespace } = at;
     const mount = this.#options.mounts.find(namespace, entry.path);
@@ -156,9 +170,14 @@ export class EngineTasks extends PeriodicLeaderTask {
     if (after === undefined && !(await this.#hasData(transaction, entry))) return undefined;
     transaction.require(mount.stored.key, mount.stored.version);
     const owner = { namespace, accessor: entry.accessor };
-    const views = {
+    const views: TaskViews = {
       ...viewsOfMount(transaction, at, this.#options.cache),
       beginJob: (name: string, state: JsonObject = {}) => beginMountJob(transaction, owner, name, state),
+      memory,
+      emitEvent(type, details) {
+        const path = entry.path + details.dataPath;
+        transaction.emitEvent(eventOfRequest({ path }, mount.entry, { type, ...details }));
+      },
     };
     return task.step(mount.instance, views, after);
   }

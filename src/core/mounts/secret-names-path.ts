@@ -22,6 +22,7 @@ const FIELDS = {
     "Maximum number of names to return. Default: 2,000; with names_only 20,000, which is also the most.",
   ),
   names_only: boolean("Omit the custom metadata. Much faster."),
+  expiring: boolean("Return only secrets that have expires_at, from their index."),
   changed_since: text("Also return who has changed secrets after this time, such as 2027-02-01T08:00:00Z."),
   changed_before: text("Also return who has last changed secrets before this time."),
 };
@@ -45,7 +46,7 @@ export function secretNamesPath(mounts: Mounts, cipher: CursorCipher): AnyPath<u
 }
 
 async function findNames(mounts: Mounts, cipher: CursorCipher, call: Call): Promise<Response> {
-  const { limit = 0, names_only: areOnlyNames = false } = call.fields;
+  const { limit = 0, names_only: areOnlyNames = false, expiring = false } = call.fields;
   const { requests, transaction, request } = call;
   const after = decodeCursor(cipher, call.fields.after ?? "");
   const changed = periodOf(call.fields);
@@ -62,11 +63,11 @@ async function findNames(mounts: Mounts, cipher: CursorCipher, call: Call): Prom
     const isDone = entry.path < after && !after.startsWith(entry.path);
     if (!names || isDone || !requests.reaches(entry.path)) continue;
     if (toShow <= 0 || toCheck <= 0) return continuedAt(entry.path);
-    const { storage } = viewsOfMount(transaction, { ...entry, namespace: request.namespace });
+    const { storage, nowMs } = viewsOfMount(transaction, { ...entry, namespace: request.namespace });
     const access = new FolderAccess(requests, entry.path, names);
     const from = after.startsWith(entry.path) ? after.slice(entry.path.length) : "";
-    const part = { toShow, toCheck, areOnlyNames, changed };
-    const { checked, last, ...shown } = await searchMount({ names, storage, access }, from, part);
+    const part = { toShow, toCheck, areOnlyNames, changed, expiring };
+    const { checked, last, ...shown } = await searchMount({ names, storage, nowMs, access }, from, part);
     if (shown.keys.length > 0) found[entry.path] = shown;
     if (last !== undefined) return continuedAt(entry.path + last);
     toShow -= shown.keys.length;
@@ -95,6 +96,7 @@ export function searchedNamesOf(
 interface SearchedMount {
   readonly names: SearchedNames;
   readonly storage: ReadStorageView;
+  readonly nowMs: number;
   readonly access: FolderAccess;
 }
 
@@ -103,6 +105,7 @@ interface Part {
   readonly toCheck: number;
   readonly areOnlyNames: boolean;
   readonly changed: Period | undefined;
+  readonly expiring: boolean;
 }
 
 interface Period {
@@ -126,18 +129,26 @@ async function searchMount(
   const found: Found = { keys: [], custom_metadata: Object.create(null) };
   if (part.changed) found.changes = Object.create(null);
   let checked = 0;
-  for (let after = from, size = PAGE; size === PAGE; ) {
-    const page = await storage.scan(names.storedBelow, { after, limit: PAGE });
-    for (const name of page) {
+  const below = part.expiring ? names.expiring?.storedBelow : names.storedBelow;
+  for (let after = from, size = PAGE; below && size === PAGE; ) {
+    const page = await storage.scan(below, { after, limit: PAGE });
+    for (const stored of page) {
       if (found.keys.length === part.toShow || checked === part.toCheck)
         return { ...found, checked, last: after };
       if (++checked % NAMES_A_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
-      after = name;
-      if (access.mayList(name.slice(0, name.lastIndexOf("/") + 1))) addName(found, name, mount, part);
+      after = stored;
+      const name = part.expiring ? expiringName(mount, stored) : stored;
+      if (name && access.mayList(name.slice(0, name.lastIndexOf("/") + 1))) addName(found, name, mount, part);
     }
     size = page.length;
   }
   return { ...found, checked, last: undefined };
+}
+
+/** Being in the index is metadata, so it is hidden from callers who may only list the secret. */
+function expiringName(mount: SearchedMount, entry: string): string | undefined {
+  const name = mount.names.expiring?.nameAt(mount, entry);
+  return name && mount.access.mayReadMetadata(name) ? name : undefined;
 }
 
 function addName(found: Found, name: string, mount: SearchedMount, { areOnlyNames, changed }: Part): void {

@@ -44,6 +44,7 @@ export function evaluate(verification: Verification, facts: ClusterFacts): reado
     ...reports.flatMap(([node, report]) => ofNode(node, report, facts.nowMs)),
     ...ofDifferences(reports),
     ...reports.flatMap(([, report]) => ofMissingSnapshots(report)),
+    ...ofSecrets(reports, facts.nowMs),
     ...ofCluster(facts),
     ...(verification.accounts ?? []).flatMap(ofAccounts),
   ];
@@ -71,7 +72,7 @@ function ofNode(node: string, report: NodeReport, nowMs: number): readonly Check
   for (const [what, endMs] of Object.entries(certificateEnds)) {
     const leftMs = endMs - nowMs;
     if (leftMs > SOON_MS) continue;
-    const when = leftMs < 0 ? "has expired" : `expires in ${Math.floor(leftMs / DAY_MS)} days`;
+    const when = expiryText(leftMs);
     checks.push(
       found(leftMs < URGENT_MS ? "fail" : "warn", node, `the certificate of ${what} ${when}`, "Renew it."),
     );
@@ -80,6 +81,22 @@ function ofNode(node: string, report: NodeReport, nowMs: number): readonly Check
 }
 
 type Reports = readonly (readonly [node: string, report: NodeReport])[];
+
+/** Names no secret, since the reader may have no access to the mount. The cluster is healthy, so it warns. */
+function ofSecrets(reports: Reports, nowMs: number): readonly Check[] {
+  const expiries = new Map(reports.flatMap(([, report]) => Object.entries(report.secretExpiries ?? {})));
+  return [...expiries].flatMap(([mount, seconds]) => {
+    const leftMs = seconds * 1000 - nowMs;
+    if (leftMs > SOON_MS) return [];
+    const advice =
+      "Rotate it and update its expires_at. To find it, run in its namespace: vault read sys/internal/ui/secrets expiring=true";
+    return [found("warn", mount, `a secret ${expiryText(leftMs)}`, advice)];
+  });
+}
+
+function expiryText(leftMs: number): string {
+  return leftMs < 0 ? "has expired" : `expires in ${Math.floor(leftMs / DAY_MS)} days`;
+}
 
 function ofDifferences(reports: Reports): readonly Check[] {
   return [...ofAudit(reports), ...ofStates(reports), ...ofClocks(reports), ...ofSettings(reports)];

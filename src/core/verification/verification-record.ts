@@ -25,6 +25,8 @@ export interface NodeReport {
   readonly failingSeals: readonly string[];
   /** Certificate expiry times in Unix milliseconds, by purpose. */
   readonly certificateEnds: Readonly<Record<string, number>>;
+  /** The earliest `expires_at` in Unix seconds, by KV mount. Absent in reports of 0.1.0. */
+  readonly secretExpiries?: Readonly<Record<string, number>>;
 }
 
 export interface Verification {

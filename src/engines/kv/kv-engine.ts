@@ -15,6 +15,8 @@ import { kvV1, leaseSecondsIn, valueKey, valueRecord } from "./v1/kv-v1.ts";
 import { dataPath, subkeysPath } from "./v2/data-paths.ts";
 import { versionPaths } from "./v2/deletion.ts";
 import { metadataOf } from "./v2/describe-key.ts";
+import { EXPIRY_INDEX } from "./v2/expiry-index.ts";
+import { expiringSecretAt, expiryStep } from "./v2/expiry-notices.ts";
 import { detailedMetadataPath, metadataPath } from "./v2/metadata-paths.ts";
 import { misplacedPath } from "./v2/misplaced-path.ts";
 import { configPath, KvMount, readUpgrade, writeUpgrade } from "./v2/mount-settings.ts";
@@ -50,8 +52,10 @@ const kvV2 = defineEngine<KvMount>({
     pathsOf: (name) =>
       ["data", "metadata", "subkeys", "delete", "undelete", "destroy"].map((part) => `${part}/${name}`),
     metadata: { readAt: (name) => `metadata/${name}`, of: metadataOf },
+    expiring: { storedBelow: EXPIRY_INDEX, nameAt: expiringSecretAt },
   },
-  open: ({ random }) => new KvMount(random),
+  open: ({ random, wallMs }) => new KvMount(random, wallMs),
+  periodicTask: { isDeferrable: true, step: expiryStep },
 });
 
 /** Per proposal, which is also limited to the size of a log entry. */
@@ -87,6 +91,7 @@ const ALL_VERSIONS = Number.MAX_SAFE_INTEGER;
 /** Imports Vault's KV secrets with all versions, timestamps and authors. */
 const vaultImport: VaultImport = {
   takesChanges: true,
+  derivedRecords: new RegExp(`^${EXPIRY_INDEX}`),
   fill: (mount) => (mount.options.version === "2" ? fillVersion2(mount) : fillVersion1(mount)),
 };
 

@@ -147,6 +147,8 @@ const NODE_GAUGES = {
   "coffer.barrier_keys":
     "Barrier keys. At 7168 or more, rotation waits until a key reaches the cipher's limit",
   "coffer.audit_devices": "Enabled audit devices",
+  "coffer.kv_next_secret_expiration_time_seconds":
+    "Earliest expires_at of the secrets in a KV mount, as a Unix timestamp; may be in the past",
   "coffer.pki_next_certificate_end_time_seconds":
     "Earliest expiration time of a mount's valid certificates, as a Unix timestamp",
   "coffer.pki_issuer_end_time_seconds": "Expiration time of an issuer, as a Unix timestamp",

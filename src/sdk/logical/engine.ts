@@ -6,7 +6,7 @@ import type { SecretKind } from "./effects/leased-secret.ts";
 import type { GrantedLogins } from "./granted-logins.ts";
 import type { AuthGrant } from "./grants.ts";
 import type { MountContext } from "./mount-context.ts";
-import type { AnyPath, ReadCall } from "./path.ts";
+import type { AnyPath, EventDetails, ReadCall } from "./path.ts";
 import type { SearchedNames } from "./searched-names.ts";
 import type { JobStarter, MountViews } from "./storage-view.ts";
 import type { VaultImport } from "./vault-import.ts";
@@ -93,7 +93,12 @@ export function defineEngine<E>(engine: Engine<E>): Engine<E> {
   return engine;
 }
 
-export interface TaskViews extends MountViews, JobStarter {}
+export interface TaskViews extends MountViews, JobStarter {
+  /** Kept between runs, until the leader or the mount changes or a snapshot is restored. */
+  readonly memory: Map<string, string>;
+  /** Sends an event once the step's writes are committed. */
+  emitEvent(type: string, details: EventDetails & { readonly dataPath: string }): void;
+}
 
 /**
  * Runs once a minute, on one thread of the leader, for each mount that stores anything. A mount that has

@@ -16,6 +16,13 @@ export interface SearchedNames {
     readAt(name: string): string;
     of(storage: ReadStorageView, name: string): SecretMetadata | undefined;
   };
+  /** The index of secrets with an expiration time. Absent: there are none. */
+  readonly expiring?: {
+    /** Storage prefix of its entries, with a trailing slash. */
+    readonly storedBelow: string;
+    /** The secret of an entry; `undefined`: the entry is stale. */
+    nameAt(views: { storage: ReadStorageView; nowMs: number }, entry: string): string | undefined;
+  };
 }
 
 export interface SecretMetadata {

@@ -194,6 +194,7 @@ export class TestThread {
       ...common,
       mounts: {
         list: (...of) => this.mounts.whoseEngine(...of),
+        engineOf: (entry) => this.mounts.engineOfMount(entry),
         find: (...at) => this.router.findMount(...at),
       },
     });

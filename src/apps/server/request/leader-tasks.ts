@@ -58,6 +58,7 @@ export function leaderTasks(options: LeaderTasksOptions): readonly BackgroundTas
       logger,
       mounts: {
         list: (...of) => mounts.whoseEngine(...of),
+        engineOf: (entry) => mounts.engineOfMount(entry),
         find: (...at) => router.findMount(...at),
       },
     }),

@@ -32,7 +32,10 @@ export interface NodeVerificationOptions {
   readonly thread: CoreResources;
   readonly peers: Pick<ClusterEndpoint, "freeze" | "consensus">;
   readonly node: Pick<RemoteNode, "sealCondition">;
-  readonly telemetry: Pick<RequestTelemetry, "configuration" | "certificateEnds" | "instruments">;
+  readonly telemetry: Pick<
+    RequestTelemetry,
+    "configuration" | "certificateEnds" | "secretExpiries" | "instruments"
+  >;
   readonly membership: Pick<MembershipOperations, "nodes">;
   readonly parts: Pick<ServerServices, "effectServices">;
   readonly audit: { readonly deviceCount: number };
@@ -152,6 +155,7 @@ export class NodeVerification {
       failingSeals: backends.flatMap(({ name, failingForMs }) => (failingForMs === undefined ? [] : [name])),
       snapshotProblems: await this.#options.checkSnapshots(),
       certificateEnds: await telemetry.certificateEnds(),
+      secretExpiries: await telemetry.secretExpiries(),
     };
   }
 }

@@ -7,8 +7,10 @@ import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/l
 import type { Response } from "#sdk/logical/response.ts";
 import { requireMetadataCas } from "./check-and-set.ts";
 import { customOf, describeKey } from "./describe-key.ts";
+import { expirySeconds, expiryText, unindexExpiry } from "./expiry-index.ts";
 import { givesSettings, patched, replaced, settingsFields, withSettings } from "./metadata-change.ts";
 import { type KvMount, readSettings } from "./mount-settings.ts";
+import type { SecretKey } from "./secret-key.ts";
 import {
   eventVersions,
   forSecret,
@@ -76,7 +78,7 @@ function writeMetadata(path: string, call: Call, mount: KvMount): Response | und
   if (!givesSettings(call.fields)) return undefined;
   requireCasOf(call, before);
   const key = withSettings(before, call.fields, call.nowMs, replaced);
-  writeKey(call.storage, path, key);
+  replaceKey(call, path, before, key);
   call.emitEvent("kv-v2/metadata-write", { metadata: eventVersions(key) });
   return warningsOf(call);
 }
@@ -87,9 +89,19 @@ function patchMetadata(path: string, call: Call): Response | undefined {
   if (!before) return nothingToPatch();
   requireCasOf(call, before);
   const key = withSettings(before, call.fields, call.nowMs, patched);
-  writeKey(call.storage, path, key);
+  replaceKey(call, path, before, key);
   call.emitEvent("kv-v2/metadata-patch", { metadata: eventVersions(key) });
   return warningsOf(call);
+}
+
+function replaceKey({ storage, fields, warn }: Call, path: string, before: SecretKey, key: SecretKey): void {
+  const seconds = expirySeconds(key);
+  if (seconds !== expirySeconds(before)) unindexExpiry(storage, path, before);
+  writeKey(storage, path, key);
+  if (fields.custom_metadata && seconds === undefined && expiryText(key) !== undefined)
+    warn(
+      "expires_at is not a time like 2027-03-01T00:00:00Z or a date, so this secret gets no expiry notices",
+    );
 }
 
 function requireCasOf({ fields, cachedStorage }: Call, key: ReturnType<KvMount["newKey"]>): void {

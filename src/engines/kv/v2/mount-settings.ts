@@ -127,8 +127,11 @@ export class KvMount {
   /** An upgrade runs once, so this is not checked again. */
   #isReady = false;
 
-  constructor(random: Random) {
+  readonly wallMs: () => number;
+
+  constructor(random: Random, wallMs: () => number) {
     this.#random = random;
+    this.wallMs = wallMs;
   }
 
   /** @throws VaultError invalid_request while an upgrade from version 1 is running */

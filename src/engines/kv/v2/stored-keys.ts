@@ -6,6 +6,7 @@ import { encodeBase64Url } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { bytesCodec, bytesRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
+import { indexExpiry, unindexExpiry } from "./expiry-index.ts";
 import { keyRecord, type StoredKey, withNewest } from "./key-record.ts";
 import type { SecretKey } from "./secret-key.ts";
 import { type VersionInfo, VersionInfos } from "./version-infos.ts";
@@ -42,6 +43,7 @@ export function readKey(storage: ReadStorageView, path: string): StoredKey | und
 /** @param described result of `describeNewest`, if the caller has it */
 export function writeKey(storage: StorageView, path: string, key: SecretKey, described?: JsonObject): void {
   storage.write(keyRecord, keyPath(path), withNewest(key, described));
+  indexExpiry(storage, path, key);
 }
 
 /** `undefined`: the version does not exist or was removed. */
@@ -164,6 +166,7 @@ export function copyVersions(
 /** Deletes a key with all its versions, whose number is limited. */
 export function removeKey(storage: StorageView, path: string, key: SecretKey): void {
   removeVersions(storage, key, key.currentVersion + 1);
+  unindexExpiry(storage, path, key);
   storage.delete(keyPath(path));
 }
 

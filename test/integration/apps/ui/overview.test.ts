@@ -45,7 +45,10 @@ test("all secrets are searched for dates, with progress", { skip }, async () => 
   const PAGES = 12;
   const last = Promise.withResolvers<void>();
   await page().route("**/v1/sys/internal/ui/secrets*", async (route) => {
-    const at = Number(new URL(route.request().url()).searchParams.get("after") ?? 0);
+    const query = new URL(route.request().url()).searchParams;
+    const indexed = { keys: ["indexed"], custom_metadata: { indexed: { expires_at: "2125-01-01" } } };
+    if (query.has("expiring")) return route.fulfill({ json: { data: { mounts: { "secret/": indexed } } } });
+    const at = Number(query.get("after") ?? 0);
     const keys = Array.from({ length: 2000 }, (_, key) => `${at}-${key}`);
     const isLast = at === PAGES - 1;
     if (isLast) await last.promise;
@@ -58,6 +61,7 @@ test("all secrets are searched for dates, with progress", { skip }, async () => 
   const ends = panel("Upcoming");
   await ends.getByRole("link", { name: "www.example.org" }).waitFor();
   await shown(/Secrets checked for a date: 2\d,000 so far/);
+  await ends.getByRole("link", { name: "secret/indexed" }).waitFor();
   last.resolve();
   await ends.getByRole("link", { name: `secret/${PAGES - 1}-7` }).waitFor();
   await page().getByText("so far").waitFor({ state: "hidden" });

@@ -43,6 +43,15 @@ test("nodes that are well need nothing", () => {
   assert.deepEqual(judged({}), []);
 });
 
+test("a mount with a secret that expires within 30 days is one warning, whichever nodes report it", () => {
+  const inDays = (days: number): number => (NOW_MS + days * DAY_MS) / 1000;
+  const secretExpiries = { "old/": inDays(-1), "team/kv/": inDays(3), "later/": inDays(31) };
+  assert.deepEqual(judged({ one: { secretExpiries }, two: { secretExpiries } }), [
+    "warn old/: a secret has expired",
+    "warn team/kv/: a secret expires in 3 days",
+  ]);
+});
+
 test("of three nodes, the one whose data differ is named", () => {
   assert.deepEqual(judged({ two: { stateHashes: { 1600: "aa", 1616: "ff" } } }), [
     "fail two: its data differs from that of the other nodes",

@@ -85,7 +85,14 @@ test("a tidy that began automatically and was cancelled waits for the next inter
   writeTidyStatus(view, ended(running, "Cancelled", cancelledMs));
   const stateAfter = async (seconds: number) => {
     const nowMs = cancelledMs + seconds * 1000;
-    const views = { storage: view, cachedStorage: view, nowMs, beginJob: () => true };
+    const views = {
+      storage: view,
+      cachedStorage: view,
+      nowMs,
+      beginJob: () => true,
+      memory: new Map(),
+      emitEvent() {},
+    };
     await tidyStep({ wallMs: () => nowMs } as PkiMount, views);
     return tidyStatus(view)?.state;
   };

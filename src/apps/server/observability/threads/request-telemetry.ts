@@ -25,6 +25,7 @@ import type { RequestThreadData } from "../../main/thread-data.ts";
 import { ListenerAccess } from "../../request/listener-access.ts";
 import { LogMonitors } from "../log-monitors.ts";
 import { CertificateFigures } from "../metrics/certificates.ts";
+import { SecretExpiryFigures } from "../metrics/secret-expiry.ts";
 import { meterCache } from "../metrics/storage.ts";
 import { jobGauges, mountGauges, usageGauges } from "../metrics/usage.ts";
 import { ClusterName, NodeTelemetry } from "../node-telemetry.ts";
@@ -115,6 +116,7 @@ interface NodeFigures {
   readonly mounts: MountFigures;
   readonly jobs: JobFigures;
   readonly certificates: CertificateFigures;
+  readonly secrets: SecretExpiryFigures;
 }
 
 export class RequestTelemetry {
@@ -194,6 +196,11 @@ export class RequestTelemetry {
     ]);
   }
 
+  /** The earliest `expires_at` of KV mounts, as Unix time in seconds. */
+  async secretExpiries(): Promise<Readonly<Record<string, number>>> {
+    return Object.fromEntries((await this.#figures?.secrets.read()) ?? []);
+  }
+
   /** The response of sys/config/state/sanitized. */
   get configuration(): JsonObject {
     return this.#configuration;
@@ -220,12 +227,13 @@ export class RequestTelemetry {
     const { data, thread, instruments, audit, verifier } = this.#options;
     const mounts = new MountFigures(thread);
     const jobs = new JobFigures(thread.store);
-    const certificates = new CertificateFigures({
+    const local = {
       ...thread,
       wallMs: () => thread.clock.wallMs(),
       logger: thread.logger.named("usage"),
       maxSeries: data.telemetry.maximumGaugeCardinality,
-    });
+    };
+    const [certificates, secrets] = [new CertificateFigures(local), new SecretExpiryFigures(local)];
     const { maximumGaugeCardinality: maxSeries, labelsLeaseNamespaces } = data.telemetry;
     instruments.meter.gauges(() => [gauge("coffer.raft_forged_members", verifier.forgeries)]);
     instruments.meter.gauges(() =>
@@ -233,13 +241,13 @@ export class RequestTelemetry {
     );
     instruments.meter.gauges(() => mountGauges(mounts.latest));
     instruments.meter.gauges(() => jobGauges(jobs.latest));
-    instruments.meter.gauges(() => certificates.gauges);
+    instruments.meter.gauges(() => [...certificates.gauges, ...secrets.gauges]);
     instruments.meter.gauges(() => {
       const { latest } = this.tasks;
       const nowMs = thread.monotonicMs();
       return latest ? usageGauges(latest, { nowMs, maxSeries, labelsLeaseNamespaces }) : [];
     });
-    return { mounts, jobs, certificates };
+    return { mounts, jobs, certificates, secrets };
   }
 
   #makeNodeTelemetry(levels: LogLevels): NodeTelemetry {

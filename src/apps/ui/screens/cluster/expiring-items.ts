@@ -63,7 +63,7 @@ function certificateOf(mount: string, serial: string, info: JsonObject): readonl
 }
 
 /** Metadata keys that name a deadline, the most definite first. */
-const DEADLINES = [/expir|until|^ends?$/i, /valid|rotat|renew|due/i];
+const DEADLINES = [/^expires_at$/, /expir|until|^ends?$/i, /valid|rotat|renew|due/i];
 /** Keys such as `last_rotated` and `valid_from`. */
 const PAST = /(^|[^a-z])(last|prev)|(rotat|renew|validat)ed|from|since|not.?before/i;
 const DATE = /^\d{4}-\d\d-\d\d/;
@@ -94,22 +94,29 @@ export async function datedSecrets(
   signal: AbortSignal,
   show: (found: DatedSecrets) => void,
 ): Promise<DatedSecrets> {
-  const items: ExpiringItem[] = [];
+  const items = new Map<string, ExpiringItem>();
+  const add = (mount: string, info: JsonObject): void => {
+    for (const item of datedIn(mount, info)) items.set(item.name, item);
+  };
+  // The index has `expires_at` immediately. Other keys and old secrets need a scan of all secrets.
+  for await (const { mounts } of partsOfSecrets(signal, { expiring: "true" }))
+    for (const [mount, info] of mounts) add(mount, info);
+  show({ items: [...items.values()], old: [], checked: 0 });
   const old: OldSecret[] = [];
   const asked = { changed_before: new Date(Date.now() - YEAR_MS).toISOString() };
   let [checked, shown] = [0, 0];
   for await (const { mounts, isLast } of partsOfSecrets(signal, asked)) {
     for (const [mount, info] of mounts) {
       checked += listOf(info.keys).length;
-      items.push(...datedIn(mount, info));
+      add(mount, info);
       for (const [name, change] of Object.entries(objectOf(info.changes)))
         old.push({ path: mount + name, changed: textOf(objectOf(change).time) });
     }
     if (checked <= shown * (1 + SHOWN_GROWTH) && !isLast) continue;
     shown = checked;
-    show({ items: [...items], old: [...old], checked });
+    show({ items: [...items.values()], old: [...old], checked });
   }
-  return { items, old, checked };
+  return { items: [...items.values()], old, checked };
 }
 
 /**

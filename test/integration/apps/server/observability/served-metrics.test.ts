@@ -56,6 +56,8 @@ async function useIt(root: HttpClient, anybody: HttpClient): Promise<void> {
   (await root.put("/v1/sys/mounts/pki", { type: "pki" })).expect(204);
   const authority = { common_name: "Example", key_type: "ec" };
   (await root.put("/v1/pki/root/generate/internal", authority)).expect(200);
+  (await root.put("/v1/sys/mounts/dated", { type: "kv", options: { version: "2" } })).expect(200, 204);
+  (await root.put("/v1/dated/metadata/a", { custom_metadata: { expires_at: "2020-01-01" } })).expect(204);
   (await root.put("/v1/sys/verification")).expect(200);
 }
 
@@ -82,6 +84,7 @@ async function scrapedUntil(isThere: (shown: Exposition) => boolean): Promise<Ex
 const isCounted = (shown: Exposition): boolean =>
   shown.family("vault_expire_leases_by_expiration") !== undefined &&
   shown.family("coffer_pki_next_certificate_end_time_seconds") !== undefined &&
+  shown.family("coffer_kv_next_secret_expiration_time_seconds") !== undefined &&
   shown.value("vault_secret_kv_count", { mount_point: "secret/" }) === 5;
 
 test("every name that Vault's dashboards look for is there, with Vault's type and labels", async () => {
