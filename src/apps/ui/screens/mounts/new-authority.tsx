@@ -57,12 +57,13 @@ interface Wanted {
   readonly parent: string;
   readonly name: string;
   readonly ttl: string;
+  readonly keyType: string;
 }
 
 /** The private key never leaves the mount: only a CSR is signed. */
-async function createIntermediate({ mount, parent, name, ttl }: Wanted): Promise<void> {
+async function createIntermediate({ mount, parent, name, ttl, keyType }: Wanted): Promise<void> {
   const names = { common_name: name };
-  const key = { ...names, key_type: "ec" };
+  const key = { ...names, key_type: keyType };
   const open = ["common_name", "key_type", "csr", "ttl", "issuer_name"];
   const post = (path: string, body: object) => send({ method: "POST", path, body, open });
   const made = await post(`${mount}intermediate/generate/internal`, key);
@@ -86,9 +87,10 @@ function IntermediateAuthority({ mount, base, onDone }: MountPageProps & { onDon
   const others = (useStore(mounts) ?? []).filter(({ type, path }) => type === "pki" && path !== mount);
   const [name, setName] = useState("");
   const [ttl, setTtl] = useState("1825d");
+  const [keyType, setKeyType] = useState("ec");
   const [chosen, setParent] = useState("");
   const parent = chosen || (others[0]?.path ?? "");
-  const create = (): Promise<void> => createIntermediate({ mount, parent, name, ttl }).then(onDone);
+  const create = (): Promise<void> => createIntermediate({ mount, parent, name, ttl, keyType }).then(onDone);
   return (
     <Panel title={t.authorityBelow}>
       {others.length > 0 && (
@@ -102,6 +104,12 @@ function IntermediateAuthority({ mount, base, onDone }: MountPageProps & { onDon
               onValue={setParent}
             />
             <Field {...labelFor({ name: "ttl" })} value={ttl} onValue={setTtl} required />
+            <Choice
+              {...labelFor({ name: "key_type" })}
+              value={keyType}
+              options={optionsOf(["ec", "rsa", "ed25519", "mldsa"])}
+              onValue={setKeyType}
+            />
           </div>
         </SubmitForm>
       )}
