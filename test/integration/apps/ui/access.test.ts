@@ -217,6 +217,20 @@ test("a key for an authenticator is shown as a picture, and its codes count", { 
   assert.equal((await put("totp/code/bank", { code })).data.valid, true);
 });
 
+test("the form for a transit key creates an ML-DSA key", { skip }, async () => {
+  await put("sys/mounts/signing", { type: "transit" });
+  await open("secrets/signing/");
+  await press("New key");
+  await fill(page().locator("form"), { name: "release" });
+  await page().getByRole("combobox", { name: /^Type/ }).selectOption("ml-dsa");
+  await page()
+    .getByRole("combobox", { name: /^Parameter set/ })
+    .selectOption("65");
+  await press("Create");
+  const read = async () => (await root.get("/v1/signing/keys/release")).json.data;
+  assert.partialDeepStrictEqual(await until("the key exists", read), { type: "ml-dsa", parameter_set: "65" });
+});
+
 test("what is gone says so, and shows the way back", { skip }, async () => {
   await open("access/identity/group/name/gone");
   await shown("identity/group/name/gone does not exist.");
