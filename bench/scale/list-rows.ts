@@ -8,6 +8,7 @@ import { addNamespaces } from "./add-namespaces.ts";
 
 const ROUNDS = 5;
 const CONNECTIONS = 64;
+const LIST_TIMEOUT_MS = 120_000;
 /** OpenBao needs too long to create all the namespaces of the other rows. */
 const MAX_NAMESPACES = 230;
 
@@ -58,7 +59,7 @@ async function fill(server: VaultCluster, tokens: number, namespaces: number): P
 }
 
 async function cpuMsOf(server: VaultCluster, { path, expectedKeys, repeats }: List): Promise<number> {
-  using root = server.root;
+  using root = server.root.with({ timeoutMs: LIST_TIMEOUT_MS });
   const before = processMicros(server.pids);
   for (let count = 0; count < repeats; count++) {
     const { keys } = (await root.get(`/v1/${path}?list=true`)).expect(200).json.data;

@@ -30,12 +30,13 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
   {
     name: "creates or chooses a principal",
     pattern:
-      /\bnew Principal\(|\bas Principal\b|\bisFromNode(:| =) true|\b(pipeline|dispatcher)\s*\.dispatch\(/,
+      /\bnew Principal\(|\bas Principal\b|\bisFromNode(:| =) true|\b(pipeline(\(\))?|dispatcher)\s*\.dispatch\(/,
     allowed: {
       "core/model/principal.ts": "defines it",
       "core/tokens/token-identifier.ts": "authenticates tokens",
       "core/pipeline/sub-requests.ts": "sub-requests as the caller",
       "core/pipeline/recover.ts": "sub-requests as the caller",
+      [`${REQUEST}control-group-wiring.ts`]: "an approved request, as its requester",
       "backup/staging/staged-core.ts": "an import, on staged data that no client reaches",
       [`${REQUEST}requests-of-node.ts`]: "a node's own requests",
       "apps/server/self-init/send-request.ts": "declared requests, each authorized by its token",

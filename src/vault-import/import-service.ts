@@ -8,6 +8,7 @@ import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { CoreServices } from "#core/pipeline/core-services.ts";
 import { nameOfDisk } from "#core/pipeline/space-for-writes.ts";
+import { recountAllLeases } from "#core/quotas/mount-quotas.ts";
 import { OWNER_KEY } from "#core/state/effects-owner-record.ts";
 import { EMPTY_BYTES, encodeHex } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -129,6 +130,7 @@ export class ImportService {
       // The report may hold transient failures, such as those caused by losing leadership.
       progress.check();
       if (isWhole) await this.#remember(core, { id, vault, index: source.index, changed: earlier });
+      await core.run(recountAllLeases);
       await core.end();
       if (!report.isBlocked) await recordBase({ live, staged, base }, core.dependencies);
     } catch (error) {

@@ -19,8 +19,9 @@ import { importLockouts } from "./content/imported-lockouts.ts";
 import { importMfa } from "./content/imported-mfa.ts";
 import { listTaintedMounts, vaultMounts } from "./content/imported-mounts.ts";
 import { importPlugins } from "./content/imported-plugins.ts";
+import { importQuotas } from "./content/imported-quotas.ts";
 import { importServerSettings } from "./content/imported-server-settings.ts";
-import { importPolicies, importRateLimits, importTokenRoles } from "./content/imported-settings.ts";
+import { importPolicies, importTokenRoles } from "./content/imported-settings.ts";
 import {
   importBatchKeys,
   importIdentityTokens,
@@ -145,9 +146,7 @@ async function finishChosen(
   await checkLoginRestrictions(root, copied);
   await checkMovedMounts(root, copied);
   await importLockouts(root, copied);
-  await importRateLimits(root, (path, namespace) =>
-    namespace === "" ? renamedPath(copied, path) : undefined,
-  );
+  await importQuotas(root, (path, namespace) => (namespace === "" ? renamedPath(copied, path) : undefined));
 }
 
 /** Imports cluster-wide data. */
@@ -167,7 +166,7 @@ async function importCluster(
     const mounts = copied.get(namespacePath);
     return mounts && (path === "" ? "" : renamedPath(mounts, path));
   };
-  await importRateLimits(root, renamed);
+  await importQuotas(root, renamed);
   const clusterId = clusterIdOf(vault);
   await core.run((transaction) => core.parts.effectServices.effectsOwner.leaveTo(transaction, clusterId));
 }

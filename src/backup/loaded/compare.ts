@@ -127,10 +127,10 @@ class Comparison {
 
   /** Whether the caller may read the secret, or list the folder, on both sides. */
   isAllowed(start: string): boolean {
-    const targets = start.endsWith("/")
-      ? this.#targets("list", this.#apiPath("metadata", start))
-      : this.#targets("read", this.#apiPath("data", start));
-    return targets.every((target) => this.#options.requests.check(target));
+    const { requests } = this.#options;
+    return start.endsWith("/")
+      ? this.#targets("list", this.#apiPath("metadata", start)).every((target) => requests.listed(target))
+      : this.#targets("read", this.#apiPath("data", start)).every((target) => requests.check(target));
   }
 
   /** @returns false if neither side has anything there */

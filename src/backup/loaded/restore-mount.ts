@@ -7,7 +7,7 @@ import { leaseKey } from "#core/leases/lease-entry.ts";
 import type { MountRecovery, OpenMount } from "#core/model/route.ts";
 import type { MountRemoval } from "#core/mounts/mount-removal.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
-import { recoverLimits } from "#core/quotas/rate-limits.ts";
+import { recoverQuotas } from "#core/quotas/mount-quotas.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { loginKey } from "#core/tokens/token-records.ts";
@@ -71,15 +71,12 @@ export async function restoreMount(
         // Any secret may have changed, and its readers may not receive the mount's event.
         if (entry.kind === "secret") transaction.emitEventGap();
         else transaction.emitEvent(by.event);
-        return recoverLimits(reader, transaction, entry);
+        return recoverQuotas(reader, transaction, entry);
       },
       { request, accessor: by.accessor },
     );
     return renamed
-      ? [
-          ...warnings,
-          `rate limit quotas whose names are in use were recovered with the suffix -${entry.accessor}`,
-        ]
+      ? [...warnings, `quotas whose names are in use were recovered with the suffix -${entry.accessor}`]
       : warnings;
   } catch (error) {
     // If this fails, the next leader cleans up.

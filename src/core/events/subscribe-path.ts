@@ -56,6 +56,7 @@ export function isEventSubscription(
 export function subscribePath(options: SubscribePathOptions): AnyPath<unknown> {
   return systemPath(FIELDS, {
     pattern: SUBSCRIBE_PATTERN,
+    opensStream: true,
     summary: "Subscribe to events.",
     description:
       "Over a WebSocket, each event is a message. A plain GET returns the events since `cursor`, or waits for the next ones.",

@@ -8,13 +8,16 @@ import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import type { GrantedLease } from "../model/core-response.ts";
 import type { LeaseOrigin } from "../model/services.ts";
 import { decideTtl } from "../model/ttl.ts";
+import { countLease, hasRoom, quotaExceeded, recountLease } from "../state/lease-counts.ts";
+import type { LeaseSource } from "../state/lease-quotas.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 import type { LeaseOwner, TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { accountKey, type LeaseEntry } from "./lease-entry.ts";
+import { accountKey, type LeaseEntry, leaseKey } from "./lease-entry.ts";
 import { addLease, changeLease, findLease } from "./lease-records.ts";
 
 const RANDOM_LENGTH = 24;
+const MAX_REJECTED = 1000;
 /** Vault's message. No secret is created, since its lease would be revoked after this request. */
 const LAST_USE =
   "Secret cannot be returned; token had one use left, so leased credentials were immediately revoked.";
@@ -27,6 +30,8 @@ interface Terms {
 
 export class LeaseIssuer {
   readonly #limitsOf: (entry: MountEntry) => MountLimits;
+  /** Requests whose secret an external system has created, only for a full quota to reject it. */
+  readonly #rejected = new Set<string>();
 
   constructor(limitsOf: (entry: MountEntry) => MountLimits) {
     this.#limitsOf = limitsOf;
@@ -45,9 +50,24 @@ export class LeaseIssuer {
       // The name of the account is not known here.
       ...(connection !== undefined && { server: { connection, account: id } }),
     };
+    const [key, source] = [leaseKey(origin.namespace, id), sourceOf(origin)];
+    const rejection = countLease(transaction, key, source) ? undefined : quotaExceeded(source);
+    if (rejection && !origin.isAfterExternalCall) throw rejection;
+    if (rejection) {
+      // Only a stored lease can revoke the secret.
+      recountLease(transaction, key, source);
+      if (this.#rejected.size >= MAX_REJECTED) this.#rejected.clear();
+      this.#rejected.add(nameOf(origin));
+    }
     addLease(transaction, origin.namespace, id, live);
     secret.onLease?.(id);
-    return granted(id, live, warnings);
+    return { ...granted(id, live, warnings), ...(rejection && { rejection }) };
+  }
+
+  /** Keeps a looping client from creating secrets that would be revoked at once. @throws VaultError */
+  requireRoom(transaction: Transaction, origin: LeaseOrigin): void {
+    if (this.#rejected.size === 0 || !this.#rejected.has(nameOf(origin))) return;
+    if (!hasRoom(transaction, sourceOf(origin))) throw quotaExceeded(sourceOf(origin));
   }
 
   /** Records the lease of an account that will be created. @param dueAtMs when it counts as abandoned */
@@ -67,6 +87,8 @@ export class LeaseIssuer {
     const { entry, warnings } = this.#newEntry(transaction, account, origin);
     const making: LeaseEntry = { ...entry, state: "making", secret, internal, server, dueAtMs };
     const id = newId(origin);
+    if (!countLease(transaction, leaseKey(namespace, id), sourceOf(origin)))
+      throw quotaExceeded(sourceOf(origin));
     addLease(transaction, namespace, id, making);
     return granted(id, making, warnings);
   }
@@ -124,6 +146,14 @@ export function leaseOwnerOf(token: TokenEntry): LeaseOwner {
     batchToken: { namespace, path, createdAtMs, expiresAtMs, ...stamp },
     ...(parent !== undefined && { token: parent }),
   };
+}
+
+function sourceOf({ mount, requestPath }: LeaseOrigin): LeaseSource {
+  return { namespacePath: mount.namespacePath ?? "", path: withoutLastSlashes(requestPath) };
+}
+
+function nameOf({ mount, operation, requestPath }: LeaseOrigin): string {
+  return `${mount.uuid} ${operation} ${requestPath}`;
 }
 
 function newId({ requestPath }: LeaseOrigin): string {

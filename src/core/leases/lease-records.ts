@@ -1,4 +1,5 @@
 import { markRecord } from "../model/external-work.ts";
+import { recountLease } from "../state/lease-counts.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { indexKeys, type LeaseEntry, leaseKey, leaseRecord, tokenGenerationKey } from "./lease-entry.ts";
 
@@ -35,4 +36,5 @@ export function changeLease(
 export function removeLease(transaction: Transaction, { namespace, id, entry }: StoredLease): void {
   for (const key of indexKeys(namespace, id, entry)) transaction.delete(key);
   transaction.delete(leaseKey(namespace, id));
+  recountLease(transaction, leaseKey(namespace, id));
 }

@@ -29,6 +29,7 @@ import { expiryOf, irrevocableKey, leaseKey, leasesElsewhereKey, tokenGeneration
 import { LeaseIssuer } from "./lease-issuer.ts";
 import { LeaseRangeRevocation } from "./lease-range.ts";
 import { findLease, removeLease } from "./lease-records.ts";
+import { LeaseRecount, type MountOfAccessor } from "./lease-recount.ts";
 import { LeaseRenewal, type LeaseRenewalOptions } from "./lease-renewal.ts";
 import { LeaseRevoker, type LeaseRevokerOptions, MAX_REVOKED } from "./lease-revoker.ts";
 import { LeaseWaits, type LeaseWaitsOptions } from "./lease-waits.ts";
@@ -40,6 +41,7 @@ export interface LeasesOptions
     LeaseWaitsOptions,
     Pick<CoreThread, "transactor" | "logger"> {
   jobs: JobService;
+  mountOfAccessor: MountOfAccessor;
 }
 
 export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, MountLeases, ExpiryHandler {
@@ -67,11 +69,15 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
   }
 
   get jobKinds(): readonly JobKind[] {
-    return [this.rangeRevocation as JobKind];
+    return [this.rangeRevocation, new LeaseRecount(this.#options.mountOfAccessor)] as JobKind[];
   }
 
   grant(transaction: Transaction, secret: SecretGrant, origin: LeaseOrigin): GrantedLease {
     return this.#issuer.grant(transaction, secret, origin);
+  }
+
+  requireRoom(transaction: Transaction, origin: LeaseOrigin): void {
+    this.#issuer.requireRoom(transaction, origin);
   }
 
   prepare(

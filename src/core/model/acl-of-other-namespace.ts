@@ -1,7 +1,7 @@
 // A token's ACL for a request in another namespace. It covers the token's namespace and its descendants,
 // whichever namespace the request's path is relative to.
 import type { Capability } from "#sdk/logical/operation.ts";
-import type { Acl, AclQuestion } from "./acl.ts";
+import type { Acl, AclQuestion, ListRule } from "./acl.ts";
 
 class AclOfOtherNamespace implements Acl {
   readonly #acl: Acl;
@@ -68,6 +68,16 @@ class AclOfOtherNamespace implements Acl {
   breaksConstraint(question: AclQuestion): boolean {
     const path = this.#pathInOwn(question.path);
     return path !== undefined && this.#acl.breaksConstraint?.({ ...question, path }) === true;
+  }
+
+  lacksApproval(question: AclQuestion): boolean {
+    const path = this.#pathInOwn(question.path);
+    return path !== undefined && this.#acl.lacksApproval?.({ ...question, path }) === true;
+  }
+
+  listRule(question: AclQuestion): ListRule | undefined {
+    const path = this.#pathInOwn(question.path);
+    return path === undefined ? undefined : this.#acl.listRule?.({ ...question, path });
   }
 
   perGrant(): readonly Acl[] {

@@ -1,6 +1,7 @@
 // The ACL interface that the pipeline uses. `core/policies` implements it.
 import { deniedByPolicy } from "#lib/base/permission-denied.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import type { ApprovalCheck } from "#sdk/logical/control-group.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";
 import type { Capability, Operation } from "#sdk/logical/operation.ts";
 import type { Parameter, Request } from "#sdk/logical/request.ts";
@@ -18,6 +19,22 @@ export interface AclQuestion {
   fields?: Fields | undefined;
   wrapTtlSeconds: number | undefined;
   needsSudo: boolean;
+  /** Absent: the request has no approvals. */
+  isApproved?: ApprovalCheck | undefined;
+}
+
+/** A policy's `list_scan_response_keys_filter_path`. */
+export interface ListFilter {
+  readonly text: string;
+  /** The path that decides whether a name is listed. `undefined`: it would be too long. */
+  pathOf(listPath: string, key: string): string | undefined;
+}
+
+export interface ListRule {
+  /** `pagination_limit`; 0: none. */
+  readonly limit: number;
+  /** A name must pass all of them. */
+  readonly filters: readonly ListFilter[];
 }
 
 export interface Acl {
@@ -37,10 +54,17 @@ export interface Acl {
   /** Whether there is any capability at or below `prefix`. If so, the mount may be shown to the caller. */
   mayReachBelow(prefix: string): boolean;
   /**
-   * Whether a rule explicitly denies the path. If the method is absent, no rule does.
+   * Whether a rule explicitly denies the path, or requires approval to read it. If the method is absent, no
+   * rule does.
    * @param allowed a rule that also matches this path is ignored: a more specific one has overridden it
    */
   denies?(path: string, allowed?: string): boolean;
+  /** Whether the path's rule has a control group whose approvals the request lacks. Absent: there is none. */
+  lacksApproval?(question: AclQuestion): boolean;
+  /** The restrictions of a list or scan that `allows` accepts. Absent: there are none. */
+  listRule?(question: AclQuestion): ListRule | undefined;
+  /** The policies with a control group on paths that `subset` allows without it. Absent: none. */
+  controllingPolicies?(subset: readonly string[]): readonly string[];
   /** Whether the request breaks a parameter or wrapping constraint of its rule. Absent: there are none. */
   breaksConstraint?(question: AclQuestion): boolean;
   /**
@@ -80,10 +104,14 @@ export function requireStoredPath(
 ): void {
   const { acl, request } = call;
   if (path === request.path) return;
-  const { parameters, wrapTtlSeconds, isWithoutBody } = request;
+  requireAllowed(acl, { ...questionAt(request, path), fields, needsSudo: call.needsSudo });
+}
+
+function questionAt(request: Request, path: string): AclQuestion {
+  const { parameters, wrapTtlSeconds, isWithoutBody, isApproved } = request;
   const operation = request.recovery ? "recover" : request.operation;
-  const question = { operation, path, parameters, fields, wrapTtlSeconds, needsSudo: call.needsSudo };
-  requireAllowed(acl, isWithoutBody ? { ...question, isWithoutBody } : question);
+  const question = { operation, path, parameters, wrapTtlSeconds, isApproved, needsSudo: false };
+  return isWithoutBody ? { ...question, isWithoutBody } : question;
 }
 
 /** For case-insensitive names without one stored spelling: the rule for each spelling applies. */
@@ -92,13 +120,15 @@ export function requireEveryCase(call: Parameters<typeof requireStoredPath>[0], 
   for (const other of call.acl?.otherCases?.(path) ?? []) requireStoredPath(call, other, fields);
 }
 
-/** For objects that have several paths: a deny rule for any of `paths` applies. @throws VaultError */
+/** For objects that have several paths: a deny rule or control group for any of `paths` applies. */
 export function requireNoneDenied(
   { acl, request }: { readonly acl: Acl | undefined; readonly request: Request },
   paths: readonly string[],
 ): void {
   const denied = acl && firstDenied(acl, (one) => paths.find((path) => one.denies?.(path, request.path)));
   if (denied !== undefined) throw deniedByPolicy(`${denied} is denied`);
+  const controlled = paths.find((path) => acl?.lacksApproval?.(questionAt(request, path)));
+  if (controlled !== undefined) throw deniedByPolicy(`${controlled} needs approval`);
 }
 
 /**

@@ -3,12 +3,14 @@ import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { deniedByPolicy, PERMISSION_DENIED, permissionDenied } from "#lib/base/permission-denied.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { oneError, VaultError } from "#lib/base/vault-error.ts";
+import type { Factor } from "#sdk/logical/control-group.ts";
 import { isKvType } from "#sdk/logical/kv-type.ts";
 import { isListOperation, type Operation } from "#sdk/logical/operation.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { isCoreMount } from "../state/mount-entry.ts";
-import type { Acl, AclQuestion } from "./acl.ts";
+import type { Acl, AclQuestion, ListRule } from "./acl.ts";
+import { allListRules } from "./list-rule.ts";
 import type { Principal } from "./principal.ts";
 import type { Route } from "./route.ts";
 import { accessOf, findDeclared } from "./tokenless-access.ts";
@@ -41,6 +43,26 @@ export function isAuthorized(check: AccessCheck): boolean {
   return deniedPath(check) === undefined && isInItsNamespace(check);
 }
 
+/** The factors whose approvals the request needs. `undefined`: it is denied even with them. */
+export function requiredFactors(check: AccessCheck): Factor[] | undefined {
+  const required = new Set<Factor>();
+  const isApproved = (factors: readonly Factor[]): boolean => {
+    for (const factor of factors) required.add(factor);
+    return true;
+  };
+  return isAuthorized({ ...check, request: { ...check.request, isApproved } }) ? [...required] : undefined;
+}
+
+/** How policies restrict an authorized list or scan, in any spelling of its path. */
+export function listRuleOf(check: AccessCheck): ListRule | undefined {
+  const { request, route, operation } = check;
+  const acl = isListOperation(operation) ? actingPrincipal(check)?.acl : undefined;
+  if (!acl?.listRule) return undefined;
+  const question = questionOf(check);
+  const others = (route && otherSpellings(route, request.path, operation)) ?? [];
+  return allListRules([request.path, ...others].map((path) => acl.listRule?.({ ...question, path })));
+}
+
 /** The principal for the handler. If only grants allow the request, their delegators' deny rules apply. */
 export function actingPrincipal(check: AccessCheck): Principal | undefined {
   const { principal, request } = check;
@@ -63,24 +85,38 @@ function deniedPath(check: AccessCheck, principal = actingPrincipal(check)): str
   if (principal?.kind === "delegated" && dependsOnCaller(route)) return path;
   if (access === "none") return undefined;
   if (!principal || access === "node") return path;
-  const match = operation === "help" || !findDeclared(route, request) ? undefined : route?.match;
-  const question: AclQuestion = {
-    operation: request.recovery ? "recover" : operation,
-    path,
-    parameters: request.parameters,
-    fields: match?.path.takesAnyParameter ? undefined : match?.path.fields,
-    wrapTtlSeconds: request.wrapTtlSeconds,
-    needsSudo: access === "sudo",
-  };
-  if (request.isWithoutBody) question.isWithoutBody = true;
+  const question = questionOf(check, access);
   if (access === "self") return isSelfServiceAllowed(principal, request, question) ? undefined : path;
   if (operation === "recover" && !request.recovery) question.startsRecovery = true;
-  if (!principal.acl.allows(question) && !isPermittedByOtherPath(principal.acl, question, match?.path))
+  if (
+    !principal.acl.allows(question) &&
+    !isPermittedByOtherPath(principal.acl, question, declaredPath(check))
+  )
     return path;
   if (!route?.match || operation === "help") return undefined;
   return otherSpellings(route, path, operation)?.find(
     (other) => !principal.acl.allows({ ...question, path: other }),
   );
+}
+
+function questionOf(check: AccessCheck, access = accessOf(check.route, check.request)): AclQuestion {
+  const { request, operation } = check;
+  const declared = declaredPath(check);
+  const question: AclQuestion = {
+    operation: request.recovery ? "recover" : operation,
+    path: request.path,
+    parameters: request.parameters,
+    fields: declared?.takesAnyParameter ? undefined : declared?.fields,
+    wrapTtlSeconds: request.wrapTtlSeconds,
+    needsSudo: access === "sudo",
+    isApproved: request.isApproved,
+  };
+  if (request.isWithoutBody) question.isWithoutBody = true;
+  return question;
+}
+
+function declaredPath({ request, route, operation }: AccessCheck): AnyPath<unknown> | undefined {
+  return operation === "help" || !findDeclared(route, request) ? undefined : route?.match?.path;
 }
 
 /** What these mounts return depends on the caller, so a delegator could never read the same data. */
@@ -117,7 +153,8 @@ function isPermittedByOtherPath(
   const path = declared?.alsoPermittedBy;
   if (path === undefined || (question.operation !== "update" && question.operation !== "delete"))
     return false;
-  return acl.denies?.(question.path) !== true && acl.allows({ ...question, operation: "update", path });
+  if (acl.denies?.(question.path) || acl.lacksApproval?.(question)) return false;
+  return acl.allows({ ...question, operation: "update", path });
 }
 
 /**
@@ -131,9 +168,10 @@ function isSelfServiceAllowed(
 ): boolean {
   return (
     namespacePath.startsWith(entry.namespacePath ?? "") &&
-    [path, withoutLastSlashes(path)].every(
-      (one) => !acl.denies?.(one) && !acl.breaksConstraint?.({ ...question, path: one }),
-    )
+    [path, withoutLastSlashes(path)].every((one) => {
+      const spelled = { ...question, path: one };
+      return !acl.denies?.(one) && !acl.breaksConstraint?.(spelled) && !acl.lacksApproval?.(spelled);
+    })
   );
 }
 

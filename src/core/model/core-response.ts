@@ -1,5 +1,6 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
+import type { VaultError } from "#lib/base/vault-error.ts";
 import type { WriteCall } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -41,6 +42,8 @@ export interface GrantedLease {
   warnings: readonly string[];
   /** Log time. */
   expiresAtMs: number;
+  /** It exceeds a quota. The pipeline revokes it after the commit, and responds with this error. */
+  rejection?: VaultError;
 }
 
 /** Runs in place of the handler after an external call, once the request has been authorized again. */
@@ -68,7 +71,7 @@ export interface CoreResponse {
   wrap?: WrapInfo;
   lease?: { id: string; seconds: number; renewable: boolean } | undefined;
   /** The lease that the request created, also if the response is wrapped. */
-  newLease?: Pick<GrantedLease, "id" | "seconds"> | undefined;
+  newLease?: Pick<GrantedLease, "id" | "seconds" | "rejection"> | undefined;
   warnings: readonly string[];
   /** In addition to the headers of `response`. */
   headers?: Readonly<Record<string, string>> | undefined;

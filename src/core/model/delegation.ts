@@ -3,7 +3,8 @@
 import type { Delegator, Scope } from "#sdk/logical/delegator.ts";
 import type { Capability } from "#sdk/logical/operation.ts";
 import type { Check } from "#storage/consensus.ts";
-import type { Acl, AclQuestion } from "./acl.ts";
+import type { Acl, AclQuestion, ListRule } from "./acl.ts";
+import { allListRules } from "./list-rule.ts";
 
 export interface Delegation {
   readonly by: Delegator;
@@ -54,8 +55,20 @@ export class DelegatedAcl implements Acl {
   }
 
   allows(question: AclQuestion): boolean {
+    if (this.lacksApproval(question)) return false;
     if (!this.scope.allows(question) || this.denies(question.path)) return false;
     return this.#parts.delegator.allows(question) || this.#mayGiveAll;
+  }
+
+  /** One delegator must not replace a control group, and its groups may belong to another namespace. */
+  lacksApproval(question: AclQuestion): boolean {
+    const { scope, delegator, recipient } = this.#parts;
+    const unapproved = { ...question, isApproved: undefined };
+    return [scope, delegator, recipient].some((acl) => acl.lacksApproval?.(unapproved));
+  }
+
+  listRule(question: AclQuestion): ListRule | undefined {
+    return allListRules([this.scope, this.#parts.delegator].map((acl) => acl.listRule?.(question)));
   }
 
   grantingPolicies(path: string): readonly string[] {

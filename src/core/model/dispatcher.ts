@@ -3,6 +3,7 @@ import type { Operation } from "#sdk/logical/operation.ts";
 import type { Parameter, Request } from "#sdk/logical/request.ts";
 import type { ClientCredential } from "#sdk/logical/sub-requests.ts";
 import type { Transaction } from "../state/transaction.ts";
+import type { ListRule } from "./acl.ts";
 import type { CoreResponse } from "./core-response.ts";
 import type { Principal } from "./principal.ts";
 import type { Route } from "./route.ts";
@@ -19,6 +20,8 @@ export interface Target {
   readonly snapshotId?: string;
   /** The value is only compared, and never reaches the caller. The audit log says so. */
   readonly isComparison?: true;
+  /** For `check`: the caller could make the request if its control group approved. */
+  readonly isApprovalAssumed?: true;
   /** Default: the namespace of the parent request. */
   readonly namespace?: Required<NamespaceRef>;
 }
@@ -27,8 +30,13 @@ export interface Target {
 export interface Requests {
   /** Routes, authorizes, audits, runs and commits the request. @throws VaultError */
   dispatch(target: Target): Promise<CoreResponse>;
-  /** Whether `dispatch` would be authorized. Summaries use it to filter their rows. */
+  /**
+   * Whether `dispatch` would be authorized. Summaries use it to filter their rows. False for a list that a
+   * policy filters, since it does not show every name.
+   */
   check(target: Target): boolean;
+  /** Which names this list or scan would show. `undefined`: it is denied. */
+  listed(target: Target): ((key: string) => boolean) | undefined;
   /** Whether the caller has any capability at or below the path. If not, mounts there are hidden. */
   reaches(prefix: string): boolean;
 }
@@ -54,6 +62,8 @@ export interface Dispatcher {
   ): Promise<CoreResponse>;
   /** The same routing and authorization as `dispatch`, without the handler. */
   check(request: Request, principal: Principal): boolean;
+  /** For a list or scan that `check` accepts. */
+  listRule(request: Request, principal: Principal): ListRule | undefined;
   /** @throws VaultError permission_denied */
   identify(presented: Presented): Principal;
   /** For a token that `identify` accepted earlier. @throws VaultError permission_denied */

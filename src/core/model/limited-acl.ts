@@ -1,6 +1,7 @@
 // Allows only what both ACLs allow, so that omitting a policy never removes one of its restrictions.
 import type { Capability } from "#sdk/logical/operation.ts";
-import type { Acl, AclQuestion, DenyScope } from "./acl.ts";
+import type { Acl, AclQuestion, DenyScope, ListRule } from "./acl.ts";
+import { allListRules } from "./list-rule.ts";
 
 export class LimitedAcl implements Acl {
   readonly limited: Acl;
@@ -53,6 +54,18 @@ export class LimitedAcl implements Acl {
 
   breaksConstraint(question: AclQuestion): boolean {
     return [this.limited, this.full].some((acl) => acl.breaksConstraint?.(question));
+  }
+
+  lacksApproval(question: AclQuestion): boolean {
+    return [this.limited, this.full].some((acl) => acl.lacksApproval?.(question));
+  }
+
+  listRule(question: AclQuestion): ListRule | undefined {
+    return allListRules([this.limited, this.full].map((acl) => acl.listRule?.(question)));
+  }
+
+  controllingPolicies(subset: readonly string[]): readonly string[] {
+    return this.full.controllingPolicies?.(subset) ?? [];
   }
 
   denies(path: string, allowed?: string): boolean {

@@ -63,7 +63,11 @@ function deletionPath(mountPath: string, record: string): string {
 }
 
 /** Auth methods report the name under Vault's keys. A batch token has only the metadata. */
-function recordName({ login, metadata }: TokenEntry, isUser: boolean, type: string): string | undefined {
+export function recordName(
+  { login, metadata }: Pick<TokenEntry, "login" | "metadata">,
+  isUser: boolean,
+  type: string,
+): string | undefined {
   const { username, role, role_name, ec2 } = login?.internal ?? {};
   const ofEc2 = (ec2 as { readonly roleName?: string } | undefined)?.roleName;
   // A JWT claim can be mapped to any metadata key except `role`.

@@ -3,10 +3,12 @@ import type { Connection } from "#lib/base/connection.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import type { VaultError } from "#lib/base/vault-error.ts";
+import type { Factor } from "#sdk/logical/control-group.ts";
 import type { Delegator } from "#sdk/logical/delegator.ts";
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { NewAccount } from "#sdk/logical/effects/intent.ts";
 import type { AuthGrant, SecretGrant } from "#sdk/logical/grants.ts";
+import type { Operation } from "#sdk/logical/operation.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { ClientCredential } from "#sdk/logical/sub-requests.ts";
@@ -14,7 +16,7 @@ import type { TokenCreator } from "#sdk/logical/token-origin.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 import type { LeaseOwner, TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
-import type { CoreResponse, GrantedLease, MintedToken, StartedEffect } from "./core-response.ts";
+import type { CoreResponse, GrantedLease, MintedToken, StartedEffect, WrapInfo } from "./core-response.ts";
 import type { Delegate, Delegation, Reach } from "./delegation.ts";
 import type { Principal } from "./principal.ts";
 import type { OpenMount, Route } from "./route.ts";
@@ -72,6 +74,20 @@ export interface TokenService {
   issueLogin(transaction: Transaction, grant: AuthGrant, origin: LoginOrigin): MaybePromise<IssuedLogin>;
 }
 
+/** An authorized request that may run only after approval. */
+export interface Hold {
+  readonly request: Request;
+  readonly principal: Principal;
+  /** As policies see it. */
+  readonly operation: Operation;
+  readonly factors: readonly Factor[];
+}
+
+export interface ControlGroupService {
+  /** Stores the request. @returns the token that runs it @throws VaultError */
+  hold(transaction: Transaction, hold: Hold): Promise<WrapInfo>;
+}
+
 /** MFA passcodes by method ID or name. */
 export type MfaCodes = ReadonlyMap<string, string>;
 
@@ -113,11 +129,18 @@ export interface LeaseOrigin {
   namespace: string;
   requestPath: string;
   token: TokenEntry | undefined;
+  operation?: Operation;
+  /** An external system may have created the secret already. */
+  isAfterExternalCall?: boolean;
 }
 
 export interface LeaseService {
   /** Leases a secret that the same transaction writes. @throws VaultError */
   grant(transaction: Transaction, secret: SecretGrant, origin: LeaseOrigin): GrantedLease;
+  /**
+   * Before an external call. @throws VaultError if the request is known to need a lease that a quota denies
+   */
+  requireRoom(transaction: Transaction, origin: LeaseOrigin): void;
   /**
    * Revokes a lease that its client never got.
    * @param options `isGone`: the account does not exist, and can no longer appear

@@ -7,7 +7,7 @@ import { isListOperation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { SNAPSHOT_PARAMETERS, snapshotParameter } from "#sdk/logical/snapshot-requests.ts";
 import { isCoreMount, type MountEntry } from "../state/mount-entry.ts";
-import { actingPrincipal, authorize } from "./authorize.ts";
+import { actingPrincipal, authorize, listRuleOf } from "./authorize.ts";
 import type { Dispatcher } from "./dispatcher.ts";
 import type { Principal } from "./principal.ts";
 import type { DataSource, Route } from "./route.ts";
@@ -52,6 +52,8 @@ export async function routeInSnapshot(
     // The handler sees the old path, where the deny rules of a grant for the current path would not apply.
     if (actingPrincipal(check) !== principal)
       throw deniedByPolicy("a temporary grant does not cover the former path of a mount");
+    if (listRuleOf(check)?.filters.length)
+      throw deniedByPolicy("a filtered list does not cover the former path of a mount");
   }
   return { ...found, snapshot };
 }

@@ -3,9 +3,11 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
 import type { Mounts } from "./mounts.ts";
@@ -43,7 +45,9 @@ async function summarize(mounts: Mounts, call: SystemReadCall<typeof FIELDS>): P
   const access = new FolderAccess(requests, entry.path, names);
   if (!access.mayList(folder)) return { data: { secrets } };
   const { storage } = viewsOfMount(transaction, { ...entry, namespace: request.namespace });
-  for (const name of await storage.list(names.storedBelow + folder, { after, limit })) {
+  for (const name of await shownNames(storage.below(names.storedBelow + folder), { after, limit }, (one) =>
+    access.shows(folder + one),
+  )) {
     const isShown = !name.endsWith("/") && access.mayReadMetadata(folder + name);
     const metadata = isShown ? names.metadata.of(storage, folder + name) : undefined;
     if (!metadata) continue;
@@ -55,4 +59,24 @@ async function summarize(mounts: Mounts, call: SystemReadCall<typeof FIELDS>): P
     };
   }
   return { data: { secrets } };
+}
+
+/** Hidden names do not count toward the limit, which would reveal them. */
+async function shownNames(
+  folder: ReadStorageView,
+  { after, limit }: { readonly after: string | undefined; readonly limit: number },
+  shows: (name: string) => boolean,
+): Promise<string[]> {
+  const shown: string[] = [];
+  const pause = timeSlices();
+  for (let last = after; shown.length < limit; ) {
+    const page = await folder.list("", { after: last, limit: MAX_NAMES });
+    for (const name of page) {
+      await pause();
+      if (shows(name)) shown.push(name);
+    }
+    if (page.length < MAX_NAMES) break;
+    last = page.at(-1);
+  }
+  return shown.slice(0, limit);
 }

@@ -138,7 +138,7 @@ async function searchMount(
       if (++checked % NAMES_A_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
       after = stored;
       const name = part.expiring ? expiringName(mount, stored) : stored;
-      if (name && access.mayList(name.slice(0, name.lastIndexOf("/") + 1))) addName(found, name, mount, part);
+      if (name && access.shows(name)) addName(found, name, mount, part);
     }
     size = page.length;
   }
@@ -162,13 +162,15 @@ function addName(found: Found, name: string, mount: SearchedMount, { areOnlyName
     found.changes[name] = { time: formatRfc3339(changedMs), by: metadata.changedBy() ?? null };
 }
 
-/** A name is shown only to callers who could also list or scan its folder. */
+type Shows = (key: string) => boolean;
+
+/** A name is shown only to callers who would also find it by a list of its folder, or a scan above. */
 export class FolderAccess {
   readonly #requests: Requests;
   readonly #mount: string;
   readonly #names: SearchedNames;
-  readonly #known = new Map<string, boolean>();
-  readonly #scanned = new Map<string, boolean>();
+  readonly #listed = new Map<string, Shows | undefined>();
+  readonly #scanned = new Map<string, readonly Shows[]>();
 
   constructor(requests: Requests, mount: string, names: SearchedNames) {
     this.#requests = requests;
@@ -177,29 +179,46 @@ export class FolderAccess {
   }
 
   mayList(folder: string): boolean {
-    const known = this.#known.get(folder);
-    if (known !== undefined) return known;
-    const may = this.#allows("list", this.#names.listedAt(folder)) || this.#mayScan(folder);
-    this.#known.set(folder, may);
-    return may;
+    return this.#list(folder) !== undefined || this.#scans(folder).length > 0;
+  }
+
+  /** @param name from the root of the mount; may be a folder */
+  shows(name: string): boolean {
+    const folder = parentOf(name);
+    return (
+      this.#list(folder)?.(name.slice(folder.length)) || this.#scans(folder).some((shows) => shows(name))
+    );
   }
 
   mayReadMetadata(name: string): boolean {
     const { metadata } = this.#names;
-    return metadata !== undefined && this.#allows("read", metadata.readAt(name));
+    return (
+      metadata !== undefined &&
+      this.#requests.check({ operation: "read", path: this.#mount + metadata.readAt(name) })
+    );
   }
 
-  /** Permission to scan a folder includes all folders below it. */
-  #mayScan(folder: string): boolean {
+  #list(folder: string): Shows | undefined {
+    if (!this.#listed.has(folder)) this.#listed.set(folder, this.#filterOf("list", folder));
+    return this.#listed.get(folder);
+  }
+
+  /** The allowed scans of the folder and of those above it. They take names from the root of the mount. */
+  #scans(folder: string): readonly Shows[] {
     const known = this.#scanned.get(folder);
-    if (known !== undefined) return known;
-    const above = folder.slice(0, folder.lastIndexOf("/", folder.length - 2) + 1);
-    const may = this.#allows("scan", this.#names.listedAt(folder)) || (folder !== "" && this.#mayScan(above));
-    this.#scanned.set(folder, may);
-    return may;
+    if (known) return known;
+    const shows = this.#filterOf("scan", folder);
+    const above = folder === "" ? [] : this.#scans(parentOf(folder));
+    const scans = shows ? [...above, (name: string) => shows(name.slice(folder.length))] : above;
+    this.#scanned.set(folder, scans);
+    return scans;
   }
 
-  #allows(operation: Operation, path: string): boolean {
-    return this.#requests.check({ operation, path: this.#mount + path });
+  #filterOf(operation: Operation, folder: string): Shows | undefined {
+    return this.#requests.listed({ operation, path: this.#mount + this.#names.listedAt(folder) });
   }
+}
+
+function parentOf(name: string): string {
+  return name.slice(0, name.slice(0, -1).lastIndexOf("/") + 1);
 }

@@ -18,12 +18,14 @@
 import type { Barrier } from "#core/barrier/barrier.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
+import { deniedByPolicy } from "#lib/base/permission-denied.ts";
 import { isListOperation, isReadOperation, type Operation } from "#sdk/logical/operation.ts";
 import type { Effect } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { KvReader, KvStore } from "#storage/kv-store.ts";
-import { actingPrincipal } from "../model/authorize.ts";
+import type { ListRule } from "../model/acl.ts";
+import { actingPrincipal, listRuleOf } from "../model/authorize.ts";
 import type { CommitOutcome, CoreResponse, GrantedLease } from "../model/core-response.ts";
 import { withoutDeniedDetails } from "../model/denied-details.ts";
 import { checkNoEscalation } from "../model/given-policies.ts";
@@ -31,9 +33,12 @@ import { noteDeletion } from "../model/login-records.ts";
 import { codesOfHeader } from "../model/mfa-codes.ts";
 import type { Principal } from "../model/principal.ts";
 import { NO_PARAMETERS, readFields } from "../model/read-fields.ts";
+import { isPaged, type RestrictedList, restrictedList, withoutLimit } from "../model/restricted-list.ts";
 import type { OpenMount, Route } from "../model/route.ts";
 import type {
+  ControlGroupService,
   EffectService,
+  Hold,
   LeaseOrigin,
   LeaseService,
   LockoutService,
@@ -63,6 +68,7 @@ export interface AttemptDependencies {
   tokens: TokenService;
   lockout: LockoutService;
   wrapping: ResponseWrapping;
+  controlGroups: ControlGroupService;
   leases: LeaseService;
   effects: EffectService;
   logger: Logger;
@@ -89,6 +95,8 @@ interface PreviousAttempt {
   readonly existed?: boolean | undefined;
 }
 
+const AWAITS_APPROVAL =
+  "The request has not run: a control group must approve it first. Then unwrap this token.";
 const NO_WARNINGS: readonly string[] = [];
 
 export class Attempt {
@@ -101,6 +109,7 @@ export class Attempt {
   readonly #warnings: string[] = [];
   #login: LoginLockout | undefined;
   #authorized: AuthorizedRequest | undefined;
+  #listRule: ListRule | undefined;
   #givesToken = false;
   #callParts: HandlerCallParts | undefined;
   #responding: MaybePromise<CoreResponse> | undefined;
@@ -118,6 +127,7 @@ export class Attempt {
       barrier: dependencies.barrier,
       nowMs: dependencies.logTimeMs(),
       isRetry: previous !== undefined,
+      requestId: request.id,
       writtenBy: dependencies.hasDrSecondary() ? { request, accessor: principal?.entry.accessor } : undefined,
     });
   }
@@ -167,7 +177,8 @@ export class Attempt {
   }
 
   get onlyReads(): boolean {
-    const { declaration, operation } = this.#authorization;
+    const { declaration, operation, factors } = this.#authorization;
+    if (factors) return false;
     return !declaration.writes || (declaration.writesOnlyNew === true && operation !== "create");
   }
 
@@ -205,9 +216,14 @@ export class Attempt {
     const authorized = authorizeRequest({ request, route, principal, isSealed: isSealed(), exists });
     restrictions?.beforeHandler?.(authorized.route, request);
     this.#authorized = authorized;
-    if (principal?.hasGrants) {
-      const acting = actingPrincipal({ request, route, principal, operation: authorized.operation });
-      this.#callParts = this.#partsFor({ ...this.#routed, principal: acting }, authorized.route.mount);
+    const check = { request, route, principal, operation: authorized.operation };
+    this.#listRule = listRuleOf(check);
+    if (principal?.hasGrants || this.#listRule) {
+      const seen = {
+        request: this.#listRule ? withoutLimit(request) : request,
+        principal: actingPrincipal(check),
+      };
+      this.#callParts = this.#partsFor({ ...this.#routed, ...seen }, authorized.route.mount);
     }
     const name = authorized.path.lockoutName?.(authorized.fields);
     if (name === undefined) return;
@@ -235,8 +251,19 @@ export class Attempt {
   }
 
   #handle(): MaybePromise<CoreResponse> {
-    const { route, path, declaration, fields } = this.#authorization;
+    const { route, path, declaration, fields, factors } = this.#authorization;
     const call = this.#callWith(route.mount, fields);
+    if (factors) return this.#hold(call, factors);
+    if (this.#listRule && isPaged(path))
+      return this.#list(
+        call,
+        true,
+        (page) =>
+          declaration.run(
+            route.mount.instance,
+            this.#callWith(route.mount, { ...fields, ...page }),
+          ) as MaybePromise<Response | undefined>,
+      );
     if (declaration.writes) checkNoEscalation(path, route.mount.instance, call, this.#routed.principal);
     if (declaration.writes && this.operation === "delete") noteDeletion(this.transaction, route);
     if (this.#previous?.commitOutcome) return this.#commitOutcome(call, this.#previous.commitOutcome);
@@ -246,20 +273,45 @@ export class Attempt {
       : this.#respond(call, returned);
   }
 
+  async #hold(call: HandlerCall, factors: Hold["factors"]): Promise<CoreResponse> {
+    const { request, transaction, operation } = this;
+    const { principal } = this.#routed;
+    // A control group may have been added during the request's external call.
+    if (!principal || this.#previous?.commitOutcome) throw deniedByPolicy("the request needs approval");
+    const result = this.#newResponse(call, undefined);
+    result.wrap = await this.#dependencies.controlGroups.hold(transaction, {
+      request,
+      principal,
+      operation,
+      factors,
+    });
+    result.warnings = [AWAITS_APPROVAL];
+    requireAuthority(transaction, this.#routed, result);
+    return result;
+  }
+
+  async #list(call: HandlerCall, isPaged: boolean, run: RestrictedList["run"]): Promise<CoreResponse> {
+    const { limit = 0, filters = [] } = this.#listRule ?? {};
+    const shows = filters.length > 0 ? call.filterOfList(filters) : undefined;
+    return this.#complete(call, await restrictedList({ request: this.request, limit, shows, isPaged, run }));
+  }
+
   async #commitOutcome(call: HandlerCall, commitOutcome: CommitOutcome): Promise<CoreResponse> {
     const { response, lease } = await commitOutcome(call, this.transaction);
-    return this.#complete(call, response, lease);
+    return this.#listRule && !lease
+      ? this.#list(call, false, () => response)
+      : this.#complete(call, response, lease);
   }
 
   #respond(call: HandlerCall, returned: Effect | Response | undefined): MaybePromise<CoreResponse> {
-    return returned !== undefined && "intent" in returned
-      ? this.#begin(call, returned)
-      : this.#complete(call, returned);
+    if (returned !== undefined && "intent" in returned) return this.#begin(call, returned);
+    return this.#listRule ? this.#list(call, false, () => returned) : this.#complete(call, returned);
   }
 
   /** The handler returned an effect. This attempt records the intent, and a later one the outcome. */
   #begin(call: HandlerCall, effect: Effect): CoreResponse {
     this.#routed.restrictions?.beforeCommit?.({ transaction: this.transaction, hasExternalEffect: true });
+    this.#dependencies.leases.requireRoom(this.transaction, this.#origin);
     const result = this.#newResponse(call, undefined);
     result.begun = this.#dependencies.effects.begin(this.transaction, effect, {
       ...this.#origin,
@@ -311,7 +363,7 @@ export class Attempt {
    * commit may reject the request, as for a wrong MFA code, and has no content to wrap otherwise.
    */
   #isWrapped({ response, afterCommit }: CoreResponse): boolean {
-    const isRequested = this.request.wrapTtlSeconds !== undefined && this.request.parentId === undefined;
+    const isRequested = this.request.wrapTtlSeconds !== undefined && this.request.depth === undefined;
     if (afterCommit || !(isRequested || response?.wrap)) return false;
     const { path, operation } = this.#authorization;
     return path.whenSealed !== "serve" && operation !== "help";
@@ -393,6 +445,8 @@ export class Attempt {
       namespace,
       requestPath,
       token: this.#routed.principal?.entry,
+      operation: this.request.operation,
+      isAfterExternalCall: this.#previous?.commitOutcome !== undefined,
     };
   }
 

@@ -1,11 +1,14 @@
 // Resolves a request's operation, authorizes it and parses its fields. Every attempt does all of this again.
+import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { oneError, VaultError } from "#lib/base/vault-error.ts";
-import { isReadOperation, type Operation } from "#sdk/logical/operation.ts";
+import type { Factor } from "#sdk/logical/control-group.ts";
+import { isListOperation, isReadOperation, type Operation } from "#sdk/logical/operation.ts";
 import { type AnyPath, type OperationDeclaration, reads } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import { SNAPSHOT_PARAMETERS } from "#sdk/logical/snapshot-requests.ts";
+import { concernsSnapshot, SNAPSHOT_PARAMETERS } from "#sdk/logical/snapshot-requests.ts";
 import { hasHelp, helpOf } from "../help/path-help.ts";
-import { authorize } from "../model/authorize.ts";
+import { type AccessCheck, isAuthorized, rejectionOf, requiredFactors } from "../model/authorize.ts";
+import { MAX_PAGE } from "../model/list-rule.ts";
 import type { Principal } from "../model/principal.ts";
 import { NO_PARAMETERS, readFields } from "../model/read-fields.ts";
 import type { Route } from "../model/route.ts";
@@ -20,6 +23,8 @@ export interface AuthorizedRequest {
   fields: Record<string, unknown>;
   hasUnknownParameters: boolean;
   warnings: string[];
+  /** Set if the request must be held until these factors approve it. */
+  factors: readonly Factor[] | undefined;
 }
 
 /** Vault's text: clients look for "no handler for route". */
@@ -60,7 +65,8 @@ export function authorizeRequest({
   const operation: Operation = exists ? request.operation : "create";
   // Authorization comes first, so that callers who are denied cannot learn which paths exist
   // (CVE-2020-25594).
-  if (!isSealed) authorize({ request, route, principal, operation });
+  const check = { request, route, principal, operation };
+  const factors = isSealed || isAuthorized(check) ? undefined : factorsToAwait(check);
   if (operation === "help" && hasHelp(route)) return authorizedHelp(route);
   if (route?.snapshot) requireReadableInSnapshot(route, request);
   const found = findDeclared(route, request);
@@ -84,7 +90,23 @@ export function authorizeRequest({
     fields: values,
     hasUnknownParameters: hasUnknown,
     warnings,
+    factors,
   };
+}
+
+/** For a request that is not authorized. @throws VaultError unless approvals would authorize it */
+function factorsToAwait(check: AccessCheck): readonly Factor[] {
+  const { request, route } = check;
+  const factors = requiredFactors(check);
+  if (!factors) throw rejectionOf(check);
+  const path = route?.match?.path;
+  const isStream = path?.rawBody !== undefined || path?.opensStream === true;
+  const isOfNode = path?.runsOn === "asked" || path?.whenSealed === "serve";
+  if (request.parentId === undefined && !isStream && !isOfNode && !concernsSnapshot(request)) return factors;
+  const reason = `${request.path} needs the approval of a control group, which this kind of request cannot await`;
+  // The path of a sub-request may be one that the caller does not know.
+  const shown = request.depth ? "the request uses a path that needs the approval of a control group" : reason;
+  throw new VaultError("permission_denied", oneError(`${PERMISSION_DENIED}: ${shown}`), { cause: reason });
 }
 
 /** Help runs like a read without the path's own rules: no lockout, no parameters. */
@@ -97,11 +119,16 @@ function authorizedHelp(route: Route): AuthorizedRequest {
     fields: {},
     hasUnknownParameters: false,
     warnings: [],
+    factors: undefined,
   };
 }
 
-/** The snapshot's ID is not a parameter of the path. */
-function parametersFor({ snapshot }: Route, { parameters }: Request): Request["parameters"] {
-  if (!snapshot) return parameters;
-  return new Map([...parameters].filter(([name]) => name !== SNAPSHOT_PARAMETERS.read));
+/** Neither the snapshot's ID nor `limit=max` is a parameter of the path. */
+function parametersFor({ snapshot }: Route, { operation, parameters }: Request): Request["parameters"] {
+  const isLargestPage = isListOperation(operation) && parameters.get("limit") === MAX_PAGE;
+  if (!snapshot && !isLargestPage) return parameters;
+  const own = new Map(parameters);
+  if (snapshot) own.delete(SNAPSHOT_PARAMETERS.read);
+  if (isLargestPage) own.delete("limit");
+  return own;
 }

@@ -1,4 +1,5 @@
 // The services of an assembled core, for code that runs a second core on staged data: backup and import.
+import type { ControlGroups } from "../control-groups/control-groups.ts";
 import type { Effects } from "../effects/effects.ts";
 import type { EffectsOwner } from "../effects/effects-owner.ts";
 import type { LeavingMembers } from "../identity/group-members.ts";
@@ -32,6 +33,7 @@ export interface CoreServices {
   upgrade: MountUpgrade;
   namespaceRemoval: NamespaceRemoval;
   wrapping: WrappingPathOptions;
+  controlGroups: ControlGroups;
   leavingMembers: LeavingMembers;
   lockout: Lockout;
   plugins: PluginRegistry;

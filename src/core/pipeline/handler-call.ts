@@ -7,7 +7,7 @@ import type { EventDetails, LoginAttempt, ReadCall, WriteCall } from "#sdk/logic
 import type { Caller, Request } from "#sdk/logical/request.ts";
 import type { MountViews, StorageView } from "#sdk/logical/storage-view.ts";
 import type { Bearer, ClientCredential, SubRequests } from "#sdk/logical/sub-requests.ts";
-import type { Acl } from "../model/acl.ts";
+import type { Acl, ListFilter } from "../model/acl.ts";
 import type { CoreResponse } from "../model/core-response.ts";
 import type { Delegate, Delegation, Reach } from "../model/delegation.ts";
 import type { Dispatcher, Requester, Requests } from "../model/dispatcher.ts";
@@ -93,6 +93,13 @@ export class HandlerCall implements ReadCall, WriteCall {
 
   async subRequestsOf(client: ClientCredential | Bearer): Promise<SubRequests> {
     return await SubRequestDispatcher.ofClient(parentOf(this.#parts), client);
+  }
+
+  /** Whether a name of this request's list passes the filters. */
+  filterOfList(filters: readonly ListFilter[]): (key: string) => boolean {
+    const caller = SubRequestDispatcher.ofCaller(parentOf(this.#parts), requesterOf(this.#parts));
+    const list = { path: this.request.path };
+    return (key) => filters.every((filter) => caller.passes(filter, list, key));
   }
 
   isLeaseLive(leaseId: string): Promise<boolean> {

@@ -11,14 +11,19 @@
 // they must have no side effects outside their transaction. An unaudited read with a synchronous handler
 // skips `#handleLater` and completes without a promise (`#handleSync`).
 import { isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
-import { type ErrorCode, VaultError } from "#lib/base/vault-error.ts";
+import { NOT_EXECUTED, VaultError } from "#lib/base/vault-error.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { concernsSnapshot } from "#sdk/logical/snapshot-requests.ts";
 import type { AuditLog } from "../model/audit-log.ts";
-import { isAuthorized } from "../model/authorize.ts";
+import { isAuthorized, listRuleOf } from "../model/authorize.ts";
 import { ChangeUnderWay } from "../model/change-under-way.ts";
-import { type CommitOutcome, type CoreResponse, endStream } from "../model/core-response.ts";
+import {
+  type CommitOutcome,
+  type CoreResponse,
+  endStream,
+  type StartedEffect,
+} from "../model/core-response.ts";
 import type { Dispatcher, Requester, RequestRestrictions } from "../model/dispatcher.ts";
 import type { Principal } from "../model/principal.ts";
 import type { Route } from "../model/route.ts";
@@ -45,14 +50,6 @@ interface PipelineDependencies extends AttemptDependencies, PlacingDependencies,
   meter?: RequestMeter;
   snapshots?: LoadedSnapshots | undefined;
 }
-
-const NOT_EXECUTED: ReadonlySet<ErrorCode> = new Set([
-  "not_executed",
-  "namespace_locked",
-  "standby",
-  "no_leader",
-  "sealed",
-]);
 
 interface PendingRequest {
   readonly request: Request;
@@ -87,6 +84,10 @@ export class Pipeline {
         const route = findRoute(request.namespace, request.path);
         return isAuthorized({ request, route, principal, operation: request.operation });
       },
+      listRule(request, principal) {
+        const route = findRoute(request.namespace, request.path);
+        return listRuleOf({ request, route, principal, operation: request.operation });
+      },
       identify(presented) {
         // The handler may have used the token already, which changes it.
         cache.refresh();
@@ -110,6 +111,10 @@ export class Pipeline {
     const route = this.#dependencies.findRoute(request.namespace, request.path);
     const pending = this.#pending(request, route);
     return this.#handleLater({ ...pending, principal: requester?.principal, requester, restrictions });
+  }
+
+  findRoute(namespace: string, path: string): Route | undefined {
+    return this.#dependencies.findRoute(namespace, path);
   }
 
   #pending(request: Request, route: Route | undefined, rejection?: VaultError): PendingRequest {
@@ -273,12 +278,18 @@ export class Pipeline {
   async #perform(attempt: Attempt): Promise<CoreResponse> {
     const { login } = attempt;
     const result = await (login ? login.around(() => this.#runAndCommit(attempt)) : this.#runInTurn(attempt));
-    if (result.begun)
-      return result.begun.perform((commitOutcome) => this.#commitOutcome(attempt, commitOutcome));
+    if (result.begun) return this.#performEffect(attempt, result.begun);
     if (!result.afterCommit) return result;
     const response = await result.afterCommit();
     const warnings = [...result.warnings, ...(response?.warnings ?? [])];
     return { ...result, response, warnings, afterCommit: undefined };
+  }
+
+  async #performEffect(attempt: Attempt, begun: StartedEffect): Promise<CoreResponse> {
+    const result = await begun.perform((commitOutcome) => this.#commitOutcome(attempt, commitOutcome));
+    if (!result.newLease?.rejection) return result;
+    await this.#withhold(result, attempt.request);
+    throw result.newLease.rejection;
   }
 
   /** Runs the handler again after a concurrent change of the same password has finished. */
@@ -346,7 +357,7 @@ export class Pipeline {
     if (audit.isEnabled) await new AuditTrail(audit, pending).respond(result);
   }
 
-  /** No audit device has recorded the response, so the client does not get it, and its lease is revoked. */
+  /** The client does not get the response, so its lease is revoked. */
   async #withhold(result: CoreResponse, { namespace }: Request): Promise<void> {
     const { leases, logger } = this.#dependencies;
     const { newLease } = result;

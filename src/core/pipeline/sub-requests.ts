@@ -3,7 +3,7 @@ import { deniedByPolicy, permissionDenied } from "#lib/base/permission-denied.ts
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Delegator } from "#sdk/logical/delegator.ts";
-import { isReadOperation } from "#sdk/logical/operation.ts";
+import { isListOperation, isReadOperation } from "#sdk/logical/operation.ts";
 import type { Caller, Parameter, Request, RequestHeaders } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { SNAPSHOT_PARAMETERS } from "#sdk/logical/snapshot-requests.ts";
@@ -16,10 +16,11 @@ import type {
   SubRequests,
 } from "#sdk/logical/sub-requests.ts";
 import type { TokenCreator } from "#sdk/logical/token-origin.ts";
-import { type Acl, firstDenied } from "../model/acl.ts";
+import { type Acl, firstDenied, type ListFilter } from "../model/acl.ts";
 import type { CoreResponse } from "../model/core-response.ts";
 import type { Delegation } from "../model/delegation.ts";
 import type { Dispatcher, Requester, Requests, Target } from "../model/dispatcher.ts";
+import { MAX_PAGE } from "../model/list-rule.ts";
 import { withPoliciesLoaded } from "../model/policies-loading.ts";
 import type { Principal } from "../model/principal.ts";
 import { NO_PARAMETERS } from "../model/read-fields.ts";
@@ -37,6 +38,7 @@ export interface ParentRequest {
 
 /** A path that is read may itself read other paths. */
 const MAX_DEPTH = 4;
+const LARGEST_PAGE: Request["parameters"] = new Map([["limit", MAX_PAGE]]);
 const NO_HEADERS: RequestHeaders = { get: () => undefined, names: () => [] };
 
 export class SubRequestDispatcher implements Requests, SubRequests {
@@ -102,6 +104,31 @@ export class SubRequestDispatcher implements Requests, SubRequests {
   check(target: Target): boolean {
     const request = this.#request(target);
     if (!target.parameters && !isReadOperation(target.operation)) request.isWithoutBody = true;
+    if (target.isApprovalAssumed) request.isApproved = () => true;
+    const principal = placed(this.#principal, target);
+    return this.#isAuthorized(request, principal) && this.#filtersOf(request, principal).length === 0;
+  }
+
+  listed(target: Target): ((key: string) => boolean) | undefined {
+    // The rule may require a limit.
+    const request = this.#request({ parameters: LARGEST_PAGE, ...target });
+    const principal = placed(this.#principal, target);
+    if (!this.#isAuthorized(request, principal)) return undefined;
+    const filters = this.#filtersOf(request, principal);
+    return (key) => filters.every(([path, filter]) => this.passes(filter, { ...target, path }, key));
+  }
+
+  /** As in OpenBao, a secret is listed if the filter's path may be read, and a folder if it may be listed. */
+  passes(filter: ListFilter, list: Pick<Target, "path" | "namespace">, key: string): boolean {
+    const path = filter.pathOf(list.path, key)?.replace(/^\/+/, "");
+    if (path === undefined) return false;
+    const { namespace } = list;
+    const target = {
+      operation: key.endsWith("/") ? "list" : "read",
+      path,
+      ...(namespace && { namespace }),
+    } as const;
+    const request = { ...this.#request(target), isApproved: () => true };
     return this.#isAuthorized(request, placed(this.#principal, target));
   }
 
@@ -111,6 +138,15 @@ export class SubRequestDispatcher implements Requests, SubRequests {
       dispatcher.check(request, principal) &&
       this.#movedTo(request).every((path) => dispatcher.check({ ...request, path }, principal))
     );
+  }
+
+  /** Each with the path of the list as its rule names it. */
+  #filtersOf(request: Request, principal: Principal): (readonly [string, ListFilter])[] {
+    if (!isListOperation(request.operation)) return [];
+    return [request.path, ...this.#movedTo(request)].flatMap((path) => {
+      const filters = this.#parent.dispatcher.listRule({ ...request, path }, principal)?.filters ?? [];
+      return filters.map((filter) => [path, filter] as const);
+    });
   }
 
   reaches(prefix: string): boolean {
@@ -170,8 +206,9 @@ export class SubRequestDispatcher implements Requests, SubRequests {
   }
 
   #repeatedAt(path: string): Request {
-    const { operation, parameters } = this.#parent.request;
-    return wrappedLike(this.#parent.request, this.#request({ operation, path, parameters }));
+    const { operation, parameters, isApproved } = this.#parent.request;
+    const request = wrappedLike(this.#parent.request, this.#request({ operation, path, parameters }));
+    return isApproved ? { ...request, isApproved } : request;
   }
 
   async obtain(path: string): Promise<Obtained> {

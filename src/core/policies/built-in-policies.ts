@@ -86,11 +86,18 @@ path "sys/wrapping/unwrap" {
 }
 `;
 
+const CONTROL_GROUP_TEXT = `
+path "sys/wrapping/unwrap" {
+  capabilities = ["update"]
+}
+`;
+
 /** Policies that cannot be written or deleted. */
 const FIXED: ReadonlyMap<string, PolicyRecord> = new Map(
   [
     { name: "root", text: "", version: 0 },
     { name: "response-wrapping", text: RESPONSE_WRAPPING_TEXT, version: 1 },
+    { name: "control-group", text: CONTROL_GROUP_TEXT, version: 1 },
   ].map((policy) => [policy.name, { ...policy, casRequired: false, modifiedAtMs: 0 }]),
 );
 

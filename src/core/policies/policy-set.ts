@@ -83,14 +83,17 @@ export class PolicySet {
 
 /** `undefined`: the rule does not have this origin, or has no effect. */
 function keyOfRule(
-  { pattern, capabilities }: Rule,
+  { pattern, capabilities, constraints }: Rule,
   templates: TemplateContext | undefined,
   origin: RuleOrigin | undefined,
 ): string | undefined {
   const text = renderTemplate(pattern.parts, templates, pattern.allowsSlashes);
   if (text === undefined)
     return origin === "unresolved-deny" && capabilities === DENY ? keyOf(ANY_PATH) : undefined;
-  const isSelected = origin === undefined || origin === (pattern.isTemplate ? "template" : "literal");
+  const isSelected =
+    origin === "control-group"
+      ? constraints?.factors !== undefined
+      : origin === undefined || origin === (pattern.isTemplate ? "template" : "literal");
   return isSelected ? keyOf({ text, isPrefix: pattern.isPrefix }) : undefined;
 }
 

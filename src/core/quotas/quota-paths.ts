@@ -1,8 +1,6 @@
 // sys/quotas: rate limits for clients.
-import { withoutSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
-import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, number, seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -15,33 +13,20 @@ import {
   systemReads,
   systemWrites,
 } from "../model/system-path.ts";
-import { type MountEntry, pathFromRoot } from "../state/mount-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import {
   DEFAULT_QUOTA_SETTINGS,
   GROUPINGS,
-  MAX_LIMITS,
   QUOTA_SETTINGS_KEY,
   quotaSettingsRecord,
   RATE_LIMITS_KEY,
   type RateLimit,
   rateLimitsRecord,
 } from "./rate-limits.ts";
+import { type FindMount, readScope, SCOPE_FIELDS } from "./read-scope.ts";
 import { MAX_REQUESTS } from "./request-counters.ts";
 
 const MAX_SECONDS = 30 * 24 * 3600;
-
-/** @returns the mount that contains `path`, or the namespace that it names */
-type FindMount = (path: string) => LimitedMount | LimitedNamespace | undefined;
-
-interface LimitedNamespace {
-  readonly namespacePath: string;
-}
-
-interface LimitedMount {
-  readonly entry: Pick<MountEntry, "path" | "namespacePath">;
-  readonly engine: Pick<AnyEngine, "paths">;
-}
 
 const SETTINGS = {
   rate_limit_exempt_paths: textList('Paths exempt from rate limits. A trailing "*" is a wildcard.'),
@@ -53,21 +38,15 @@ const SETTINGS = {
     "Add response headers with the limit and the remaining requests.",
   ),
 };
-const NAME = { name: text("Name of the quota.") };
 const LIMIT = {
-  ...NAME,
-  path: text(
-    'Mount path, or a path within a mount, optionally ending in "*". Empty applies to all requests.',
-  ),
+  ...SCOPE_FIELDS,
   rate: narrowing(number("Maximum number of requests per client and interval.")),
   interval: seconds("Length of the interval. Default: one second."),
   block_interval: seconds("How long a client is blocked after exceeding the limit."),
-  inheritable: boolean("For a namespace path, whether the quota also applies to its descendants."),
   group_by: text(
     `How clients are grouped: ${GROUPINGS.map((name) => `"${name}"`).join(", ")}. Default: "ip".`,
   ),
   secondary_rate: number("Rate for clients without an entity, if group_by uses entities. Default: rate."),
-  role: text("Role of the auth method at path. Only logins with this role are counted."),
   type: text('"rate-limit".'),
 };
 type LimitCall = SystemWriteCall<typeof LIMIT>;
@@ -155,31 +134,19 @@ function showLimit({ fields, transaction }: SystemReadCall<typeof LIMIT>): Respo
 
 function saveLimit(call: LimitCall, findMount: FindMount): undefined {
   const { fields, transaction } = call;
-  const { name = "", rate = 0, role = "" } = fields;
+  const { name = "", rate = 0 } = fields;
   if (rate <= 0) throwInvalid("'rate' is invalid: it must be greater than 0");
   if (rate > MAX_REQUESTS) throwInvalid(`rate: must be at most ${MAX_REQUESTS} requests per interval`);
-  const place = placeOf({ path: fields.path ?? "", role }, findMount);
   const all = limitsOf(transaction);
   const before = all.find((limit) => limit.name === name);
   const others = all.filter((limit) => limit !== before);
-  const duplicate = others.find(
-    (one) =>
-      one.mount === place.mount &&
-      one.below === place.below &&
-      (one.role ?? "").toLowerCase() === role.toLowerCase(),
-  );
-  if (duplicate)
-    throwInvalid(
-      `quota rule with similar properties exists under the name ${JSON.stringify(duplicate.name)}`,
-    );
-  if (others.length >= MAX_LIMITS) throwInvalid(`name: at most ${MAX_LIMITS} limits can be set`);
+  const { inheritable, ...scope } = readScope(fields, others, findMount);
   const limit: RateLimit = {
-    name,
-    ...place,
+    ...scope,
     rate,
     intervalSeconds: inRange("interval", fields.interval) || 1,
     blockSeconds: inRange("block_interval", fields.block_interval),
-    inheritable: inheritableOf(fields.inheritable, place),
+    inheritable,
     ...groupingOf(fields),
   };
   const { id = name, ...unchanged } = before ?? {};
@@ -188,18 +155,6 @@ function saveLimit(call: LimitCall, findMount: FindMount): undefined {
   const stored = { ...limit, id: isChanged ? randomUuid() : id };
   const sorted = [...others, stored].sort((one, other) => (one.name < other.name ? -1 : 1));
   transaction.write(rateLimitsRecord, RATE_LIMITS_KEY, sorted);
-}
-
-/** Global quotas always cover all namespaces; mount quotas are never inherited. */
-function inheritableOf(
-  given: boolean | undefined,
-  { mount, isOfNamespace }: Pick<RateLimit, "mount" | "isOfNamespace">,
-): boolean {
-  if (isOfNamespace) return given === true;
-  const isGlobal = mount === "";
-  if (given === true && !isGlobal) throwInvalid("only namespace quotas can be configured as inheritable");
-  if (given === false && isGlobal) throwInvalid("all global quotas must be inheritable");
-  return isGlobal;
 }
 
 function groupingOf({
@@ -216,38 +171,6 @@ function groupingOf({
     throwInvalid("secondary rate is only valid when using entity-based grouping");
   }
   return { ...(groupBy !== "ip" && { groupBy }), ...(secondaryRate > 0 && { secondaryRate }) };
-}
-
-function placeOf(
-  { path: given, role }: { readonly path: string; readonly role: string },
-  findMount: FindMount,
-): Pick<RateLimit, "mount" | "below" | "role" | "isOfNamespace"> {
-  const path = withoutSlashes(given);
-  const found = path === "" ? undefined : findMount(`${path}/`);
-  if (path !== "" && !found) throwInvalid(`invalid mount path ${JSON.stringify(`${path}/`)}`);
-  if (found && !("entry" in found)) {
-    if (role !== "") throwInvalid("role: a role-based quota requires path to be an auth mount");
-    return { mount: found.namespacePath, below: "", isOfNamespace: true };
-  }
-  const mount = found ? pathFromRoot(found.entry) : "";
-  const place = { mount, below: path.slice(mount.length) };
-  if (role === "") return place;
-  requireRoles(place, found);
-  return { ...place, role };
-}
-
-function requireRoles({ mount, below }: Pick<RateLimit, "mount" | "below">, found?: LimitedMount): void {
-  if (below !== "")
-    throwInvalid(
-      "Quotas cannot contain both a path suffix and a role. If a role is provided, path must be a valid auth mount with a concept of roles",
-    );
-  const name = `Mount path ${JSON.stringify(mount)}`;
-  if (!found?.entry.path.startsWith("auth/"))
-    throwInvalid(
-      `${name} is not a valid auth method and therefore unsuitable for use with role-based quotas`,
-    );
-  if (!found?.engine.paths.some(({ loginRole }) => loginRole))
-    throwInvalid(`${name} does not support use with role-based quotas`);
 }
 
 function inRange(field: string, value = 0): number {

@@ -1,33 +1,24 @@
 // Rate limits for clients. If several limits match a request, only the most specific one applies. Each node
 // counts the requests that it serves.
-import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { Route } from "../model/route.ts";
 import type { TokenService } from "../model/services.ts";
 import type { CoreThread } from "../state/core-thread.ts";
-import { type MountEntry, pathFromRoot, storedAt } from "../state/mount-entry.ts";
+import { pathFromRoot, storedAt } from "../state/mount-entry.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
+import { covers, type QuotaScope, weightOfNamespace } from "../state/quota-scope.ts";
 import { Transaction } from "../state/transaction.ts";
 import type { CountedRequest, RequestCounters, RequestRate } from "./request-counters.ts";
 
-export interface RateLimit {
-  readonly name: string;
+export interface RateLimit extends QuotaScope {
   /** Replaced when the limit is changed or recreated, which resets its counts. Absent in earlier releases. */
   readonly id?: string;
-  /** Path of the mount, with its slash; "": the whole server. */
-  readonly mount: string;
-  /** The path below the mount, or a prefix and "*"; "": the whole mount. */
-  readonly below: string;
-  /** For an auth mount: only logins with this role are counted. */
-  readonly role?: string;
   readonly rate: number;
   readonly intervalSeconds: number;
   readonly blockSeconds: number;
-  readonly inheritable: boolean;
-  /** `mount` is the path of a namespace. */
-  readonly isOfNamespace?: true;
   /** Absent: "ip". */
   readonly groupBy?: Grouping;
   /** For clients without an entity; 0 or absent: `rate`. */
@@ -63,9 +54,6 @@ export const DEFAULT_QUOTA_SETTINGS: QuotaSettings = {
   auditsRefusals: false,
   showsHeaders: false,
 };
-
-/** Limited, since each request is compared with all of them. */
-export const MAX_LIMITS = 300;
 
 /** One record for all limits, since each request is compared with all of them. */
 export const rateLimitsRecord = jsonRecord<readonly RateLimit[]>("rate-limits", 1);
@@ -170,62 +158,10 @@ export class RateLimits {
   }
 }
 
-/** Updates limits when their mount is moved or removed. */
-export const limitsOfMounts = {
-  moved(transaction: Transaction, from: string, to: string): void {
-    changeLimits(transaction, from, (limit) => [{ ...limit, mount: to }]);
-  },
-  removed(transaction: Transaction, path: string): void {
-    changeLimits(transaction, path, () => []);
-  },
-};
-
-/**
- * Copies the limits of a recovered mount from a snapshot, so that the mount never serves without them.
- * @returns whether any was renamed because its name is in use @throws VaultError if there are too many
- */
-export function recoverLimits(snapshot: Transaction, live: Transaction, entry: MountEntry): boolean {
-  const mount = pathFromRoot(entry);
-  const old = (snapshot.peek(rateLimitsRecord, RATE_LIMITS_KEY) ?? []).filter(
-    (limit) => limit.mount === mount,
-  );
-  if (old.length === 0) return false;
-  const others = (live.read(rateLimitsRecord, RATE_LIMITS_KEY) ?? []).filter(
-    (limit) => limit.mount !== mount,
-  );
-  if (others.length + old.length > MAX_LIMITS)
-    throwInvalid(`the mount's rate limit quotas would exceed the limit of ${MAX_LIMITS}: delete some first`);
-  const taken = new Set(others.map(({ name }) => name));
-  const recovered = old.map((limit) => {
-    let { name } = limit;
-    while (taken.has(name)) name += `-${entry.accessor}`;
-    taken.add(name);
-    return { ...limit, name };
-  });
-  const sorted = [...others, ...recovered].sort((one, other) => (one.name < other.name ? -1 : 1));
-  live.write(rateLimitsRecord, RATE_LIMITS_KEY, sorted);
-  return recovered.some(({ name }, at) => name !== old[at]?.name);
-}
-
-function changeLimits(
-  transaction: Transaction,
-  mount: string,
-  change: (limit: RateLimit) => RateLimit[],
-): void {
-  const limits = transaction.read(rateLimitsRecord, RATE_LIMITS_KEY) ?? [];
-  if (!limits.some((limit) => limit.mount === mount)) return;
-  const changed = limits.flatMap((limit) => (limit.mount === mount ? change(limit) : [limit]));
-  transaction.write(rateLimitsRecord, RATE_LIMITS_KEY, changed);
-}
-
 /** Whether the rule covers a path in a mount, ignoring case where the path does. */
 function coversBelow(rule: string, { relative, match }: Route): boolean {
   const path = relative.replace(/\/$/, "");
   return match?.path.caseless ? covers(rule.toLowerCase(), path.toLowerCase()) : covers(rule, path);
-}
-
-function covers(rule: string, path: string): boolean {
-  return rule.endsWith("*") ? path.startsWith(rule.slice(0, -1)) : path === rule;
 }
 
 interface Place {
@@ -266,12 +202,6 @@ function weightOf(rule: RateLimit, place: Place): number {
   if (below === "") return 1;
   if (!coversBelow(below, route)) return -1;
   return below.endsWith("*") ? 1 + below.length : Number.MAX_VALUE;
-}
-
-/** Less than 1, the weight of a mount. Deeper namespaces weigh more. */
-function weightOfNamespace({ mount, inheritable }: RateLimit, namespacePath: string): number {
-  const isCovered = inheritable ? namespacePath.startsWith(mount) : namespacePath === mount;
-  return isCovered ? 1 - 1 / mount.length : -1;
 }
 
 function rateOf({ intervalSeconds, blockSeconds }: RateLimit, rate: number): RequestRate {

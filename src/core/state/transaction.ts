@@ -33,6 +33,8 @@ export interface TransactionOptions {
   /** The log time of this attempt. */
   nowMs: number;
   isRetry?: boolean;
+  /** Absent: background work. */
+  requestId?: string;
   /** Set if the log entry must record its origin (write-note.ts). */
   writtenBy?: WriteOrigin | undefined;
 }
@@ -47,6 +49,7 @@ export class Transaction {
   readonly epoch: number;
   /** An earlier attempt had a conflict, so the records may be heavily contended. */
   readonly isRetry: boolean;
+  readonly requestId: string | undefined;
   readonly note: WriteNote | undefined;
   /** Tells the caller how to split the request if it turns out too large for one log entry. */
   sizeAdvice: string | undefined;
@@ -72,6 +75,7 @@ export class Transaction {
     this.nowMs = options.nowMs;
     this.epoch = options.barrier.epoch;
     this.isRetry = options.isRetry ?? false;
+    this.requestId = options.requestId;
     this.note = options.writtenBy && new WriteNote(options.writtenBy);
   }
 

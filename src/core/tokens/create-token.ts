@@ -90,11 +90,19 @@ export class TokenCreation {
     const spec = this.#specOf(creation, type, policies);
     if (type === "service") requireValidId(wanted.id);
     const entityId = this.#entityOf(creation);
+    requireControlGroups(
+      creation,
+      entityId === parent.entityId ? this.#withIdentity(call, spec, entityId) : policies,
+    );
     const limit = entityId === "" ? {} : identityLimitOf(creation, type);
     const outdated = limit.identityLimit ? this.#options.outdatedMembers() : [];
     if (outdated.length > 0) throwInvalid(`limit_identity_policies: upgrade ${outdated.join(", ")} first`);
     this.#mint(call, { ...spec, entityId, ...limit });
     return undefined;
+  }
+
+  #withIdentity({ transaction }: CreateCall, spec: Omit<TokenSpec, "entityId">, entityId: string): string[] {
+    return [...spec.policies, ...this.#options.identities.policiesOf(transaction, { ...spec, entityId })];
   }
 
   #mint(call: CreateCall, spec: TokenSpec): void {
@@ -223,6 +231,14 @@ function requireParent(parent: TokenEntry | undefined): TokenEntry {
   if (parent.type === "batch") throwInvalid("batch tokens cannot create more tokens");
   if (parent.usesLeft > 0) throwInvalid("restricted use token cannot generate child tokens");
   return parent;
+}
+
+/** Otherwise a user could avoid an approval with a token that lacks the policy that requires it. */
+function requireControlGroups({ call, role, isSudo }: Creation, policies: readonly string[]): void {
+  if (isSudo || role?.allowedPolicies.length || role?.allowedPoliciesGlob.length) return;
+  const omitted = call.acl?.controllingPolicies?.(policies) ?? [];
+  if (omitted.length > 0)
+    throwInvalid(`policies: the token would avoid a control group; add ${omitted.join(", ")}`);
 }
 
 /** Children keep the limit of their parent, or creating one would lift it. */

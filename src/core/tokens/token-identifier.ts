@@ -70,8 +70,24 @@ export class TokenIdentifier {
   /** @throws VaultError permission_denied, the same for every reason; the reason goes to the log */
   identify({ token, connection, namespacePath = "" }: Presented, nowMs: number): Principal {
     const id = idOf(token);
-    if (isBatch(id)) return this.#batch(id, connection, nowMs).in(namespacePath);
+    if (isBatch(id)) return this.#batch(this.#knownBatch(id, nowMs), connection, nowMs).in(namespacePath);
     const known = this.#service(id);
+    this.#requireUsable(known, connection, nowMs);
+    return this.#withRules(known).in(namespacePath);
+  }
+
+  /** The holder of a token that made a request earlier. @throws VaultError as `identify` */
+  identifyRequester(
+    token: TokenEntry,
+    { connection, namespacePath = "" }: Omit<Presented, "token">,
+    nowMs: number,
+  ): Principal {
+    if (token.type === "batch")
+      return this.#batch(knownOf(token, undefined), connection, nowMs).in(namespacePath);
+    const key = tokenKey(token.name);
+    const known = this.#knownAt(key, this.#options.cache.read(tokenRecord, key));
+    // A later token may have the same custom ID.
+    if (known?.entry.accessor !== token.accessor) throw invalidToken("it was revoked");
     this.#requireUsable(known, connection, nowMs);
     return this.#withRules(known).in(namespacePath);
   }
@@ -240,8 +256,7 @@ export class TokenIdentifier {
     return knownOf(entry, undefined);
   }
 
-  #batch(id: Uint8Array, connection: Connection, nowMs: number): Principal {
-    const known = this.#knownBatch(id, nowMs);
+  #batch(known: Known, connection: Connection, nowMs: number): Principal {
     const { entry } = known;
     this.#requireUsable(known, connection, nowMs);
     const identified = this.#withRules(known);

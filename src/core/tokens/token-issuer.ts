@@ -9,6 +9,8 @@ import { hmacSha256 } from "#lib/crypto/sha256.ts";
 import type { GrantablePolicyNames } from "#sdk/logical/policy-names.ts";
 import { withIdentityPolicies } from "../model/caller-identity.ts";
 import type { MintedToken } from "../model/core-response.ts";
+import { sourceOfToken } from "../model/lease-source.ts";
+import { countLease, hasRoom, quotaExceeded } from "../state/lease-counts.ts";
 import { type TokenEntry, tokenKey } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { encodeBatchToken } from "./batch-token.ts";
@@ -23,8 +25,8 @@ import { TokenRecords } from "./token-records.ts";
  */
 export type RootPolicies = readonly ["root"];
 
-/** For tokens of wrapped responses. No other token can have this policy. */
-export type WrappingPolicies = readonly ["response-wrapping"];
+/** For tokens of wrapped responses and held requests. No other token can have these policies. */
+type WrappingPolicies = readonly ["response-wrapping" | "control-group"];
 
 /** The final settings of a new token. */
 export interface TokenSpec {
@@ -139,6 +141,8 @@ function issueServiceToken(
     cubbyholeId: newAccessor(),
     ...(spec.parent && { parent: spec.parent.name }),
   };
+  const source = sourceOfToken(entry);
+  if (source && !countLease(transaction, tokenKey(name), source)) throw quotaExceeded(source);
   records.add(transaction, entry);
   return mintedToken(entry, id, spec);
 }
@@ -173,6 +177,9 @@ export class TokenIssuer {
       renewable: false,
       ...(parent && { parent: parent.name, parentAccessor: parent.accessor }),
     };
+    // As in Vault, a full quota rejects batch tokens, although it does not count them.
+    const source = sourceOfToken(entry);
+    if (source && !hasRoom(transaction, source)) throw quotaExceeded(source);
     const id = encodeBatchToken(this.#barrier, entry);
     if (id.length > MAX_TOKEN_BYTES) {
       const reason = `batch token would be longer than ${MAX_TOKEN_BYTES} bytes: use fewer policies or less metadata`;

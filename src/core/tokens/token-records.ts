@@ -5,6 +5,8 @@ import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey, storageKey } from "#storage/key-areas.ts";
 import { expiryKey } from "../state/expiry.ts";
+import { heldRequestKey } from "../state/held-request.ts";
+import { recountLease } from "../state/lease-counts.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { lastUseKey } from "./last-uses.ts";
@@ -86,6 +88,9 @@ export class TokenRecords {
     }
     transaction.delete(lastUseKey(entry.name));
     transaction.delete(tokenKey(entry.name));
+    recountLease(transaction, tokenKey(entry.name));
+    const held = heldRequestKey(entry);
+    if (held !== undefined) transaction.delete(held);
   }
 
   /** The entry of a token by its stored name. The transaction then depends on it. */

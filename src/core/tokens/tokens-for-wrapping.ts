@@ -1,14 +1,14 @@
-// Tokens of wrapped responses. Only this file can give a token the policy `response-wrapping`, so the path
-// that such a token names can be trusted.
+// Tokens of wrapped responses and of requests that await approval. Only this file can give a token the policy
+// `response-wrapping` or `control-group`, so the path that such a token names can be trusted.
 import { assert } from "#lib/base/assert.ts";
+import { INTERNAL_POLICIES } from "#sdk/logical/policy-names.ts";
+import { CONTROL_GROUP_POLICY } from "../state/held-request.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import type { CubbyholePrefix } from "./services.ts";
 import type { TokenFinder } from "./token-finder.ts";
-import type { TokenIssuer, WrappingPolicies } from "./token-issuer.ts";
+import type { TokenIssuer } from "./token-issuer.ts";
 import { RevocationBudget, type TokenRemoval } from "./token-removal.ts";
-
-const POLICIES: WrappingPolicies = ["response-wrapping"];
 
 interface NewWrappingToken {
   namespace: string;
@@ -16,6 +16,8 @@ interface NewWrappingToken {
   creationPath: string;
   ttlSeconds: number;
   wrappedBy?: string | undefined;
+  /** For a held request. */
+  requester?: string;
 }
 
 export interface TokensForWrappingOptions {
@@ -34,22 +36,23 @@ export class TokensForWrapping {
 
   issue(
     transaction: Transaction,
-    { namespace, namespacePath, creationPath, ttlSeconds, wrappedBy = "" }: NewWrappingToken,
+    { namespace, namespacePath, creationPath, ttlSeconds, wrappedBy = "", requester }: NewWrappingToken,
   ): { id: string; entry: TokenEntry } {
     const { clientToken: id } = this.#options.issuer.issue(transaction, {
       namespace,
       namespacePath,
       type: "service",
-      policies: POLICIES,
+      policies: [requester === undefined ? "response-wrapping" : CONTROL_GROUP_POLICY],
       path: creationPath,
       displayName: "",
-      metadata: null,
+      metadata: requester === undefined ? null : { requester },
       parent: undefined,
       ttlSeconds,
       explicitMaxTtlSeconds: ttlSeconds,
       periodSeconds: 0,
       renewable: false,
-      numUses: 1,
+      // An unwrap before the approval must not use the token up.
+      numUses: requester === undefined ? 1 : 0,
       boundCidrs: [],
       entityId: "",
       wrappedBy,
@@ -65,10 +68,14 @@ export class TokensForWrapping {
     { id, caller }: { id: string; caller: TokenEntry | undefined },
   ): TokenEntry | undefined {
     const entry = this.#options.finder.storedById(transaction, id);
-    if (!entry?.policies.includes(POLICIES[0])) return undefined;
+    if (!entry?.policies.some((name) => INTERNAL_POLICIES.includes(name))) return undefined;
     const isOwnLastUse = entry.isLastUse === true && caller?.name === entry.name;
     const state = isOwnLastUse ? { ...entry, isLastUse: false } : entry;
     return this.#options.finder.isValid(state, transaction.nowMs) ? entry : undefined;
+  }
+
+  byAccessor(transaction: Transaction, namespace: string, accessor: string): TokenEntry | undefined {
+    return this.#options.finder.byAccessor(transaction, namespace, accessor);
   }
 
   async remove(transaction: Transaction, entry: TokenEntry): Promise<void> {

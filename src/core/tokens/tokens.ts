@@ -127,6 +127,10 @@ export class Tokens implements TokenService {
     return this.#identifier.identify(request, nowMs);
   }
 
+  identifyRequester(token: TokenEntry, at: Omit<Presented, "token">, nowMs: number): Principal {
+    return this.#identifier.identifyRequester(token, at, nowMs);
+  }
+
   entityOf(request: Presented, nowMs: number): string {
     return this.#identifier.entityOf(request, nowMs);
   }

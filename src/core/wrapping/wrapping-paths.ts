@@ -13,6 +13,7 @@ import {
   systemReads,
   systemWrites,
 } from "../model/system-path.ts";
+import { heldRequestKey } from "../state/held-request.ts";
 import { requireNamespaceUnlocked } from "../state/namespace-record.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { ResponseWrapping } from "./response-wrapping.ts";
@@ -27,6 +28,8 @@ export interface WrappingPathOptions {
   wrapping: ResponseWrapping;
   tokens: WrappingTokens;
   jwt: WrappingJwt;
+  /** Runs the request that a control group holds under this token. @throws VaultError */
+  release(call: SystemWriteCall, token: TokenEntry): Promise<undefined>;
 }
 
 export function wrappingPaths(options: WrappingPathOptions): AnyPath<unknown>[] {
@@ -90,14 +93,17 @@ class WrappingHandlers {
     this.#options = options;
   }
 
-  async unwrap(call: TokenWriteCall): Promise<Response> {
+  async unwrap(call: TokenWriteCall): Promise<Response | undefined> {
     const entry = await this.#find(call);
+    if (heldRequestKey(entry) !== undefined) return await this.#options.release(call, entry);
     const { response } = await this.#options.wrapping.unwrap(call.transaction, entry);
     return response;
   }
 
   async rewrap(call: TokenWriteCall): Promise<Response> {
     const entry = await this.#find(call);
+    if (heldRequestKey(entry) !== undefined)
+      throwInvalid("the token of a request that awaits approval cannot be rewrapped");
     const { response, wrappedAccessor } = await this.#options.wrapping.unwrap(call.transaction, entry);
     const { creationTtlSeconds: ttlSeconds, path: creationPath, wrappedBy = "" } = entry;
     const accessor = wrappedAccessor === undefined ? {} : { credentialAccessor: wrappedAccessor };

@@ -70,3 +70,12 @@ export function throwInvalid(message: string): never {
 export function oneError(reason: string): string {
   return `1 error occurred:\n\t* ${reason}\n\n`;
 }
+
+/** After these errors, clients send the request again. */
+export const NOT_EXECUTED: ReadonlySet<ErrorCode> = new Set([
+  "not_executed",
+  "namespace_locked",
+  "standby",
+  "no_leader",
+  "sealed",
+]);

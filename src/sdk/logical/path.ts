@@ -226,6 +226,8 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
    * instead of failing with an unknown outcome.
    */
   isRepeatable?: true;
+  /** The response only admits the client to a stream, so a control group cannot hold the request. */
+  opensStream?: true;
   /** A write may enable the first audit device: that device then records this request too. */
   enablesAudit?: true;
   /** A write changes permissions. Implied by a field with `grantsAccess`. The activity search uses it. */

@@ -2,6 +2,7 @@
 import type { Connection } from "#lib/base/connection.ts";
 import type { RawJson } from "#lib/base/json/raw-json.ts";
 import type { Secret } from "#lib/base/secret.ts";
+import type { ApprovalCheck } from "./control-group.ts";
 import type { Operation } from "./operation.ts";
 import type { ReadStorageView } from "./storage-view.ts";
 
@@ -59,7 +60,9 @@ export interface Request {
   recovery?: { readonly source?: RecoverySource };
   /** The parameters are not known yet, so policy rules about them are skipped. */
   isWithoutBody?: true;
-  /** For a sub-request: the ID of the request that issued it. */
+  /** Set when a held request runs. Absent: a rule with a control group denies the request. */
+  isApproved?: ApprovalCheck;
+  /** For a sub-request, or a held request that an unwrap runs: the ID of the request that issued it. */
   parentId?: string;
   /** For a sub-request whose value is only compared, and never reaches the caller. */
   isComparison?: true;

@@ -1,12 +1,10 @@
-// Policies, token roles and rate limits of the old server, set here through the API.
+// Policies and token roles of the old server, set here through the API.
 import { readForChange } from "#core/policies/policy-store.ts";
-import { RATE_LIMITS_KEY, rateLimitsRecord } from "#core/quotas/rate-limits.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { tokenType } from "#sdk/framework/token-settings.ts";
 import { secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
-import type { StoredJson, StoredVault } from "#vault-import/reader/stored-vault.ts";
+import type { StoredJson } from "#vault-import/reader/stored-vault.ts";
 import { attemptRestriction, type ImportPart, setByRequest } from "./import-part.ts";
-import { vaultMounts } from "./imported-mounts.ts";
 import { isVaultPolicy } from "./vault-policies.ts";
 
 /** A kind of setting that Vault stores as one record per item. */
@@ -31,7 +29,7 @@ interface SettingKind {
   readonly isBuiltIn?: (name: string, stored: StoredJson | undefined) => boolean;
 }
 
-async function importKind(part: ImportPart, kind: SettingKind): Promise<void> {
+export async function importKind(part: ImportPart, kind: SettingKind): Promise<void> {
   const { core, vault, report } = part;
   const { folder, one, all = "settings", parametersOf, isBuiltIn, restricts, isMerged } = kind;
   for await (const { name } of vault.changes(folder)) {
@@ -139,93 +137,6 @@ export function importTokenRoles(part: ImportPart): Promise<void> {
   });
 }
 
-/**
- * Imports the limits of all namespaces, which must already exist.
- * @param renamed maps an old path in a namespace to the new one; `undefined`: not imported
- */
-export async function importRateLimits(
-  part: ImportPart,
-  renamed: (path: string, namespacePath: string) => string | undefined,
-): Promise<void> {
-  const { vault, report } = part;
-  const currentPath = await quotaPaths(vault);
-  const pathOf = (quota: StoredJson): string | undefined => {
-    const path = namespaceOf(quota) === "" ? currentPath(storedPath(quota)) : storedPath(quota);
-    return path === undefined ? undefined : renamed(path, namespaceOf(quota));
-  };
-  await checkQuotas(part, { currentPath, pathOf });
-  await importKind(part, {
-    restricts: true,
-    folder: RATE_LIMITS,
-    path: "sys/quotas/rate-limit/",
-    one: "the rate limit",
-    isMerged: true,
-    isChangedHere({ core }, name, last) {
-      // All limits share one record, so its version does not tell which of them has changed.
-      if (!core.isChangedHere(RATE_LIMITS_KEY)) return false;
-      const limits = core.thread.cache.read(rateLimitsRecord, RATE_LIMITS_KEY).value;
-      const { mount, below, rate, intervalSeconds, blockSeconds } =
-        limits?.find((one) => one.name === name) ?? {};
-      const here = [`${mount}${below}`, rate, intervalSeconds, blockSeconds];
-      return here.join() !== [last.path, last.rate, last.interval, last.block_interval].join();
-    },
-    parametersOf(quota) {
-      const [namespace, path] = [namespaceOf(quota), pathOf(quota)];
-      if (path === undefined) return undefined;
-      return {
-        path: namespace + path,
-        rate: quota.rate,
-        interval: secondsOf(quota.interval) || 1,
-        block_interval: secondsOf(quota.block_interval),
-        ...(quota.inheritable && namespace !== "" && { inheritable: true }),
-        ...(quota.role && { role: quota.role }),
-        ...(quota.group_by && { group_by: quota.group_by }),
-        ...(quota.secondary_rate && { secondary_rate: quota.secondary_rate }),
-      };
-    },
-  });
-  for await (const name of vault.names(LEASE_QUOTAS))
-    if (pathOf(vault.json(LEASE_QUOTAS + name) ?? {}) !== undefined)
-      report.restrictionLost(`the lease count quota ${name}`, "Coffer supports only rate limit quotas");
-}
-
-interface QuotaPlaces {
-  readonly currentPath: (stored: string) => string | undefined;
-  readonly pathOf: (quota: StoredJson) => string | undefined;
-}
-
-/** Reports quotas whose mount is unknown, and those that replace one that this cluster created. */
-async function checkQuotas(
-  { core, vault, report }: ImportPart,
-  { currentPath, pathOf }: QuotaPlaces,
-): Promise<void> {
-  const present = core.thread.cache.read(rateLimitsRecord, RATE_LIMITS_KEY).value;
-  for await (const { name } of vault.changes(RATE_LIMITS)) {
-    const quota = vault.json(RATE_LIMITS + name);
-    if (!quota) continue;
-    if (namespaceOf(quota) === "" && currentPath(storedPath(quota)) === undefined)
-      report.restrictionLost(
-        `the rate limit ${name}`,
-        `its stored path ${storedPath(quota)} names no mount, as after a move`,
-      );
-    const own = !vault.before?.bytes(RATE_LIMITS + name) && present?.find((one) => one.name === name);
-    const path = pathOf(quota);
-    if (own && path !== undefined && (own.rate !== quota.rate || own.mount + own.below !== path))
-      report.overwritten(`the rate limit ${name}`);
-  }
-}
-
-function storedPath(quota: StoredJson): string {
-  return `${quota.mount_path ?? ""}${quota.path_suffix ?? ""}`;
-}
-
-const RATE_LIMITS = "sys/quotas/rate-limit/";
-const LEASE_QUOTAS = "sys/quotas/lease-count/";
-
-function namespaceOf({ namespace_path: path = "" }: StoredJson): string {
-  return path === "root" ? "" : String(path);
-}
-
 const DURATIONS = /(?:ttl|period)$/;
 
 function tokenRole(role: StoredJson): JsonObject {
@@ -236,19 +147,4 @@ function tokenRole(role: StoredJson): JsonObject {
     .filter(([name, value]) => value !== 0 && (value || name !== "token_strictly_bind_ip"));
   const { token_type: type, ...others } = Object.fromEntries(named);
   return { ...others, ...(type !== undefined && { token_type: tokenType(type) }) };
-}
-
-/**
- * When Vault moves a mount, its quotas follow in memory, but their stored records keep the old path.
- * @returns maps a stored path of the root namespace to the current one; `undefined`: it names no mount
- */
-async function quotaPaths(vault: StoredVault): Promise<(stored: string) => string | undefined> {
-  const mounts = await vaultMounts(vault);
-  const former = vault.before ? await vaultMounts(vault.before) : [];
-  return (stored) => {
-    if (stored === "" || mounts.some(({ entry }) => stored.startsWith(entry.path))) return stored;
-    const last = former.find(({ entry }) => stored.startsWith(entry.path))?.entry;
-    const moved = mounts.find(({ entry }) => entry.uuid === last?.uuid)?.entry;
-    return last && moved && moved.path + stored.slice(last.path.length);
-  };
 }

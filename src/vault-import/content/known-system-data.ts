@@ -24,6 +24,8 @@ export const SYSTEM_FIELDS: Readonly<Record<string, string>> = {
     AllowSlashesInIdentityTemplates AllowWildcardsInIdentityTemplates`,
   "sys/quotas/rate-limit/": `id type name namespace_path mount_path path_suffix role rate interval block_interval
     inheritable group_by secondary_rate burst`,
+  "sys/quotas/lease-count/":
+    "id type name namespace_path mount_path path_suffix role inheritable max_leases counter",
   "core/namespaces/": "id uuid path tainted manually_sealed unlock_key custom_metadata",
 };
 

@@ -20,7 +20,9 @@ const GRANTS: ReadonlyMap<string, Readonly<Record<string, readonly string[]>>> =
   ],
 ]);
 
-/** False if the rules differ at all: even a rule that only grants overrides broader ones of other policies. */
+/**
+ * False if the rules differ at all: even a rule that only grants overrides broader ones of other policies.
+ */
 export function isVaultPolicy(name: string, stored: StoredJson | undefined): boolean {
   if (name === "response-wrapping") return true;
   const grants = GRANTS.get(name);

@@ -85,7 +85,7 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
     const vault = await OldVault.open();
     vault.put("sys/policy/limits", { Raw: 'path "kv/{{stage}}/db" { capabilities = ["read"] }' });
     vault.put("sys/policy-egp/office-hours", {});
-    vault.put("sys/quotas/lease-count/few", { max_leases: 5 });
+    vault.put("sys/quotas/lease-count/few", { max_leases: 5, per_entity: true });
     vault.put("sys/quotas/rate-limit/odd", { rate: 5, group_by: "moon-phase" });
     vault.mount("core/auth", "radius", {
       "user/ada": { Policies: ["default"], bound_networks: ["10.0.0.0/8"] },
@@ -96,7 +96,7 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
     for (const expected of [
       /the policy limits cannot be imported/,
       /the Sentinel policy office-hours/,
-      /the lease count quota few/,
+      /the field per_entity in sys\/quotas\/lease-count/,
       /the rate limit odd/,
       /auth\/radius\/user\/ada .*does not import bound_networks/,
       /nomad\/config\/lease cannot be imported/,
@@ -305,7 +305,13 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
     vault.mount("core/auth", "radius", {}, "before");
     addToken(vault, "renamed", { path: "auth/before/login/bob" });
     vault.put("sys/expire/id/auth/before/login/bob/h-renamed", { expire_time: IN_AN_HOUR, auth: {} });
+    vault.put("sys/quotas/lease-count/logins", { mount_path: "auth/before/", max_leases: 5 });
     await bringEntries(server, vault.entries, { rename: ["auth/before/=auth/after/"] });
+    const quota = "/v1/sys/quotas/lease-count/logins";
+    const { path, max_leases } = (await server.root.get(quota)).data;
+    // A write waits for the recount.
+    (await server.root.put(quota, { path, max_leases })).expect(204);
+    assert.deepEqual([path, max_leases, (await server.root.get(quota)).data.counter], ["auth/after/", 5, 1]);
     const renamed = await server.root.put("/v1/auth/token/lookup", { token: "renamed" });
     assert.equal(renamed.expect(200).data.path, "auth/after/login/bob");
     const get = (path: string) => server.root.get(`/v1/${path}`);

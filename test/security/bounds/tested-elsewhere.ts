@@ -6,6 +6,8 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
     "addresses bind the role, the secret id and its tokens": "auth/approle cidr_list token_bound_cidrs",
     "of fifty logins at once with one use left, one gets a token": "auth/approle num_uses",
   },
+  "unit/core/control-groups/control-groups.test.ts": { "max_ttl caps the wait": "sys max_ttl" },
+  "unit/core/quotas/lease-quotas.test.ts": { "a full quota responds with Vault's error": "sys max_leases" },
   "unit/auth/aws/ec2-login.test.ts": {
     "an instance that the role is not bound to stays outside":
       "auth/aws bound_account_id bound_ec2_instance_id bound_iam_instance_profile_arn bound_iam_role_arn bound_region bound_subnet_id bound_vpc_id",

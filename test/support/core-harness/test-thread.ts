@@ -1,6 +1,7 @@
 // One request thread with the real cache, barrier, router, services, proposer and pipeline. Several threads of one
 // node see each other's writes as in production: through the store and the ring of changed keys.
 
+import { createControlGroups } from "#apps/server/request/control-group-wiring.ts";
 import { createEffectServices, type EffectServices } from "#apps/server/request/effect-services.ts";
 import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import { Barrier } from "#core/barrier/barrier.ts";
@@ -30,7 +31,8 @@ import { LoginRenewals } from "#core/pipeline/login-renewals.ts";
 import { Pipeline } from "#core/pipeline/pipeline.ts";
 import { PasswordPolicies } from "#core/policies/passwords/password-policies.ts";
 import { Policies } from "#core/policies/policies.ts";
-import { limitsOfMounts, RateLimits } from "#core/quotas/rate-limits.ts";
+import { quotasOfMounts } from "#core/quotas/mount-quotas.ts";
+import { RateLimits } from "#core/quotas/rate-limits.ts";
 import { RequestCounters } from "#core/quotas/request-counters.ts";
 import { Router } from "#core/router/router.ts";
 import type { JobKind } from "#core/state/job-record.ts";
@@ -90,6 +92,7 @@ export class TestThread {
   readonly tokens: Tokens;
   readonly router: Router;
   readonly wrapping: ResponseWrapping;
+  readonly controlGroups: ReturnType<typeof createControlGroups>;
   readonly wrappingJwt = new WrappingJwt(() => "https://coffer.test:8200");
   readonly effectServices: EffectServices;
   readonly lockout: Lockout;
@@ -132,7 +135,7 @@ export class TestThread {
       cache,
       catalog,
       systemLimits: SYSTEM_LIMITS,
-      pathUsers: limitsOfMounts,
+      pathUsers: quotasOfMounts,
     });
     this.#passwordPolicies = new PasswordPolicies({ cache, random: secureRandom });
     this.router = new Router({ cache, catalog, contextOf: (entry) => this.#contextOf(entry) });
@@ -209,6 +212,12 @@ export class TestThread {
       counters: node.loginFailures,
       locks: new StoredLocks({ ...common, barrier, hashText: (text) => this.idHasher.nameOf(text) }),
       defaults: Object.fromEntries(options.engines.map(({ type }) => [type, DEFAULT_LOCKOUT])),
+    });
+    this.controlGroups = createControlGroups({
+      ...common,
+      tokens,
+      identity: this.identity,
+      pipeline: () => this.pipeline,
     });
     this.pipeline = this.#makePipeline();
   }
@@ -289,6 +298,7 @@ export class TestThread {
       tokens: this.tokens,
       lockout: this.lockout,
       wrapping: this.wrapping,
+      controlGroups: this.controlGroups,
       leases: this.effectServices.leases,
       effects: this.effectServices.effects,
       logger,

@@ -1,7 +1,10 @@
 // `access`: creates, approves and denies access requests.
 import { durationFlag, type FlagSet, namesFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
 import { isJsonObject, type Json, type JsonObject } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { Call } from "../call.ts";
+import { CliError } from "../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../command.ts";
 import { cleanPath } from "../input/paths.ts";
 import { nothingListed, printData, printTable, printValue } from "../output/print.ts";
@@ -9,6 +12,11 @@ import { plainText } from "../output/text.ts";
 
 const OWN = "identity/access/own";
 const ALL = "identity/access/request";
+const CONTROL_GROUP = "sys/control-group";
+/** Unlike the ID of an access request, an accessor has no hyphen. */
+const ACCESSOR = /^[\da-z]{24}$/i;
+
+const LIST_FAILURE = "Error listing requests";
 
 const request = defineCommand({
   summary: "Request temporary access",
@@ -44,7 +52,7 @@ const request = defineCommand({
 
 const list = defineCommand({
   summary: "List access requests",
-  description: "Lists pending access requests.",
+  description: "Lists pending access requests, and requests that await the approval of your control group.",
   examples: [
     ["List the requests that await your decision:", "access list"],
     ["Check the status of your own requests:", "access list -own"],
@@ -57,12 +65,13 @@ const list = defineCommand({
   async run(call) {
     const { own, all } = call.flags;
     const query = own || all ? [] : [["open", "true"] as const];
-    const response = await call.list("Error listing requests", own ? OWN : ALL, query);
-    const { keys, key_info: info } = response?.data ?? {};
-    const requests = (Array.isArray(keys) ? keys : []).map((id: Json): JsonObject => {
-      const one = isJsonObject(info) ? info[plainText(id)] : undefined;
-      return { id, ...(isJsonObject(one) && one) };
+    const held = (await heldRequests(call)).filter((one) => (own ? one.is_own : all || one.can_approve));
+    const response = await call.list(LIST_FAILURE, own ? OWN : ALL, query).catch((error: unknown) => {
+      // Members of a control group need no permission for access requests.
+      if (held.length === 0 || !isDenial(error)) throw error;
+      return undefined;
     });
+    const requests = [...rowsOf(response), ...held];
     if (requests.length === 0) throw nothingListed(call, "No requests found");
     if (call.format !== "table") return await printValue(call, requests);
     const names = ["id", "entity_name", "capabilities", "paths", "state", "expire_time", "reason"];
@@ -71,11 +80,40 @@ const list = defineCommand({
   },
 });
 
+function rowsOf(response: Envelope | undefined): JsonObject[] {
+  const { keys, key_info: info } = response?.data ?? {};
+  return (Array.isArray(keys) ? keys : []).map((id: Json): JsonObject => {
+    const one = isJsonObject(info) ? info[plainText(id)] : undefined;
+    return { id, ...(isJsonObject(one) && one) };
+  });
+}
+
+/** With the columns of an access request. Version 0.1.0 denies this path, or has none. */
+async function heldRequests(call: Call<FlagSet>): Promise<JsonObject[]> {
+  const response = await call.list(LIST_FAILURE, `${CONTROL_GROUP}/request`).catch((error: unknown) => {
+    if (!isDenial(error)) throw error;
+    return undefined;
+  });
+  return rowsOf(response).map((one) => ({
+    ...one,
+    entity_name: (isJsonObject(one.request_entity) && one.request_entity.name) || "",
+    capabilities: [one.request_operation ?? ""],
+    paths: [one.request_path ?? ""],
+    state: one.approved ? "approved" : "open",
+    reason: "control group",
+  }));
+}
+
+function isDenial(error: unknown): boolean {
+  const cause = error instanceof Error ? error.cause : undefined;
+  return cause instanceof ApiError && cause.status === 403;
+}
+
 const grant = defineCommand({
   summary: "Approve an access request",
   usage: "[options] ID",
   description:
-    "Grants the requested paths, a policy, or the policies of a group. For as long as the grant lasts, you must hold the same access yourself or have permission to write policies.",
+    "Grants the requested paths, a policy, or the policies of a group. For as long as the grant lasts, you must hold the same access yourself or have permission to write policies. With the accessor of a control group request, adds your approval.",
   examples: [
     ["Grant access for the requested duration:", "access grant 3f9c1d20a7be4410-1"],
     ["Add the user to a group permanently:", "access grant -group=accountants -ttl=0 3f9c1d20a7be4410-1"],
@@ -118,7 +156,14 @@ const withdraw = defineCommand({
 type Settings = Readonly<Record<string, Json | readonly string[] | undefined>>;
 
 function decide(call: Call<FlagSet>, decision: string, settings: Settings): Promise<undefined> {
-  return send(call, `${ALL}/${call.argument(0)}`, "Error deciding the request", { decision, ...settings });
+  const id = call.argument(0);
+  if (!ACCESSOR.test(id))
+    return send(call, `${ALL}/${id}`, "Error deciding the request", { decision, ...settings });
+  if (decision === "deny")
+    throw new CliError("A control group request cannot be denied: let it expire, or revoke its accessor", 1);
+  const flag = ["ttl", "policy", "group", "note"].find((name) => settings[name] !== undefined);
+  if (flag !== undefined) throw new CliError(`-${flag} does not apply to a control group request`, 1);
+  return send(call, `${CONTROL_GROUP}/authorize`, "Error approving the request", { accessor: id });
 }
 
 async function send(call: Call<FlagSet>, path: string, failure: string, body: Settings): Promise<undefined> {

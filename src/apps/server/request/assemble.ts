@@ -1,6 +1,7 @@
 // Assembles the core on one request thread.
 
 import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
+import type { ControlGroups } from "#core/control-groups/control-groups.ts";
 import { LeavingMembers } from "#core/identity/group-members.ts";
 import { Identity } from "#core/identity/identity.ts";
 import { identityEngine } from "#core/identity/identity-engine.ts";
@@ -34,7 +35,8 @@ import { Pipeline } from "#core/pipeline/pipeline.ts";
 import { spaceForWrites } from "#core/pipeline/space-for-writes.ts";
 import { PasswordPolicies } from "#core/policies/passwords/password-policies.ts";
 import { Policies } from "#core/policies/policies.ts";
-import { limitsOfMounts, RateLimits } from "#core/quotas/rate-limits.ts";
+import { quotasOfMounts } from "#core/quotas/mount-quotas.ts";
+import { RateLimits } from "#core/quotas/rate-limits.ts";
 import { RequestCounters } from "#core/quotas/request-counters.ts";
 import { NodeRoutes, systemEngine } from "#core/router/node-routes.ts";
 import { Router } from "#core/router/router.ts";
@@ -58,6 +60,7 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { timeForExpiry } from "#storage/shared/log-time.ts";
 import { ENGINES } from "../engines/engine-list.ts";
+import { createControlGroups } from "./control-group-wiring.ts";
 import { createEffectServices } from "./effect-services.ts";
 import { hasIdentityKey, type IdentityTokens, identityTokens } from "./identity-tokens.ts";
 import { mayListen, otherListeners } from "./kmip/mount-listeners.ts";
@@ -94,6 +97,7 @@ export function assemble(options: AssembleOptions): ServerServices {
   const effectServices = createEffectServices(thread, { ...routing, clusterId, measuring });
   const tokenParts = { policies, effectServices, ...routing, idHasher, identities: identity };
   const tokens = createTokens(options, tokenParts);
+  const controlGroups = createControlGroups({ cache, logTimeMs, tokens, identity, pipeline: () => pipeline });
   const parts = {
     ...routing,
     ...mountJobs({ mounts, jobs, tokens, identity, effectServices }, options),
@@ -101,7 +105,8 @@ export function assemble(options: AssembleOptions): ServerServices {
     identity,
     tokens,
     effectServices,
-    wrapping: createWrapping(tokens, options),
+    controlGroups,
+    wrapping: createWrapping(tokens, controlGroups, options),
     leavingMembers: new LeavingMembers(identity),
     lockout: createLockout(thread, idHasher),
     plugins,
@@ -109,23 +114,19 @@ export function assemble(options: AssembleOptions): ServerServices {
     identityTokens: tokensOf,
   };
   const system = systemEngine(systemPaths(options, parts));
-  catalog.add([
-    system,
-    tokenEngine(tokens),
-    identityEngine({ ...oidcOptions(options, identity), jobs }),
-    ...ENGINES,
-    ...pluginEngines(options.plugins),
-  ]);
+  const builtIn = [system, tokenEngine(tokens), identityEngine({ ...oidcOptions(options, identity), jobs })];
+  catalog.add([...builtIn, ...ENGINES, ...pluginEngines(options.plugins)]);
   const nodeRoutes = new NodeRoutes(system);
   const paths = declaredPaths(thread, router, system.paths);
-  return { ...parts, nodeRoutes, paths, pipeline: createPipeline(options, parts, nodeRoutes) };
+  const pipeline: Pipeline = createPipeline(options, parts, nodeRoutes);
+  return { ...parts, nodeRoutes, paths, pipeline };
 }
 
 function createMounts(thread: CoreResources, catalog: EngineCatalog): Mounts {
   return new Mounts({
     ...thread,
     catalog,
-    pathUsers: limitsOfMounts,
+    pathUsers: quotasOfMounts,
     hasIdentityKey: (...key) => hasIdentityKey(thread, ...key),
   });
 }
@@ -301,6 +302,7 @@ function createTokens({ thread, membership }: AssembleOptions, input: TokenInput
 
 function createWrapping(
   { forWrapping: tokens }: Tokens,
+  controlGroups: ControlGroups,
   { node, data }: AssembleOptions,
 ): WrappingPathOptions {
   const jwt = new WrappingJwt(() => node.facts.apiAddress);
@@ -308,13 +310,14 @@ function createWrapping(
   return {
     tokens,
     jwt,
+    release: (...held) => controlGroups.release(...held),
     wrapping: new ResponseWrapping({ tokens, jwt, maxEntryBytes, write: writeResponse }),
   };
 }
 
 function createPipeline(
   { data, thread, audit, isAudited = true, telemetry, lastUses, loadedSnapshots }: AssembleOptions,
-  { tokens, router, wrapping, effectServices, lockout }: SystemPathServices,
+  { tokens, router, wrapping, controlGroups, effectServices, lockout }: SystemPathServices,
   nodeRoutes: NodeRoutes,
 ): Pipeline {
   const { instruments } = telemetry;
@@ -323,6 +326,7 @@ function createPipeline(
     logTimeMs: () => timeForExpiry(thread.logTimeMs(), thread.status, thread.clock),
     tokens: instruments.tokens(tokens),
     wrapping: wrapping.wrapping,
+    controlGroups,
     leases: effectServices.leases,
     effects: effectServices.effects,
     lockout,

@@ -75,6 +75,7 @@ export function createEffectServices(
   const leases = new Leases({
     ...shared,
     jobs,
+    mountOfAccessor: (...of) => mounts.byAccessor(...of),
     limitsOf: (entry) => mounts.limitsOf(entry),
     restoredAtMs: (nowMs) => effectsOwner.restoredAtMs(nowMs),
   });

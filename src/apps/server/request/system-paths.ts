@@ -12,6 +12,7 @@ import type { ActivityPlace } from "#core/activity/activity-query.ts";
 import { type AccessPaths, rightsPatterns } from "#core/activity/permission-paths.ts";
 import { auditPaths } from "#core/audit/audit-paths.ts";
 import { configurationPaths } from "#core/configuration/configuration-paths.ts";
+import { controlGroupPaths, controlGroupSettingsPath } from "#core/control-groups/control-group-paths.ts";
 import { credentialPaths } from "#core/effects/credential-paths.ts";
 import { subscribePath } from "#core/events/subscribe-path.ts";
 import { openApiPaths } from "#core/help/open-api-path.ts";
@@ -40,7 +41,9 @@ import { passwordPolicyPaths } from "#core/policies/passwords/password-policy-pa
 import { holderPaths } from "#core/policies/paths/holder-paths.ts";
 import { policyPaths } from "#core/policies/paths/policy-paths.ts";
 import { writeDefaultPolicy } from "#core/policies/policy-store.ts";
+import { leaseQuotaPaths } from "#core/quotas/lease-quota-paths.ts";
 import { quotaPaths } from "#core/quotas/quota-paths.ts";
+import type { FindMount } from "#core/quotas/read-scope.ts";
 import { EncryptionCounter } from "#core/sealing/encryption-counter.ts";
 import { healthPaths } from "#core/sealing/health-paths.ts";
 import { rekeyPaths } from "#core/sealing/quorum/rekey-paths.ts";
@@ -56,6 +59,7 @@ import { toolPaths } from "#core/tools/tool-paths.ts";
 import type { ClusterFacts } from "#core/verification/evaluate.ts";
 import { verificationPaths } from "#core/verification/verification-paths.ts";
 import { wrappingPaths } from "#core/wrapping/wrapping-paths.ts";
+import { KNOWS_V0_2 } from "#lib/base/feature-levels.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -67,7 +71,7 @@ import type { AssembleOptions, SystemPathServices } from "./server-services.ts";
 
 export function systemPaths(options: AssembleOptions, parts: SystemPathServices): AnyPath<unknown>[] {
   const { thread, audit, auditRules, telemetry } = options;
-  const { mounts, tokens, router } = parts;
+  const { mounts, tokens } = parts;
   return [
     ...nodePaths(options, tokens),
     ...ofAllNamespaces(namespacePathsOf(options, parts)),
@@ -95,12 +99,8 @@ export function systemPaths(options: AssembleOptions, parts: SystemPathServices)
       () => thread.clock.wallMs(),
     ),
     ...configurationPaths(),
-    ...quotaPaths((path) => {
-      const place = locate(thread.cache, { path });
-      const isNamespace = place?.path === "" && place.namespacePath !== "";
-      if (isNamespace) return { namespacePath: place.namespacePath };
-      return place && router.findMount(place.namespace, place.path);
-    }),
+    ...quotaPathsOf(options, parts),
+    controlGroupSettingsPath,
     ...pluginCatalogPaths(ENGINES, parts.plugins),
     ...pinPaths(parts.plugins),
     ...pluginReloadPaths({ mounts, start: (mount) => options.plugins.start(mount) }),
@@ -112,10 +112,35 @@ export function systemPaths(options: AssembleOptions, parts: SystemPathServices)
   ];
 }
 
+/** Below the timeouts of clients and load balancers. */
+const RECOUNT_WAIT_MS = 20_000;
+
+function quotaPathsOf(
+  { thread, membership, isAudited = true }: AssembleOptions,
+  { router, jobs }: SystemPathServices,
+): AnyPath<unknown>[] {
+  const findMount: FindMount = (path) => {
+    const place = locate(thread.cache, { path });
+    const isNamespace = place?.path === "" && place.namespacePath !== "";
+    if (isNamespace) return { namespacePath: place.namespacePath };
+    return place && router.findMount(place.namespace, place.path);
+  };
+  return [
+    ...quotaPaths(findMount),
+    ...leaseQuotaPaths({
+      findMount,
+      // Only a staged core is unaudited, and its jobs start after the import.
+      finished: (job) => jobs.finished(job, isAudited ? RECOUNT_WAIT_MS : 0),
+      outdatedMembers: () => membership.below(KNOWS_V0_2),
+    }),
+  ];
+}
+
 /** The paths that exist in each namespace. */
 function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): AnyPath<unknown>[] {
   const { thread, membership } = options;
   const { mounts, removal, move, upgrade, tokens, policies, router } = parts;
+  const outdatedMembers = () => membership.below(KNOWS_V0_2);
   const placeOf = (request: Request, path: string) => placeBelow(thread.cache, request, path);
   return [
     ...mountPaths({
@@ -144,7 +169,7 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
       outdatedMembers: () => membership.withoutNamespaces(),
       seedPolicies: writeDefaultPolicy,
     }),
-    ...policyPaths(policies, { tokens: rightsOf(tokens) }),
+    ...policyPaths(policies, { tokens: rightsOf(tokens), outdatedMembers }),
     ...passwordPolicyPaths(),
     ...managedKeyPaths(parts.managedKeys, mounts),
     ...leasePaths([parts.effectServices.leases, tokens.leases]),
@@ -161,6 +186,7 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
       appliedIndex: () => thread.status.get("appliedIndex"),
     }),
     ...wrappingPaths(parts.wrapping),
+    ...controlGroupPaths(parts.controlGroups),
     validatePath(parts.identity, tokens),
     ...pagePaths(),
     secretNamesPath(mounts, thread.barrier),

@@ -5,7 +5,7 @@ import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import type { MissingWrite, MissingWrites } from "./missing-writes.ts";
 
 export interface Viewer {
-  readonly acl: Pick<Acl, "capabilities"> | undefined;
+  readonly acl: Pick<Acl, "capabilities" | "listRule" | "lacksApproval"> | undefined;
   /** Masks tokens and cubbyhole names in a path that is relative to its namespace. */
   readonly withoutSecrets: (path: string) => string;
 }
@@ -62,7 +62,20 @@ function maskedPath({ path = "", namespace = "", operation }: MissingWrite, view
 }
 
 function maySee(viewer: Viewer, path: string): boolean {
-  return hasAccess(viewer, path) || viewer.acl?.capabilities(parentOf(path)).includes("list") === true;
+  if (hasAccess(viewer, path)) return true;
+  const list = {
+    operation: "list",
+    path: parentOf(path),
+    parameters: new Map(),
+    wrapTtlSeconds: undefined,
+    needsSudo: false,
+  } as const;
+  const { acl } = viewer;
+  return (
+    acl?.capabilities(list.path).includes("list") === true &&
+    !acl.listRule?.(list)?.filters.length &&
+    !acl.lacksApproval?.(list)
+  );
 }
 
 function hasAccess({ acl }: Viewer, path: string): boolean {

@@ -4,6 +4,8 @@ import type { HclItem, HclObject, HclValue } from "#lib/base/hcl/ast.ts";
 import { toList, unfit } from "#lib/base/hcl/convert-hcl.ts";
 import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { bitOfWord, bitsOfLegacyWord, type CapabilitySet, DENY, NOTHING, unite } from "../capability-set.ts";
+import { parseControlGroup } from "./parse-control-group.ts";
+import { parseListRule } from "./parse-list-rule.ts";
 import { parsePathPattern } from "./path-pattern.ts";
 import { quoted, rejecting, rejectPolicy } from "./reject-policy.ts";
 import type { Constraints, ParameterValue, ParameterValues, Rule } from "./rule.ts";
@@ -20,7 +22,7 @@ export function parseRule(block: HclBlock): ReadRule {
   if ("fault" in read) throw rejectPolicy(`${subject}: ${read.fault}`, block.position.line);
   const reader = new HclReader(block.object);
   const { capabilities, eventTypes } = readCapabilities(reader, subject);
-  const { constraints, warnings } = parseConstraints(reader, subject);
+  const { constraints, warnings } = parseConstraints(reader, subject, capabilities);
   rejecting(`${subject}: comment`, () => reader.text("comment"));
   rejectUnknownKeys(reader, subject);
   const rule = {
@@ -61,21 +63,15 @@ function readLegacyWord(reader: HclReader, subject: string): CapabilitySet {
   throw rejectPolicy(`${subject}: invalid policy ${quoted(word)}`, reader.positionOf("policy").line);
 }
 
-/** Keys of Vault Enterprise that add requirements: to ignore them would weaken the rule. */
-const REQUIREMENTS: Readonly<Record<string, string>> = {
-  control_group: "approvals",
-  mfa_methods: "per-path MFA",
-};
-
 function rejectUnknownKeys(reader: HclReader, subject: string): void {
   const [unknown] = reader.unread();
   if (!unknown) return;
   const { name, position } = unknown.keys[0];
-  const requirement = Object.hasOwn(REQUIREMENTS, name) ? REQUIREMENTS[name] : undefined;
+  // To ignore this key of Vault Enterprise would weaken the rule.
   const why =
-    requirement === undefined
-      ? ""
-      : ` (Coffer does not support ${requirement}: remove this key only if the path may be accessible without them)`;
+    name === "mfa_methods"
+      ? " (Coffer does not support per-path MFA: remove this key only if the path may be accessible without it)"
+      : "";
   throw rejectPolicy(`${subject}: invalid key ${quoted(name)}${why}`, position.line);
 }
 
@@ -86,12 +82,16 @@ interface ReadConstraints {
 }
 
 /** @param subject identifies the rule in error messages. @throws VaultError invalid_request */
-function parseConstraints(reader: HclReader, subject: string): ReadConstraints {
+function parseConstraints(reader: HclReader, subject: string, granted: CapabilitySet): ReadConstraints {
   const of = (key: string): string => `${subject}: ${key}`;
   const parameters = (key: string): ParameterValues =>
     rejecting(of(key), () => readParameters(reader, key, of(key)));
   const required = rejecting(of("required_parameters"), () => reader.texts("required_parameters")) ?? [];
+  const list = parseListRule(reader, subject);
+  const factors = parseControlGroup(reader, subject, granted);
   const constraints: Constraints = {
+    ...(list && { list }),
+    ...(factors.length > 0 && { factors }),
     allowed: parameters("allowed_parameters"),
     denied: parameters("denied_parameters"),
     required: new Set(required.map((name) => name.toLowerCase())),
@@ -105,7 +105,8 @@ function parseConstraints(reader: HclReader, subject: string): ReadConstraints {
   };
 }
 
-function isEmpty({ allowed, denied, required, ...ttls }: Constraints): boolean {
+function isEmpty({ allowed, denied, required, list, factors, ...ttls }: Constraints): boolean {
+  if (list || factors) return false;
   return (
     allowed.size + denied.size + required.size + ttls.minWrappingTtlSeconds + ttls.maxWrappingTtlSeconds === 0
   );

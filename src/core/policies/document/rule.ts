@@ -1,3 +1,5 @@
+import type { Factor } from "#sdk/logical/control-group.ts";
+import type { ListRule } from "../../model/acl.ts";
 import type { CapabilitySet } from "../capability-set.ts";
 import type { PathPattern } from "./path-pattern.ts";
 
@@ -21,6 +23,9 @@ export interface Constraints {
   /** 0: no bound. */
   readonly minWrappingTtlSeconds: number;
   readonly maxWrappingTtlSeconds: number;
+  readonly list?: ListRule;
+  /** Of the rule's control group. */
+  readonly factors?: readonly Factor[];
 }
 
 export interface Rule {

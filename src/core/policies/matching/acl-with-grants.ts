@@ -1,7 +1,7 @@
 // The permissions of a user's own policies, together with those of the access grants in force.
 import type { Capability } from "#sdk/logical/operation.ts";
 import { type LiveGrant, nameOfGrant } from "../../model/access-grant.ts";
-import type { Acl, AclQuestion } from "../../model/acl.ts";
+import type { Acl, AclQuestion, ListRule } from "../../model/acl.ts";
 import { bitsOfWords, grantsSomething, NOTHING, wordsOf } from "../capability-set.ts";
 import type { Reason } from "../reason.ts";
 import { type CompiledAcl, outermost } from "./compiled-acl.ts";
@@ -59,6 +59,20 @@ export class AclWithGrants implements Acl {
 
   breaksConstraint(question: AclQuestion): boolean {
     return this.own.breaksConstraint(question);
+  }
+
+  lacksApproval(question: AclQuestion): boolean {
+    return this.own.lacksApproval(question);
+  }
+
+  /** Each of the ACLs that allow the list would suffice, so one without restrictions lifts them. */
+  listRule(question: AclQuestion): ListRule | undefined {
+    const rules = this.#all.filter((acl) => acl.allows(question)).map((acl) => acl.listRule?.(question));
+    return rules.includes(undefined) ? undefined : rules[0];
+  }
+
+  controllingPolicies(subset: readonly string[]): readonly string[] {
+    return this.own.controllingPolicies(subset);
   }
 
   otherCases(path: string): readonly string[] {

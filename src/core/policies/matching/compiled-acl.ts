@@ -3,20 +3,21 @@
 import { matchesGlob } from "#lib/base/glob.ts";
 import { type Capability, isListOperation } from "#sdk/logical/operation.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
-import type { Acl, AclQuestion, DenyScope } from "../../model/acl.ts";
+import type { Acl, AclQuestion, DenyScope, ListRule } from "../../model/acl.ts";
 import {
   bitOfOperation,
   DENY,
   grantsSomething,
   NOTHING,
+  READ,
   SHOWS_NAME,
   SUBSCRIBE,
   SUDO,
   wordsOf,
 } from "../capability-set.ts";
-import type { Grant } from "./grant.ts";
+import { factorsOf, type Grant } from "./grant.ts";
 import { meetsConstraints } from "./meets-constraints.ts";
-import { type RuleOrigin, restrictingPolicies } from "./restricting-policies.ts";
+import { controllingPolicies, type RuleOrigin, restrictingPolicies } from "./restricting-policies.ts";
 import { isCoveredByAny, type UnresolvedDeny } from "./unresolved-deny.ts";
 import { countUpTo, WildcardIndex } from "./wildcard-index.ts";
 import { bySpecificity, matchesAfterStem, type WildcardRule } from "./wildcard-rules.ts";
@@ -80,15 +81,31 @@ export class CompiledAcl implements Acl {
     const needed = bitOfOperation(operation) | (question.needsSudo ? SUDO : NOTHING);
     if ((grant.capabilities & needed) !== needed) return false;
     if (this.#isDeniedByTemplate(path)) return false;
-    if (question.isWithoutBody) return true;
-    return grant.constraints === undefined || meetsConstraints(grant.constraints, question);
+    if (grant.constraints === undefined) return true;
+    if (lacksApproval(grant, question)) return false;
+    return question.isWithoutBody === true || meetsConstraints(grant.constraints, question);
+  }
+
+  lacksApproval(question: AclQuestion): boolean {
+    const grant = this.#forList(question.path);
+    return grant !== undefined && lacksApproval(grant, question);
+  }
+
+  listRule({ path }: AclQuestion): ListRule | undefined {
+    return this.#forList(path)?.constraints?.list;
+  }
+
+  controllingPolicies(subset: readonly string[]): readonly string[] {
+    return controllingPolicies(this.rules, subset, this.#policiesWith);
   }
 
   maySubscribe(path: string, eventType: string): boolean | undefined {
     const grant = this.#forList(path);
     if (!grant?.eventTypes || (grant.capabilities & SUBSCRIBE) === NOTHING) return undefined;
-    const isNameOpen = (grant.capabilities & SHOWS_NAME) !== NOTHING;
-    if (!isNameOpen || this.#isDeniedByTemplate(path)) return false;
+    // A filtered list does not reveal every name.
+    const showing = grant.capabilities & (grant.constraints?.list?.filters.length ? READ : SHOWS_NAME);
+    if (showing === NOTHING || this.#isDeniedByTemplate(path)) return false;
+    if (factorsOf(grant, showing | SUBSCRIBE).length > 0) return false;
     return grant.eventTypes.some((type) => matchesGlob(type, eventType));
   }
 
@@ -104,8 +121,9 @@ export class CompiledAcl implements Acl {
   denies(path: string, allowed?: string): boolean {
     if (this.#isDeniedByTemplate(path)) return true;
     const grant = this.#forList(path);
-    if (grant?.capabilities !== DENY) return false;
+    if (!grant || (grant.capabilities !== DENY && factorsOf(grant, READ).length === 0)) return false;
     if (allowed === undefined) return true;
+    if (grant.capabilities !== DENY) return this.#forList(allowed) !== grant;
     const rule = this.rules.wildcards.find((one) => one.grant === grant);
     return !(rule && allowed.startsWith(rule.stem) && matchesAfterStem(rule, allowed));
   }
@@ -169,6 +187,12 @@ export class CompiledAcl implements Acl {
     const { unresolvedDenies } = this.rules;
     return unresolvedDenies.length > 0 && isCoveredByAny(unresolvedDenies, path);
   }
+}
+
+function lacksApproval(grant: Grant, { operation, needsSudo, isApproved }: AclQuestion): boolean {
+  if (operation === "help") return false;
+  const factors = factorsOf(grant, bitOfOperation(operation) | (needsSudo ? SUDO : NOTHING));
+  return factors.length > 0 && isApproved?.(factors) !== true;
 }
 
 function openPathsOf(exact: ReadonlyMap<string, Grant>): readonly string[] {

@@ -1,4 +1,6 @@
 // The combined grant of all rules that a caller's policies have for one path.
+import type { Factor } from "#sdk/logical/control-group.ts";
+import { allListRules } from "../../model/list-rule.ts";
 import { type CapabilitySet, DENY, unite } from "../capability-set.ts";
 import type { Constraints, ParameterValue, ParameterValues } from "../document/rule.ts";
 
@@ -6,6 +8,13 @@ export interface Grant {
   readonly capabilities: CapabilitySet;
   readonly constraints: Constraints | undefined;
   readonly eventTypes?: readonly string[];
+}
+
+const NO_FACTORS: readonly Factor[] = [];
+
+/** The factors that control any of these capabilities. */
+export function factorsOf({ constraints }: Grant, used: CapabilitySet): readonly Factor[] {
+  return constraints?.factors?.filter(({ capabilities }) => (capabilities & used) !== 0) ?? NO_FACTORS;
 }
 
 /** Any deny wins. Merges all grants in one pass, since pairwise copying takes quadratic time. */
@@ -22,7 +31,12 @@ export function mergeGrants(grants: readonly Grant[]): Grant {
 
 function mergeConstraints(all: readonly Constraints[]): Constraints | undefined {
   if (all.length <= 1) return all[0];
+  const list = allListRules(all.map((one) => one.list));
+  const factors = all.flatMap((one) => one.factors ?? []);
   return {
+    // As in OpenBao, the filter of the first policy applies.
+    ...(list && { list: { limit: list.limit, filters: list.filters.slice(0, 1) } }),
+    ...(factors.length > 0 && { factors }),
     allowed: mergeValues(all.flatMap(({ allowed }) => [...allowed])),
     denied: mergeValues(all.flatMap(({ denied }) => [...denied])),
     required: new Set(all.flatMap(({ required }) => [...required])),

@@ -8,6 +8,7 @@ import { isListOperation } from "#sdk/logical/operation.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
 import { SNAPSHOT_PARAMETERS } from "#sdk/logical/snapshot-requests.ts";
 import type { AclQuestion } from "../../model/acl.ts";
+import { requestedLimit } from "../../model/list-rule.ts";
 import type { Constraints, ParameterValue, ParameterValues } from "../document/rule.ts";
 import { mergeValues } from "./grant.ts";
 import { isParsed, listedValues, plainText } from "./listed-values.ts";
@@ -24,9 +25,16 @@ const STEPS_PER_INTERPRETED_CHARACTER = 32;
 export function meetsConstraints(constraints: Constraints, question: AclQuestion): boolean {
   if (!meetsWrappingTtl(constraints, question.wrapTtlSeconds)) return false;
   const { operation, parameters } = question;
+  if (isListOperation(operation) && !meetsPageLimit(constraints, parameters)) return false;
   const isList = isListOperation(operation) && !parameters.has(SNAPSHOT_PARAMETERS.read);
   if (isList || operation === "delete") return true;
   return meetsParameters(constraints, question);
+}
+
+/** As in OpenBao, `required_parameters` applies to a list only for this `limit`. */
+function meetsPageLimit({ list, required }: Constraints, parameters: AclQuestion["parameters"]): boolean {
+  if (!list?.limit) return true;
+  return parameters.has("limit") ? requestedLimit(parameters) <= list.limit : !required.has("limit");
 }
 
 /** A limit makes wrapping mandatory. Merged policies with a minimum above the maximum allow nothing. */

@@ -1,16 +1,15 @@
 // Finds the policies of a caller that restrict what a subset of its policies may read. Without them, a token
 // with that subset could read more than the caller.
 import type { DenyScope } from "../../model/acl.ts";
-import { bitOfOperation, DENY, NOTHING } from "../capability-set.ts";
+import { DENY, grantsSomething, NOTHING, READ } from "../capability-set.ts";
 import type { Grant } from "./grant.ts";
 import { byPriority, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
 
-const READ = bitOfOperation("read");
 /** Characters of rule paths to compare. Past that, a rule is assumed to override the others. */
 const MAX_COMPARED = 2_000_000;
 
-/** Selects rules by the kind of their path. Deny rules whose template has no value all have the path `*`. */
-export type RuleOrigin = "literal" | "template" | "unresolved-deny";
+/** Selects rules by their kind. Deny rules whose template has no value all have the path `*`. */
+export type RuleOrigin = "literal" | "template" | "unresolved-deny" | "control-group";
 export const ANY_PATH = { text: "", isPrefix: true } as const;
 
 interface Rules {
@@ -59,6 +58,26 @@ export function restrictingPolicies(
       return (isMerged && allowsRead(rule.grant)) || overridesReading(rule) ? owners : [];
     });
   return [...new Set([...omitted, ...dropped])];
+}
+
+/** The policies outside `subset` with a control group on a path that a rule of `subset` also grants. */
+export function controllingPolicies(
+  { exact, wildcards }: Rules,
+  subset: readonly string[],
+  policiesWith: Parameters<typeof restrictingPolicies>[2],
+): string[] {
+  const all = [...exact].map(([text, grant]) => wildcardRule(text, false, grant)).concat(wildcards);
+  const controlled = all.filter(({ grant }) => grant.constraints?.factors);
+  if (controlled.length === 0) return [];
+  const isInSubset = (name: string): boolean => subset.includes(name);
+  const granting = all.filter(
+    (rule) => grantsSomething(rule.grant.capabilities) && policiesWith(rule).some(isInSubset),
+  );
+  const overridesGranting = overridesAny(granting.filter((rule) => rule.isPrefix || rule.pieces.length > 0));
+  const owners = controlled
+    .filter((rule) => policiesWith(rule).some(isInSubset) || overridesGranting(rule))
+    .flatMap((rule) => policiesWith(rule, "control-group"));
+  return [...new Set(owners)].filter((name) => !isInSubset(name));
 }
 
 /** A rule can only override rules whose stem is a prefix of its own, so only those are compared. */

@@ -46,6 +46,8 @@ export type SentPolicy = FieldValues<typeof policyFields>;
 export interface PolicyChange {
   record: PolicyRecord;
   warnings: readonly string[];
+  /** Version 0.1.0 cannot parse the policy, and would deny everything to its holders. */
+  hasNewKeys: boolean;
 }
 
 const SLASHES =
@@ -101,7 +103,7 @@ async function changed(
   }
   if (content.text === "") throwInvalid("'policy' parameter not supplied or empty");
   const text = decodePolicyText(content.text);
-  const { warnings, isTemplated } = await parsePolicyInSlices(text);
+  const { warnings, isTemplated, rules } = await parsePolicyInSlices(text);
   const expiresAtMs = content.expiresAtMs ?? endOf(sent, nowMs);
   if (expiresAtMs !== undefined) rejectEnd(name, expiresAtMs, nowMs);
   const record = {
@@ -113,7 +115,12 @@ async function changed(
     ...(content.allowsSlashes && { allowsSlashes: true }),
     ...(expiresAtMs !== undefined && { expiresAtMs }),
   };
-  return { record, warnings: content.allowsSlashes && isTemplated ? [...warnings, SLASHES] : warnings };
+  const hasNewKeys = rules.some(({ constraints }) => constraints?.list ?? constraints?.factors);
+  return {
+    record,
+    hasNewKeys,
+    warnings: content.allowsSlashes && isTemplated ? [...warnings, SLASHES] : warnings,
+  };
 }
 
 /** @param cas 0 or -1: the policy must not exist */

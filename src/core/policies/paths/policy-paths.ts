@@ -41,8 +41,11 @@ const OLD_ROUTE: PolicyRoute = { stem: "sys/policy/", textKey: "rules" };
 const folderFields = { name: text("List only names under this prefix.") };
 const summary = "ACL policies.";
 
-function aclPolicyPaths(policies: Policies): AnyPath<unknown>[] {
-  const handlers = new PolicyHandlers(policies);
+/** Members below the feature level of version 0.2.0. */
+type OutdatedMembers = () => readonly string[];
+
+function aclPolicyPaths(policies: Policies, outdated: OutdatedMembers = () => []): AnyPath<unknown>[] {
+  const handlers = new PolicyHandlers(policies, outdated);
   return [...newPaths(handlers), ...detailedPaths(handlers), ...oldPaths(handlers)];
 }
 
@@ -119,8 +122,15 @@ function withKeys(keys: readonly string[]): { data: { keys: readonly string[] } 
   return keys.length > 0 ? { data: { keys } } : undefined;
 }
 
-export function policyPaths(policies: Policies, needs: { tokens: TokenLookup }): AnyPath<unknown>[] {
-  return [...aclPolicyPaths(policies), ...capabilityPaths(policies, needs.tokens), resultantAclPath()];
+export function policyPaths(
+  policies: Policies,
+  needs: { tokens: TokenLookup; outdatedMembers?: OutdatedMembers },
+): AnyPath<unknown>[] {
+  return [
+    ...aclPolicyPaths(policies, needs.outdatedMembers),
+    ...capabilityPaths(policies, needs.tokens),
+    resultantAclPath(),
+  ];
 }
 
 /**
@@ -166,8 +176,10 @@ interface PolicyRoute {
 
 class PolicyHandlers {
   readonly #policies: Policies;
+  readonly #outdatedMembers: OutdatedMembers;
 
-  constructor(policies: Policies) {
+  constructor(policies: Policies, outdatedMembers: OutdatedMembers) {
+    this.#outdatedMembers = outdatedMembers;
     this.#policies = policies;
   }
 
@@ -190,7 +202,10 @@ class PolicyHandlers {
     const stored = readForChange(call.transaction, namespace, name);
     // A recovery replaces whatever is stored.
     const sent = call.request.recovery ? { ...call.fields, cas: stored?.version ?? 0 } : call.fields;
-    const { record, warnings } = await change({ name, stored, sent, nowMs: call.nowMs });
+    const { record, warnings, hasNewKeys } = await change({ name, stored, sent, nowMs: call.nowMs });
+    const outdated = hasNewKeys ? this.#outdatedMembers() : [];
+    if (outdated.length > 0)
+      throwInvalid(`control groups and list restrictions: upgrade ${outdated.join(", ")} first`);
     writePolicy(call.transaction, namespace, record);
     call.emitEvent("policy/write", {
       dataPath: route.stem.slice(SYSTEM_MOUNT.length) + name,

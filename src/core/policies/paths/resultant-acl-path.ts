@@ -67,7 +67,11 @@ function describeGrant({ capabilities, constraints, eventTypes = [] }: Grant): J
 /** Whole seconds, rounded so that a limit never looks weaker than it is. */
 function describeConstraints(constraints: Constraints): JsonObject {
   const { allowed, denied, required, minWrappingTtlSeconds: min, maxWrappingTtlSeconds: max } = constraints;
+  const { list, factors } = constraints;
   return {
+    ...(list?.limit && { pagination_limit: list.limit }),
+    ...(list?.filters[0] && { list_scan_response_keys_filter_path: list.filters[0].text }),
+    ...(factors && { control_group: { factors: factors.map(({ name }) => ({ name })) } }),
     ...(allowed.size > 0 && { allowed_parameters: describeValues(allowed) }),
     ...(denied.size > 0 && { denied_parameters: describeValues(denied) }),
     ...(required.size > 0 && { required_parameters: [...required] }),

@@ -180,6 +180,7 @@ const systemFixture: Prepare = async (stage) => {
       [/ui\/rules/, { $query: { entity_id } }],
       [/ui\/activity/, { $query: { limit: 1000 } }],
       [/ui\/bookmarks/, { $standIn: await entityToken(stage) }],
+      ...(await controlGroupOverrides(stage)),
       [/managed-keys/, { type: "pkcs11" }],
       [/GET leases(\/count)?$/, { $query: { type: "irrevocable" } }],
       [/compare/, ["kv/", "kv2/"].map((path) => ({ $query: { path } }))],
@@ -188,18 +189,46 @@ const systemFixture: Prepare = async (stage) => {
   };
 };
 
+/** A held write whose data is a canary, and a member of its control group. */
+async function controlGroupOverrides({ api, namespace, write, unique, canary }: Stage): Promise<Override[]> {
+  const [requests, approves, group] = [unique("requests"), unique("approves"), unique("approvers")];
+  const factor = `factor "one" { identity { group_names = ["${group}"], approvals = 1 } }`;
+  await write(`policies/acl/${requests}`, {
+    policy: `path "kv/held" { capabilities = ["create", "update"], control_group = { ${factor} } }`,
+  });
+  await write(`policies/acl/${approves}`, {
+    policy: 'path "sys/control-group/authorize" { capabilities = ["update"] }',
+  });
+  const tokenWith = async (policy: string) => {
+    const body = { policies: [policy], entity_alias: policy };
+    return (await api.write(namespace, "auth/token/create/with-entity", body)).json.auth;
+  };
+  const [requester, approver] = [await tokenWith(requests), await tokenWith(approves)];
+  await api.write(namespace, "identity/group", { name: group, member_entity_ids: [approver.entity_id] });
+  const held = { method: "POST", namespace, path: "kv/held", body: { key: canary("value") } };
+  const { accessor } = (await api.must(held, requester.client_token)).json.wrap_info;
+  return [
+    [/ control-group\//, { accessor }],
+    [/control-group\/authorize/, { $standIn: approver.client_token }],
+  ];
+}
+
 /** For the routes that only the root namespace has. */
 async function clusterOverrides({ write, unique, canary, directory }: Stage): Promise<Override[]> {
   const header = unique("x-header");
   const quota = { name: canary("name", ["sys/quotas"]), rate: 1e6, path: unique("limited") };
+  const leaseQuota = { name: quota.name, max_leases: 1e6, path: quota.path };
   await write(`mounts/${quota.path}`, { type: "kv" });
   await write(`quotas/rate-limit/${quota.name}`, quota);
+  await write(`quotas/lease-count/${quota.name}`, leaseQuota);
   await write(`config/auditing/request-headers/${header}`);
   await write(`config/ui/headers/${header}`, { values: ["value"] });
   const schedule = { interval: "24h", storage_type: "local", path_prefix: join(directory, "snapshots") };
   await write("storage/raft/snapshot-auto/config/daily", { ...schedule, local_max_space: 1e9 });
   return [
     [/quotas\/rate-limit/, quota],
+    [/quotas\/lease-count/, leaseQuota],
+    [/config\/control-group/, { max_ttl: "24h" }],
     [/header/, { header, values: ["value"] }],
     [/ audit(-hash)?\//, { path: "discarded", type: "file", options: { file_path: "discard" } }],
     [/snapshot-auto/, { ...schedule, local_max_space: 1e9, name: "daily" }],

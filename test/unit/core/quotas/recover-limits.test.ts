@@ -1,8 +1,10 @@
 // The rate limits of a mount that is recovered from a snapshot.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { MAX_LIMITS, type RateLimit, recoverLimits } from "#core/quotas/rate-limits.ts";
+import { recoverQuotas } from "#core/quotas/mount-quotas.ts";
+import { RATE_LIMITS_KEY, type RateLimit } from "#core/quotas/rate-limits.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
+import { MAX_QUOTAS } from "#core/state/quota-scope.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 
 const ENTRY = { path: "kv/", namespacePath: "team/", accessor: "kv_1" } as MountEntry;
@@ -11,9 +13,14 @@ const limit = (name: string, mount: string) => ({ name, mount, rate: 5 }) as Rat
 
 function recovered(old: readonly RateLimit[], present: readonly RateLimit[]) {
   let limits = present;
-  const live = { read: () => limits, write: (_: unknown, __: string, all: RateLimit[]) => (limits = all) };
-  const snapshot = { peek: () => old };
-  const isRenamed = recoverLimits(snapshot as unknown as Transaction, live as unknown as Transaction, ENTRY);
+  const reading = (stored: unknown) => (_: unknown, key: string) =>
+    key === RATE_LIMITS_KEY ? stored : undefined;
+  const live = {
+    read: reading(present),
+    write: (_: unknown, __: string, all: RateLimit[]) => (limits = all),
+  };
+  const snapshot = { read: reading(old) };
+  const isRenamed = recoverQuotas(snapshot as unknown as Transaction, live as unknown as Transaction, ENTRY);
   return { limits, isRenamed };
 }
 
@@ -32,6 +39,6 @@ test("a limit whose name is in use gets another name", () => {
 });
 
 test("the mount is rejected if there is no room for its limits", () => {
-  const full = Array.from({ length: MAX_LIMITS }, (_, at) => limit(`${at}`, `${at}/`));
+  const full = Array.from({ length: MAX_QUOTAS }, (_, at) => limit(`${at}`, `${at}/`));
   assert.throws(() => recovered([limit("a", "team/kv/")], full), /exceed the limit of 300/);
 });

@@ -28,8 +28,15 @@ export async function wrappingCore(audit?: AuditLog): Promise<TestCore> {
     },
     ...(audit && { audit }),
   });
-  const { tokens, wrapping, wrappingJwt: jwt } = core.thread;
-  paths.push(...wrappingPaths({ wrapping, tokens: tokens.forWrapping, jwt }));
+  const { tokens, wrapping, wrappingJwt: jwt, controlGroups } = core.thread;
+  paths.push(
+    ...wrappingPaths({
+      wrapping,
+      tokens: tokens.forWrapping,
+      jwt,
+      release: (...held) => controlGroups.release(...held),
+    }),
+  );
   paths.push(...leasePaths([tokens.leases]));
   await core.post("kv/a", { pass: "s3cret" });
   return core;

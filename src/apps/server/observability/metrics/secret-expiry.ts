@@ -15,7 +15,9 @@ import type { CertificateFiguresOptions } from "./certificates.ts";
 type Expiries = readonly (readonly [mount: string, seconds: number])[];
 
 const FRESH_MS = 5000;
-/** With thousands of mounts, the figures are kept longer, so that reading them takes at most 2% of the time. */
+/**
+ * With thousands of mounts, the figures are kept longer, so that reading them takes at most 2% of the time.
+ */
 const REST_FACTOR = 50;
 
 export class SecretExpiryFigures {

@@ -116,10 +116,10 @@ test("keys that are not known are refused with their line, above all those that 
     rejection('path "x" {\n  foo = "bar"\n}').message,
     'failed to parse policy: path "x": invalid key "foo" on line 2',
   );
-  for (const key of ["mfa_methods", "control_group", "expiration", "pagination_limit", "Capabilities"]) {
+  for (const key of ["mfa_methods", "expiration", "Capabilities"]) {
     assert.match(rejection(`path "x" { ${key} = ["y"] }`).message, new RegExp(`invalid key "${key}"`));
   }
-  assert.match(rejection('path "x" { control_group = {} }').message, /does not support approvals/);
+  assert.match(rejection('path "x" { mfa_methods = [] }').message, /does not support per-path MFA/);
   for (const key of ["paths", "Path"]) assert.match(rejection(`${key} "x" {}`).message, /invalid key/);
 });
 

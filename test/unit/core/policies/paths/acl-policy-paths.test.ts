@@ -55,8 +55,7 @@ describe("reading and writing", () => {
 
   test("what is not there is nothing to read, and nothing to delete", async () => {
     const harness = new PolicyHarness();
-    for (const path of ["policies/acl/p", "policy/p", "policies/acl/control-group"])
-      assert.equal(await read(harness, path), undefined);
+    for (const path of ["policies/acl/p", "policy/p"]) assert.equal(await read(harness, path), undefined);
     assert.equal((await harness.ask("delete", "policies/acl/p")).response, undefined);
   });
 
