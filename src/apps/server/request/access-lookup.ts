@@ -31,13 +31,16 @@ export class AccessLookup implements SubjectSource {
 
   async *all(transaction: Transaction, namespace: string): AsyncIterable<KnownSubject> {
     const records = this.#options.identity.records(transaction, namespace);
-    /** Users whose entity is already listed. */
+    /** Users whose entity decides their access: it is already listed, or disabled. */
     const listed = new Set<string>();
     for await (const entity of records.entities.all()) {
-      const holder = this.#holderOf(transaction, namespace, entity);
-      if (!holder) continue;
+      // A token has the policies of one login, so another login's rules cannot take its access away.
+      const logins = entity.aliases.length > 0 ? entity.aliases.map((alias) => [alias]) : [[]];
+      for (const aliases of logins) {
+        const holder = this.#holderOf(transaction, namespace, entity, aliases);
+        if (holder) yield holder;
+      }
       for (const { mountUuid, name } of entity.aliases) listed.add(`${mountUuid} ${name}`);
-      yield holder;
     }
     for await (const { id, name, policies } of records.groups.all())
       yield {
@@ -48,8 +51,7 @@ export class AccessLookup implements SubjectSource {
         holder: { namespace, policies },
       };
     for (const mount of await this.#options.mounts.list(transaction, namespace, "auth"))
-      for await (const login of this.#loginsAt(transaction, namespace, mount))
-        if (!listed.has(`${mount.uuid} ${login.name}`)) yield login;
+      yield* this.#loginsAt(transaction, namespace, mount, listed);
   }
 
   entity(transaction: Transaction, namespace: string, id: string): KnownSubject | undefined {
@@ -57,12 +59,17 @@ export class AccessLookup implements SubjectSource {
     return entity && this.#holderOf(transaction, namespace, entity);
   }
 
-  /** Includes the policies that the entity gets from the user records of its aliases. */
-  #holderOf(transaction: Transaction, namespace: string, entity: Entity): KnownSubject | undefined {
+  /** Includes the policies that the entity gets from the user records of these aliases. */
+  #holderOf(
+    transaction: Transaction,
+    namespace: string,
+    entity: Entity,
+    aliases = entity.aliases,
+  ): KnownSubject | undefined {
     const { mounts, tokens, identity } = this.#options;
     const { direct, inherited } = identity.records(transaction, namespace).groupsOf(entity);
     const sources = [...direct, ...inherited].map(({ id }) => `identity/group/id/${id}`);
-    const ofLogins = entity.aliases.flatMap(({ mountAccessor, name }) => {
+    const ofLogins = aliases.flatMap(({ mountAccessor, name }) => {
       const mount = mounts.byAccessor(transaction, namespace, mountAccessor);
       const users = mount && this.#grantedAt(mount).find(({ folder }) => USERS.test(folder));
       if (!users) return [];
@@ -85,6 +92,7 @@ export class AccessLookup implements SubjectSource {
     transaction: Transaction,
     namespace: string,
     mount: MountEntry,
+    listed: ReadonlySet<string>,
   ): AsyncIterable<KnownSubject> {
     const views = viewsOfMount(transaction, { namespace, uuid: mount.uuid });
     const granted = this.#grantedAt(mount);
@@ -97,9 +105,11 @@ export class AccessLookup implements SubjectSource {
       const view = logins.viewOf(views);
       const besides = logins.policiesOfAll?.(views, true) ?? [];
       const sources = besides.length > 0 ? [`${mount.path}config`] : [];
+      // A role or group with an alias's name is not that user's record.
+      const isUnlisted = (name: string) => !USERS.test(logins.folder) || !listed.has(`${mount.uuid} ${name}`);
       for (let after = "", size = PAGE; size === PAGE; ) {
         const names = await view.scan(logins.storedBelow, { after, limit: PAGE });
-        for (const name of names) {
+        for (const name of names.filter(isUnlisted)) {
           const policies = logins.policiesOf(view, name);
           const path = `${mount.path}${logins.folder}/${name}`;
           if (policies)

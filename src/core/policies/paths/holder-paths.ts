@@ -32,6 +32,7 @@ export interface KnownSubject {
 
 /** Everything that can have policies: entities, groups, and the users and roles of auth methods. */
 export interface SubjectSource {
+  /** An entity appears once for each of its logins. */
   all(transaction: Transaction, namespace: string): AsyncIterable<KnownSubject>;
   /** Includes the policies from the entity's logins. `undefined`: the entity was deleted or disabled */
   entity(transaction: Transaction, namespace: string, id: string): KnownSubject | undefined;
@@ -105,6 +106,7 @@ async function findHolders(
   const { path = "", capability = "read" } = fields;
   if (path === "") throwInvalid("path must be supplied");
   const holders: JsonObject[] = [];
+  const found = new Set<string>();
   let checked = 0;
   const pause = timeSlices(() => requireAwaited(request));
   const fromRoot = (request.namespacePath ?? "") + path;
@@ -120,11 +122,12 @@ async function findHolders(
     if (++checked > MAX_CHECKED || holders.length === MAX_HOLDERS)
       return { data: { holders, is_complete: false } };
     isComplete &&= isVisible;
-    if (!isVisible) continue;
+    if (!isVisible || found.has(place.namespacePath + at)) continue;
     const own = fromRoot.slice(place.namespacePath.length);
     await policies.load(holder);
     const allowed = policies.aclOf(holder).capabilities(own);
     if (allowed.includes("root" as Capability) || allowed.includes(capability as Capability)) {
+      found.add(place.namespacePath + at);
       const rules = policies.reasonsFor(holder, own).map((rule) => ({ ...rule }));
       const isElsewhere = place.namespace !== request.namespace;
       const elsewhere = isElsewhere && { namespace_path: place.namespacePath };

@@ -124,12 +124,18 @@ interface Question {
 }
 
 async function checkAccess({ who, whose, capability, path: typed }: Question): Promise<AccessResult> {
-  const { path: target, fields, unknown = [] } = await subjectOf(who, whose);
+  const { path: target, logins, unknown = [] } = await subjectOf(who, whose);
   const path = apiPathOf(typed, capability, await knownMounts());
-  const body = { paths: [path], explain: true, ...fields };
-  const { data } = await send({ method: "POST", path: `sys/${target}`, body });
-  const rules = rulesOf(objectOf(data.rules)[path]);
-  return { path, capability, capabilities: textsOf(data.capabilities), rules, unknown };
+  const results = await Promise.all(
+    logins.map(async (fields) => {
+      const body = { paths: [path], explain: true, ...fields };
+      const { data } = await send({ method: "POST", path: `sys/${target}`, body });
+      return { capabilities: textsOf(data.capabilities), rules: rulesOf(objectOf(data.rules)[path]) };
+    }),
+  );
+  const allowed = results.find((one) => one.capabilities.some((word) => [capability, "root"].includes(word)));
+  const denied = { capabilities: [], rules: results.find(({ rules }) => rules.length > 0)?.rules ?? [] };
+  return { path, capability, unknown, ...(allowed ?? denied) };
 }
 
 function AccessResultView({

@@ -18,25 +18,27 @@ export type SubjectKind = "self" | "policies" | "entity" | "role" | "token" | "a
 
 interface Subject {
   readonly path: "capabilities" | "capabilities-self" | "capabilities-accessor";
-  readonly fields: JsonObject;
+  /** One set for each login: a token never combines the policies of several. */
+  readonly logins: readonly JsonObject[];
   /** Logins whose policies depend on the next login, such as those from groups of a directory. */
   readonly unknown?: readonly string[];
 }
 
 export async function subjectOf(kind: SubjectKind, name: string): Promise<Subject> {
-  if (kind === "self") return { path: "capabilities-self", fields: {} };
-  if (kind === "accessor") return { path: "capabilities-accessor", fields: { accessor: name } };
-  if (kind === "token") return { path: "capabilities", fields: { token: name } };
+  if (kind === "self") return { path: "capabilities-self", logins: [{}] };
+  if (kind === "accessor") return { path: "capabilities-accessor", logins: [{ accessor: name }] };
+  if (kind === "token") return { path: "capabilities", logins: [{ token: name }] };
   if (kind === "policies") {
-    return { path: "capabilities", fields: { policies: name.split(/[\s,]+/).filter(Boolean) } };
+    return { path: "capabilities", logins: [{ policies: name.split(/[\s,]+/).filter(Boolean) }] };
   }
-  if (kind === "role") return { path: "capabilities", fields: { policies: await policiesOfRole(name) } };
+  if (kind === "role") return { path: "capabilities", logins: [{ policies: await policiesOfRole(name) }] };
   const data = await unless([404], dataAt(`identity/entity/name/${name}`));
   if (data) return subjectOfEntity(identityOf(textOf(data.id), data));
   const login = await withAuthMethod(name);
   const entity = findIdentity(await listIdentities("entity", true), login);
   if (entity) return subjectOfEntity(entity);
-  return { path: "capabilities", fields: { policies: await policiesOfUser(login) } };
+  // Templated rules and directory groups take effect at the first login.
+  return { path: "capabilities", logins: [{ policies: await policiesOfUser(login) }], unknown: [login] };
 }
 
 /** Completes "ann" to "ann @ userpass". @throws Error if several auth methods have this user name */
@@ -79,13 +81,15 @@ async function subjectOfEntity({ id, aliases }: Identity): Promise<Subject> {
       return { alias, policies: folder && (await policiesOfRole(user).catch(() => undefined)) };
     }),
   );
-  const policies = given.flatMap((one) => one.policies ?? []);
   // Groups and teams of the auth method are known only at login.
   const unknown = given
     .filter((one) => !one.policies || foldersOf(one.alias.mountType).length > 1)
     .map(({ alias }) => aliasText(alias));
-  const fields = { entity_id: id, policies: [...new Set([...policies, "default"])] };
-  return { path: "capabilities", fields, unknown };
+  const logins = (given.length > 0 ? given : [undefined]).map((one) => ({
+    entity_id: id,
+    policies: one?.policies || ["default"],
+  }));
+  return { path: "capabilities", logins, unknown };
 }
 
 /** The token policies of a role or user. */

@@ -49,6 +49,32 @@ test("everybody who logs in at a mount is among those who may read a path", asyn
   assert.ok(paths.includes("ops auth/ldap/groups/ops"), paths.join());
 });
 
+async function readersOf(path: string): Promise<readonly string[]> {
+  const { holders } = (await root.get(`/v1/sys/internal/ui/holders?path=${path}`)).expect(200).json.data;
+  return holders.map(({ kind, name }: Record<string, string>) => `${kind} ${name}`);
+}
+
+test("a directory group with a user's name is still a holder", async () => {
+  await put("sys/policies/acl/wiki", { policy: 'path "wiki/*" { capabilities = ["read"] }' });
+  await put("auth/ldap/groups/ann", { policies: "wiki" });
+  assert.deepEqual(await readersOf("wiki/a"), ["login ann"]);
+});
+
+test("an entity is listed once if any of its logins has access", async () => {
+  await put("sys/policies/acl/prod", { policy: 'path "prod/*" { capabilities = ["read"] }' });
+  await put("sys/policies/acl/no-prod", { policy: 'path "prod/*" { capabilities = ["deny"] }' });
+  const { id: canonical_id } = (await put("identity/entity", { name: "kim" })).json.data;
+  for (const [mount, token_policies] of Object.entries({ guests: "no-prod", staff: "prod", ops: "prod" })) {
+    await put(`sys/auth/${mount}`, { type: "userpass" });
+    await put(`auth/${mount}/users/kim`, { password: "correct-horse", token_policies });
+    const { accessor } = (await root.get(`/v1/sys/auth/${mount}`)).expect(200).json.data;
+    await put("identity/entity-alias", { name: "kim", mount_accessor: accessor, canonical_id });
+  }
+  assert.deepEqual(await readersOf("prod/a"), ["entity kim"]);
+  await put("identity/entity/name/kim", { disabled: true });
+  assert.deepEqual(await readersOf("prod/a"), []);
+});
+
 test("summaries of permissions require read on their sources", async () => {
   const summaries = ["sys/capabilities*", "sys/internal/ui/*", "auth/token/accessors/*"];
   const rules = summaries.map(
