@@ -67,6 +67,7 @@ export const CERTIFICATE_DIFFERENCES: readonly Known[] = [
     line: /PRIVATE KEY/,
     why: "the bundle's key has the form, too",
   },
+  { step: / pki\S*\/issuers/, line: /\.(not_after|revoked) = /, why: "the web UI lists expiring issuers" },
   { step: /With URLs/, why: "a root needs no addresses of its own, so a wrong template does not stop it" },
   { step: /config\/issuers \{"default":"default"/, why: "the default issuer stays the default" },
   { step: /^DELETE (pki|ssh)/, why: KEPT_204 },

@@ -21,11 +21,12 @@ interface NamesFieldProps extends Labeled {
 
 export function NamesField(props: NamesFieldProps) {
   const { label, names, onNames, hint, error, isWide, options, textOf } = props;
-  const separator = props.keepsCommas ? /\n/ : /[,\n]/;
   const id = useId();
   const [typed, setTyped] = useState("");
   const shown = textOf ?? ((name: string) => name);
   const byText = new Map((options ?? []).map((name) => [shown(name), name]));
+  // Groups can be named after a DN, and entities "Doe, Jane".
+  const separator = props.keepsCommas || (textOf && hasComma(byText.keys())) ? /\n/ : /[,\n]/;
   const add = (text: string): void => {
     const more = text
       .split(separator)
@@ -89,6 +90,10 @@ export function NamesField(props: NamesFieldProps) {
       <Hints id={`${id}-hint`} hint={hint} error={error} />
     </div>
   );
+}
+
+function hasComma(texts: Iterable<string>): boolean {
+  return [...texts].some((text) => text.includes(","));
 }
 
 /** While typing, "shop" may still become "shop-admin", but a name chosen from the list is complete. */

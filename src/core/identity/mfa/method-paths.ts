@@ -8,7 +8,7 @@ import { isAlgorithm } from "#sdk/framework/totp/one-time-code.ts";
 import { formatOtpauthUrl } from "#sdk/framework/totp/otpauth-url.ts";
 import { qrPng } from "#sdk/framework/totp/qr-png.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
-import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { namesWithInfo, type Response } from "#sdk/logical/response.ts";
@@ -50,6 +50,10 @@ const methodFields = {
     integer("Consecutive failed attempts before a user must wait; default 5."),
   ),
 };
+const collectionFields = {
+  ...methodFields,
+  inherited: boolean("LIST: also return the ID and name of TOTP methods that a parent namespace enforces."),
+};
 type MethodWrite = SystemWriteCall<typeof methodFields>;
 const idField = { method_id: text("ID of the method.") };
 const userFields = { ...idField, entity_id: text("ID of the entity.") };
@@ -57,7 +61,7 @@ const userFields = { ...idField, entity_id: text("ID of the entity.") };
 export function methodPaths(identity: Identity): AnyPath<unknown>[] {
   return [
     ...["mfa/method", "mfa/method/totp"].map((pattern) =>
-      systemPath(methodFields, {
+      systemPath(collectionFields, {
         pattern,
         takesBounds: true,
         itemPaths: ({ key, info, mount }) => {
@@ -175,10 +179,25 @@ function anyMethodOf({ transaction, request, fields }: AnyCall): MfaMethodRecord
   return allMethods(settings).find(({ id }) => id === fields.method_id);
 }
 
-function listMethods({ transaction, request }: SystemReadCall, isTotpAlone: boolean): Response | undefined {
+function listMethods(
+  { transaction, request, fields }: SystemReadCall<typeof collectionFields>,
+  isTotpAlone: boolean,
+): Response | undefined {
   const settings = readMfaSettings(transaction, request.namespace);
   const methods = isTotpAlone ? settings.methods : allMethods(settings);
-  return namesWithInfo(methods.map((method) => [method.id, describe(method, request)]));
+  const inherited = fields.inherited ? inheritedMethods({ transaction, request }) : [];
+  return namesWithInfo([
+    ...inherited.map(({ id, name }) => [id, { type: "totp", id, name }] as const),
+    ...methods.map((method) => [method.id, describe(method, request)] as const),
+  ]);
+}
+
+/** Users enroll in their own namespace, so its administrators need the IDs that a login may ask for. */
+function inheritedMethods({ transaction, request }: Omit<AnyCall, "fields">): readonly TotpMethod[] {
+  const { methods, enforcements } = mfaSettingsFor(transaction, request.namespacePath);
+  const ids = new Set(enforcements.flatMap(({ methodIds }) => methodIds));
+  for (const { id } of readMfaSettings(transaction, request.namespace).methods) ids.delete(id);
+  return methods.filter(({ id }) => ids.has(id));
 }
 
 function createMethod(call: MethodWrite): Response {

@@ -112,6 +112,8 @@ async function listIssuers(
       is_default: id === defaultIssuer,
       serial_number: serialWithColons(certificate.serialNumber),
       key_id: issuer.keyId,
+      not_after: formatRfc3339(certificate.notAfterMs),
+      revoked: issuer.revokedAtMs > 0,
     };
     return [[id, info]];
   });

@@ -76,9 +76,9 @@ function optionsOf(description: string): readonly string[] {
 const DEFAULT = " (default)";
 const LIST = /(?:[\w-]+(?: \(default\))?, )*[\w-]+(?: \(default\))?,? or [\w-]{2,}(?![\w'-])/g;
 
-/** Parameters that exist only for compatibility with clients. */
+/** Parameters that exist only for lists, or for compatibility with clients. */
 export const IDLE =
-  /^(Old (name|form)|Deprecated|Accepted|Not (used|supported|in Coffer)|Stored, but not used|Refused|Kept|Only (empty|false))|has no effect/;
+  /^(LIST:|Old (name|form)|Deprecated|Accepted|Not (used|supported|in Coffer)|Stored, but not used|Refused|Kept|Only (empty|false))|has no effect/;
 
 export interface ApiField {
   readonly name: string;

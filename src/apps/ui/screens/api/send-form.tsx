@@ -15,6 +15,7 @@ import { useUnsaved } from "../../state/unsaved.ts";
 import { announceChange, useAction } from "../../state/use-loaded.ts";
 import { labelFor, labelOf } from "../../texts/api-name.tsx";
 import { fill, t } from "../../texts/texts.ts";
+import { fitsInPath } from "../identity/names.ts";
 import { withApiSource } from "../mounts/broker-source.tsx";
 import { isDestructive, isStored } from "./destructive.ts";
 import { firstConnection, following } from "./field-follow.ts";
@@ -116,6 +117,7 @@ export function SendForm(props: SendFormProps) {
   const submit = (): Promise<void> =>
     run(async () => {
       if (address === undefined) throw new Error(t.nameMissing);
+      if (props.makesNew && !fitsInPath(address)) throw new Error(t.nameNotInPath);
       if (!stored && isStored(path) && !(await mayCreate(mount + address, address))) return;
       if (!(await confirmLoss(props, input, address))) return;
       const body = bodyOf(await current(path, mount + address, input));

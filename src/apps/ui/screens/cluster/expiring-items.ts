@@ -38,7 +38,36 @@ const PAGE = 1000;
 /** Certificates of all mounts that expire within 30 days. */
 export async function expiringCertificates(signal: AbortSignal): Promise<readonly ExpiringItem[]> {
   const mounts = (await knownMounts()).filter(({ type }) => type === "pki");
-  return (await Promise.all(mounts.map(({ path }) => certificatesOf(path, signal)))).flat();
+  const found = mounts.map(async ({ path }) => {
+    // Issuers are public, so no policy names this path.
+    const issuers = await orEmpty(send({ method: "LIST", path: `${path}issuers`, signal, isQuiet: true }));
+    const issued = await certificatesOf(path, signal);
+    const isIssued = (serial: string): boolean => issued.some(({ to }) => to.endsWith(`/${serial}`));
+    return [...expiringIssuers(path, issuers, isIssued), ...issued];
+  });
+  return (await Promise.all(found)).flat();
+}
+
+const MONTH_MS = 30 * 86_400_000;
+
+/**
+ * A mount's certificates omit the issuers that were signed elsewhere. After it expires, only the default
+ * issuer needs attention.
+ */
+export function expiringIssuers(
+  mount: string,
+  { key_info }: JsonObject,
+  isListed: (serial: string) => boolean,
+): readonly ExpiringItem[] {
+  return Object.entries(objectOf(key_info)).flatMap(([id, info]) => {
+    const { issuer_name, is_default, serial_number, not_after, revoked } = objectOf(info);
+    const ends = textOf(not_after);
+    const left = Date.parse(ends) - Date.now();
+    if (!(left < MONTH_MS && (left > 0 || is_default)) || revoked || isListed(textOf(serial_number)))
+      return [];
+    const name = `${mount}issuer/${issuer_name || id}`;
+    return [{ kind: "certificate", to: `secrets/${mount}issuer/${id}`, owner: "", name, ends }];
+  });
 }
 
 async function certificatesOf(mount: string, signal: AbortSignal): Promise<readonly ExpiringItem[]> {

@@ -37,7 +37,8 @@ async function readPart(path: string, after: string): Promise<PartOfList<PickIte
   const query = { limit: String(PAGE), ...(after !== "" && { after }) };
   const read = (method: "SCAN" | "LIST"): Promise<JsonObject> =>
     fetchList({ method, path: `sys/leases/lookup/${path}`, query }, sendIfAllowed);
-  const data = await read("SCAN").catch((error: unknown) => {
+  // A scan omits the leases of tokens.
+  const data = await read(path.startsWith("auth/") ? "LIST" : "SCAN").catch((error: unknown) => {
     // Vault's policies have no `scan` capability, so this lists one prefix at a time.
     if (hasStatus(error, 403)) return read("LIST");
     throw error;

@@ -25,31 +25,34 @@ const METHODS = "identity/mfa/method/totp";
 const RULES = "identity/mfa/login-enforcement";
 const SERVICES: Readonly<Record<string, string>> = { duo: "Duo", okta: "Okta", pingid: "PingID" };
 
-/** Most clusters need only one TOTP method, which is created when it is first needed. */
-async function methodId(): Promise<string> {
-  const [known] = Object.keys(await infoOf(METHODS));
+/** For screens that offered no choice. The first TOTP method is created when it is needed. */
+async function methodId(query: Readonly<Record<string, string>> = {}): Promise<string> {
+  const [known, other] = Object.keys(await infoOf(METHODS, query));
+  if (other) throw new Error(fill(t.changedMeanwhile, { name: METHODS }));
   if (known) return known;
   const body = { method_name: "app", issuer: "Coffer" };
   return textOf((await send({ method: "POST", path: METHODS, body })).data.method_id);
 }
 
-interface Service {
+interface Method {
   readonly id: string;
   readonly title: string;
+  readonly isTotp: boolean;
 }
 
-/** Services that confirm logins instead of an app. */
-async function servicesSetUp(): Promise<readonly Service[]> {
-  return Object.entries(await infoOf("identity/mfa/method")).flatMap(([id, info]) => {
+/** The methods to choose from. A single TOTP method is left out: `methodId` finds it. */
+async function choicesAt(path: string, query?: Readonly<Record<string, string>>): Promise<readonly Method[]> {
+  const all = Object.entries(await infoOf(path, query)).map(([id, info]) => {
     const { type, name } = objectOf(info);
-    const service = SERVICES[textOf(type)];
-    return service ? [{ id, title: [service, textOf(name)].filter(Boolean).join(": ") }] : [];
+    return { id, title: `${SERVICES[textOf(type)] ?? "TOTP"}: ${name || id}`, isTotp: type === "totp" };
   });
+  const others = all.filter(({ isTotp }) => !isTotp);
+  return all.length - others.length > 1 ? all : others;
 }
 
 export function MfaMethods() {
   const rules = useLoaded(() => infoOf(RULES), []);
-  const services = useLoaded(servicesSetUp, []).value ?? [];
+  const methods = useLoaded(() => choicesAt("identity/mfa/method"), []).value ?? [];
   const groups = useIdentities("group").value;
   const { error } = useLoaded(loadMounts, []);
   const logins = (useStore(mounts) ?? []).filter(({ kind, type }) => kind === "auth" && type !== "token");
@@ -74,7 +77,7 @@ export function MfaMethods() {
             <li key={name}>
               <strong class="code">{name}</strong>
               <span class="grow">{idsOf(objectOf(info)).map(nameOf).join(", ")}</span>
-              <span class="muted">{titlesOf(services, objectOf(info)).join(", ")}</span>
+              <span class="muted">{titlesOf(methods, objectOf(info)).join(", ")}</span>
               <IconButton icon="trash" label={`${t.delete}: ${name}`} onClick={() => remove(name)} />
             </li>
           ))}
@@ -83,7 +86,7 @@ export function MfaMethods() {
       <NewRule
         logins={logins.map(({ accessor }) => accessor)}
         groups={(groups ?? []).map(({ id }) => id)}
-        services={services}
+        methods={methods}
         nameOf={nameOf}
         onDone={rules.reload}
       />
@@ -105,9 +108,9 @@ function idsOf(info: JsonObject): readonly string[] {
   return [auth_method_accessors, auth_method_types, identity_group_ids, identity_entity_ids].flatMap(textsOf);
 }
 
-function titlesOf(services: readonly Service[], { mfa_method_ids }: JsonObject): readonly string[] {
+function titlesOf(methods: readonly Method[], { mfa_method_ids }: JsonObject): readonly string[] {
   const ids = textsOf(mfa_method_ids);
-  return services.filter(({ id }) => ids.includes(id)).map(({ title }) => title);
+  return methods.filter(({ id }) => ids.includes(id)).map(({ title }) => title);
 }
 
 interface NewRuleProps {
@@ -115,24 +118,26 @@ interface NewRuleProps {
   logins: readonly string[];
   /** IDs. */
   groups: readonly string[];
-  services: readonly Service[];
+  methods: readonly Method[];
   nameOf(id: string): string;
   onDone(): void;
 }
 
-function NewRule({ logins, groups, services, nameOf, onDone }: NewRuleProps) {
+function NewRule({ logins, groups, methods, nameOf, onDone }: NewRuleProps) {
   const [name, setName] = useState("staff");
-  const [serviceId, setServiceId] = useState("");
+  const [chosenId, setChosenId] = useState("");
   const [atLogins, setLogins] = useState<readonly string[]>([]);
   const [ofGroups, setGroups] = useState<readonly string[]>([]);
+  const mustChoose = methods.some(({ isTotp }) => isTotp);
   const submit = async (): Promise<void> => {
     const path = `${RULES}/${name}`;
     if (!(await mayCreate(path, name))) return;
-    const service = services.find(({ id }) => id === serviceId);
-    const question = service ? fill(t.askServiceQuestion, { name: service.title }) : t.askCodesQuestion;
+    const method = methods.find(({ id }) => id === chosenId);
+    const question =
+      method?.isTotp === false ? fill(t.askServiceQuestion, { name: method.title }) : t.askCodesQuestion;
     if (!(await confirmed(question, t.askCodes))) return;
     const whose = { auth_method_accessors: atLogins, identity_group_ids: ofGroups };
-    const body = { mfa_method_ids: [service?.id ?? (await methodId())], ...whose };
+    const body = { mfa_method_ids: [method?.id ?? (await methodId())], ...whose };
     await send({ method: "POST", path, body, isRepeatable: true });
     setLogins([]);
     setGroups([]);
@@ -159,16 +164,17 @@ function NewRule({ logins, groups, services, nameOf, onDone }: NewRuleProps) {
             textOf={nameOf}
           />
           <Field label={t.name} apiName="name" value={name} onValue={setName} required isCode />
-          {services.length > 0 && (
+          {methods.length > 0 && (
             <Choice
               label={t.mfaMethod}
               apiName="mfa_method_ids"
-              value={serviceId}
+              value={chosenId}
               options={[
-                { value: "", text: t.authenticatorApp },
-                ...services.map(({ id, title }) => ({ value: id, text: title })),
+                { value: "", text: mustChoose ? t.asItIs : t.authenticatorApp },
+                ...methods.map(({ id, title }) => ({ value: id, text: title })),
               ]}
-              onValue={setServiceId}
+              onValue={setChosenId}
+              required={mustChoose}
             />
           )}
         </div>
@@ -177,18 +183,22 @@ function NewRule({ logins, groups, services, nameOf, onDone }: NewRuleProps) {
   );
 }
 
+const INHERITED = { inherited: "true" };
+
 /** Creates a new key for an authenticator app, for example after a phone was lost. */
 export function AuthenticatorApp({ id, name }: { id: string; name: string }) {
   const [response, setResponse] = useState<ApiResponse | undefined>(undefined);
   const { isBusy, error, run } = useAction();
-  const make = (): Promise<void> =>
+  const methods = useLoaded(() => choicesAt(METHODS, INHERITED), []);
+  const make = (method?: Method): Promise<void> =>
     run(async () => {
-      const body = { method_id: await methodId(), entity_id: id };
+      const body = { method_id: method?.id ?? (await methodId(INHERITED)), entity_id: id };
       const generate = (): Promise<ApiResponse> =>
         send({ method: "POST", path: `${METHODS}/admin-generate`, body });
       let made = await generate();
       if (textOf(made.data.url) === "") {
-        if (!(await confirmed(fill(t.replaceAppQuestion, { name }), t.newKey))) return;
+        const whose = method ? `${name} (${method.title})` : name;
+        if (!(await confirmed(fill(t.replaceAppQuestion, { name: whose }), t.newKey))) return;
         await send({ method: "POST", path: `${METHODS}/admin-destroy`, body });
         made = await generate();
       }
@@ -200,7 +210,15 @@ export function AuthenticatorApp({ id, name }: { id: string; name: string }) {
       text={t.authenticatorAppHint}
       actions={
         <May to={["write"]} at={`${METHODS}/admin-generate`}>
-          <Button disabled={isBusy} icon="add" text={t.newKey} onClick={make} />
+          {(methods.value?.length ? methods.value : [undefined]).map((method) => (
+            <Button
+              key={method?.id}
+              disabled={isBusy || methods.isLoading}
+              icon="add"
+              text={method ? `${t.newKey} (${method.title})` : t.newKey}
+              onClick={() => make(method)}
+            />
+          ))}
         </May>
       }
     >

@@ -17,6 +17,7 @@ import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { agoText, fill, momentText, t } from "../../texts/texts.ts";
 import { ValuesView } from "../api/values-view.tsx";
+import { expiringIssuers } from "../cluster/expiring-items.ts";
 import { ActionForm } from "./action-form.tsx";
 import { NewAuthority } from "./new-authority.tsx";
 import type { MountPageProps, PartProps } from "./part-props.ts";
@@ -35,18 +36,27 @@ export function ExpiringSoon({ mount, base }: MountPageProps) {
   // The full list below already shows the denial, and issuing a certificate needs neither list.
   if (hasStatus(ending.error, 403)) return null;
   const info = objectOf(ending.value?.key_info);
+  const tagOf = (ends: string) =>
+    ({ text: agoText(ends), kind: Date.parse(ends) - Date.now() < SOON_MS ? "bad" : "plain" }) as const;
+  const authorities = expiringIssuers(mount, issuers.value ?? {}, (serial) => serial in info).map(
+    ({ name, to, ends }) => ({ name, to, tag: tagOf(ends) }),
+  );
   const items = textsOf(ending.value?.keys).flatMap((serial) => {
     const { common_name, role, not_after, is_revoked } = objectOf(info[serial]);
     if (is_revoked === true) return [];
-    const expiresSoon = Date.parse(textOf(not_after)) - Date.now() < SOON_MS;
-    const tag = { text: agoText(textOf(not_after)), kind: expiresSoon ? "bad" : "plain" } as const;
+    const tag = tagOf(textOf(not_after));
     return [{ name: textOf(common_name) || serial, more: textOf(role), to: `${base}cert/${serial}`, tag }];
   });
   return (
     <Group title={t.endingSoon}>
       {!ending.value && <LoadingOrFailure error={ending.error} />}
       {ending.value && (
-        <NameList items={items} label={t.endingSoon} icon="certificate" empty={t.noneEnding} />
+        <NameList
+          items={[...authorities, ...items]}
+          label={t.endingSoon}
+          icon="certificate"
+          empty={t.noneEnding}
+        />
       )}
     </Group>
   );
