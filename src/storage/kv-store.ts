@@ -13,6 +13,11 @@ export interface KeyRange {
   limit: number;
 }
 
+export interface EntryRange extends KeyRange {
+  /** The store may stop before `limit` once the values total this many bytes. */
+  maxBytes?: number | undefined;
+}
+
 export interface ChildRange extends KeyRange {
   /** Start after this child name. */
   after?: string | undefined;
@@ -24,7 +29,7 @@ export interface KvReader {
   /** Keys under a prefix, in order of their bytes. */
   keys(range: KeyRange): Promise<string[]>;
   /** Keys with their values, in order of the keys' bytes. */
-  entries(range: KeyRange): Promise<[string, StoredValue][]>;
+  entries(range: EntryRange): Promise<[string, StoredValue][]>;
   /** First path segments under `prefix`; those with something below end in `/`. Skips over what is below. */
   children(range: ChildRange): Promise<string[]>;
 }
@@ -34,6 +39,29 @@ export interface KvSnapshot extends KvReader, AsyncDisposable {}
 export interface KvStore extends KvReader {
   /** A view that later writes do not change. */
   snapshot(): KvSnapshot;
+}
+
+const PAGE_BYTES = 1024 * 1024;
+
+export function valueBytesOf(entries: readonly (readonly [string, StoredValue])[]): number {
+  return entries.reduce((sum, [, { value }]) => sum + value.length, 0);
+}
+
+/**
+ * All entries under a prefix, in pages of at most `limit`. Pages are also limited by size, because a record
+ * can be as large as a log entry.
+ */
+export async function* entryPages(
+  store: Pick<KvReader, "entries">,
+  { prefix, limit }: Omit<KeyRange, "after">,
+): AsyncIterable<{ readonly entries: readonly [string, StoredValue][]; readonly isLast: boolean }> {
+  for (let after: string | undefined; ; ) {
+    const entries = await store.entries({ prefix, after, limit, maxBytes: PAGE_BYTES });
+    const isLast = entries.length < limit && valueBytesOf(entries) < PAGE_BYTES;
+    yield { entries, isLast };
+    if (isLast) return;
+    after = entries.at(-1)?.[0];
+  }
 }
 
 /** Orders keys as the store does: by their UTF-8 bytes. */

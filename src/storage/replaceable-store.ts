@@ -1,5 +1,5 @@
 // A store that can be replaced while it is being read, when another node's snapshot is installed.
-import type { ChildRange, KeyRange, KvSnapshot, KvStore, StoredValue } from "./kv-store.ts";
+import type { ChildRange, EntryRange, KeyRange, KvSnapshot, KvStore, StoredValue } from "./kv-store.ts";
 
 export class ReplaceableStore<S extends KvStore> implements KvStore {
   #current: S;
@@ -27,7 +27,7 @@ export class ReplaceableStore<S extends KvStore> implements KvStore {
     return this.#read((store) => store.keys(range));
   }
 
-  entries(range: KeyRange): Promise<[string, StoredValue][]> {
+  entries(range: EntryRange): Promise<[string, StoredValue][]> {
     return this.#read((store) => store.entries(range));
   }
 

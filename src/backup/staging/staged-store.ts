@@ -13,6 +13,7 @@ import { isAnnounced } from "#storage/key-areas.ts";
 import {
   type ChildRange,
   compareKeys,
+  type EntryRange,
   type KeyRange,
   type KvReader,
   type KvSnapshot,
@@ -167,9 +168,10 @@ export class StagedStore implements KvStore, Consensus {
     return this.#merged(range, (store, wider) => store.keys(wider), String);
   }
 
-  entries(range: KeyRange): Promise<[string, StoredValue][]> {
+  entries({ prefix, after, limit }: EntryRange): Promise<[string, StoredValue][]> {
     return this.#merged(
-      range,
+      // Without `maxBytes`: merging two pages that stop early would skip keys.
+      { prefix, after, limit },
       (store, wider) => store.entries(wider),
       ([key]) => key,
     );

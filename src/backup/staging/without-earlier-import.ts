@@ -1,5 +1,5 @@
 // The live data as a staged core sees it: records that a repeated import replaces are hidden.
-import type { ChildRange, KeyRange, KvReader, StoredValue } from "#storage/kv-store.ts";
+import type { ChildRange, EntryRange, KeyRange, KvReader, StoredValue } from "#storage/kv-store.ts";
 
 const PAGE = 500;
 
@@ -55,7 +55,9 @@ export class WithoutEarlierImport implements KvReader {
     return visible(range, { read, nameOf: String, isVisible: (key) => this.get(key) !== undefined });
   }
 
-  entries(range: KeyRange): Promise<[string, StoredValue][]> {
+  entries({ prefix, after, limit }: EntryRange): Promise<[string, StoredValue][]> {
+    // Without `maxBytes`: `visible` takes a short page for the last one.
+    const range = { prefix, after, limit };
     return visible(range, {
       read: (page) => this.#live.entries(page),
       nameOf: ([key]) => key,

@@ -4,6 +4,7 @@ import { randomBelow } from "#lib/crypto/random-text.ts";
 import type { ExternalSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { KeyArea } from "#storage/key-areas.ts";
+import { entryPages } from "#storage/kv-store.ts";
 import { knownAfterMs } from "../model/drop-account.ts";
 import { type ExternalCallRunner, type FindMountOf, rejectionIn } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
@@ -121,11 +122,11 @@ export class AccountComparison {
   /** @param unleased account names; those that have a lease are removed */
   async #readLeases(servers: Servers, unleased: Set<string>, signal: AbortSignal): Promise<void> {
     const { store, barrier, monotonicMs, pause, findMount } = this.#options;
-    for (let after: string | undefined; !signal.aborted; ) {
-      const startedMs = monotonicMs();
-      const page = await store.entries({ prefix: LEASES, limit: PAGE, after });
+    if (signal.aborted) return;
+    let startedMs = monotonicMs();
+    for await (const { entries, isLast } of entryPages(store, { prefix: LEASES, limit: PAGE })) {
       const transaction = this.#now();
-      for (const [key, { value }] of page) {
+      for (const [key, { value }] of entries) {
         const entry = leaseRecord.decode(barrier.decrypt(key, value));
         if (!entry.server) continue;
         unleased.delete(entry.server.account);
@@ -134,9 +135,9 @@ export class AccountComparison {
         const server = mount && entry.state === "live" && servers.of(mount, entry.secret, entry.server);
         if (server) note(server, { namespace, id: id.join("/"), entry });
       }
-      if (page.length < PAGE) return;
-      after = page.at(-1)?.[0];
-      await pause(PAUSE_FACTOR * (monotonicMs() - startedMs), signal);
+      if (!isLast) await pause(PAUSE_FACTOR * (monotonicMs() - startedMs), signal);
+      if (signal.aborted) return;
+      startedMs = monotonicMs();
     }
   }
 

@@ -22,7 +22,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import type { RecordKind } from "#sdk/logical/record.ts";
 import type { Check, Proposal, ProposalId } from "#storage/consensus.ts";
 import { isOutsideKeyring } from "#storage/key-areas.ts";
-import type { KeyRange, KvReader, Write } from "#storage/kv-store.ts";
+import { entryPages, type KeyRange, type KvReader, type StoredValue, type Write } from "#storage/kv-store.ts";
 import { UNANNOUNCED } from "#storage/shared/event-ring.ts";
 import { type EventRecord, encodeEvents } from "./event-record.ts";
 import { REQUEST_NOTE, WriteNote, type WriteOrigin } from "./write-note.ts";
@@ -222,16 +222,18 @@ export class Transaction {
   /** Keys with their decoded records, without checks. Cheaper than `keys` and a `peek` for each. */
   async records<T>(kind: RecordKind<T>, range: KeyRange): Promise<[string, T][]> {
     this.#reads += 2;
-    const entries = await this.#store.entries(range);
-    return entries.map(([key, { value }]) => [key, kind.decode(this.#barrier.decrypt(key, value))]);
+    return this.#decoded(kind, await this.#store.entries(range));
   }
 
+  /** Unlike `records`, also for records that can be large. */
   async *allRecords<T>(kind: RecordKind<T>, prefix: string): AsyncIterable<readonly [string, T][]> {
-    for (let page: [string, T][] = []; ; ) {
-      page = await this.records(kind, { prefix, limit: PAGE, after: page.at(-1)?.[0] });
-      yield page;
-      if (page.length < PAGE) return;
-    }
+    this.#reads += 2;
+    for await (const { entries } of entryPages(this.#store, { prefix, limit: PAGE }))
+      yield this.#decoded(kind, entries);
+  }
+
+  #decoded<T>(kind: RecordKind<T>, entries: readonly [string, StoredValue][]): [string, T][] {
+    return entries.map(([key, { value }]) => [key, kind.decode(this.#barrier.decrypt(key, value))]);
   }
 
   /** Names below a prefix in applied state, without this transaction's own writes. */

@@ -3,6 +3,7 @@
 // count may or may not be included.
 import { VaultError } from "#lib/base/vault-error.ts";
 import { EXPIRY_PREFIX, type KeyArea, storageKey } from "#storage/key-areas.ts";
+import { entryPages } from "#storage/kv-store.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { eventNamespace } from "../state/event-record.ts";
 import { parseExpiryKey } from "../state/expiry.ts";
@@ -94,7 +95,7 @@ export class UsageCount {
     const [tokensByAuth, tokensByTtl] = [new Tally(), new Tally()];
     for (const mount of mounts) tokens.add(eventNamespace(mount), "", 0);
     for await (const page of this.#recordPages(tokenKey(""), signal)) {
-      for (const [key, value] of page) {
+      for (const [key, { value }] of page) {
         const entry: TokenEntry = tokenRecord.decode(barrier.decrypt(key, value));
         const namespace = eventNamespace(entry);
         tokens.add(namespace, "");
@@ -165,13 +166,12 @@ export class UsageCount {
   }
 
   async *#recordPages(prefix: string, signal: AbortSignal) {
-    for (let after: string | undefined; !signal.aborted; ) {
-      const range = { prefix, limit: RECORDS_OF_A_PAGE, after };
-      const page = await this.#options.store.entries(range);
-      yield page.map(([key, { value }]): [string, Uint8Array] => [key, value]);
-      if (page.length < RECORDS_OF_A_PAGE) return;
-      after = page.at(-1)?.[0];
-      await this.#options.pause(REST_MS, signal);
+    const { store, pause } = this.#options;
+    if (signal.aborted) return;
+    for await (const { entries, isLast } of entryPages(store, { prefix, limit: RECORDS_OF_A_PAGE })) {
+      yield entries;
+      if (!isLast) await pause(REST_MS, signal);
+      if (signal.aborted) return;
     }
   }
 

@@ -1,6 +1,13 @@
 // Ordered walks over LevelDB. Every walk has a limit; listing one level of a tree skips the keys below it.
 import type { Level } from "level";
-import { type ChildRange, endOfPrefix, type KeyRange, type StoredValue } from "../kv-store.ts";
+import {
+  type ChildRange,
+  type EntryRange,
+  endOfPrefix,
+  type KeyRange,
+  type StoredValue,
+  valueBytesOf,
+} from "../kv-store.ts";
 import type { RawRecord } from "../state/applied-state.ts";
 import { decodeStored } from "../state/stored-value.ts";
 
@@ -76,6 +83,9 @@ export async function* pagesOf(
 
 /** Each page costs a round trip to another thread. */
 const READ_AHEAD = { fillCache: false, highWaterMarkBytes: 256 * 1024 };
+/** Keys that are read at a time. */
+const MIN_AHEAD = 64;
+const MAX_AHEAD = 1024;
 
 export function keysOf(
   database: LevelDatabase,
@@ -87,16 +97,25 @@ export function keysOf(
 
 export async function entriesOf(
   database: LevelDatabase,
-  range: KeyRange,
+  range: EntryRange,
   options: LevelReadOptions,
 ): Promise<[string, StoredValue][]> {
-  const rows = await database.iterator({ ...bounds(range), ...options, ...READ_AHEAD }).all();
-  return rows.map(([key, bytes]) => [key, decodeStored(bytes)]);
+  const { limit, maxBytes = Number.POSITIVE_INFINITY } = range;
+  const entries: [string, StoredValue][] = [];
+  const iterator = database.iterator({ ...bounds(range), ...options, ...READ_AHEAD });
+  try {
+    for (let total = 0; entries.length < limit && total < maxBytes; ) {
+      const rows = await iterator.nextv(MAX_AHEAD);
+      if (rows.length === 0) break;
+      const page = rows.map(([key, bytes]): [string, StoredValue] => [key, decodeStored(bytes)]);
+      entries.push(...page);
+      total += valueBytesOf(page);
+    }
+  } finally {
+    await iterator.close();
+  }
+  return entries;
 }
-
-/** Keys that are read at a time. */
-const MIN_AHEAD = 64;
-const MAX_AHEAD = 1024;
 
 /** Reads ahead in pages and seeks past a folder as soon as its name is known. */
 export async function childrenOf(

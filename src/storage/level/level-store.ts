@@ -7,6 +7,7 @@ import { DiskError } from "../disk/disk.ts";
 import { freeBytesAt } from "../disk/free-bytes.ts";
 import {
   type ChildRange,
+  type EntryRange,
   type KeyRange,
   type KvSnapshot,
   type KvStore,
@@ -107,7 +108,7 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
     return keysOf(this.#database, range, {});
   }
 
-  entries(range: KeyRange): Promise<[string, StoredValue][]> {
+  entries(range: EntryRange): Promise<[string, StoredValue][]> {
     return entriesOf(this.#database, range, {});
   }
 
@@ -175,7 +176,7 @@ class LevelSnapshot implements KvSnapshot {
     return keysOf(this.#database, range, this.#options);
   }
 
-  entries(range: KeyRange): Promise<[string, StoredValue][]> {
+  entries(range: EntryRange): Promise<[string, StoredValue][]> {
     return entriesOf(this.#database, range, this.#options);
   }
 

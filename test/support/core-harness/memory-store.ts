@@ -2,6 +2,7 @@
 import { CLUSTER_KEY } from "#core/state/cluster-record.ts";
 import {
   type ChildRange,
+  type EntryRange,
   endOfPrefix,
   type KeyRange,
   type KvSnapshot,
@@ -49,9 +50,16 @@ export class MemoryStore implements KvStore, StateStore {
     return this.#keys.slice(from, to);
   }
 
-  async entries(range: KeyRange): Promise<[string, StoredValue][]> {
-    const keys = await this.keys(range);
-    return keys.map((key) => [key, decodeStored(this.#values.get(key) as Uint8Array)]);
+  async entries(range: EntryRange): Promise<[string, StoredValue][]> {
+    const entries: [string, StoredValue][] = [];
+    let room = range.maxBytes ?? Number.POSITIVE_INFINITY;
+    for (const key of await this.keys(range)) {
+      if (room <= 0) break;
+      const stored = decodeStored(this.#values.get(key) as Uint8Array);
+      entries.push([key, stored]);
+      room -= stored.value.length;
+    }
+    return entries;
   }
 
   async children(range: ChildRange): Promise<string[]> {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { valueBytesOf } from "#storage/kv-store.ts";
 import { isGood } from "../tokens/stage/revoke-core.ts";
 import { leaseCore } from "./lease-core.ts";
 
@@ -49,4 +50,14 @@ test("a revocation is answered when it is done, unless the client does not want 
   const gone = { lease_id: "a/b" };
   assert.equal((await core.post("sys/leases/revoke", gone)).status, 204);
   assert.equal((await core.post("sys/leases/revoke", { ...gone, sync: false })).status, 202);
+});
+
+test("a list does not read all tokens with large metadata into memory at once", async (t) => {
+  const { core } = await leaseCore();
+  const body = { ttl: "1h", meta: { a: "x".repeat(900_000) } };
+  for (let count = 0; count < 6; count++) await core.post("auth/token/create", body);
+  const reads = t.mock.method(core.store, "entries");
+  assert.equal((await core.list("sys/leases/lookup/auth/token/create")).data.keys.length, 6);
+  const pages = await Promise.all(reads.mock.calls.map(({ result }) => result ?? []));
+  assert.ok(Math.max(...pages.map(valueBytesOf)) < 2 ** 21);
 });

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { endOfPrefix } from "#storage/kv-store.ts";
+import { endOfPrefix, entryPages, valueBytesOf } from "#storage/kv-store.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { ELEMENT_BYTES, encodeStored } from "#storage/state/stored-value.ts";
 
@@ -42,6 +42,26 @@ test("keys, entries and children below a prefix are all there", async () => {
   assert.deepEqual(new Set(children), new Set(NAMES.flatMap((name) => [name, `${name}/`])));
   assert.deepEqual(await store.keys({ prefix: `p/${LAST}/`, limit: 10 }), [`p/${LAST}/below`]);
 });
+
+for (const [count, bytes] of [
+  [0, 1],
+  [1000, 1],
+  [1200, 3000],
+  [8, 900_000],
+] as const) {
+  test(`pages of ${count} records of ${bytes} bytes are complete, and limited by count and size`, async () => {
+    const prefix = `pages/${count}/`;
+    const keys = Array.from({ length: count }, (_, at) => prefix + String(at).padStart(4, "0"));
+    const value = encodeStored(1, new Uint8Array(ELEMENT_BYTES), new Uint8Array(bytes));
+    await store.write(keys.map((key) => ({ key, value })));
+    const pages = await Array.fromAsync(entryPages(store, { prefix, limit: 500 }));
+    assert.deepEqual(
+      pages.flatMap(({ entries }) => entries.map(([key]) => key)),
+      keys,
+    );
+    for (const { entries } of pages) assert.ok(entries.length <= 500 && valueBytesOf(entries) < 2 ** 21);
+  });
+}
 
 test("the end of a prefix lies behind all that begin with it, and before the next", () => {
   const cases: [string, string | undefined][] = [

@@ -7,7 +7,14 @@ import type { Meter } from "#lib/metrics/meter.ts";
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 import { sizeOfFiles } from "#storage/disk/free-bytes.ts";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
-import type { ChildRange, KeyRange, KvSnapshot, KvStore, StoredValue } from "#storage/kv-store.ts";
+import type {
+  ChildRange,
+  EntryRange,
+  KeyRange,
+  KvSnapshot,
+  KvStore,
+  StoredValue,
+} from "#storage/kv-store.ts";
 import { DEFAULT_CHECKPOINT_LIMITS } from "#storage/replicated/state/checkpoints.ts";
 import type { SharedMemory } from "../../threads/shared-memory.ts";
 import type { ThreadMeter } from "../threads/thread-meter.ts";
@@ -34,7 +41,7 @@ export class MeteredStore implements KvStore {
     return this.#listed(this.#store.keys(range));
   }
 
-  entries(range: KeyRange): Promise<[string, StoredValue][]> {
+  entries(range: EntryRange): Promise<[string, StoredValue][]> {
     return this.#listed(this.#store.entries(range));
   }
 
