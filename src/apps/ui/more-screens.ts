@@ -2,10 +2,11 @@
 // This import puts all code that both scripts may share into page.js (scripts/build/build-ui.ts).
 import "./page.tsx";
 import type { Screens } from "./parts/later-screen.tsx";
+import { HeldCard } from "./screens/access/held-card.tsx";
 import { Namespaces } from "./screens/access/namespaces.tsx";
 import { Audit } from "./screens/cluster/audit.tsx";
 import { Leases } from "./screens/cluster/leases.tsx";
 import { IdentityScreen } from "./screens/identity/identity.tsx";
 import { Settings } from "./screens/settings/settings.tsx";
 
-export const SCREENS: Screens = { Audit, IdentityScreen, Leases, Namespaces, Settings };
+export const SCREENS: Screens = { Audit, HeldCard, IdentityScreen, Leases, Namespaces, Settings };

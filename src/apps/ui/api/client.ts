@@ -83,7 +83,84 @@ export async function send(call: Call): Promise<ApiResponse> {
   return response;
 }
 
+/** The beginnings of the server's messages. */
+const IS_HELD = "The request has not run";
+const IS_CUT = "pagination_limit shows only";
+export const NEEDS_APPROVAL = "Request needs further approval";
+
+/** A request that awaits a control group. Like the session's token, its token stays in memory. */
+interface Held {
+  readonly token: string;
+  readonly accessor: string;
+  /** The session's token. */
+  readonly owner: string | undefined;
+  /** The URL of a read, which gets this request's result when it is repeated. "": a write. */
+  readonly read: string;
+}
+
+const held = new Set<Held>();
+
+export function ownHeld(): readonly Held[] {
+  return [...held].filter(({ owner }) => owner === session.token());
+}
+
+/** A request that a control group holds has not run, so it fails until it is approved. */
 async function responded(call: Call): Promise<ApiResponse> {
+  const read = isReading(call) ? urlOf({ ...call, address: "" }) : "";
+  const earlier = read === "" ? undefined : ownHeld().find((one) => one.read === read);
+  try {
+    if (earlier) return await runHeld(earlier);
+  } catch (error) {
+    if (earlier && held.has(earlier)) throw error;
+  }
+  const response = await allPages(call);
+  if (!response.warnings.some((text) => text.startsWith(IS_HELD))) return response;
+  const { token, accessor } = objectOf(response.body.wrap_info);
+  held.add({ token: textOf(token), accessor: textOf(accessor), owner: session.token(), read });
+  throw new ApiError(400, NEEDS_APPROVAL);
+}
+
+/** @throws ApiError */
+export async function runHeld(request: Held): Promise<ApiResponse> {
+  const call = { method: "POST", path: "sys/wrapping/unwrap" } as const;
+  const response = await sendWithRetries(call, request.token);
+  const mayRunLater =
+    [0, 503].includes(response.status) || textsOf(response.body.errors).includes(NEEDS_APPROVAL);
+  if (!mayRunLater) held.delete(request);
+  return accepted(response, call);
+}
+
+/** Under a policy's `pagination_limit`, a list is read in the pages that it allows. */
+async function allPages(call: Call): Promise<ApiResponse> {
+  const { method, query = {} } = call;
+  if (method !== "LIST" && method !== "SCAN") return withSession(call);
+  const page = (after: string | undefined): Promise<ApiResponse> =>
+    withSession({ ...call, query: { ...query, limit: "max", ...(after !== undefined && { after }) } });
+  const first = await withSession(call).catch((error: unknown) => {
+    if (query.limit === undefined || !(error instanceof ApiError) || error.status !== 403) throw error;
+  });
+  if (first && !first.warnings.some((text) => text.startsWith(IS_CUT))) return first;
+  const response = first ?? (await page(undefined));
+  let keys: readonly string[] = [];
+  const info = {};
+  for (
+    let { data } = response;
+    textsOf(data.keys).length > 0 && textsOf(data.keys).at(-1) !== keys.at(-1);
+  ) {
+    keys = [...keys, ...textsOf(data.keys)];
+    Object.assign(info, data.key_info);
+    if (keys.length >= Number(query.limit)) break;
+    data = (await page(keys.at(-1)).catch(emptyIfNotFound)).data;
+  }
+  return { ...response, data: { ...response.data, keys, key_info: info }, warnings: [] };
+}
+
+function emptyIfNotFound(error: unknown): Pick<ApiResponse, "data"> {
+  if (error instanceof ApiError && error.status === 404) return { data: {} };
+  throw error;
+}
+
+async function withSession(call: Call): Promise<ApiResponse> {
   const token = call.token ?? session.token();
   const response = await sendWithRetries(call, token);
   if (response.status !== 403 || call.token !== undefined) return accepted(response, call);

@@ -7,6 +7,7 @@ import { Notice, Waiting } from "./notice.tsx";
 import { ReloadButton } from "./reload-button.tsx";
 
 export interface Screens extends Record<"Audit" | "IdentityScreen" | "Leases" | "Namespaces", Screen> {
+  readonly HeldCard: FunctionComponent<{ accessor: string }>;
   readonly Settings: FunctionComponent<{ mount: string; base: string }>;
 }
 

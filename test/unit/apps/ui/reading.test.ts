@@ -364,7 +364,7 @@ test("in a policy, what is offered fits to the place of the cursor", () => {
   assert.deepEqual(offered("|"), ["path"]);
   assert.deepEqual(offered('path "|"'), ["secret/data/", "secret/metadata/", "sys/"]);
   assert.deepEqual(offered('# all\npath "secret/m|" {'), ["secret/metadata/"]);
-  assert.deepEqual(offered(`${rule}c|`), ["capabilities"]);
+  assert.deepEqual(offered(`${rule}ca|`), ["capabilities"]);
   assert.deepEqual(offered(`${rule}capabilities = ["create", "re|"]`), ["read"]);
   assert.deepEqual(offered(`${rule}capabilities = ["read",\n "list", "|"]`).includes("list"), false);
   assert.deepEqual(offered(`${rule}capabilities = ["read"]\n}\np|`), ["path"]);

@@ -34,11 +34,13 @@ type Stated =
 
 /** By file, in the order of the source. */
 const WRITES: Readonly<Record<string, readonly (keyof typeof CHECKS | Stated)[]>> = {
+  "api/client.ts": ["caller"],
   "api/session.ts": ["own", "own", "own"],
   "api/transfer-file.ts": ["caller", "caller"],
   "parts/new-mount.tsx": ["rejected"],
   "screens/access/access-requests.tsx": ["adds"],
   "screens/access/found-token.tsx": ["adds", "adds", "named", "asks"],
+  "screens/access/held-card.tsx": ["adds", "named"],
   "screens/access/namespaces.tsx": ["asks", "absent"],
   "screens/access/rejection-dialog.tsx": ["adds"],
   "screens/access/request-card.tsx": ["caller", "caller"],

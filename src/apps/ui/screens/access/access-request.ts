@@ -1,5 +1,6 @@
 // Loads and formats access requests for requesters and approvers.
 
+import { send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { orEmpty } from "../../api/read.ts";
 import { session } from "../../api/session.ts";
@@ -11,6 +12,8 @@ import { locale } from "../../texts/language.ts";
 import { fill, momentText, t } from "../../texts/texts.ts";
 
 export const ALL_REQUESTS = "identity/access/request";
+
+export const HELD_REQUESTS = "sys/control-group/request";
 
 export const LENGTHS = [
   { value: "1h", text: t.oneHour },
@@ -67,8 +70,31 @@ export function ownItem(request: JsonObject): NamedItem {
   };
 }
 
+export function heldItem(accessor: string, request: JsonObject): NamedItem {
+  return {
+    name: textOf(objectOf(request.request_entity).name),
+    more: `${textOf(request.request_operation)} ${textOf(request.request_path)}`,
+    tag: request.approved ? { text: t.heldApproved, kind: "good" } : { text: t.controlGroup, kind: "plain" },
+    icon: "people",
+    to: `access/requests/control-group/${accessor}`,
+  };
+}
+
+/** The requests of control groups that have this flag. */
+export async function heldItems(flag: "is_own" | "can_approve"): Promise<readonly NamedItem[]> {
+  const data = await orEmpty(send({ method: "LIST", path: HELD_REQUESTS, isQuiet: true }));
+  return Object.entries(objectOf(data.key_info))
+    .map(([accessor, request]) => [accessor, objectOf(request)] as const)
+    .filter(([, request]) => request[flag] && (flag === "is_own" || !request.approved))
+    .map((held) => heldItem(...held));
+}
+
 /** Other users' requests that this user may decide. */
 export async function waitingRequests(): Promise<readonly NamedItem[]> {
+  return (await Promise.all([heldItems("can_approve"), openAccessRequests()])).flat();
+}
+
+async function openAccessRequests(): Promise<readonly NamedItem[]> {
   if (!(await isAllowed(`${ALL_REQUESTS}/`, ["write"]))) return [];
   const query = { open: "true" };
   const data = await orEmpty(sendIfAllowed({ method: "LIST", path: ALL_REQUESTS, query, isQuiet: true }));

@@ -6,6 +6,7 @@ import { session } from "../../api/session.ts";
 import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { Icon } from "../../parts/icon.tsx";
+import { laterScreen } from "../../parts/later-screen.tsx";
 import { Link } from "../../parts/link.tsx";
 import { useMay } from "../../parts/may.tsx";
 import { ListGroup } from "../../parts/name-list.tsx";
@@ -16,10 +17,13 @@ import { useStore } from "../../state/store.ts";
 import { useEvery } from "../../state/use-every.ts";
 import { useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
-import { ALL_REQUESTS, ownItem, waitingRequests } from "./access-request.ts";
+import { ALL_REQUESTS, heldItems, ownItem, waitingRequests } from "./access-request.ts";
 import { RequestCard } from "./request-card.tsx";
 
+const HeldCard = laterScreen("HeldCard");
+
 export function AccessRequests({ segments: [first = "", id = ""] }: { segments: readonly string[] }) {
+  if (first === "control-group") return <HeldCard key={id} accessor={id} />;
   if (first === "own") return <RequestCard key={id} path={`${OWN_REQUESTS}/${id}`} isOwn />;
   return first === "" ? <Lists /> : <RequestCard key={first} path={`${ALL_REQUESTS}/${first}`} />;
 }
@@ -27,7 +31,8 @@ export function AccessRequests({ segments: [first = "", id = ""] }: { segments: 
 function Lists() {
   const { value: waiting = [], error, reload } = useLoaded(waitingRequests, []);
   const own = useLoaded(loadOwnRequests, []);
-  const items = useStore(ownRequests).map(ownItem);
+  const held = useLoaded(() => heldItems("is_own"), []).value ?? [];
+  const items = [...held, ...useStore(ownRequests).map(ownItem)];
   useChanges(reload);
   return (
     <>

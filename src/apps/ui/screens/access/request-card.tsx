@@ -16,7 +16,7 @@ import { fill, lengthText, momentText, t } from "../../texts/texts.ts";
 import { listIdentities, nameIn } from "../identity/names.ts";
 import { accessText, LENGTHS, pathsText, stateOf } from "./access-request.ts";
 
-const ABOVE = [
+export const ABOVE = [
   [t.access, "access/"],
   [t.accessRequests, "access/requests/"],
 ] as const;
@@ -92,7 +92,7 @@ function Summary({ request }: { request: JsonObject }) {
       request.policy ? `${t.policy}: ${request.policy}` : request.group && `${t.group}: ${request.group}`,
     ],
     [t.accessNote, request.note],
-  ].map((pair) => pair.map(textOf));
+  ];
   return (
     <>
       <h2 class="value">
@@ -104,8 +104,18 @@ function Summary({ request }: { request: JsonObject }) {
         })}
       </h2>
       {!isOpen && <Notice kind={kind}>{text}</Notice>}
-      <dl class="values">
-        {facts.map(
+      <Facts facts={facts} />
+    </>
+  );
+}
+
+/** @param facts labels with their values; empty ones are omitted */
+export function Facts({ facts }: { facts: readonly (readonly unknown[])[] }) {
+  return (
+    <dl class="values">
+      {facts
+        .map((pair) => pair.map(textOf))
+        .map(
           ([label, fact]) =>
             fact && (
               <div key={label}>
@@ -116,8 +126,7 @@ function Summary({ request }: { request: JsonObject }) {
               </div>
             ),
         )}
-      </dl>
-    </>
+    </dl>
   );
 }
 

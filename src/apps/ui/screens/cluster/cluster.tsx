@@ -174,6 +174,13 @@ export const OF_CLUSTER: readonly Destination[] = [
     isOfRoot: true,
   },
   {
+    text: "leaseQuotas",
+    icon: "key",
+    to: "cluster/sys/quotas/lease-count/",
+    needs: { at: "sys/quotas/lease-count", to: ["list"] },
+    isOfRoot: true,
+  },
+  {
     text: "newAudit",
     icon: "add",
     to: "cluster/audit/",

@@ -7,10 +7,12 @@ import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { crumbsOf, Head } from "../../parts/crumbs.tsx";
 import { Link } from "../../parts/link.tsx";
+import { May } from "../../parts/may.tsx";
 import { Failure, Waiting } from "../../parts/notice.tsx";
 import { NAME_COLUMN, type PickItem, PickList, TIME_COLUMNS } from "../../parts/pick-list.tsx";
 import { isAllowed, sendIfAllowed } from "../../state/capabilities.ts";
 import { knownMounts } from "../../state/mounts.ts";
+import { namespace } from "../../state/namespace.ts";
 import { addressOf, go } from "../../state/place.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { type PartOfList, usePages } from "../../state/use-pages.ts";
@@ -103,6 +105,13 @@ function LeaseFolder({ path }: { path: string }) {
         text={path === "" ? t.leasesHint : undefined}
         isCode={path !== ""}
       >
+        {path === "" && namespace.value === "" && (
+          <May to={["list"]} at="sys/quotas/lease-count">
+            <Link to="cluster/sys/quotas/lease-count/" class="button">
+              {t.leaseQuotas}
+            </Link>
+          </May>
+        )}
         {path !== "" && (
           <Button class="danger" disabled={ending.isBusy} text={t.revokeAll} onClick={revokeAll} />
         )}

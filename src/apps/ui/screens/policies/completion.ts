@@ -66,6 +66,9 @@ const SETTINGS = [
   "denied_parameters = {\n    |\n  }",
   'min_wrapping_ttl = "|"',
   'max_wrapping_ttl = "|"',
+  "pagination_limit = |",
+  'list_scan_response_keys_filter_path = "{{ .path }}{{ .key }}|"',
+  'control_group = {\n    factor "approvers" {\n      identity {\n        group_names = ["|"]\n        approvals   = 1\n      }\n    }\n  }',
 ].map(withCursor);
 
 /** @param paths of the server that are candidates at this position */

@@ -1,0 +1,72 @@
+// One request that awaits a control group: what it does, who has approved it, and the approval.
+import { useState } from "preact/hooks";
+import { ownHeld, runHeld, send } from "../../api/client.ts";
+import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
+import { ActionButton } from "../../parts/action-button.tsx";
+import { Head } from "../../parts/crumbs.tsx";
+import { NamedSecret } from "../../parts/masked.tsx";
+import { LoadingOrFailure, Notice } from "../../parts/notice.tsx";
+import { announceChange, useLoaded } from "../../state/use-loaded.ts";
+import { fill, momentText, t } from "../../texts/texts.ts";
+import { ValuesView } from "../api/values-view.tsx";
+import { HELD_REQUESTS, heldItem } from "./access-request.ts";
+import { ABOVE, Facts } from "./request-card.tsx";
+
+export function HeldCard({ accessor }: { accessor: string }) {
+  const body = { accessor };
+  const load = () => send({ method: "POST", path: HELD_REQUESTS, body, isQuiet: true, isRepeatable: true });
+  const { value, error, reload } = useLoaded(load, [accessor]);
+  const [result, setResult] = useState<JsonObject>();
+  if (!value) return <LoadingOrFailure error={error} />;
+  const request = value.data;
+  const { name, more } = heldItem(accessor, request);
+  const own = ownHeld().find((one) => one.accessor === accessor);
+  const approve = async (): Promise<void> => {
+    await send({ method: "POST", path: "sys/control-group/authorize", body, isRepeatable: true });
+    announceChange();
+    reload();
+  };
+  const run = async (): Promise<void> => {
+    if (!own) return;
+    const { data, body: whole } = await runHeld(own);
+    setResult(whole.auth ? objectOf(whole.auth) : whole.wrap_info ? objectOf(whole.wrap_info) : data);
+    announceChange();
+  };
+  return (
+    <>
+      <Head title={name} above={ABOVE} />
+      <section class="panel" aria-label={t.controlGroup}>
+        <h2 class="value">{more}</h2>
+        <Facts facts={factsOf(request)} />
+        <ValuesView data={objectOf(request.request_data)} isPlain />
+        {own && <NamedSecret name={t.token} value={own.token} />}
+        {request.can_approve === true && <ActionButton class="primary" text={t.allow} act={approve} />}
+        {request.approved === true && own && <ActionButton class="primary" text={t.run} act={run} />}
+        {result && <Notice kind="good">{t.heldDone}</Notice>}
+        {result && <ValuesView data={result} areSecret={request.request_operation === "read"} isPlain />}
+      </section>
+    </>
+  );
+}
+
+function factsOf({ factors, authorizations, creation_time, expire_time }: JsonObject): unknown[][] {
+  const objectsOf = (list: unknown): JsonObject[] => (Array.isArray(list) ? list.map(objectOf) : []);
+  const counts = objectsOf(factors).map((factor) =>
+    fill(t.heldCount, {
+      groups: [...textsOf(factor.group_names), ...textsOf(factor.group_ids)].join(", "),
+      count: Number(factor.approvals),
+      required: Number(factor.required_approvals),
+    }),
+  );
+  return [
+    [t.controlGroup, counts.join("\n")],
+    [
+      t.heldApprovers,
+      objectsOf(authorizations)
+        .map((one) => textOf(one.entity_name))
+        .join(", "),
+    ],
+    [t.accessRequested, momentText(textOf(creation_time))],
+    [t.heldExpires, momentText(textOf(expire_time))],
+  ];
+}
