@@ -54,6 +54,7 @@ async function faultsOf(check: (client: Client & FormClient, subject: EngineSubj
     "policies/acl/:name*": { policy: 'path "a" { capabilities = ["read"] }' },
     "policies/password/:name*": { policy: 'length = 20\nrule "charset" { charset = "abcdefgh" }' },
     "quotas/rate-limit/:name": { rate: 1000 },
+    "quotas/lease-count/:name": { max_leases: 100_000 },
   };
   const accessor = (await server.root.get("/v1/sys/auth/sample")).data.accessor;
   const group = (await made("identity/group", { name: "outside", type: "external" })).data.id;

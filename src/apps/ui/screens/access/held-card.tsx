@@ -1,7 +1,7 @@
 // One request that awaits a control group: what it does, who has approved it, and the approval.
 import { useState } from "preact/hooks";
 import { ownHeld, runHeld, send } from "../../api/client.ts";
-import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
+import { type JsonObject, listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { NamedSecret } from "../../parts/masked.tsx";
@@ -21,6 +21,11 @@ export function HeldCard({ accessor }: { accessor: string }) {
   const request = value.data;
   const { name, more } = heldItem(accessor, request);
   const own = ownHeld().find((one) => one.accessor === accessor);
+  // An empty value may clear a setting, so the approver must see it.
+  const sent = Object.entries(objectOf(request.request_data)).map(([key, one]) => [
+    key,
+    one || JSON.stringify(one),
+  ]);
   const approve = async (): Promise<void> => {
     await send({ method: "POST", path: "sys/control-group/authorize", body, isRepeatable: true });
     announceChange();
@@ -38,7 +43,7 @@ export function HeldCard({ accessor }: { accessor: string }) {
       <section class="panel" aria-label={t.controlGroup}>
         <h2 class="value">{more}</h2>
         <Facts facts={factsOf(request)} />
-        <ValuesView data={objectOf(request.request_data)} isPlain />
+        {sent.length > 0 && <ValuesView data={Object.fromEntries(sent)} isPlain />}
         {own && <NamedSecret name={t.token} value={own.token} />}
         {request.can_approve === true && <ActionButton class="primary" text={t.allow} act={approve} />}
         {request.approved === true && own && <ActionButton class="primary" text={t.run} act={run} />}
@@ -50,7 +55,7 @@ export function HeldCard({ accessor }: { accessor: string }) {
 }
 
 function factsOf({ factors, authorizations, creation_time, expire_time }: JsonObject): unknown[][] {
-  const objectsOf = (list: unknown): JsonObject[] => (Array.isArray(list) ? list.map(objectOf) : []);
+  const objectsOf = (list: unknown): JsonObject[] => listOf(list).map(objectOf);
   const counts = objectsOf(factors).map((factor) =>
     fill(t.heldCount, {
       groups: [...textsOf(factor.group_names), ...textsOf(factor.group_ids)].join(", "),
