@@ -157,7 +157,7 @@ async function runCommand(
     checkFormat(command, call);
     return (await command.run(call)) ?? 0;
   } catch (error) {
-    return await reportCommand(call, error);
+    return await reportCommand(call, error, path.join(" "));
   } finally {
     await call.close();
   }
@@ -193,7 +193,10 @@ function checkFormat({ output, extraFormats = [] }: Command, call: Call<FlagSet>
   throw new CliError("Could not parse output: cannot use the pretty formatter for this type");
 }
 
-async function reportCommand(call: Call<FlagSet>, error: unknown): Promise<number> {
+async function reportCommand(call: Call<FlagSet>, error: unknown, name: string): Promise<number> {
+  const { heldRequestOf, reportHeld } = await import("./report-held.ts");
+  const held = heldRequestOf(error);
+  if (held) return await reportHeld(call, held, name);
   const { ShownRequest, showRequest } = await import("./dry-run.ts");
   if (!(error instanceof ShownRequest)) return await call.attempt("", Promise.reject(error));
   call.say(showRequest(error.request, call));

@@ -16,6 +16,7 @@
 // - If the transaction has writes, it also requires the mount, token and policies to be unchanged. A
 //   revocation between authorization and commit is therefore an ordinary conflict.
 import type { Barrier } from "#core/barrier/barrier.ts";
+import { AWAITS_APPROVAL } from "#lib/base/awaits-approval.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { andThen, isPromise, type MaybePromise } from "#lib/base/maybe-promise.ts";
 import { deniedByPolicy } from "#lib/base/permission-denied.ts";
@@ -95,8 +96,6 @@ interface PreviousAttempt {
   readonly existed?: boolean | undefined;
 }
 
-const AWAITS_APPROVAL =
-  "The request has not run: a control group must approve it first. Then unwrap this token.";
 const NO_WARNINGS: readonly string[] = [];
 
 export class Attempt {

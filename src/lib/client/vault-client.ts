@@ -5,6 +5,7 @@ import type { Secret } from "#lib/base/secret.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { type Envelope, readEnvelope } from "./envelope.ts";
 import { Exchange, type OutgoingRequest, type RateLimit } from "./exchange.ts";
+import { requireNotHeld } from "./held-request.ts";
 import { isJsonObject, type Json, stringifyJson } from "./json-text.ts";
 import { NodeTransport } from "./node-transport.ts";
 import type { ProxySettings } from "./proxy-settings.ts";
@@ -151,10 +152,12 @@ export class VaultClient implements Disposable {
 
   /** @throws ApiError, TransportError */
   async call(request: ApiRequest): Promise<ApiResponse> {
-    return await this.#exchange.run(this.#outgoing(request), async (response) => ({
+    const received = await this.#exchange.run(this.#outgoing(request), async (response) => ({
       status: response.status,
       bytes: await readBody(response, this.#maxResponseBytes, this.#askedFor(request)),
     }));
+    requireNotHeld(received.bytes, this.#askedFor(request));
+    return received;
   }
 
   /** Streams the body, which the caller must drain or destroy. The time limit covers only the headers. */
