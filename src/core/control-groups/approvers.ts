@@ -1,7 +1,7 @@
 // Decides whose approvals count. Membership is read at each use, so an approval lapses when its approver
 // leaves the group.
 import type { Factor } from "#sdk/logical/control-group.ts";
-import { MAX_ORIGIN, type TokenCreator } from "#sdk/logical/token-origin.ts";
+import { MAX_ORIGIN, ROOT_CREATOR, type TokenCreator } from "#sdk/logical/token-origin.ts";
 import type { Approval, HeldRequest } from "../state/held-request.ts";
 import { namespacesDownTo } from "../state/namespace-record.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -21,25 +21,23 @@ export type FindUser = (transaction: Transaction, namespace: string, entityId: s
 export class Approvers {
   /** Those whose approvals count. Each is independent of the requester and of the others. */
   readonly counted: User[] = [];
-  readonly #held: HeldRequest;
   readonly #find: (entityId: string, namespace?: string) => User | undefined;
   readonly #namespaces: readonly string[];
-  /** The entities behind the requester's token. */
+  /** The users behind the requester's token. */
   readonly #requesters: ReadonlySet<string>;
-  /** The entities behind the counted approvals. */
+  /** The users behind the counted approvals. */
   readonly #approvers = new Set<string>();
 
   constructor(transaction: Transaction, held: HeldRequest, findUser: FindUser) {
     const { namespace: own, namespacePath } = held.requester;
-    this.#held = held;
     this.#find = (entityId, namespace = own) => findUser(transaction, namespace, entityId);
     this.#namespaces = namespacesDownTo(transaction, namespacePath).map(({ namespace }) => namespace);
-    this.#requesters = new Set(this.#entitiesOf(held.origin));
+    this.#requesters = new Set(this.#usersBehind(held.origin));
     for (const approval of held.approvals) {
       const user = this.user(approval.entityId);
       if (!user || this.isOfRequester(approval.origin) || this.hasApproved(approval.origin)) continue;
       this.counted.push(user);
-      for (const id of this.#entitiesOf(approval.origin)) this.#approvers.add(id);
+      for (const id of this.#usersBehind(approval.origin)) this.#approvers.add(id);
     }
   }
 
@@ -51,17 +49,12 @@ export class Approvers {
 
   /** Whether one user may hold both this token and the requester's, such as by creating them. */
   isOfRequester(origin: Approval["origin"]): boolean {
-    const { accessor } = this.#held.requester;
-    return (
-      origin.length > MAX_ORIGIN ||
-      (accessor !== "" && origin.some((token) => token.accessor === accessor)) ||
-      this.#entitiesOf(origin).some((id) => this.#requesters.has(id))
-    );
+    return origin.length > MAX_ORIGIN || this.#usersBehind(origin).some((id) => this.#requesters.has(id));
   }
 
   /** The same for the tokens that have approved. */
   hasApproved(origin: Approval["origin"]): boolean {
-    return this.#entitiesOf(origin).some((id) => this.#approvers.has(id));
+    return this.#usersBehind(origin).some((id) => this.#approvers.has(id));
   }
 
   countFor(factor: Factor): number {
@@ -72,11 +65,16 @@ export class Approvers {
     return factors.every((factor) => this.countFor(factor) >= factor.approvals);
   }
 
-  /** A token's ancestors may belong to namespaces above, and their entities may have been merged. */
-  #entitiesOf(origin: readonly TokenCreator[]): string[] {
-    return [...new Set(origin.flatMap(({ entityId }) => entityId || []))].map(
-      (id) => this.#namespaces.flatMap((namespace) => this.#find(id, namespace)?.id ?? [])[0] ?? id,
-    );
+  /** A token without an entity stands for its holder. Root tokens create the tokens of unrelated users. */
+  #usersBehind(origin: readonly TokenCreator[]): string[] {
+    return origin.flatMap(({ entityId, accessor }) => {
+      if (entityId === ROOT_CREATOR) return [];
+      if (entityId === "") return accessor || [];
+      // An ancestor may belong to a namespace above, and its entity may have been merged.
+      return (
+        this.#namespaces.flatMap((namespace) => this.#find(entityId, namespace)?.id ?? [])[0] ?? entityId
+      );
+    });
   }
 }
 

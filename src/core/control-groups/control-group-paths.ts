@@ -41,6 +41,7 @@ export function controlGroupPaths(groups: ControlGroups): AnyPath<unknown>[] {
     systemPath(FIELDS, {
       pattern: "control-group/request",
       access: "self",
+      needsNoApproval: true,
       summary: "Read or list the requests that the caller has made or may approve.",
       operations: {
         update: systemReads((call) => show(groups, call)),

@@ -88,10 +88,7 @@ export class ControlGroups implements ControlGroupService {
     if (origin.length > MAX_ORIGIN)
       throwInvalid(`this request needs approval, so its token can have at most ${MAX_ORIGIN - 1} ancestors`);
     const requester = caller.entityId || entry.name || "batch-token";
-    if (
-      (await transaction.keys(heldRequestsPrefix(namespace, requester), MAX_PENDING)).length === MAX_PENDING
-    )
-      throw new VaultError("too_many_requests", `${MAX_PENDING} of your requests already await approval`);
+    await this.#requireRoom(transaction, namespace, requester);
     const maxTtlSeconds = transaction.read(settingsRecord, SETTINGS_KEY)?.maxTtlSeconds;
     const ttlSeconds = factors.reduce(
       (least, factor) => Math.min(least, factor.ttlSeconds),
@@ -115,14 +112,24 @@ export class ControlGroups implements ControlGroupService {
     return { token: id, accessor, ttlSeconds, createdAtMs, creationPath: path, wrappedAccessor: undefined };
   }
 
+  /** Requests that can no longer run are not listed, so nobody could revoke them: one of them gives way. */
+  async #requireRoom(transaction: Transaction, namespace: string, requester: string): Promise<void> {
+    const keys = await transaction.keys(heldRequestsPrefix(namespace, requester), MAX_PENDING);
+    if (keys.length < MAX_PENDING) return;
+    for await (const { token, factors } of this.all(transaction, namespace, requester))
+      if (!factors) return await this.#options.tokens.remove(transaction, token);
+    throw new VaultError("too_many_requests", `${MAX_PENDING} of your requests already await approval`);
+  }
+
   /** `undefined`: no valid token of this namespace with that accessor holds a request. */
   async find(transaction: Transaction, namespace: string, accessor: string): Promise<Review | undefined> {
     const token = this.#options.tokens.byAccessor(transaction, namespace, accessor);
     return token && (await this.#review(transaction, token));
   }
 
-  async *all(transaction: Transaction, namespace: string): AsyncGenerator<Review> {
-    for await (const page of transaction.allRecords(heldRequestRecord, heldRequestsPrefix(namespace))) {
+  async *all(transaction: Transaction, namespace: string, requester?: string): AsyncGenerator<Review> {
+    const prefix = heldRequestsPrefix(namespace, requester);
+    for await (const page of transaction.allRecords(heldRequestRecord, prefix)) {
       for (const [, { accessor }] of page) {
         const review = await this.find(transaction, namespace, accessor);
         if (review) yield review;

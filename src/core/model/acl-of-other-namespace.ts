@@ -60,9 +60,10 @@ class AclOfOtherNamespace implements Acl {
     return this.#own.startsWith(full) && this.#acl.pathPrefixes.length > 0;
   }
 
-  denies(path: string, allowed?: string): boolean {
+  denies(path: string, allowed?: string, ignoresControlGroups?: boolean): boolean {
     const own = this.#pathInOwn(path);
-    return own !== undefined && this.#acl.denies?.(own, allowed && this.#pathInOwn(allowed)) === true;
+    if (own === undefined) return false;
+    return this.#acl.denies?.(own, allowed && this.#pathInOwn(allowed), ignoresControlGroups) === true;
   }
 
   breaksConstraint(question: AclQuestion): boolean {

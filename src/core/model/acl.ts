@@ -1,5 +1,5 @@
 // The ACL interface that the pipeline uses. `core/policies` implements it.
-import { deniedByPolicy } from "#lib/base/permission-denied.ts";
+import { deniedByPolicy, needsApproval } from "#lib/base/permission-denied.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import type { ApprovalCheck } from "#sdk/logical/control-group.ts";
 import type { Fields } from "#sdk/logical/fields/field.ts";
@@ -37,6 +37,16 @@ export interface ListRule {
   readonly filters: readonly ListFilter[];
 }
 
+/** The caller's policies whose control groups a token with a subset of the policies would escape. */
+export interface ControllingPolicies {
+  /** Those outside the subset. */
+  readonly omitted: readonly string[];
+  /** Of these, the ones that control a path that the subset allows. */
+  readonly avoided: readonly string[];
+  /** Those that control such a path with a templated rule, which matches only for the caller's entity. */
+  readonly templated: readonly string[];
+}
+
 export interface Acl {
   readonly isRoot: boolean;
   /** Why everything is denied, such as an exceeded limit. Shown to the caller. */
@@ -57,14 +67,15 @@ export interface Acl {
    * Whether a rule explicitly denies the path, or requires approval to read it. If the method is absent, no
    * rule does.
    * @param allowed a rule that also matches this path is ignored: a more specific one has overridden it
+   * @param ignoresControlGroups for callers that also ask `lacksApproval`
    */
-  denies?(path: string, allowed?: string): boolean;
+  denies?(path: string, allowed?: string, ignoresControlGroups?: boolean): boolean;
   /** Whether the path's rule has a control group whose approvals the request lacks. Absent: there is none. */
   lacksApproval?(question: AclQuestion): boolean;
   /** The restrictions of a list or scan that `allows` accepts. Absent: there are none. */
   listRule?(question: AclQuestion): ListRule | undefined;
-  /** The policies with a control group on paths that `subset` allows without it. Absent: none. */
-  controllingPolicies?(subset: readonly string[]): readonly string[];
+  /** Absent or `undefined`: no rule has a control group. */
+  controllingPolicies?(subset: readonly string[]): ControllingPolicies | undefined;
   /** Whether the request breaks a parameter or wrapping constraint of its rule. Absent: there are none. */
   breaksConstraint?(question: AclQuestion): boolean;
   /**
@@ -125,10 +136,14 @@ export function requireNoneDenied(
   { acl, request }: { readonly acl: Acl | undefined; readonly request: Request },
   paths: readonly string[],
 ): void {
-  const denied = acl && firstDenied(acl, (one) => paths.find((path) => one.denies?.(path, request.path)));
-  if (denied !== undefined) throw deniedByPolicy(`${denied} is denied`);
-  const controlled = paths.find((path) => acl?.lacksApproval?.(questionAt(request, path)));
-  if (controlled !== undefined) throw deniedByPolicy(`${controlled} needs approval`);
+  const isDenied = (one: Acl, path: string) => one.denies?.(path, request.path, true);
+  const isBlocked = (one: Acl, path: string) =>
+    isDenied(one, path) || one.lacksApproval?.(questionAt(request, path));
+  const blocked = acl && firstDenied(acl, (one) => paths.find((path) => isBlocked(one, path)));
+  if (!acl || blocked === undefined) return;
+  throw isDenied(acl, blocked)
+    ? deniedByPolicy(`${blocked} is denied`)
+    : needsApproval(`${blocked} needs approval`);
 }
 
 /**

@@ -109,7 +109,7 @@ function questionOf(check: AccessCheck, access = accessOf(check.route, check.req
     fields: declared?.takesAnyParameter ? undefined : declared?.fields,
     wrapTtlSeconds: request.wrapTtlSeconds,
     needsSudo: access === "sudo",
-    isApproved: request.isApproved,
+    isApproved: declared?.needsNoApproval ? () => true : request.isApproved,
   };
   if (request.isWithoutBody) question.isWithoutBody = true;
   return question;
@@ -153,7 +153,7 @@ function isPermittedByOtherPath(
   const path = declared?.alsoPermittedBy;
   if (path === undefined || (question.operation !== "update" && question.operation !== "delete"))
     return false;
-  if (acl.denies?.(question.path) || acl.lacksApproval?.(question)) return false;
+  if (acl.denies?.(question.path, undefined, true) || acl.lacksApproval?.(question)) return false;
   return acl.allows({ ...question, operation: "update", path });
 }
 
@@ -170,7 +170,8 @@ function isSelfServiceAllowed(
     namespacePath.startsWith(entry.namespacePath ?? "") &&
     [path, withoutLastSlashes(path)].every((one) => {
       const spelled = { ...question, path: one };
-      return !acl.denies?.(one) && !acl.breaksConstraint?.(spelled) && !acl.lacksApproval?.(spelled);
+      if (acl.denies?.(one, undefined, true)) return false;
+      return !acl.breaksConstraint?.(spelled) && !acl.lacksApproval?.(spelled);
     })
   );
 }

@@ -98,9 +98,9 @@ export class DelegatedAcl implements Acl {
     );
   }
 
-  denies(path: string, allowed?: string): boolean {
+  denies(path: string, allowed?: string, ignoresControlGroups?: boolean): boolean {
     const { scope, delegator, recipient } = this.#parts;
-    return [scope, delegator, recipient].some((acl) => acl.denies?.(path, allowed));
+    return [scope, delegator, recipient].some((acl) => acl.denies?.(path, allowed, ignoresControlGroups));
   }
 
   otherCases(path: string): readonly string[] {

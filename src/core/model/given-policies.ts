@@ -23,9 +23,9 @@ export function hasSudo(
   { request, operation }: Pick<ReadCall, "request" | "operation">,
   fields: Fields,
 ): boolean {
-  const { path, parameters, wrapTtlSeconds, recovery } = request;
+  const { path, parameters, wrapTtlSeconds, recovery, isApproved } = request;
   const question = { operation: recovery ? "recover" : operation, path, parameters, fields, wrapTtlSeconds };
-  return acl?.allows({ ...question, needsSudo: true }) === true;
+  return acl?.allows({ ...question, isApproved, needsSudo: true }) === true;
 }
 
 /** The policies among `names` that the caller may not assign. */

@@ -1,6 +1,6 @@
 // Allows only what both ACLs allow, so that omitting a policy never removes one of its restrictions.
 import type { Capability } from "#sdk/logical/operation.ts";
-import type { Acl, AclQuestion, DenyScope, ListRule } from "./acl.ts";
+import type { Acl, AclQuestion, ControllingPolicies, DenyScope, ListRule } from "./acl.ts";
 import { allListRules } from "./list-rule.ts";
 
 export class LimitedAcl implements Acl {
@@ -64,11 +64,11 @@ export class LimitedAcl implements Acl {
     return allListRules([this.limited, this.full].map((acl) => acl.listRule?.(question)));
   }
 
-  controllingPolicies(subset: readonly string[]): readonly string[] {
-    return this.full.controllingPolicies?.(subset) ?? [];
+  controllingPolicies(subset: readonly string[]): ControllingPolicies | undefined {
+    return this.full.controllingPolicies?.(subset);
   }
 
-  denies(path: string, allowed?: string): boolean {
-    return [this.limited, this.full].some((acl) => acl.denies?.(path, allowed));
+  denies(path: string, allowed?: string, ignoresControlGroups?: boolean): boolean {
+    return [this.limited, this.full].some((acl) => acl.denies?.(path, allowed, ignoresControlGroups));
   }
 }

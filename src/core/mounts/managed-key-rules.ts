@@ -24,7 +24,9 @@ export function requireAllowedManagedKeys(
   const tuning = { acl, request: { ...request, parameters: new Map() } };
   // A grant for only the mount hides its delegator's rules for the tune path, so it must cover that too.
   const isGranted = ownAcl !== acl && !ownAcl?.allows(questionOf(request, request.path));
-  if (isGranted || acl?.allows(questionOf(tuning.request, path))) requireManagedKeysAt(tuning, path, config);
+  // A tune rule with a control group restricts the keys too.
+  const mayTune = acl?.allows({ ...questionOf(tuning.request, path), isApproved: () => true });
+  if (isGranted || mayTune) requireManagedKeysAt(tuning, path, config);
 }
 
 /** Applies the parameter rules of `path` to the names as they are stored. @throws VaultError */
@@ -35,6 +37,9 @@ export function requireManagedKeysAt({ acl, request }: Call, path: string, confi
   requireAllowed(acl, { ...questionOf(request, path), parameters, fields: FIELDS });
 }
 
-function questionOf({ operation, parameters, wrapTtlSeconds }: Request, path: string): AclQuestion {
-  return { operation, path, parameters, wrapTtlSeconds, needsSudo: false };
+function questionOf(
+  { operation, parameters, wrapTtlSeconds, isApproved }: Request,
+  path: string,
+): AclQuestion {
+  return { operation, path, parameters, wrapTtlSeconds, isApproved, needsSudo: false };
 }

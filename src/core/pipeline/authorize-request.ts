@@ -1,5 +1,5 @@
 // Resolves a request's operation, authorizes it and parses its fields. Every attempt does all of this again.
-import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
+import { needsApproval, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { oneError, VaultError } from "#lib/base/vault-error.ts";
 import type { Factor } from "#sdk/logical/control-group.ts";
 import { isListOperation, isReadOperation, type Operation } from "#sdk/logical/operation.ts";
@@ -104,9 +104,8 @@ function factorsToAwait(check: AccessCheck): readonly Factor[] {
   const isOfNode = path?.runsOn === "asked" || path?.whenSealed === "serve";
   if (request.parentId === undefined && !isStream && !isOfNode && !concernsSnapshot(request)) return factors;
   const reason = `${request.path} needs the approval of a control group, which this kind of request cannot await`;
-  // The path of a sub-request may be one that the caller does not know.
-  const shown = request.depth ? "the request uses a path that needs the approval of a control group" : reason;
-  throw new VaultError("permission_denied", oneError(`${PERMISSION_DENIED}: ${shown}`), { cause: reason });
+  if (request.depth) throw needsApproval(reason);
+  throw new VaultError("permission_denied", oneError(`${PERMISSION_DENIED}: ${reason}`), { cause: reason });
 }
 
 /** Help runs like a read without the path's own rules: no lockout, no parameters. */

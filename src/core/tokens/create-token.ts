@@ -90,19 +90,43 @@ export class TokenCreation {
     const spec = this.#specOf(creation, type, policies);
     if (type === "service") requireValidId(wanted.id);
     const entityId = this.#entityOf(creation);
-    requireControlGroups(
-      creation,
-      entityId === parent.entityId ? this.#withIdentity(call, spec, entityId) : policies,
-    );
-    const limit = entityId === "" ? {} : identityLimitOf(creation, type);
+    const asked = entityId === "" ? {} : identityLimitOf(creation, type);
+    const limit = { ...asked, ...this.#keepControlGroups(creation, { ...spec, ...asked, entityId }) };
     const outdated = limit.identityLimit ? this.#options.outdatedMembers() : [];
     if (outdated.length > 0) throwInvalid(`limit_identity_policies: upgrade ${outdated.join(", ")} first`);
     this.#mint(call, { ...spec, entityId, ...limit });
     return undefined;
   }
 
-  #withIdentity({ transaction }: CreateCall, spec: Omit<TokenSpec, "entityId">, entityId: string): string[] {
-    return [...spec.policies, ...this.#options.identities.policiesOf(transaction, { ...spec, entityId })];
+  /**
+   * A user must not avoid an approval with a new token. @returns the limit that the token needs for that
+   * @throws VaultError invalid_request
+   */
+  #keepControlGroups(creation: Creation, spec: TokenSpec): Pick<TokenSpec, "identityLimit"> {
+    const { call, parent, role, isSudo, warnings } = creation;
+    if (isSudo || role?.allowedPolicies.length || role?.allowedPoliciesGlob.length) return {};
+    const isSameUser = spec.entityId === parent.entityId;
+    const ofIdentity = isSameUser ? this.#options.identities.policiesOf(call.transaction, spec) : [];
+    const controlling = call.acl?.controllingPolicies?.([
+      ...spec.policies,
+      ...inheritedPolicies(spec, ofIdentity),
+    ]);
+    if (!controlling) return {};
+    const { omitted, templated } = controlling;
+    // Identity policies restrict a token even if it does not inherit them.
+    const avoided = controlling.avoided.filter((name) => !ofIdentity.includes(name));
+    const avoids = "policies: the token would avoid a control group";
+    if (avoided.length > 0) throwInvalid(`${avoids}; add ${avoided.join(", ")}`);
+    if (!isSameUser && templated.length > 0)
+      throwInvalid(`${avoids}: a templated rule of ${templated.join(", ")} needs the entity of your token`);
+    if (omitted.length === 0 || !isSameUser || spec.entityId === "" || spec.identityLimit) return {};
+    // An access grant or a later identity policy could allow the controlled path.
+    if (spec.type === "batch")
+      throwInvalid(`${avoids}; add ${omitted.join(", ")}, or create a service token`);
+    warnings.push(
+      `This token lacks the control groups of ${omitted.join(", ")}, so it gets no access grants or new identity policies`,
+    );
+    return { identityLimit: ofIdentity };
   }
 
   #mint(call: CreateCall, spec: TokenSpec): void {
@@ -231,14 +255,6 @@ function requireParent(parent: TokenEntry | undefined): TokenEntry {
   if (parent.type === "batch") throwInvalid("batch tokens cannot create more tokens");
   if (parent.usesLeft > 0) throwInvalid("restricted use token cannot generate child tokens");
   return parent;
-}
-
-/** Otherwise a user could avoid an approval with a token that lacks the policy that requires it. */
-function requireControlGroups({ call, role, isSudo }: Creation, policies: readonly string[]): void {
-  if (isSudo || role?.allowedPolicies.length || role?.allowedPoliciesGlob.length) return;
-  const omitted = call.acl?.controllingPolicies?.(policies) ?? [];
-  if (omitted.length > 0)
-    throwInvalid(`policies: the token would avoid a control group; add ${omitted.join(", ")}`);
 }
 
 /** Children keep the limit of their parent, or creating one would lift it. */

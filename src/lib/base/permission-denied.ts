@@ -14,6 +14,12 @@ export function deniedByPolicy(cause: string): VaultError {
   return new VaultError("permission_denied", oneError(PERMISSION_DENIED), { cause });
 }
 
+/** Only `cause` names the controlled path, since the caller may not know it. */
+export function needsApproval(cause: string): VaultError {
+  const reason = "the request uses a path that needs the approval of a control group";
+  return new VaultError("permission_denied", oneError(`${PERMISSION_DENIED}: ${reason}`), { cause });
+}
+
 /** The response is the same for every reason why a token is invalid. */
 export function invalidToken(cause: string): VaultError {
   const message = `2 errors occurred:\n\t* ${PERMISSION_DENIED}\n\t* ${INVALID_TOKEN}\n\n`;

@@ -95,10 +95,10 @@ export function ownRequestPaths(identity: Identity): AnyPath<unknown>[] {
 function userOf(identity: Identity, call: SystemReadCall): Requester {
   const { caller, token, acl, request, transaction } = call;
   if (!caller || !token || !acl) throw permissionDenied("no token");
-  const { operation, path } = request;
+  const { operation, path, isApproved } = request;
   const question = { operation, path, parameters: NO_PARAMETERS, wrapTtlSeconds: undefined } as const;
-  const isAllowed = acl.allows({ ...question, isWithoutBody: true, needsSudo: false });
-  if (!isAllowed && (!caller.policies.includes(DEFAULT_POLICY) || acl.denies?.(path)))
+  const isAllowed = acl.allows({ ...question, isApproved, isWithoutBody: true, needsSudo: false });
+  if (!isAllowed && (!caller.policies.includes(DEFAULT_POLICY) || acl.denies?.(path, undefined, true)))
     throw permissionDenied(`no ${operation} on ${path}`);
   const { namespace, namespacePath = "" } = token;
   if (!(request.namespacePath ?? "").startsWith(namespacePath))

@@ -1,7 +1,7 @@
 // The permissions of a user's own policies, together with those of the access grants in force.
 import type { Capability } from "#sdk/logical/operation.ts";
 import { type LiveGrant, nameOfGrant } from "../../model/access-grant.ts";
-import type { Acl, AclQuestion, ListRule } from "../../model/acl.ts";
+import type { Acl, AclQuestion, ControllingPolicies, ListRule } from "../../model/acl.ts";
 import { bitsOfWords, grantsSomething, NOTHING, wordsOf } from "../capability-set.ts";
 import type { Reason } from "../reason.ts";
 import { type CompiledAcl, outermost } from "./compiled-acl.ts";
@@ -52,9 +52,12 @@ export class AclWithGrants implements Acl {
     return this.#all.some((acl) => acl.mayReachBelow(prefix));
   }
 
-  denies(path: string, allowed?: string): boolean {
-    if (this.own.denies(path, allowed)) return true;
-    return this.#used.length > 0 && this.#used.every(({ acl }) => acl.denies?.(path, allowed));
+  denies(path: string, allowed?: string, ignoresControlGroups?: boolean): boolean {
+    if (this.own.denies(path, allowed, ignoresControlGroups)) return true;
+    return (
+      this.#used.length > 0 &&
+      this.#used.every(({ acl }) => acl.denies?.(path, allowed, ignoresControlGroups))
+    );
   }
 
   breaksConstraint(question: AclQuestion): boolean {
@@ -62,7 +65,8 @@ export class AclWithGrants implements Acl {
   }
 
   lacksApproval(question: AclQuestion): boolean {
-    return this.own.lacksApproval(question);
+    if (this.own.lacksApproval(question)) return true;
+    return this.#used.length > 0 && this.#used.every(({ acl }) => acl.lacksApproval?.(question));
   }
 
   /** Each of the ACLs that allow the list would suffice, so one without restrictions lifts them. */
@@ -71,7 +75,7 @@ export class AclWithGrants implements Acl {
     return rules.includes(undefined) ? undefined : rules[0];
   }
 
-  controllingPolicies(subset: readonly string[]): readonly string[] {
+  controllingPolicies(subset: readonly string[]): ControllingPolicies | undefined {
     return this.own.controllingPolicies(subset);
   }
 

@@ -3,7 +3,7 @@
 import { matchesGlob } from "#lib/base/glob.ts";
 import { type Capability, isListOperation } from "#sdk/logical/operation.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
-import type { Acl, AclQuestion, DenyScope, ListRule } from "../../model/acl.ts";
+import type { Acl, AclQuestion, ControllingPolicies, DenyScope, ListRule } from "../../model/acl.ts";
 import {
   bitOfOperation,
   DENY,
@@ -95,7 +95,7 @@ export class CompiledAcl implements Acl {
     return this.#forList(path)?.constraints?.list;
   }
 
-  controllingPolicies(subset: readonly string[]): readonly string[] {
+  controllingPolicies(subset: readonly string[]): ControllingPolicies | undefined {
     return controllingPolicies(this.rules, subset, this.#policiesWith);
   }
 
@@ -118,10 +118,12 @@ export class CompiledAcl implements Acl {
     return wordsOf(this.#forList(requested)?.capabilities ?? NOTHING);
   }
 
-  denies(path: string, allowed?: string): boolean {
+  denies(path: string, allowed?: string, ignoresControlGroups?: boolean): boolean {
     if (this.#isDeniedByTemplate(path)) return true;
     const grant = this.#forList(path);
-    if (!grant || (grant.capabilities !== DENY && factorsOf(grant, READ).length === 0)) return false;
+    if (!grant) return false;
+    const isControlled = !ignoresControlGroups && factorsOf(grant, READ).length > 0;
+    if (grant.capabilities !== DENY && !isControlled) return false;
     if (allowed === undefined) return true;
     if (grant.capabilities !== DENY) return this.#forList(allowed) !== grant;
     const rule = this.rules.wildcards.find((one) => one.grant === grant);

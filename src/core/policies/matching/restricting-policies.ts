@@ -1,6 +1,6 @@
 // Finds the policies of a caller that restrict what a subset of its policies may read. Without them, a token
 // with that subset could read more than the caller.
-import type { DenyScope } from "../../model/acl.ts";
+import type { ControllingPolicies, DenyScope } from "../../model/acl.ts";
 import { DENY, grantsSomething, NOTHING, READ } from "../capability-set.ts";
 import type { Grant } from "./grant.ts";
 import { byPriority, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
@@ -60,24 +60,35 @@ export function restrictingPolicies(
   return [...new Set([...omitted, ...dropped])];
 }
 
-/** The policies outside `subset` with a control group on a path that a rule of `subset` also grants. */
+/** `undefined`: no rule has a control group. */
 export function controllingPolicies(
   { exact, wildcards }: Rules,
   subset: readonly string[],
   policiesWith: Parameters<typeof restrictingPolicies>[2],
-): string[] {
+): ControllingPolicies | undefined {
   const all = [...exact].map(([text, grant]) => wildcardRule(text, false, grant)).concat(wildcards);
   const controlled = all.filter(({ grant }) => grant.constraints?.factors);
-  if (controlled.length === 0) return [];
+  if (controlled.length === 0) return undefined;
   const isInSubset = (name: string): boolean => subset.includes(name);
   const granting = all.filter(
     (rule) => grantsSomething(rule.grant.capabilities) && policiesWith(rule).some(isInSubset),
   );
   const overridesGranting = overridesAny(granting.filter((rule) => rule.isPrefix || rule.pieces.length > 0));
-  const owners = controlled
-    .filter((rule) => policiesWith(rule).some(isInSubset) || overridesGranting(rule))
-    .flatMap((rule) => policiesWith(rule, "control-group"));
-  return [...new Set(owners)].filter((name) => !isInSubset(name));
+  const ownersOf = (rules: readonly WildcardRule[]): string[] => [
+    ...new Set(rules.flatMap((rule) => policiesWith(rule, "control-group"))),
+  ];
+  const allowed = controlled.filter((rule) => policiesWith(rule).some(isInSubset) || overridesGranting(rule));
+  const templated = allowed.flatMap((rule) => {
+    const owners = ownersOf([rule]).filter((name) => policiesWith(rule, "template").includes(name));
+    if (owners.length === 0) return [];
+    // A templated rule of the subset grants nothing without the entity either.
+    return policiesWith(rule, "literal").some(isInSubset) || overridesGranting(rule) ? owners : [];
+  });
+  return {
+    omitted: ownersOf(controlled).filter((name) => !isInSubset(name)),
+    avoided: ownersOf(allowed).filter((name) => !isInSubset(name)),
+    templated: [...new Set(templated)],
+  };
 }
 
 /** A rule can only override rules whose stem is a prefix of its own, so only those are compared. */

@@ -1,80 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { controlGroupPaths, controlGroupSettingsPath } from "#core/control-groups/control-group-paths.ts";
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
-import { wrappingPaths } from "#core/wrapping/wrapping-paths.ts";
-import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
-import { kvEngine } from "#engines/kv/kv-engine.ts";
-import type { AnyPath } from "#sdk/logical/path.ts";
-import { aCore } from "#test/core-harness/a-core.ts";
-import { loginEngine } from "../tokens/stage/login-engine.ts";
-
-const controlled = (group: string) => `path "kv/data/prod" {
-  capabilities = ["create", "read", "update"]
-  control_group = {
-    ${group}
-  }
-}`;
-const factor = (approvals: number, more = "") => `factor "security" {
-  ${more}
-  identity {
-    group_names = ["Security"]
-    approvals   = ${approvals}
-  }
-}`;
-const WIDE = `path "kv/*" { capabilities = ["create", "read", "update", "list"] }
-path "auth/token/create*" { capabilities = ["update"] }
-path "identity/access/request*" { capabilities = ["update"] }
-path "sys/control-group/authorize" { capabilities = ["update"] }`;
-const PROD = "kv/data/prod";
-
-/** ada needs two approvals. She, ben and cleo are in `security`, cleo through a subgroup. dan is not. */
-async function aControlGroup(group = `ttl = "1h"\n${factor(2)}`) {
-  const paths: AnyPath<unknown>[] = [];
-  const system = { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined } as const;
-  const others = { policies: ["wide"] } as never;
-  const users = { ada: { policies: ["control", "wide"] } as never, ben: others, cleo: others, dan: others };
-  const core = await aCore({
-    engines: [system, cubbyholeEngine, kvEngine, loginEngine(users)],
-    mounts: [
-      { path: "sys/", type: "system" },
-      { path: "cubbyhole/", type: "cubbyhole" },
-      { path: "identity/", type: "identity" },
-      { path: "kv/", type: "kv", options: { version: "2" } },
-      { path: "auth/staff/", type: "open" },
-    ],
-    policyTexts: { control: controlled(group), wide: WIDE },
-  });
-  const { tokens, wrapping, wrappingJwt: jwt, controlGroups } = core.thread;
-  const release = controlGroups.release.bind(controlGroups);
-  paths.push(...wrappingPaths({ wrapping, tokens: tokens.forWrapping, jwt, release }));
-  paths.push(...controlGroupPaths(controlGroups), controlGroupSettingsPath);
-  const logIn = async (name: string) => (await core.post(`auth/staff/login/${name}`, {}, null)).auth;
-  const [ada, ben, cleo, dan] = await Promise.all(Object.keys(users).map(logIn));
-  const inner = await core.post("identity/group", { name: "inner", member_entity_ids: [cleo.entity_id] });
-  const members = { member_entity_ids: [ada.entity_id, ben.entity_id], member_group_ids: [inner.data.id] };
-  await core.post("identity/group", { name: "security", ...members });
-  await core.post(PROD, { data: { password: "old" } });
-  type User = { client_token: string };
-  type Held = { token: string; accessor: string };
-  const approve = ({ accessor }: Held, { client_token }: User) =>
-    core.post("sys/control-group/authorize", { accessor }, client_token);
-  const write = async (user: User = ada) =>
-    (await core.post(PROD, { data: { password: "new" } }, user.client_token)).body.wrap_info;
-  return {
-    ...{ core, ada, ben, cleo, dan, approve, write },
-    unwrap: ({ token }: Held) => core.post("sys/wrapping/unwrap", {}, token),
-    status: ({ accessor }: Held, user: User) =>
-      core.post("sys/control-group/request", { accessor }, user.client_token),
-    inbox: async (user: User) =>
-      (await core.list("sys/control-group/request/", user.client_token)).data?.keys,
-    version: async () => (await core.get(PROD)).data.metadata.version,
-    async approved(held: Held | Promise<Held> = write()) {
-      for (const user of [ben, cleo]) await approve(await held, user);
-      return await held;
-    },
-  };
-}
+import { aControlGroup, controlled, factor, PROD } from "./stage/a-control-group.ts";
 
 test("a controlled write returns a wrapping token and changes nothing", async () => {
   const { write, version } = await aControlGroup();
@@ -171,6 +98,21 @@ for (const [name, tokenOf] of Object.entries(OWN_TOKENS)) {
     assert.match(errors.join(), /their own requests/);
   });
 }
+
+test("a token without an entity cannot approve its child's request with a token that it created", async () => {
+  const stage = await aControlGroup();
+  const { auth: parent } = await stage.core.post("auth/token/create", { policies: ["control", "wide"] });
+  const { auth: child } = await stage.core.post("auth/token/create", {}, parent.client_token);
+  const { errors } = await stage.approve(await stage.write(child), await asOtherMember(stage, parent));
+  assert.match(errors.join(), /their own requests/);
+});
+
+test("tokens that one root token created belong to different users", async () => {
+  const stage = await aControlGroup();
+  const { auth: root } = await stage.core.post("auth/token/create", { policies: ["root"] });
+  const { auth } = await stage.core.post("auth/token/create", { policies: ["control"] }, root.client_token);
+  assert.equal((await stage.approve(await stage.write(auth), await asOtherMember(stage, root))).status, 200);
+});
 
 test("an approver cannot add a second approval with a token that he created", async () => {
   const stage = await aControlGroup();
@@ -273,6 +215,16 @@ test("a user can have only 100 pending requests", async () => {
   const { core, ada, write } = await aControlGroup();
   for (let count = 0; count < 100; count++) await write();
   assert.equal((await core.get(PROD, ada.client_token)).status, 429);
+});
+
+test("a request whose token was revoked makes room for a new one", async () => {
+  const { core, ada, write } = await aControlGroup();
+  const { auth: child } = await core.post("auth/token/create", {}, ada.client_token);
+  await write(child);
+  for (let count = 1; count < 100; count++) await write();
+  await core.post("auth/token/revoke", { token: child.client_token });
+  const read = async () => (await core.get(PROD, ada.client_token)).status;
+  assert.deepEqual([await read(), await read()], [200, 429]);
 });
 
 test("max_ttl caps the wait", async () => {
