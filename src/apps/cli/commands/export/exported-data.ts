@@ -1,6 +1,8 @@
 // Everything that can be written to another server through its API: policies, and mounts with their content.
 import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { CliError } from "../../cli-error.ts";
 import {
   contentText,
@@ -10,8 +12,10 @@ import {
   namesAt,
   pathsBelow,
   put,
+  type TargetWrite,
 } from "./export-item.ts";
 import { versionedSecrets } from "./exported-versions.ts";
+import { TargetKeyTypes } from "./target-key-types.ts";
 
 interface Servers {
   readonly source: VaultClient;
@@ -125,10 +129,14 @@ async function* secretsOfVersion1({ source, target, path, isNew }: ExportRoute):
 
 async function* transitKeys({ source, target, path, isNew }: ExportRoute): AsyncGenerator<ExportItem> {
   const present = new Set(isNew ? [] : await namesAt(target, `${path}keys`));
+  const types = new TargetKeyTypes(target);
   for (const name of await namesAt(source, `${path}keys`)) {
     const item = { kind: "transit keys", what: `the transit key ${path}${name}` };
     const key = dataOf(await source.read(`${path}keys/${name}`));
-    if (present.has(name)) yield { ...item, reason: "the target server already has a key with that name" };
+    const reason = await types.reasonAgainst(String(key.type));
+    if (reason) yield { ...item, reason };
+    else if (present.has(name))
+      yield { ...item, reason: "the target server already has a key with that name" };
     else if (!key.exportable || !key.allow_plaintext_backup)
       yield { ...item, reason: "it is not exportable with allow_plaintext_backup" };
     else
@@ -144,13 +152,19 @@ async function backupOf(source: VaultClient, path: string, name: string): Promis
   return { backup };
 }
 
-async function* certificates({ source, path }: ExportRoute): AsyncGenerator<ExportItem> {
+async function* certificates({ source, target, path }: ExportRoute): AsyncGenerator<ExportItem> {
+  const types = new TargetKeyTypes(target);
+  const outcome = async (keyType: string, write: TargetWrite) => {
+    const reason = await types.reasonAgainst(keyType);
+    return reason ? { reason } : { writes: [write] };
+  };
   for (const id of await namesAt(source, `${path}issuers`)) {
     const issuer: JsonObject = dataOf(await source.read(`${path}issuer/${id}`));
+    const pem_bundle = String(issuer.certificate ?? "");
     yield {
       kind: "issuer certificates",
       what: `the issuer ${path}${id}`,
-      writes: [put(`${path}issuers/import/cert`, { pem_bundle: issuer.certificate ?? "" })],
+      ...(await outcome(keyTypeOf(pem_bundle), put(`${path}issuers/import/cert`, { pem_bundle }))),
     };
     if (issuer.key_id)
       yield {
@@ -166,7 +180,12 @@ async function* certificates({ source, path }: ExportRoute): AsyncGenerator<Expo
     yield {
       kind: "certificate roles",
       what: `the role ${path}${name}`,
-      writes: [put(`${path}roles/${name}`, copied)],
+      ...(await outcome(String(role.key_type), put(`${path}roles/${name}`, copied))),
     };
   }
+}
+
+function keyTypeOf(pem: string): string {
+  const certificate = readCertificate(pem);
+  return certificate ? AsymmetricKey.ofCertificate(certificate.native).kind.type : "";
 }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { exportedData } from "#apps/cli/commands/export/exported-data.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
+import { done, ROOT, withPki } from "../../../engines/pki/pki-stage.ts";
 
 test("export rejects an -only path that is not a mount", async () => {
   const client = { read: async () => ({ data: { "a/": { type: "kv" } } }) } as unknown as VaultClient;
@@ -10,3 +11,45 @@ test("export rejects an -only path that is not a mount", async () => {
     message: /no secrets engine at a\/,b\//,
   });
 });
+
+/** Responds to reads and lists from a table. */
+function serverWith(responses: Readonly<Record<string, object>>): VaultClient {
+  const read = async (path: string) => ({ data: responses[path] });
+  const client = { read, list: read, with: () => client };
+  return client as unknown as VaultClient;
+}
+
+async function sourceWithAllKeyTypes(): Promise<VaultClient> {
+  const pki = await withPki();
+  const root = (key_type: string) => done(pki.post("pki/root/generate/internal", { ...ROOT, key_type }));
+  const types = ["ed25519", "hmac", "ml-dsa", "mldsa-44", "xchacha20-poly1305"];
+  const settings = { exportable: true, allow_plaintext_backup: true };
+  return serverWith({
+    "sys/mounts": { "t/": { type: "transit" }, "p/": { type: "pki" } },
+    "t/keys": { keys: types },
+    ...Object.fromEntries(types.map((type) => [`t/keys/${type}`, { type, ...settings }])),
+    "p/issuers": { keys: ["ec", "pq"] },
+    "p/issuer/ec": { certificate: (await root("ec")).certificate },
+    "p/issuer/pq": { certificate: (await root("mldsa")).certificate },
+    "p/roles": { keys: ["rsa", "device"] },
+    "p/roles/rsa": { key_type: "rsa" },
+    "p/roles/device": { key_type: "mldsa" },
+  });
+}
+
+const ML_DSA = ["t/ml-dsa", "t/mldsa-44", "p/pq", "p/device"];
+
+for (const [product, status, skipped] of [
+  ["Vault 2.0", { version: "2.0.1", enterprise: false }, [...ML_DSA, "t/xchacha20-poly1305"]],
+  ["Vault 1.14", { version: "1.14.0" }, [...ML_DSA, "t/xchacha20-poly1305"]],
+  ["OpenBao 2.6", { version: "2.6.2" }, [...ML_DSA, "t/hmac"]],
+  ["OpenBao 2.10", { version: "2.10.0" }, ["t/hmac"]],
+  ["Coffer 0.1", { version: "1.21.4", enterprise: false, coffer_version: "0.1.0" }, ML_DSA],
+  ["Coffer 0.2", { version: "1.21.4", enterprise: false, coffer_version: "0.2.0" }, []],
+] as const)
+  test(`export skips only the key types that ${product} cannot use`, async () => {
+    const target = serverWith({ "sys/seal-status": status, "sys/health": status });
+    const items = await Array.fromAsync(exportedData({ source: await sourceWithAllKeyTypes(), target }, []));
+    const names = items.filter(({ writes }) => !writes).map(({ what }) => what.split(" ").at(-1));
+    assert.deepEqual(names.toSorted(), skipped.toSorted());
+  });
