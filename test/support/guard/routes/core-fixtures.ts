@@ -176,6 +176,7 @@ const systemFixture: Prepare = async (stage) => {
       [/wrapping\/(unwrap|rewrap|lookup)/, { token: wrapped, $query: { token: wrapped } }],
       [/events\/subscribe/, { type: "*", $query: { cursor, wait: 0, namespaces: "*" } }],
       [/ui\/holders/, { $query: { path: SHARED_PATH } }],
+      [/ui\/secrets$/, [{}, { $query: { expiring: true } }]],
       [/ui\/folder/, { $query: { path: "kv2/" } }],
       [/ui\/rules/, { $query: { entity_id } }],
       [/ui\/activity/, { $query: { limit: 1000 } }],

@@ -32,7 +32,8 @@ export const ENGINE_FIXTURES: Readonly<Record<string, Prepare>> = {
     const paths = [name, `folder/${canary("name")}`, "config"];
     for (const path of paths) {
       await write(`data/${path}`, { data: { key: canary("value", [`${mount}data/${path}`]) } });
-      await write(`metadata/${path}`, { custom_metadata: { owner: canary("name") } });
+      const custom_metadata = { owner: canary("name"), expires_at: "2999-01-01" };
+      await write(`metadata/${path}`, { custom_metadata });
     }
     return {
       samples: { data: { key: "changed" }, versions: [1] },
