@@ -116,6 +116,8 @@ interface Period {
 type Found = {
   keys: string[];
   custom_metadata: Record<string, RawJson>;
+  /** Those of `custom_metadata` whose current version is deleted, so that their dates no longer apply. */
+  deleted?: string[];
   changes?: Record<string, JsonObject>;
 };
 
@@ -158,6 +160,10 @@ function addName(found: Found, name: string, mount: SearchedMount, { areOnlyName
   if (!metadata) return;
   const { custom, changedMs } = metadata;
   if (custom) found.custom_metadata[name] = custom;
+  if (custom && metadata.isDeleted(mount.nowMs)) {
+    found.deleted ??= [];
+    found.deleted.push(name);
+  }
   if (found.changes && changed && changedMs >= changed.fromMs && changedMs < changed.toMs)
     found.changes[name] = { time: formatRfc3339(changedMs), by: metadata.changedBy() ?? null };
 }

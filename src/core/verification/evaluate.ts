@@ -95,7 +95,9 @@ function ofSecrets(reports: Reports, nowMs: number): readonly Check[] {
 }
 
 function expiryText(leftMs: number): string {
-  return leftMs < 0 ? "has expired" : `expires in ${Math.floor(leftMs / DAY_MS)} days`;
+  if (leftMs < 0) return "has expired";
+  const days = Math.floor(leftMs / DAY_MS);
+  return days === 0 ? "expires within a day" : `expires in ${days} ${days === 1 ? "day" : "days"}`;
 }
 
 function ofDifferences(reports: Reports): readonly Check[] {

@@ -32,4 +32,6 @@ export interface SecretMetadata {
   changedBy(): JsonObject | RawJson | undefined;
   /** Its number, and whether it is deleted or destroyed, as the engine's responses show them. */
   currentVersion(): JsonObject;
+  /** Whether the current version is deleted or destroyed. */
+  isDeleted(nowMs: number): boolean;
 }

@@ -2,6 +2,7 @@ import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import type { SecretMetadata } from "#sdk/logical/searched-names.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
+import { isRetired } from "./expiry-index.ts";
 import { keySettings } from "./metadata-change.ts";
 import { deletersOf, deletionTime, type SecretKey } from "./secret-key.ts";
 import { allInfos, infoOf, readKey } from "./stored-keys.ts";
@@ -60,6 +61,7 @@ export function metadataOf(storage: ReadStorageView, path: string): SecretMetada
       changedMs: key.updatedMs,
       changedBy: () => authorOfLastChange(storage, key),
       currentVersion: () => describeCurrentVersion(storage, key),
+      isDeleted: (nowMs) => isRetired(key, nowMs),
     }
   );
 }

@@ -41,6 +41,30 @@ test("certificates, dated secrets and logins at other servers stand on one scree
   assert.deepEqual(await axeFindings(page()), []);
 });
 
+test("a deleted secret has no row, and a date in expires_at is in UTC", { skip }, async () => {
+  for (const name of ["kept", "retired"]) {
+    await put(`secret/data/dated/${name}`, { data: { a: "1" } });
+    await put(`secret/metadata/dated/${name}`, { custom_metadata: { expires_at: "2020-01-01" } });
+  }
+  (await root.delete("/v1/secret/data/dated/retired")).expect(204);
+  await open("tools/");
+  await open("cluster/ending/");
+  // Shown after the scan of all secrets.
+  await row(/secret\/shop\/bank/, panel("Upcoming"));
+  assert.deepEqual(await panel("Overdue").getByRole("link").allInnerTexts(), ["secret/dated/kept"]);
+  assert.equal(await panel("Overdue").locator("time").getAttribute("datetime"), "2020-01-01T23:59:59Z");
+});
+
+test("Home shows an expired secret that its scan does not reach", { skip }, async () => {
+  await page().route("**/v1/sys/internal/ui/secrets?changed_since*", (route) =>
+    route.fulfill({ json: { data: { mounts: {}, next: "more" } } }),
+  );
+  await page().goto(`${address}/ui/`);
+  await logIn(page(), "root");
+  await row(/secret\/dated\/kept/, panel("Overdue"));
+  await page().unroute("**/v1/sys/internal/ui/secrets?changed_since*");
+});
+
 test("all secrets are searched for dates, with progress", { skip }, async () => {
   const PAGES = 12;
   const last = Promise.withResolvers<void>();

@@ -45,10 +45,18 @@ test("nodes that are well need nothing", () => {
 
 test("a mount with a secret that expires within 30 days is one warning, whichever nodes report it", () => {
   const inDays = (days: number): number => (NOW_MS + days * DAY_MS) / 1000;
-  const secretExpiries = { "old/": inDays(-1), "team/kv/": inDays(3), "later/": inDays(31) };
+  const secretExpiries = {
+    "old/": inDays(-1),
+    "team/kv/": inDays(3),
+    "later/": inDays(31),
+    "a/": inDays(0.5),
+    "b/": inDays(1.5),
+  };
   assert.deepEqual(judged({ one: { secretExpiries }, two: { secretExpiries } }), [
     "warn old/: a secret has expired",
     "warn team/kv/: a secret expires in 3 days",
+    "warn a/: a secret expires within a day",
+    "warn b/: a secret expires in 1 day",
   ]);
 });
 

@@ -168,8 +168,9 @@ export async function* partsOfSecrets(signal: AbortSignal, more: Readonly<Record
 
 /** @param info what the server says about the secrets of the mount */
 export function datedIn(mount: string, info: JsonObject): readonly ExpiringItem[] {
+  const deleted = new Set(textsOf(info.deleted));
   return Object.entries(objectOf(info.custom_metadata)).flatMap(([name, words]) =>
-    secretOf(mount, name, objectOf(words)),
+    deleted.has(name) ? [] : secretOf(mount, name, objectOf(words)),
   );
 }
 
@@ -179,7 +180,8 @@ export function deadlineOf(words: JsonObject): string | undefined {
   const dated = Object.keys(words).filter((word) => !PAST.test(word) && isDate(textOf(words[word])));
   const [key] = DEADLINES.flatMap((deadline) => dated.filter((word) => deadline.test(word)));
   // Without a time, the date would be parsed as midnight UTC, which is the previous day in the west.
-  return key && textOf(words[key]).replace(DAY, `$&${END_OF_DAY}`);
+  // The server's notices use UTC for `expires_at`.
+  return key && textOf(words[key]).replace(DAY, `$&${END_OF_DAY}${key === "expires_at" ? "Z" : ""}`);
 }
 
 export function hasExpired({ ends }: Pick<ExpiringItem, "ends">): boolean {

@@ -44,20 +44,31 @@ export async function readRecent(signal: AbortSignal): Promise<Recent> {
 }
 
 async function readSecrets(signal: AbortSignal): Promise<Recent> {
-  const ending: ExpiringItem[] = [];
+  const ending = new Map<string, ExpiringItem>();
+  const add = (mount: string, info: JsonObject): void => {
+    for (const item of datedIn(mount, info))
+      if (Date.parse(item.ends) - Date.now() < SOON_MS) ending.set(item.name, item);
+  };
+  // The index finds `expires_at` even in secrets that the limited scan does not reach.
+  let indexParts = 0;
+  for await (const { mounts } of partsOfSecrets(signal, { expiring: "true" })) {
+    for (const [mount, info] of mounts) add(mount, info);
+    if (++indexParts === MAX_PARTS) break;
+  }
   const changes: Change[] = [];
   let [parts, isWhole] = [0, false];
   const query = { changed_since: new Date(Date.now() - RECENT_MS).toISOString() };
   for await (const { mounts, isLast } of partsOfSecrets(signal, query)) {
     for (const [mount, info] of mounts) {
-      ending.push(...datedIn(mount, info).filter(({ ends }) => Date.parse(ends) - Date.now() < SOON_MS));
+      add(mount, info);
       for (const [name, change] of Object.entries(objectOf(info.changes)))
         changes.push(...changeOf(mount + name, objectOf(change)));
     }
     isWhole = isLast;
     if (++parts === MAX_PARTS) break;
   }
-  return { ending, changes: changes.sort((a, b) => Date.parse(b.changed) - Date.parse(a.changed)), isWhole };
+  changes.sort((a, b) => Date.parse(b.changed) - Date.parse(a.changed));
+  return { ending: [...ending.values()], changes, isWhole };
 }
 
 function byEnd(a: ExpiringItem, b: ExpiringItem): number {
