@@ -31,7 +31,9 @@ function checkRule({ labels, object, position }: HclBlock): void {
     throw rejection(rule.positionOf("policy"), `policy must be one of ${LEGACY_WORDS.join(", ")}`);
   rule.text("comment");
   for (const key of ["required_parameters", "subscribe_event_types"]) rule.texts(key);
-  for (const key of ["allowed_parameters", "denied_parameters"]) rule.blocks(key);
+  for (const key of ["allowed_parameters", "denied_parameters", "control_group"]) rule.blocks(key);
+  rule.text("list_scan_response_keys_filter_path");
+  rule.integer("pagination_limit");
   for (const key of ["min_wrapping_ttl", "max_wrapping_ttl"]) rule.value(key);
   rejectUnknownKeys(rule);
 }

@@ -19,6 +19,11 @@ const valid = [
     min_wrapping_ttl = "1s"
     max_wrapping_ttl = 90
   }`,
+  'path "a/*" { capabilities = ["list"] list_scan_response_keys_filter_path = "b/{{ .key }}" pagination_limit = 9 }',
+  `path "a" {
+    capabilities = ["update"]
+    control_group = { factor "f" { identity { group_names = ["g"] approvals = 1 } } }
+  }`,
   '{"path": {"a": {"capabilities": ["read"], "comment": null}}}',
 ];
 
@@ -32,6 +37,7 @@ const invalid = [
   'path "a" { required_parameters = "x" }',
   'path "a" { allowed_parameters = ["x"] }',
   'path "a/+*" { capabilities = ["read"] }',
+  'path "a" { pagination_limit = "many" }',
   'path = "a"',
   '{"path": {"a": {"capabilities": ["zap"]}}}',
 ];
