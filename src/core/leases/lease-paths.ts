@@ -26,7 +26,7 @@ import { tokenKey, tokenRecord } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 
 const SCAN_FIELDS = {
-  after: text("Scan: return leases after this one."),
+  after: text("Return names after this one."),
   limit: integer("Scan: maximum number of leases."),
 };
 /** Limit per response, since each lease and its token have to be read. */
@@ -183,8 +183,10 @@ class LeaseHandlers {
     };
   }
 
-  async #list(call: SystemReadCall, prefix: string): Promise<Response> {
-    return { data: { keys: [...(await this.#names(call, prefix))].sort() } };
+  async #list(call: SystemReadCall<typeof SCAN_FIELDS>, prefix: string): Promise<Response> {
+    const { after = "" } = call.fields;
+    const names = [...(await this.#names(call, prefix))];
+    return { data: { keys: (after === "" ? names : names.filter((name) => name > after)).sort() } };
   }
 
   async #names({ transaction, request }: Located, prefix: string): Promise<Set<string>> {

@@ -90,8 +90,10 @@ function save(options: LeaseQuotaOptions, call: SystemWriteCall<typeof FIELDS>):
   const all = quotasOf(transaction);
   const before = all.find(({ name }) => name === fields.name);
   const others = all.filter((one) => one !== before);
+  // Otherwise a change of the limit alone would apply that limit to the whole cluster.
+  const keepsScope = [fields.path, fields.role, fields.inheritable].every((given) => given === undefined);
   const quota = {
-    ...readScope(fields, others, options.findMount),
+    ...(before && keepsScope ? before : readScope(fields, others, options.findMount)),
     id: before?.id ?? randomUuid(),
     maxLeases,
   };

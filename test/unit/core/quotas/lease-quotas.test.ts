@@ -107,6 +107,38 @@ test("a lease counts only toward its most specific quota, also after the quotas 
   assert.equal(await count("all"), 3);
 });
 
+test("a write of only max_leases keeps the scope", async (t) => {
+  const { core, set } = await withQuotas(t);
+  await set("web", { path: "auth/approle", role: "web", max_leases: 3 });
+  await set("web", { max_leases: 4 });
+  const { path, role, max_leases } = (await core.get(`${QUOTAS}/web`)).data;
+  assert.deepEqual([path, role, max_leases], ["auth/approle/", "web", 4]);
+});
+
+test("an empty path makes a quota global", async (t) => {
+  const { core, set } = await withQuotas(t);
+  await set("web", { path: "auth/approle", role: "web", max_leases: 3 });
+  await set("web", { path: "", max_leases: 4 });
+  const { path, role } = (await core.get(`${QUOTAS}/web`)).data;
+  assert.deepEqual([path, role], ["", ""]);
+});
+
+test("a token counts under the path of its role, without the role's path_suffix", async (t) => {
+  const { core, set } = await withQuotas(t);
+  await core.post("auth/token/roles/ci", { path_suffix: "rev1", allowed_policies: "app" });
+  await set("ci", { path: "auth/token/create/ci", max_leases: 1 });
+  assert.equal(admitted(await times(3, () => core.post("auth/token/create/ci", {}))), 1);
+});
+
+test("a list of leases continues after a given one, as pagination_limit requires", async (t) => {
+  const { core } = await withQuotas(t);
+  await times(3, () => core.post("ssh/creds/otp", { ip: "10.0.0.1" }));
+  const path = "sys/leases/lookup/ssh/creds/otp/";
+  const { keys } = (await core.request({ method: "LIST", path })).data;
+  const { data } = await core.request({ method: "LIST", path, query: { after: keys[1] } });
+  assert.deepEqual(data.keys, [keys[2]]);
+});
+
 test("a namespace's quota counts only its own tokens", async (t) => {
   const { core, set, count, create } = await withQuotas(t);
   await set("team", { path: "team/", max_leases: 5 });
