@@ -1,6 +1,7 @@
 // Runs a list under a policy's filter and page limit. Names are filtered before the page is cut, so a page's
 // length and end depend only on the names that the caller may see.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { truncationWarning } from "#lib/base/list-pages.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
@@ -20,6 +21,13 @@ export interface RestrictedList {
   /** Whether the handler takes `after` and `limit`. */
   readonly isPaged: boolean;
   run(page: { readonly after: string; readonly limit: number }): MaybePromise<Response | undefined>;
+}
+
+/** A row of `key_info`, and the listed key that it describes. */
+interface Detail {
+  readonly id: string;
+  readonly row: JsonObject | null;
+  readonly key: string;
 }
 
 const BATCH = 1000;
@@ -43,12 +51,12 @@ export async function restrictedList(list: RestrictedList): Promise<Response | u
   const limit = requested > 0 ? requested : (!request.depth && list.limit) || Number.POSITIVE_INFINITY;
   const pause = timeSlices(() => requireAwaited(request));
   const shown: string[] = [];
-  const details: JsonObject[] = [];
-  let first: Response | undefined;
+  const details: Detail[][] = [];
+  let first: JsonObject | undefined;
   for await (const { response, keys } of batchesOf(list)) {
     if (!keys) return unfiltered(response, list);
-    first ??= response;
-    if (response?.data?.key_info) details.push(response.data.key_info as JsonObject);
+    first ??= response?.data;
+    if (response?.data?.key_info) details.push(detailsOf(response.data));
     for (const key of keys) {
       await pause();
       if (shown.length <= limit && shows(key)) shown.push(key);
@@ -58,8 +66,7 @@ export async function restrictedList(list: RestrictedList): Promise<Response | u
   }
   const page = shown.slice(0, limit);
   const isCut = page.length < shown.length && !request.parameters.has("limit");
-  const warning = `pagination_limit shows only ${limit} names: continue with after=${page.at(-1)}`;
-  return { data: dataOf(first?.data, page, details), ...(isCut && { warnings: [warning] }) };
+  return { data: dataOf(first, page, details), ...(isCut && { warnings: [truncationWarning(page)] }) };
 }
 
 /** `keys` is undefined if the response is not a list of names. */
@@ -73,12 +80,12 @@ async function* batchesOf({
   const seen = new Set<string>();
   for (let after = start; ; ) {
     const response = await run({ after, limit: BATCH });
-    const all = response ? response.data?.keys : [];
+    const all = response ? keysOf(response) : [];
     if (!Array.isArray(all) || !all.every((key) => typeof key === "string"))
       return yield { response, keys: undefined };
     if (!isPaged)
       return yield { response, keys: all.filter((key) => compareKeys(key, start) > 0).sort(compareKeys) };
-    // Some handlers page only one of their operations, and otherwise repeat their names.
+    // A handler that repeats its names must not keep this loop running.
     const keys = all.filter((key) => key !== start && !seen.has(key));
     if (keys.length === 0) return;
     yield { response, keys };
@@ -88,17 +95,34 @@ async function* batchesOf({
   }
 }
 
+/** A plugin's response is JSON text. */
+function keysOf({ data, rawData }: Response): unknown {
+  return (data ?? (rawData?.parse() as JsonObject | null | undefined))?.keys;
+}
+
+/** Lists of entity and group names have `key_info` by ID, with the name in each row. */
+function detailsOf({ keys, key_info: info }: JsonObject): Detail[] {
+  const rows = Object.entries(info as Readonly<Record<string, JsonObject | null>>);
+  const listed = new Set(keys as readonly string[]);
+  const isByKey = rows.every(([id]) => listed.has(id));
+  return rows.map(([id, row]) => ({
+    id,
+    row,
+    key: !isByKey && typeof row?.name === "string" ? row.name : id,
+  }));
+}
+
 function unfiltered(response: Response | undefined, { shows }: RestrictedList): Response | undefined {
   if (shows) throwInvalid("list_scan_response_keys_filter_path: this path does not return a list of keys");
   return response;
 }
 
 /** Other members, such as a cursor or a total, could reveal hidden names. */
-function dataOf(all: JsonObject | undefined, keys: string[], details: readonly JsonObject[]): JsonObject {
+function dataOf(all: JsonObject | undefined, keys: string[], details: readonly Detail[][]): JsonObject {
   const aliases = Object.keys(all ?? {}).filter((name) => all?.[name] === all?.keys);
   const data = { ...Object.fromEntries(aliases.map((name) => [name, keys])), keys };
   if (details.length === 0) return data;
   const wanted = new Set(keys);
-  const rows = details.flatMap((batch) => Object.entries(batch).filter(([key]) => wanted.has(key)));
-  return { ...data, key_info: Object.fromEntries(rows) };
+  const rows = details.flat().filter(({ key }) => wanted.has(key));
+  return { ...data, key_info: Object.fromEntries(rows.map(({ id, row }) => [id, row])) };
 }

@@ -1,5 +1,6 @@
 // Reads Vault's response envelope. A field of an unexpected type counts as absent.
-import { isJsonObject, type Json, type JsonObject, numberOf, textOf } from "./json-text.ts";
+import { nextPageAfter } from "#lib/base/list-pages.ts";
+import { isJsonObject, type Json, type JsonObject, numberOf, textOf, textsOf } from "./json-text.ts";
 
 export interface AuthInfo {
   readonly clientToken: string;
@@ -40,6 +41,18 @@ export function readEnvelope(body: JsonObject): Envelope {
   return ENVELOPE_MEMBERS.some((name) => Object.hasOwn(body, name))
     ? readMembers(body)
     : { ...readMembers({}), data: body };
+}
+
+/** The pages of a list as one response. */
+export function joinedPages(pages: readonly Envelope[]): Envelope | undefined {
+  const [first] = pages;
+  if (!first?.data || nextPageAfter(first.warnings) === undefined) return first;
+  const keys = pages.flatMap(({ data }) => textsOf(data?.keys));
+  const rows = pages.flatMap(({ data }) =>
+    isJsonObject(data?.key_info) ? Object.entries(data.key_info) : [],
+  );
+  const data = { keys, ...(rows.length > 0 && { key_info: Object.fromEntries(rows) }) };
+  return { ...first, data, warnings: undefined };
 }
 
 /** A body without any of these members, such as that of sys/health, is data as a whole. */

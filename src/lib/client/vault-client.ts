@@ -1,9 +1,10 @@
 // A client of Vault's HTTP API for the command line, the transit seal and other programs. It reads no
 // environment variables and prints nothing.
 import type { Readable } from "node:stream";
+import { allPages } from "#lib/base/list-pages.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
-import { type Envelope, readEnvelope } from "./envelope.ts";
+import { type Envelope, joinedPages, readEnvelope } from "./envelope.ts";
 import { Exchange, type OutgoingRequest, type RateLimit } from "./exchange.ts";
 import { requireNotHeld } from "./held-request.ts";
 import { isJsonObject, type Json, stringifyJson } from "./json-text.ts";
@@ -115,9 +116,14 @@ export class VaultClient implements Disposable {
     return await this.#readOrNothing({ method: "GET", path, query });
   }
 
-  /** @returns `undefined` when there is nothing */
+  /** Gets all pages if a policy limits their size. @returns `undefined` when there is nothing */
   async list(path: string, query: Query = []): Promise<Envelope | undefined> {
-    return await this.#readOrNothing({ method: "GET", path, query: [...query, ["list", "true"]] });
+    const pages = await allPages((after) => {
+      const ofPage: Query =
+        after === undefined ? query : [...query.filter(([name]) => name !== "after"), ["after", after]];
+      return this.#readOrNothing({ method: "GET", path, query: [...ofPage, ["list", "true"]] });
+    });
+    return joinedPages(pages);
   }
 
   async write(path: string, data?: Json): Promise<Envelope | undefined> {

@@ -1,5 +1,6 @@
 // Reads the dependencies of templates from Vault. Detects the version of the kv engine automatically.
 import { posix } from "node:path";
+import { allPages } from "#lib/base/list-pages.ts";
 import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
 import { compareTexts } from "../values/order.ts";
@@ -93,8 +94,11 @@ export class VaultFetcher {
   async #list(dependency: VaultDependency & { kind: "list" }): Promise<VaultResponse> {
     const { path: mount, isKv2 } = await this.#mountOf(dependency.path);
     const path = isKv2 ? listPath(dependency.path, mount) : dependency.path;
-    const secret = await this.#request(dependency, { method: "GET", path: escaped(path, "list=true") });
-    const names = secret?.data ? textsAt(secret.data, "keys") : [];
+    const pages = await allPages((after) => {
+      const query = after === undefined ? "list=true" : `list=true&after=${encodeURIComponent(after)}`;
+      return this.#request(dependency, { method: "GET", path: escaped(path, query) });
+    });
+    const names = pages.flatMap(({ data }) => (data ? textsAt(data, "keys") : []));
     const folder = isKv2 ? folderPath(path, mount) : `${path}/`;
     // By bytes, as Go sorts.
     return { kind: "names", names: names.sort((a, b) => compareTexts(bytesOf(a), bytesOf(b))), folder };
@@ -157,7 +161,7 @@ export class VaultFetcher {
     const requested = decodeURIComponent(escapedPath);
     if (this.#knownMountOf(path) === undefined)
       return `: no engine is mounted at ${requested}, or the token's policies do not allow any access to it`;
-    const capability = request.method === "PUT" ? "update" : query === "list=true" ? "list" : "read";
+    const capability = request.method === "PUT" ? "update" : query.startsWith("list=true") ? "list" : "read";
     return `: the token's policies lack "${capability}" on ${requested}`;
   }
 

@@ -1,11 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { restrictedList } from "#core/model/restricted-list.ts";
 import { folderSummaryPath } from "#core/mounts/folder-summary-path.ts";
 import { secretNamesPath } from "#core/mounts/secret-names-path.ts";
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import { policyPaths } from "#core/policies/paths/policy-paths.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 
 const FILTER = "list_scan_response_keys_filter_path";
@@ -82,6 +86,30 @@ test("a path without its own paging is filtered and paged, in every member of th
   path "sys/policy/b*" { capabilities = ["read"] }`;
   const { list } = await withPolicies({ a: policy, b1: "#", b2: "#", b3: "#" });
   assert.deepEqual((await list({ after: "b1" }, "sys/policy/")).data, { keys: ["b2"], policies: ["b2"] });
+});
+
+const restricted = (response: Response, limit: number, shows?: (key: string) => boolean) =>
+  restrictedList({
+    request: { parameters: new Map() } as never,
+    limit,
+    shows,
+    isPaged: false,
+    run: () => response,
+  });
+const OF_PLUGIN = { rawData: new RawJson(utf8('{"keys":["a","b","c"]}')) };
+
+test("a plugin's list is filtered", async () => {
+  assert.deepEqual((await restricted(OF_PLUGIN, 0, (key) => key !== "b"))?.data, { keys: ["a", "c"] });
+});
+
+test("a plugin's list is limited", async () => {
+  assert.deepEqual((await restricted(OF_PLUGIN, 2))?.data, { keys: ["a", "b"] });
+});
+
+test("details that are keyed by ID stay with their names", async () => {
+  const data = { keys: ["a", "b"], key_info: { "id-1": { name: "a" }, "id-2": { name: "b" } } };
+  const { key_info: details } = (await restricted({ data }, 0, (key) => key === "b"))?.data ?? {};
+  assert.deepEqual(details, { "id-2": { name: "b" } });
 });
 
 test("the search shows only the names that a list would", async () => {

@@ -6,6 +6,7 @@ import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { inspect } from "node:util";
+import { truncationWarning } from "#lib/base/list-pages.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { stringifyJson } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
@@ -317,4 +318,30 @@ test("a client with changes shares the connections of the first", async () => {
   await client.with({ token: Secret.ofText("other"), namespace: "ns" }).read("a");
   assert.equal(vault.requests[1]?.headers["x-vault-token"], "other");
   assert.equal(vault.requests[1]?.headers["x-vault-namespace"], "ns/");
+});
+
+test("a list gets the pages that a policy's pagination_limit cut off", async () => {
+  const pages = [
+    {
+      data: { keys: ["a", "b&c"], key_info: { a: { n: "1" } } },
+      warnings: [truncationWarning(["a", "b&c"])],
+    },
+    { data: { keys: ["d"], key_info: { d: { n: "2" } } } },
+  ];
+  await using vault = await FakeVault.start(({ url }) => ({
+    json: pages[Number(url.includes("after=b%26c"))],
+  }));
+  using client = clientOf(vault);
+  const { data, warnings } = (await client.list("kv/")) ?? {};
+  assert.deepEqual(
+    [data, warnings],
+    [{ keys: ["a", "b&c", "d"], key_info: { a: { n: "1" }, d: { n: "2" } } }, undefined],
+  );
+});
+
+test("a list fails if the server repeats a page", async () => {
+  const json = { data: { keys: ["a"] }, warnings: [truncationWarning(["a"])] };
+  await using vault = await FakeVault.start(() => ({ json }));
+  using client = clientOf(vault);
+  await assert.rejects(client.list("kv/"), /repeats a page/);
 });

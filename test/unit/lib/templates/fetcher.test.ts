@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { truncationWarning } from "#lib/base/list-pages.ts";
 import { Template } from "#lib/templates/template.ts";
 import type { VaultDependency } from "#lib/templates/vault/dependency.ts";
 import { VaultFetcher, type VaultRequest } from "#lib/templates/vault/fetcher.ts";
@@ -12,6 +13,11 @@ const RESPONSES: Readonly<Record<string, readonly [status: number, body: string]
     '{"data":{"path":"app/","type":"kv","options":{"version":"2"}}}',
   ],
   "GET app/data/a%20b/c?version=2": [200, '{"lease_duration":60,"data":{"data":{"n":1.0}}}'],
+  "GET paged?list=true": [
+    200,
+    JSON.stringify({ data: { keys: ["a&b"] }, warnings: [truncationWarning(["a&b"])] }),
+  ],
+  "GET paged?list=true&after=a%26b": [200, '{"data":{"keys":["c"]}}'],
   "GET app/data/gone": [404, DELETED],
   "GET app/data/locked": [403, '{"errors":["permission denied"]}'],
   "GET none/x": [403, '{"errors":["1 error occurred:\\n\\t* permission denied\\n\\n"]}'],
@@ -93,4 +99,9 @@ describe("what a template needs of Vault", () => {
     const { output } = template.render({ ...portsOf(), vaultResponse: () => response });
     assert.equal(Buffer.from(output).toString(), "CERT\nKEY\nCA\n[CA\n ROOT\n]");
   });
+});
+
+test("a template's list has the pages that a policy's pagination_limit cut off", async () => {
+  const response = await fetcherWithLog().fetcher.fetch({ kind: "list", path: "paged" });
+  assert.deepEqual(response.kind === "names" && response.names, ["a&b", "c"]);
 });

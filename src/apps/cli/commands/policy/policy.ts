@@ -1,6 +1,8 @@
 import { realpath, rename, rm, stat, writeFile } from "node:fs/promises";
 import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { allPages } from "#lib/base/list-pages.ts";
 import { decodeText, placeOfFault, withLineFeeds } from "#lib/base/text-file.ts";
+import type { Query } from "#lib/client/server-address.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";
@@ -15,11 +17,15 @@ export const list = defineCommand({
   output: "format",
   async run(call) {
     // Every server has policies, so a 404 is an error here, unlike with client.list.
-    const response = await call.request("Error listing policies", (client) =>
-      client.envelope({ method: "GET", path: "sys/policies/acl", query: [["list", "true"]] }),
+    const pages = await call.request("Error listing policies", (client) =>
+      allPages((after) => {
+        const query: Query = [...(after === undefined ? [] : [["after", after] as const]), ["list", "true"]];
+        return client.envelope({ method: "GET", path: "sys/policies/acl", query });
+      }),
     );
-    const keys = response?.data?.keys;
-    const names = Array.isArray(keys) ? keys.map((key) => plainText(key)) : [];
+    const names = pages.flatMap(({ data }) =>
+      Array.isArray(data?.keys) ? data.keys.map((key) => plainText(key)) : [],
+    );
     if (call.format !== "table") return await printValue(call, names);
     for (const name of names) call.say(name);
   },
