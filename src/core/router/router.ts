@@ -19,7 +19,8 @@ export interface RouterOptions {
 }
 
 interface Opened {
-  record: CachedRecord<MountEntry>;
+  /** Of the mount's record. `undefined`: the record may have changed. */
+  version: number | undefined;
   context: MountContext;
   mount: OpenMount;
 }
@@ -31,6 +32,11 @@ export class Router {
 
   constructor(options: RouterOptions) {
     this.#options = options;
+    // A restore can reuse a version, and no engine may keep keys across a seal.
+    options.cache.onChange("mount", (key) => {
+      for (const open of key === undefined ? this.#open.values() : [this.#open.get(key)])
+        if (open) open.version = undefined;
+    });
   }
 
   find(namespace: string, path: string): Route | undefined {
@@ -61,7 +67,8 @@ export class Router {
 
   #opened(key: string, record: CachedRecord<MountEntry>): OpenMount | undefined {
     const open = this.#open.get(key);
-    if (open?.record === record) return open.mount;
+    // A record that was only evicted keeps its engine: closing it would abort its database requests.
+    if (open?.version === record.version) return open.mount;
     const entry = record.value;
     const declared = entry && this.#options.catalog.get(engineKey(entry));
     if (!entry || !declared) return undefined;
@@ -71,7 +78,7 @@ export class Router {
     const instance = engine.open(context);
     const offlineInstance = engine.warmsUp && engine.open(offlineContext(context));
     const mount = { entry, stored: { key, version: record.version }, engine, instance, offlineInstance };
-    this.#open.set(key, { record, context, mount });
+    this.#open.set(key, { version: record.version, context, mount });
     if (this.#open.size > MAX_OPEN) this.#forgetOldest();
     return mount;
   }
