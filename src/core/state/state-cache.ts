@@ -1,5 +1,6 @@
-// This thread's cache of decoded records. An entry stays until the consensus thread reports a change to its
-// key. A record is read and cached synchronously, so it is never older than a change that was processed.
+// This thread's cache of decoded records. An entry is dropped when the consensus thread reports a change to
+// its key, or to make room. A record is read and cached synchronously, so it is never older than a change
+// that was processed.
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { assert } from "#lib/base/assert.ts";
 import { PAUSE_ABORTED, type Pause } from "#lib/base/clock.ts";
@@ -18,6 +19,14 @@ export interface CachedRecord<T> {
 
 /** Absent records count too. The oldest entries are dropped first. */
 const MAX_RECORDS = 65_536;
+/** Of keys and stored values. */
+const MAX_BYTES = 32 * 1024 * 1024;
+/** Any client can name absent keys, and a few long ones must not displace the records in use. */
+const MAX_ABSENT_KEY_LENGTH = 512;
+
+interface Entry extends CachedRecord<unknown> {
+  readonly bytes: number;
+}
 
 export interface StateCacheOptions {
   store: KvReader;
@@ -38,9 +47,10 @@ interface CacheTally {
 export class StateCache {
   readonly tally: CacheTally = { hits: 0, misses: 0, drops: 0, overflows: 0 };
   readonly #options: StateCacheOptions;
-  readonly #records = new Map<string, CachedRecord<unknown>>();
+  readonly #records = new Map<string, Entry>();
   readonly #listeners: { area: string; changed: (key: string | undefined) => void }[] = [];
   #generation: number;
+  #bytes = 0;
 
   constructor(options: StateCacheOptions) {
     this.#options = options;
@@ -73,7 +83,7 @@ export class StateCache {
     // Evict all entries before calling any listener, so that a listener that throws leaves none stale.
     let changed: string[] | undefined;
     const isComplete = this.#options.ring.drain((key) => {
-      if (this.#records.delete(key)) this.tally.drops++;
+      if (this.#drop(key)) this.tally.drops++;
       changed ??= [];
       changed.push(key);
     });
@@ -95,24 +105,40 @@ export class StateCache {
     assert(isAnnounced(key), "changes of this key are not announced, so it cannot be cached");
     const { store, barrier } = this.#options;
     const stored = store.get(key);
-    const record: CachedRecord<T> = stored
-      ? { version: stored.version, value: kind.decode(barrier.decrypt(key, stored.value)) }
-      : { version: 0, value: undefined };
-    this.#keep(key, record);
+    const record = {
+      version: stored?.version ?? 0,
+      value: stored && kind.decode(barrier.decrypt(key, stored.value)),
+      bytes: key.length + (stored?.value.length ?? 0),
+    };
+    if (stored || key.length <= MAX_ABSENT_KEY_LENGTH) this.#keep(key, record);
     return record;
   }
 
   /** Drops everything: the barrier was sealed, or changes were missed. */
   clear(): void {
     this.#records.clear();
+    this.#bytes = 0;
     for (const { changed } of this.#listeners) changed(undefined);
   }
 
-  #keep(key: string, record: CachedRecord<unknown>): void {
-    this.#records.set(key, record);
-    if (this.#records.size <= MAX_RECORDS) return;
-    const oldest = this.#records.keys().next();
-    if (!oldest.done) this.#records.delete(oldest.value);
+  #keep(key: string, entry: Entry): void {
+    if (!this.#hasRoomFor(entry)) {
+      for (const oldest of this.#records.keys()) {
+        this.#drop(oldest);
+        if (this.#hasRoomFor(entry)) break;
+      }
+    }
+    this.#records.set(key, entry);
+    this.#bytes += entry.bytes;
+  }
+
+  #hasRoomFor({ bytes }: Entry): boolean {
+    return this.#records.size < MAX_RECORDS && this.#bytes + bytes <= MAX_BYTES;
+  }
+
+  #drop(key: string): boolean {
+    this.#bytes -= this.#records.get(key)?.bytes ?? 0;
+    return this.#records.delete(key);
   }
 
   #notify(key: string): void {

@@ -20,6 +20,11 @@ export type TokenDescent = Pick<
 
 export type AncestorEntity = Pick<TokenEntry, "namespace" | "entityId">;
 
+/** Not the whole token: a chain of large ones would not fit into memory. */
+interface Ancestor extends AncestorEntity {
+  readonly untilMs: number;
+}
+
 /** What a token passes on to its descendants. */
 interface Inheritance {
   /** Until when they are valid. */
@@ -75,7 +80,7 @@ export class TokenLineage {
   #inheritedFrom(parent: string | undefined): Inheritance {
     if (parent === undefined) return NOTHING;
     if (this.#ancestors.size >= MAX_ANCESTORS) this.#reset();
-    const chain = new Map<string, TokenEntry | undefined>();
+    const chain = new Map<string, Ancestor | undefined>();
     let inherited = NOTHING;
     // Any ancestor may be the revoked one, so only a cycle in damaged data stops the walk early.
     for (let name: string | undefined = parent; name !== undefined; ) {
@@ -89,7 +94,7 @@ export class TokenLineage {
       const entry = this.#reader.read(tokenRecord, key);
       // The children of a token under `revoke-orphan` no longer depend on it.
       const ancestor = entry?.revoking === "orphans" ? undefined : entry;
-      chain.set(key, ancestor);
+      chain.set(key, ancestor && this.#asAncestor(ancestor));
       name = ancestor?.parent;
     }
     for (const [key, ancestor] of [...chain].reverse()) {
@@ -99,19 +104,20 @@ export class TokenLineage {
     return inherited;
   }
 
-  #passedOn({ untilMs, entities, depth }: Inheritance, ancestor: TokenEntry): Inheritance {
+  #passedOn({ untilMs, entities, depth }: Inheritance, ancestor: Ancestor): Inheritance {
     const { namespace, entityId } = ancestor;
     const isNew =
       entityId !== "" && !entities.some((one) => one.entityId === entityId && one.namespace === namespace);
     return {
-      untilMs: Math.min(untilMs, this.#ownUntilMs(ancestor)),
+      untilMs: Math.min(untilMs, ancestor.untilMs),
       entities: isNew ? [...entities, { namespace, entityId }] : entities,
       depth: depth + 1,
     };
   }
 
-  #ownUntilMs(entry: TokenEntry): number {
-    return entry.revoking || this.#isRevoked(entry) ? REVOKED : entry.expiresAtMs || NEVER;
+  #asAncestor(entry: TokenEntry): Ancestor {
+    const untilMs = entry.revoking || this.#isRevoked(entry) ? REVOKED : entry.expiresAtMs || NEVER;
+    return { namespace: entry.namespace, entityId: entry.entityId, untilMs };
   }
 
   /** A token that never expires has no lease, so no prefix covers it. */

@@ -6,6 +6,8 @@ import { ELEMENT_BYTES, storedElement, storedVersion } from "./stored-value.ts";
 
 /** Each takes 400 bytes. */
 const MAX_KNOWN = 8192;
+/** Of all keys, since one can be 32 KiB long. */
+const MAX_CHARACTERS = MAX_KNOWN * 512;
 
 export interface RecentRecord {
   /** 0: the record does not exist. */
@@ -22,6 +24,7 @@ class Known implements RecentRecord {
 export class RecordCache {
   readonly #store: Pick<StateStore, "getRaw">;
   readonly #known = new Map<string, Known>();
+  #characters = 0;
 
   constructor(store: Pick<StateStore, "getRaw">) {
     this.#store = store;
@@ -47,15 +50,17 @@ export class RecordCache {
   /** Call once the store holds all puts and deletes. Only then may they be evicted. */
   written(): void {
     for (const oldest of this.#known.keys()) {
-      if (this.#known.size <= MAX_KNOWN) break;
+      if (this.#known.size <= MAX_KNOWN && this.#characters <= MAX_CHARACTERS) break;
       this.#known.delete(oldest);
+      this.#characters -= oldest.length;
     }
   }
 
   #read(key: string): Known {
     const bytes = this.#store.getRaw(key);
     // Only writes evict entries, so checks alone must not grow the cache without bound.
-    const known = this.#known.size < 2 * MAX_KNOWN ? this.#add(key) : new Known();
+    const hasRoom = this.#known.size < 2 * MAX_KNOWN && this.#characters < 2 * MAX_CHARACTERS;
+    const known = hasRoom ? this.#add(key) : new Known();
     if (bytes) {
       known.version = storedVersion(bytes);
       known.element.set(storedElement(bytes));
@@ -66,6 +71,7 @@ export class RecordCache {
   #add(key: string): Known {
     const known = new Known();
     this.#known.set(key, known);
+    this.#characters += key.length;
     return known;
   }
 }
