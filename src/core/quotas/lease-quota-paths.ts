@@ -1,7 +1,7 @@
 // sys/quotas/lease-count: limits on the number of tokens and leases.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
-import { narrowing } from "#sdk/logical/fields/field.ts";
+import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -90,10 +90,8 @@ function save(options: LeaseQuotaOptions, call: SystemWriteCall<typeof FIELDS>):
   const all = quotasOf(transaction);
   const before = all.find(({ name }) => name === fields.name);
   const others = all.filter((one) => one !== before);
-  // Otherwise a change of the limit alone would apply that limit to the whole cluster.
-  const keepsScope = [fields.path, fields.role, fields.inheritable].every((given) => given === undefined);
   const quota = {
-    ...(before && keepsScope ? before : readScope(fields, others, options.findMount)),
+    ...readScope(scopeFields(fields, before), others, options.findMount),
     id: before?.id ?? randomUuid(),
     maxLeases,
   };
@@ -103,6 +101,13 @@ function save(options: LeaseQuotaOptions, call: SystemWriteCall<typeof FIELDS>):
   writeLeaseQuotas(transaction, [...others, quota], !isSameScope);
   prepareCounters(transaction, quota);
   awaitRecount(options, call);
+}
+
+/** Without `path`, an update keeps the omitted fields. Otherwise its limit would apply to the whole cluster. */
+function scopeFields(fields: FieldValues<typeof FIELDS>, before: LeaseQuota | undefined) {
+  if (!before || fields.path !== undefined) return fields;
+  const { role = before.role ?? "", inheritable = before.inheritable } = fields;
+  return { ...fields, path: before.mount + before.below, role, inheritable };
 }
 
 function remove(options: LeaseQuotaOptions, call: SystemWriteCall<typeof FIELDS>): undefined {

@@ -115,6 +115,21 @@ test("a write of only max_leases keeps the scope", async (t) => {
   assert.deepEqual([path, role, max_leases], ["auth/approle/", "web", 4]);
 });
 
+for (const [scope, change, expected] of [
+  [{ path: "team/" }, { inheritable: true }, ["team/", "", true]],
+  [{ path: "team/", inheritable: true }, { role: "" }, ["team/", "", true]],
+  [{ path: "auth/approle", role: "web" }, { role: "" }, ["auth/approle/", "", false]],
+  [{ path: "auth/approle", role: "web" }, { role: "api" }, ["auth/approle/", "api", false]],
+  [{ path: "ssh/creds/*" }, { inheritable: false }, ["ssh/creds/*", "", false]],
+] as const)
+  test(`a write of ${JSON.stringify(change)} keeps the path ${scope.path}`, async (t) => {
+    const { core, set } = await withQuotas(t);
+    await set("one", { ...scope, max_leases: 3 });
+    await set("one", { ...change, max_leases: 3 });
+    const { path, role, inheritable } = (await core.get(`${QUOTAS}/one`)).data;
+    assert.deepEqual([path, role, inheritable], expected);
+  });
+
 test("an empty path makes a quota global", async (t) => {
   const { core, set } = await withQuotas(t);
   await set("web", { path: "auth/approle", role: "web", max_leases: 3 });
