@@ -5,7 +5,7 @@ import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
-import { text } from "#sdk/logical/fields/scalars.ts";
+import { ignored, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { findIssuer } from "../issuers/stored-issuers.ts";
@@ -27,6 +27,8 @@ type RoleWrite = WriteCall<typeof roleFields>;
 const roleFields = {
   name: text("Name of the role."),
   backend: text("Not used."),
+  // Reads return it, as in Vault, so a role that was read can be written back.
+  allow_token_displayname: ignored("A setting of early Vault versions"),
   ...roleSettings,
 };
 
@@ -92,7 +94,7 @@ function storeRole(mount: PkiMount, { cachedStorage, fields, warn }: RoleWrite, 
 
 /** @param before the role that the request changes. */
 function checkedRole(before: Role, fields: FieldValues<typeof roleFields>): Role {
-  const { name: _name, backend: _backend, ...given } = fields;
+  const { name: _name, backend: _backend, allow_token_displayname: _ignored, ...given } = fields;
   const changed: Role = { ...before, ...given };
   const hasNewKeyType = fields.key_type !== undefined && fields.key_bits === undefined;
   const role = withRightKey({

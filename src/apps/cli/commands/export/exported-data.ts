@@ -15,7 +15,7 @@ import {
   type TargetWrite,
 } from "./export-item.ts";
 import { versionedSecrets } from "./exported-versions.ts";
-import { TargetKeyTypes } from "./target-key-types.ts";
+import { TargetFeatures } from "./target-features.ts";
 
 interface Servers {
   readonly source: VaultClient;
@@ -42,26 +42,25 @@ export async function* exportedData(servers: Servers, only: readonly string[]): 
 
 async function* policies({ source, target }: Servers): AsyncGenerator<ExportItem> {
   const present = new Set(await namesAt(target, "sys/policies/acl"));
+  const features = new TargetFeatures(target);
   for (const name of await namesAt(source, "sys/policies/acl")) {
     if (name === "root") continue;
     const path = `sys/policies/acl/${name}`;
     const { policy = "" } = dataOf(await source.read(path));
     const other = present.has(name) ? dataOf(await target.read(path)).policy : undefined;
     if (other === policy) continue;
-    if (name === "default") {
+    const item = { kind: "policies", what: `the policy ${name}` };
+    const reason =
+      name === "default"
+        ? "each server has its own default policy"
+        : await features.reasonAgainstPolicy(String(policy));
+    if (reason) yield { ...item, reason };
+    else
       yield {
-        kind: "policies",
-        what: "the policy default",
-        reason: "each server has its own default policy",
+        ...item,
+        ...(other !== undefined && { replaces: "different rules" }),
+        writes: [put(path, { policy })],
       };
-      continue;
-    }
-    yield {
-      kind: "policies",
-      what: `the policy ${name}`,
-      ...(other !== undefined && { replaces: "different rules" }),
-      writes: [put(path, { policy })],
-    };
   }
 }
 
@@ -129,11 +128,11 @@ async function* secretsOfVersion1({ source, target, path, isNew }: ExportRoute):
 
 async function* transitKeys({ source, target, path, isNew }: ExportRoute): AsyncGenerator<ExportItem> {
   const present = new Set(isNew ? [] : await namesAt(target, `${path}keys`));
-  const types = new TargetKeyTypes(target);
+  const features = new TargetFeatures(target);
   for (const name of await namesAt(source, `${path}keys`)) {
     const item = { kind: "transit keys", what: `the transit key ${path}${name}` };
     const key = dataOf(await source.read(`${path}keys/${name}`));
-    const reason = await types.reasonAgainst(String(key.type));
+    const reason = await features.reasonAgainstKey(String(key.type));
     if (reason) yield { ...item, reason };
     else if (present.has(name))
       yield { ...item, reason: "the target server already has a key with that name" };
@@ -153,9 +152,9 @@ async function backupOf(source: VaultClient, path: string, name: string): Promis
 }
 
 async function* certificates({ source, target, path }: ExportRoute): AsyncGenerator<ExportItem> {
-  const types = new TargetKeyTypes(target);
+  const features = new TargetFeatures(target);
   const outcome = async (keyType: string, write: TargetWrite) => {
-    const reason = await types.reasonAgainst(keyType);
+    const reason = await features.reasonAgainstKey(keyType);
     return reason ? { reason } : { writes: [write] };
   };
   for (const id of await namesAt(source, `${path}issuers`)) {

@@ -53,3 +53,50 @@ for (const [product, status, skipped] of [
     const names = items.filter(({ writes }) => !writes).map(({ what }) => what.split(" ").at(-1));
     assert.deepEqual(names.toSorted(), skipped.toSorted());
   });
+
+const RULES: Readonly<Record<string, string>> = {
+  plain: 'capabilities = ["read"], comment = "scan, control_group"',
+  scan: 'capabilities = ["scan"]',
+  filter: 'capabilities = ["list"], list_scan_response_keys_filter_path = "{{ .key }}"',
+  pages: 'capabilities = ["list"], pagination_limit = 5',
+  recover: 'capabilities = ["recover"]',
+  events: 'capabilities = ["read"], subscribe_event_types = ["*"]',
+  approval: 'capabilities = ["read"], control_group = { ttl = "1h" }',
+};
+
+for (const [product, status, skipped] of [
+  ["Vault", { version: "2.0.1", enterprise: false }, ["scan", "filter", "pages", "approval"]],
+  ["Vault Enterprise", { version: "1.14.0+ent" }, ["scan", "filter", "pages"]],
+  ["OpenBao 2.6", { version: "2.6.2" }, ["recover", "events", "approval"]],
+  ["OpenBao 2.7", { version: "2.7.0" }, ["recover", "events"]],
+  ["Coffer 0.1", { coffer_version: "0.1.0" }, ["filter", "pages", "approval"]],
+  ["Coffer 0.2", { coffer_version: "0.2.0" }, []],
+] as const)
+  test(`export skips only the policies that ${product} does not support`, async () => {
+    const policies = Object.entries(RULES).map(([name, rule]) => [
+      `sys/policies/acl/${name}`,
+      { policy: `path "a/*" { ${rule} }` },
+    ]);
+    const names = { "sys/policies/acl": { keys: Object.keys(RULES) } };
+    const source = serverWith({ ...names, ...Object.fromEntries(policies) });
+    const target = serverWith({ "sys/seal-status": status, "sys/health": status });
+    const items = await Array.fromAsync(exportedData({ source, target }, []));
+    assert.deepEqual(
+      items.filter(({ writes }) => !writes).map(({ what }) => what.split(" ").at(-1)),
+      skipped,
+    );
+  });
+
+test("an exported PKI role can be written to Coffer", async () => {
+  const pki = await withPki();
+  const role = await done(pki.post("pki/roles/web", { allowed_domains: ["example.org"] }));
+  const source = serverWith({
+    "sys/mounts": { "pki/": { type: "pki" } },
+    "pki/roles": { keys: ["copy"] },
+    "pki/roles/copy": role,
+  });
+  const items = await Array.fromAsync(exportedData({ source, target: serverWith({}) }, ["pki/"]));
+  const writes = items.at(-1)?.writes;
+  assert.ok(Array.isArray(writes));
+  assert.deepEqual(await done(pki.post(writes[0].path, writes[0].json)), role);
+});

@@ -1,0 +1,82 @@
+// The key types and policy features that the target of an export lacks. Its response is no reliable check: a
+// transit backup has its type as a number that the products assign differently, so a restore can create a
+// broken key, and Vault Community Edition accepts a control group without enforcing it.
+import { HclReader } from "#lib/base/hcl/hcl-block.ts";
+import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import { dataOf } from "./export-item.ts";
+
+interface Product {
+  readonly name: string;
+  /** Key types, and the capabilities and keys of policy rules. */
+  readonly lacks: readonly string[];
+}
+
+/** Without them, a standby responds with an error status. */
+const ANY_NODE = [
+  ["standbyok", "true"],
+  ["perfstandbyok", "true"],
+] as const;
+
+const LIST_RULES = ["list_scan_response_keys_filter_path", "pagination_limit"];
+const ADDED_IN_COFFER_0_2 = ["ML-DSA", "control_group", ...LIST_RULES];
+const ADDED_IN_OPENBAO_2_7 = ["ML-DSA", "control_group"];
+const NOT_IN_OPENBAO = ["hmac", "recover", "subscribe", "subscribe_event_types"];
+const NOT_IN_VAULT = ["ML-DSA", "xchacha20-poly1305", "scan", ...LIST_RULES];
+const NOT_EVERYWHERE = new Set([...ADDED_IN_COFFER_0_2, ...NOT_IN_OPENBAO, ...NOT_IN_VAULT]);
+
+export class TargetFeatures {
+  readonly #target: VaultClient;
+  #product: Promise<Product> | undefined;
+
+  constructor(target: VaultClient) {
+    this.#target = target;
+  }
+
+  /** @param type of a transit or PKI key @returns why the target cannot take it; `undefined`: it can */
+  async reasonAgainstKey(type: string): Promise<string | undefined> {
+    const missing = await this.#missing([/^ml-?dsa/.test(type) ? "ML-DSA" : type]);
+    return missing && `${missing.name} cannot use Coffer's ${missing.lacks[0]} keys`;
+  }
+
+  /** @returns why the target cannot take the policy; `undefined`: it can */
+  async reasonAgainstPolicy(text: string): Promise<string | undefined> {
+    const missing = await this.#missing(featuresOf(text));
+    return missing && `${missing.name} does not support ${missing.lacks.join(", ")}`;
+  }
+
+  async #missing(features: readonly string[]): Promise<Product | undefined> {
+    if (!features.some((feature) => NOT_EVERYWHERE.has(feature))) return undefined;
+    this.#product ??= productOf(this.#target.with({ namespace: "" }));
+    const { name, lacks } = await this.#product;
+    const missing = lacks.filter((feature) => features.includes(feature));
+    return missing.length > 0 ? { name, lacks: missing } : undefined;
+  }
+}
+
+function featuresOf(policy: string): string[] {
+  return new HclReader(parseHcl(policy)).blocks("path", 1).flatMap(({ object }) => {
+    const capabilities = new HclReader(object).texts("capabilities") ?? [];
+    return [...capabilities, ...object.items.map(({ keys }) => keys[0].name)];
+  });
+}
+
+async function productOf(target: VaultClient): Promise<Product> {
+  const { coffer_version: coffer } = dataOf(await target.read("sys/seal-status"));
+  if (typeof coffer === "string")
+    return { name: `Coffer ${coffer}`, lacks: isBefore(coffer, 0, 2) ? ADDED_IN_COFFER_0_2 : [] };
+  const health = dataOf(await target.read("sys/health", ANY_NODE));
+  const version = String(health.version ?? "");
+  if (health.enterprise === true || version.includes("+ent"))
+    return { name: "Vault Enterprise", lacks: NOT_IN_VAULT };
+  // OpenBao's versions start at 2.0, and it does not report an edition.
+  if ("enterprise" in health || isBefore(version, 2, 0))
+    return { name: "Vault Community Edition", lacks: [...NOT_IN_VAULT, "control_group"] };
+  const later = isBefore(version, 2, 7) ? ADDED_IN_OPENBAO_2_7 : [];
+  return { name: `OpenBao ${version}`, lacks: [...NOT_IN_OPENBAO, ...later] };
+}
+
+function isBefore(version: string, major: number, minor: number): boolean {
+  const [givenMajor = 0, givenMinor = 0] = version.match(/\d+/g)?.map(Number) ?? [];
+  return givenMajor < major || (givenMajor === major && givenMinor < minor);
+}
