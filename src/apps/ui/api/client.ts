@@ -86,7 +86,10 @@ export async function send(call: Call): Promise<ApiResponse> {
 /** The beginnings of the server's messages. */
 const IS_HELD = "The request has not run";
 const IS_CUT = "pagination_limit shows only";
-export const NEEDS_APPROVAL = "Request needs further approval";
+const NEEDS_APPROVAL = "Request needs further approval";
+const IS_GONE = "wrapping token is not valid";
+/** The status of the error for a held request. Not 400, which some callers take for an absent object. */
+export const HELD = 202;
 
 /** A request that awaits a control group. Like the session's token, its token stays in memory. */
 interface Held {
@@ -94,7 +97,7 @@ interface Held {
   readonly accessor: string;
   /** The session's token. */
   readonly owner: string | undefined;
-  /** The URL of a read, which gets this request's result when it is repeated. "": a write. */
+  /** Identifies a read, which gets this request's result when it is repeated. "": a write. */
   readonly read: string;
 }
 
@@ -106,27 +109,32 @@ export function ownHeld(): readonly Held[] {
 
 /** A request that a control group holds has not run, so it fails until it is approved. */
 async function responded(call: Call): Promise<ApiResponse> {
-  const read = isReading(call) ? urlOf({ ...call, address: "" }) : "";
+  const read = isReading(call) ? `${call.wrapTtl} ${urlOf({ ...call, address: "" })}` : "";
   const earlier = read === "" ? undefined : ownHeld().find((one) => one.read === read);
   try {
     if (earlier) return await runHeld(earlier);
   } catch (error) {
-    if (earlier && held.has(earlier)) throw error;
+    // An expired request is made again. Any other error is the result of the read.
+    if (!(error instanceof ApiError && error.message.startsWith(IS_GONE))) throw error;
   }
   const response = await allPages(call);
   if (!response.warnings.some((text) => text.startsWith(IS_HELD))) return response;
   const { token, accessor } = objectOf(response.body.wrap_info);
   held.add({ token: textOf(token), accessor: textOf(accessor), owner: session.token(), read });
-  throw new ApiError(400, NEEDS_APPROVAL);
+  throw new ApiError(HELD, NEEDS_APPROVAL);
 }
 
 /** @throws ApiError */
 export async function runHeld(request: Held): Promise<ApiResponse> {
   const call = { method: "POST", path: "sys/wrapping/unwrap" } as const;
   const response = await sendWithRetries(call, request.token);
-  const mayRunLater =
-    [0, 503].includes(response.status) || textsOf(response.body.errors).includes(NEEDS_APPROVAL);
-  if (!mayRunLater) held.delete(request);
+  if (textsOf(response.body.errors).includes(NEEDS_APPROVAL)) throw new ApiError(HELD, NEEDS_APPROVAL);
+  // Only the server knows whether a failure came before or after the token was used.
+  const lookup = { method: "POST", path: "sys/wrapping/lookup", body: { token: request.token } } as const;
+  const isUsed =
+    response.status > 0 &&
+    (response.status < 300 || (await sendWithRetries(lookup, undefined)).status === 400);
+  if (isUsed) held.delete(request);
   return accepted(response, call);
 }
 

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { isPlainDenial } from "#lib/base/permission-denied.ts";
-import { ApiError, NEEDS_APPROVAL } from "../api/client.ts";
+import { ApiError, HELD } from "../api/client.ts";
 import type { RepeatableRequest } from "../api/repeatable-request.ts";
 import { session } from "../api/session.ts";
 import { clearWarnings, warnings } from "../api/warnings.ts";
@@ -56,7 +56,7 @@ export function LoadingOrFailure({ error }: { error: unknown }) {
 export function messageOf(error: unknown): string {
   if (!(error instanceof ApiError)) return error instanceof Error ? error.message : String(error);
   if (error.status === 0) return t.noAnswer;
-  if (error.message === NEEDS_APPROVAL) return t.heldWaits;
+  if (error.status === HELD) return t.heldWaits;
   if (error.status === 503 && error.message.includes("sealed")) return t.comesUnsealed;
   if (error.status === 403 && isPlainDenial(error.message)) return rejectionOf(error);
   if (error.status === 404 && error.message === "" && error.call)

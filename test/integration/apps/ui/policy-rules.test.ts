@@ -28,10 +28,10 @@ async function visit(path: string, token: string) {
   await logIn(page(), token);
 }
 
-async function controlled(name: string, capability: string) {
-  await put(`secret/data/${name}`, { data: { password: "old" } });
+async function controlled(name: string, capability: string, path = `secret/data/${name}`) {
+  await put(path, { data: { password: "old" } });
   const factor = `factor "one" { controlled_capabilities = ["${capability}"], identity { group_names = ["${name}"], approvals = 1 } }`;
-  const rule = `path "secret/data/${name}" { capabilities = ["read", "update"], control_group = { ${factor} } }`;
+  const rule = `path "${path}" { capabilities = ["read", "update"], control_group = { ${factor} } }`;
   const requester = await userWith(`${name}-user`, rule);
   const approver = await userWith(
     `${name}-approver`,
@@ -46,6 +46,16 @@ async function controlled(name: string, capability: string) {
     return keys.length;
   }
   return { requester, approver, approveAll };
+}
+
+/** Leaves the secret's page, so that it is read again. */
+async function reopen(name: string) {
+  await open("access/requests/");
+  await page()
+    .getByRole("link", { name: new RegExp(`read secret.data.${name}`) })
+    .first()
+    .waitFor();
+  await open(`secrets/secret/${name}`);
 }
 
 test("an approver finds a held request in the inbox, and approves it", { skip }, async () => {
@@ -64,19 +74,12 @@ test("an approver finds a held request in the inbox, and approves it", { skip },
 
 test("a controlled secret opens after one approval", { skip }, async () => {
   const { requester, approveAll } = await controlled("vaulted", "read");
-  async function reopen() {
-    await open("access/requests/");
-    await page()
-      .getByRole("link", { name: /read secret.data.vaulted/ })
-      .waitFor();
-    await open("secrets/secret/vaulted");
-  }
   await visit("secrets/secret/vaulted", requester.client_token);
   await shown(/awaits a control group/);
-  await reopen();
+  await reopen("vaulted");
   await shown(/awaits a control group/);
   assert.equal(await approveAll(), 1);
-  await reopen();
+  await reopen("vaulted");
   await shown("password");
 });
 
@@ -100,6 +103,65 @@ test("a held write is not reported as saved, and runs after approval", { skip },
   await press("Run");
   await shown("The request has run.");
   assert.equal((await root.get("/v1/secret/data/edited")).data.data.password, "new");
+});
+
+test("an approved read of a missing secret says that it is missing", { skip }, async () => {
+  const { requester, approveAll } = await controlled("missing", "read");
+  (await root.delete("/v1/secret/metadata/missing")).expect(204);
+  await visit("secrets/secret/missing", requester.client_token);
+  await shown(/awaits a control group/);
+  await approveAll();
+  await reopen("missing");
+  await shown("This secret does not exist.");
+});
+
+test("the approval of a one-time link is not spent on the secret's page", { skip }, async () => {
+  const { requester, approveAll } = await controlled("shared", "read");
+  await visit("secrets/secret/shared", requester.client_token);
+  await shown(/awaits a control group/);
+  await approveAll();
+  await reopen("shared");
+  await press("Share once");
+  await press("Create the link");
+  await shown(/awaits a control group/);
+  await approveAll();
+  await reopen("shared");
+  await shown(/awaits a control group/);
+  assert.equal(await approveAll(), 2);
+});
+
+test("an approved request can run after a denied attempt", { skip }, async () => {
+  const { requester, approveAll } = await controlled("paused", "read");
+  await visit("secrets/secret/paused", requester.client_token);
+  await shown(/awaits a control group/);
+  await approveAll();
+  await open("access/requests/");
+  await page()
+    .getByRole("link", { name: /read secret.data.paused/ })
+    .click();
+  await shown("paused: 1 of 1 approvals");
+  const { policy } = (await root.get("/v1/sys/policies/acl/paused-user")).data;
+  await put("sys/policies/acl/paused-user", { policy: 'path "other" { capabilities = ["read"] }' });
+  await press("Run");
+  await shown(/has lost access/);
+  await put("sys/policies/acl/paused-user", { policy });
+  await reopen("paused");
+  await shown("password");
+});
+
+test("a new secret does not silently replace one whose read is controlled", { skip }, async () => {
+  await put("sys/mounts/plain", { type: "kv" });
+  const { requester } = await controlled("kept", "read", "plain/kept");
+  const { policy } = (await root.get("/v1/sys/policies/acl/kept-user")).data;
+  const folder = 'path "plain/*" { capabilities = ["create", "list"] }';
+  await put("sys/policies/acl/kept-user", { policy: `${policy}\n${folder}` });
+  await visit("secrets/plain/", requester.client_token);
+  await page().getByText("New secret").first().click();
+  for (const label of [/^Path/, /^Name/, /^Value/]) await page().getByLabel(label).first().fill("kept");
+  await press("Save");
+  await shown(/plain.kept/, page().getByRole("dialog"));
+  assert.deepEqual((await root.get("/v1/plain/kept")).data, { data: { password: "old" } });
+  await agree("Cancel");
 });
 
 test("a folder shows all of its names under a pagination limit", { skip }, async () => {

@@ -34,7 +34,7 @@ type Stated =
 
 /** By file, in the order of the source. */
 const WRITES: Readonly<Record<string, readonly (keyof typeof CHECKS | Stated)[]>> = {
-  "api/client.ts": ["caller"],
+  "api/client.ts": ["caller", "adds"],
   "api/session.ts": ["own", "own", "own"],
   "api/transfer-file.ts": ["caller", "caller"],
   "parts/new-mount.tsx": ["rejected"],

@@ -1,6 +1,6 @@
 // One request that awaits a control group: what it does, who has approved it, and the approval.
 import { useState } from "preact/hooks";
-import { ownHeld, runHeld, send } from "../../api/client.ts";
+import { type ApiResponse, ownHeld, runHeld, send } from "../../api/client.ts";
 import { type JsonObject, listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
@@ -8,6 +8,7 @@ import { NamedSecret } from "../../parts/masked.tsx";
 import { LoadingOrFailure, Notice } from "../../parts/notice.tsx";
 import { announceChange, useLoaded } from "../../state/use-loaded.ts";
 import { fill, momentText, t } from "../../texts/texts.ts";
+import { LeaseLink } from "../api/response-view.tsx";
 import { ValuesView } from "../api/values-view.tsx";
 import { HELD_REQUESTS, heldItem } from "./access-request.ts";
 import { ABOVE, Facts } from "./request-card.tsx";
@@ -16,7 +17,7 @@ export function HeldCard({ accessor }: { accessor: string }) {
   const body = { accessor };
   const load = () => send({ method: "POST", path: HELD_REQUESTS, body, isQuiet: true, isRepeatable: true });
   const { value, error, reload } = useLoaded(load, [accessor]);
-  const [result, setResult] = useState<JsonObject>();
+  const [result, setResult] = useState<ApiResponse>();
   if (!value) return <LoadingOrFailure error={error} />;
   const request = value.data;
   const { name, more } = heldItem(accessor, request);
@@ -33,8 +34,7 @@ export function HeldCard({ accessor }: { accessor: string }) {
   };
   const run = async (): Promise<void> => {
     if (!own) return;
-    const { data, body: whole } = await runHeld(own);
-    setResult(whole.auth ? objectOf(whole.auth) : whole.wrap_info ? objectOf(whole.wrap_info) : data);
+    setResult(await runHeld(own));
     announceChange();
   };
   return (
@@ -47,9 +47,19 @@ export function HeldCard({ accessor }: { accessor: string }) {
         {own && <NamedSecret name={t.token} value={own.token} />}
         {request.can_approve === true && <ActionButton class="primary" text={t.allow} act={approve} />}
         {request.approved === true && own && <ActionButton class="primary" text={t.run} act={run} />}
-        {result && <Notice kind="good">{t.heldDone}</Notice>}
-        {result && <ValuesView data={result} areSecret={request.request_operation === "read"} isPlain />}
+        {result && <Result response={result} isRead={request.request_operation === "read"} />}
       </section>
+    </>
+  );
+}
+
+function Result({ response, isRead }: { response: ApiResponse; isRead: boolean }) {
+  const { body, data, warnings } = response;
+  return (
+    <>
+      <Notice kind="good">{[t.heldDone, ...warnings].join(" ")}</Notice>
+      <ValuesView data={objectOf(body.auth ?? body.wrap_info ?? data)} areSecret={isRead} isPlain />
+      <LeaseLink response={response} />
     </>
   );
 }

@@ -1,5 +1,6 @@
 // Lists the names in a folder page by page, and all names below a folder.
 import { shellWord } from "#lib/base/shell-word.ts";
+import { HELD } from "../../api/client.ts";
 import { type JsonObject, textsOf } from "../../api/json.ts";
 import { fetchList, hasStatus, unless } from "../../api/read.ts";
 import { sendIfAllowed } from "../../state/capabilities.ts";
@@ -94,7 +95,7 @@ async function walkNames(
       for await (const { keys } of responses) take(textsOf(keys).map((name) => folder + name));
       return true;
     } catch (error) {
-      if (hasStatus(error, 403)) mayScan = false;
+      if (hasStatus(error, 403, HELD)) mayScan = false;
       else if (!hasStatus(error, 400, 404)) throw error;
       return false;
     }

@@ -8,6 +8,8 @@ for (const [path, namespace] of [
   ["sys/plugins/catalog", "team/"],
   ["sys/plugins/reload/backend", "team/"],
   ["sys/plugins/catalog/secret/ledger", ""],
+  ["sys/control-group/request", "team/"],
+  ["sys/config/control-group", ""],
   ["sys/audit", ""],
   ["auth/token/lookup-self", ""],
 ] as const) {
