@@ -37,13 +37,10 @@ export interface ListRule {
   readonly filters: readonly ListFilter[];
 }
 
-/** The caller's policies whose control groups a token with a subset of the policies would escape. */
+/** The names of the caller's policies that have a control group. */
 export interface ControllingPolicies {
-  /** Those outside the subset. */
-  readonly omitted: readonly string[];
-  /** Of these, the ones that control a path that the subset allows. */
-  readonly avoided: readonly string[];
-  /** Those that control such a path with a templated rule, which matches only for the caller's entity. */
+  readonly all: readonly string[];
+  /** Those that have it in a templated rule, which matches other paths for another entity. */
   readonly templated: readonly string[];
 }
 
@@ -75,7 +72,7 @@ export interface Acl {
   /** The restrictions of a list or scan that `allows` accepts. Absent: there are none. */
   listRule?(question: AclQuestion): ListRule | undefined;
   /** Absent or `undefined`: no rule has a control group. */
-  controllingPolicies?(subset: readonly string[]): ControllingPolicies | undefined;
+  controllingPolicies?(): ControllingPolicies | undefined;
   /** Whether the request breaks a parameter or wrapping constraint of its rule. Absent: there are none. */
   breaksConstraint?(question: AclQuestion): boolean;
   /**

@@ -64,8 +64,8 @@ export class LimitedAcl implements Acl {
     return allListRules([this.limited, this.full].map((acl) => acl.listRule?.(question)));
   }
 
-  controllingPolicies(subset: readonly string[]): ControllingPolicies | undefined {
-    return this.full.controllingPolicies?.(subset);
+  controllingPolicies(): ControllingPolicies | undefined {
+    return this.full.controllingPolicies?.();
   }
 
   denies(path: string, allowed?: string, ignoresControlGroups?: boolean): boolean {

@@ -102,7 +102,9 @@ function factorsToAwait(check: AccessCheck): readonly Factor[] {
   const path = route?.match?.path;
   const isStream = path?.rawBody !== undefined || path?.opensStream === true;
   const isOfNode = path?.runsOn === "asked" || path?.whenSealed === "serve";
-  if (request.parentId === undefined && !isStream && !isOfNode && !concernsSnapshot(request)) return factors;
+  const needsToken = path?.usesOwnToken === true || path?.tokenParameter !== undefined;
+  const canWait = !isStream && !isOfNode && !needsToken && !concernsSnapshot(request);
+  if (request.parentId === undefined && canWait) return factors;
   const reason = `${request.path} needs the approval of a control group, which this kind of request cannot await`;
   if (request.depth) throw needsApproval(reason);
   throw new VaultError("permission_denied", oneError(`${PERMISSION_DENIED}: ${reason}`), { cause: reason });

@@ -87,13 +87,13 @@ function keyOfRule(
   templates: TemplateContext | undefined,
   origin: RuleOrigin | undefined,
 ): string | undefined {
+  const isControlled = constraints?.factors !== undefined;
+  if (origin === "control-group" || origin === "templated-control-group")
+    return isControlled && (origin === "control-group" || pattern.isTemplate) ? keyOf(ANY_PATH) : undefined;
   const text = renderTemplate(pattern.parts, templates, pattern.allowsSlashes);
   if (text === undefined)
-    return origin === "unresolved-deny" && capabilities === DENY ? keyOf(ANY_PATH) : undefined;
-  const isSelected =
-    origin === "control-group"
-      ? constraints?.factors !== undefined
-      : origin === undefined || origin === (pattern.isTemplate ? "template" : "literal");
+    return origin === "unresolved" && (capabilities === DENY || isControlled) ? keyOf(ANY_PATH) : undefined;
+  const isSelected = origin === undefined || origin === (pattern.isTemplate ? "template" : "literal");
   return isSelected ? keyOf({ text, isPrefix: pattern.isPrefix }) : undefined;
 }
 

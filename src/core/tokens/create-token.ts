@@ -90,8 +90,8 @@ export class TokenCreation {
     const spec = this.#specOf(creation, type, policies);
     if (type === "service") requireValidId(wanted.id);
     const entityId = this.#entityOf(creation);
-    const asked = entityId === "" ? {} : identityLimitOf(creation, type);
-    const limit = { ...asked, ...this.#keepControlGroups(creation, { ...spec, ...asked, entityId }) };
+    this.#requireControlGroups(creation, { ...spec, entityId });
+    const limit = entityId === "" ? {} : identityLimitOf(creation, type);
     const outdated = limit.identityLimit ? this.#options.outdatedMembers() : [];
     if (outdated.length > 0) throwInvalid(`limit_identity_policies: upgrade ${outdated.join(", ")} first`);
     this.#mint(call, { ...spec, entityId, ...limit });
@@ -99,34 +99,23 @@ export class TokenCreation {
   }
 
   /**
-   * A user must not avoid an approval with a new token. @returns the limit that the token needs for that
-   * @throws VaultError invalid_request
+   * A user must not avoid an approval with a new token. It keeps every control group, since a second path, a
+   * grant or a later edit of its other policies could reach the controlled object.
    */
-  #keepControlGroups(creation: Creation, spec: TokenSpec): Pick<TokenSpec, "identityLimit"> {
-    const { call, parent, role, isSudo, warnings } = creation;
-    if (isSudo || role?.allowedPolicies.length || role?.allowedPoliciesGlob.length) return {};
+  #requireControlGroups({ call, parent, role, isSudo }: Creation, spec: TokenSpec): void {
+    if (isSudo || role?.allowedPolicies.length || role?.allowedPoliciesGlob.length) return;
+    const { all = [], templated = [] } = call.acl?.controllingPolicies?.() ?? {};
+    if (all.length === 0) return;
     const isSameUser = spec.entityId === parent.entityId;
-    const ofIdentity = isSameUser ? this.#options.identities.policiesOf(call.transaction, spec) : [];
-    const controlling = call.acl?.controllingPolicies?.([
-      ...spec.policies,
-      ...inheritedPolicies(spec, ofIdentity),
-    ]);
-    if (!controlling) return {};
-    const { omitted, templated } = controlling;
     // Identity policies restrict a token even if it does not inherit them.
-    const avoided = controlling.avoided.filter((name) => !ofIdentity.includes(name));
+    const ofIdentity = isSameUser ? this.#options.identities.policiesOf(call.transaction, spec) : [];
+    const kept = new Set([...spec.policies, ...ofIdentity]);
+    const omitted = all.filter((name) => !kept.has(name));
     const avoids = "policies: the token would avoid a control group";
-    if (avoided.length > 0) throwInvalid(`${avoids}; add ${avoided.join(", ")}`);
-    if (!isSameUser && templated.length > 0)
+    if (omitted.length > 0) throwInvalid(`${avoids}; add ${omitted.join(", ")}`);
+    // Without an entity, a templated control group covers the paths of every entity.
+    if (!isSameUser && spec.entityId !== "" && templated.length > 0)
       throwInvalid(`${avoids}: a templated rule of ${templated.join(", ")} needs the entity of your token`);
-    if (omitted.length === 0 || !isSameUser || spec.entityId === "" || spec.identityLimit) return {};
-    // An access grant or a later identity policy could allow the controlled path.
-    if (spec.type === "batch")
-      throwInvalid(`${avoids}; add ${omitted.join(", ")}, or create a service token`);
-    warnings.push(
-      `This token lacks the control groups of ${omitted.join(", ")}, so it gets no access grants or new identity policies`,
-    );
-    return { identityLimit: ofIdentity };
   }
 
   #mint(call: CreateCall, spec: TokenSpec): void {

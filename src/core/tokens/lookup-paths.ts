@@ -76,6 +76,7 @@ export function lookupPaths(finder: TokenFinder, identities: IdentityService): A
     }),
     systemPath(TOKEN_FIELDS, {
       pattern: "lookup-self",
+      usesOwnToken: true,
       runsOn: "any",
       summary: "Look up the caller's own token.",
       operations: { read: self, update: self },

@@ -30,6 +30,7 @@ export function renewPaths(options: RenewPathOptions): AnyPath<unknown>[] {
     }),
     systemPath(BY_ID, {
       pattern: "renew-self",
+      usesOwnToken: true,
       summary: "Renew the caller's own token.",
       operations: { update: systemWrites((call) => renewSelf(options, call)) },
     }),

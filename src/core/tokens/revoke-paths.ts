@@ -39,6 +39,7 @@ export function revokePaths(options: RevokePathOptions): AnyPath<unknown>[] {
     }),
     systemPath({
       pattern: "revoke-self",
+      usesOwnToken: true,
       summary: "Revoke the caller's own token and all its children.",
       operations: { update: systemWrites((call) => handlers.self(call), FREES_SPACE) },
     }),

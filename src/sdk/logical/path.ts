@@ -228,6 +228,8 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   isRepeatable?: true;
   /** The response only admits the client to a stream, so a control group cannot hold the request. */
   opensStream?: true;
+  /** A control group cannot hold the request, since it does not store the caller's token. */
+  usesOwnToken?: true;
   /** Control groups do not apply, since waiting for an approval depends on this path. */
   needsNoApproval?: true;
   /** A write may enable the first audit device: that device then records this request too. */

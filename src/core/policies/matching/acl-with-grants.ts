@@ -75,8 +75,8 @@ export class AclWithGrants implements Acl {
     return rules.includes(undefined) ? undefined : rules[0];
   }
 
-  controllingPolicies(subset: readonly string[]): ControllingPolicies | undefined {
-    return this.own.controllingPolicies(subset);
+  controllingPolicies(): ControllingPolicies | undefined {
+    return this.own.controllingPolicies();
   }
 
   otherCases(path: string): readonly string[] {

@@ -8,7 +8,7 @@ import type { Rule } from "../document/rule.ts";
 import type { Reason } from "../reason.ts";
 import { type AclRules, CompiledAcl, type PoliciesWith } from "./compiled-acl.ts";
 import { type Grant, mergeGrants } from "./grant.ts";
-import { UnresolvedDeny } from "./unresolved-deny.ts";
+import { type UnresolvedControl, UnresolvedDeny } from "./unresolved-deny.ts";
 import { hasWildcardSegment, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
 
 /** @param templates undefined: the caller has no entity, so no template has a value */
@@ -25,14 +25,17 @@ export function mergeRules(rules: readonly Rule[], templates: TemplateContext | 
   const prefixes = new Map<string, Grant[]>();
   const others = new Map<string, Grant[]>();
   const unresolvedDenies: UnresolvedDeny[] = [];
+  const unresolvedControls: UnresolvedControl[] = [];
   for (const rule of rules) {
-    const { pattern, capabilities } = rule;
+    const { pattern, capabilities, constraints } = rule;
     const text = renderTemplate(pattern.parts, templates, pattern.allowsSlashes);
     if (text !== undefined) add(pattern.isPrefix ? prefixes : others, text, rule);
     // A granting rule is dropped if its template has no value.
     else if (capabilities === DENY) unresolvedDenies.push(new UnresolvedDeny(pattern));
+    else if (constraints?.factors)
+      unresolvedControls.push({ paths: new UnresolvedDeny(pattern), grant: rule });
   }
-  return { ...split(prefixes, others), unresolvedDenies };
+  return { ...split(prefixes, others), unresolvedDenies, unresolvedControls };
 }
 
 function add(byPath: Map<string, Grant[]>, text: string, grant: Grant): void {

@@ -1,11 +1,13 @@
 // The compiled rules of a caller's policies. One rule applies to a path: the exact one, or the wildcard rule
 // of highest priority. `allows` does not allocate, unless it also tries a list without its slash.
 import { matchesGlob } from "#lib/base/glob.ts";
+import type { Factor } from "#sdk/logical/control-group.ts";
 import { type Capability, isListOperation } from "#sdk/logical/operation.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { Acl, AclQuestion, ControllingPolicies, DenyScope, ListRule } from "../../model/acl.ts";
 import {
   bitOfOperation,
+  type CapabilitySet,
   DENY,
   grantsSomething,
   NOTHING,
@@ -17,8 +19,13 @@ import {
 } from "../capability-set.ts";
 import { factorsOf, type Grant } from "./grant.ts";
 import { meetsConstraints } from "./meets-constraints.ts";
-import { controllingPolicies, type RuleOrigin, restrictingPolicies } from "./restricting-policies.ts";
-import { isCoveredByAny, type UnresolvedDeny } from "./unresolved-deny.ts";
+import { ANY_PATH, type RuleOrigin, restrictingPolicies } from "./restricting-policies.ts";
+import {
+  isCoveredByAny,
+  type UnresolvedControl,
+  type UnresolvedDeny,
+  unresolvedFactors,
+} from "./unresolved-deny.ts";
 import { countUpTo, WildcardIndex } from "./wildcard-index.ts";
 import { bySpecificity, matchesAfterStem, type WildcardRule } from "./wildcard-rules.ts";
 
@@ -26,6 +33,7 @@ export interface AclRules {
   readonly exact: ReadonlyMap<string, Grant>;
   readonly wildcards: readonly WildcardRule[];
   readonly unresolvedDenies: readonly UnresolvedDeny[];
+  readonly unresolvedControls: readonly UnresolvedControl[];
 }
 
 /** As rendered for the caller, without a final `*`. */
@@ -81,22 +89,24 @@ export class CompiledAcl implements Acl {
     const needed = bitOfOperation(operation) | (question.needsSudo ? SUDO : NOTHING);
     if ((grant.capabilities & needed) !== needed) return false;
     if (this.#isDeniedByTemplate(path)) return false;
+    if (this.#lacksApproval(grant, question)) return false;
     if (grant.constraints === undefined) return true;
-    if (lacksApproval(grant, question)) return false;
     return question.isWithoutBody === true || meetsConstraints(grant.constraints, question);
   }
 
   lacksApproval(question: AclQuestion): boolean {
-    const grant = this.#forList(question.path);
-    return grant !== undefined && lacksApproval(grant, question);
+    return this.#lacksApproval(this.#forList(question.path), question);
   }
 
   listRule({ path }: AclQuestion): ListRule | undefined {
     return this.#forList(path)?.constraints?.list;
   }
 
-  controllingPolicies(subset: readonly string[]): ControllingPolicies | undefined {
-    return controllingPolicies(this.rules, subset, this.#policiesWith);
+  controllingPolicies(): ControllingPolicies | undefined {
+    const all = this.#policiesWith(ANY_PATH, "control-group");
+    return all.length > 0
+      ? { all, templated: this.#policiesWith(ANY_PATH, "templated-control-group") }
+      : undefined;
   }
 
   maySubscribe(path: string, eventType: string): boolean | undefined {
@@ -105,7 +115,7 @@ export class CompiledAcl implements Acl {
     // A filtered list does not reveal every name.
     const showing = grant.capabilities & (grant.constraints?.list?.filters.length ? READ : SHOWS_NAME);
     if (showing === NOTHING || this.#isDeniedByTemplate(path)) return false;
-    if (factorsOf(grant, showing | SUBSCRIBE).length > 0) return false;
+    if (this.#factorsAt(path, grant, showing | SUBSCRIBE).length > 0) return false;
     return grant.eventTypes.some((type) => matchesGlob(type, eventType));
   }
 
@@ -120,6 +130,7 @@ export class CompiledAcl implements Acl {
 
   denies(path: string, allowed?: string, ignoresControlGroups?: boolean): boolean {
     if (this.#isDeniedByTemplate(path)) return true;
+    if (!ignoresControlGroups && this.#factorsAt(path, undefined, READ).length > 0) return true;
     const grant = this.#forList(path);
     if (!grant) return false;
     const isControlled = !ignoresControlGroups && factorsOf(grant, READ).length > 0;
@@ -185,16 +196,25 @@ export class CompiledAcl implements Acl {
     return this.#wildcards.find(path) ?? this.#wildcards.find(bare);
   }
 
+  #lacksApproval(grant: Grant | undefined, { operation, path, needsSudo, isApproved }: AclQuestion): boolean {
+    if (operation === "help") return false;
+    const factors = this.#factorsAt(path, grant, bitOfOperation(operation) | (needsSudo ? SUDO : NOTHING));
+    return factors.length > 0 && isApproved?.(factors) !== true;
+  }
+
+  /** Those of the path's rule, and of the rules whose template has no value. */
+  #factorsAt(path: string, grant: Grant | undefined, used: CapabilitySet): readonly Factor[] {
+    const own = factorsOf(grant, used);
+    const { unresolvedControls } = this.rules;
+    return unresolvedControls.length === 0
+      ? own
+      : [...own, ...unresolvedFactors(unresolvedControls, path, used)];
+  }
+
   #isDeniedByTemplate(path: string): boolean {
     const { unresolvedDenies } = this.rules;
     return unresolvedDenies.length > 0 && isCoveredByAny(unresolvedDenies, path);
   }
-}
-
-function lacksApproval(grant: Grant, { operation, needsSudo, isApproved }: AclQuestion): boolean {
-  if (operation === "help") return false;
-  const factors = factorsOf(grant, bitOfOperation(operation) | (needsSudo ? SUDO : NOTHING));
-  return factors.length > 0 && isApproved?.(factors) !== true;
 }
 
 function openPathsOf(exact: ReadonlyMap<string, Grant>): readonly string[] {

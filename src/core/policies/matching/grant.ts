@@ -13,8 +13,8 @@ export interface Grant {
 const NO_FACTORS: readonly Factor[] = [];
 
 /** The factors that control any of these capabilities. */
-export function factorsOf({ constraints }: Grant, used: CapabilitySet): readonly Factor[] {
-  return constraints?.factors?.filter(({ capabilities }) => (capabilities & used) !== 0) ?? NO_FACTORS;
+export function factorsOf(grant: Grant | undefined, used: CapabilitySet): readonly Factor[] {
+  return grant?.constraints?.factors?.filter(({ capabilities }) => (capabilities & used) !== 0) ?? NO_FACTORS;
 }
 
 /** Any deny wins. Merges all grants in one pass, since pairwise copying takes quadratic time. */

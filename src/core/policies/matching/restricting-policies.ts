@@ -1,15 +1,18 @@
 // Finds the policies of a caller that restrict what a subset of its policies may read. Without them, a token
 // with that subset could read more than the caller.
-import type { ControllingPolicies, DenyScope } from "../../model/acl.ts";
-import { DENY, grantsSomething, NOTHING, READ } from "../capability-set.ts";
+import type { DenyScope } from "../../model/acl.ts";
+import { DENY, NOTHING, READ } from "../capability-set.ts";
 import type { Grant } from "./grant.ts";
 import { byPriority, type WildcardRule, wildcardRule } from "./wildcard-rules.ts";
 
 /** Characters of rule paths to compare. Past that, a rule is assumed to override the others. */
 const MAX_COMPARED = 2_000_000;
 
-/** Selects rules by their kind. Deny rules whose template has no value all have the path `*`. */
-export type RuleOrigin = "literal" | "template" | "unresolved-deny" | "control-group";
+/**
+ * Selects rules by their kind. All rules of the last three kinds have the path `*`. "unresolved": a deny rule
+ * or control group whose template has no value.
+ */
+export type RuleOrigin = "literal" | "template" | "unresolved" | "control-group" | "templated-control-group";
 export const ANY_PATH = { text: "", isPrefix: true } as const;
 
 interface Rules {
@@ -46,7 +49,7 @@ export function restrictingPolicies(
   });
   const omitted = restricting
     .flatMap((rule) => policiesWith(rule))
-    .concat(policiesWith(ANY_PATH, "unresolved-deny"))
+    .concat(policiesWith(ANY_PATH, "unresolved"))
     .filter((name) => !isInSubset(name));
   // Without an entity, a templated rule applies only if it denies.
   const dropped = all
@@ -58,37 +61,6 @@ export function restrictingPolicies(
       return (isMerged && allowsRead(rule.grant)) || overridesReading(rule) ? owners : [];
     });
   return [...new Set([...omitted, ...dropped])];
-}
-
-/** `undefined`: no rule has a control group. */
-export function controllingPolicies(
-  { exact, wildcards }: Rules,
-  subset: readonly string[],
-  policiesWith: Parameters<typeof restrictingPolicies>[2],
-): ControllingPolicies | undefined {
-  const all = [...exact].map(([text, grant]) => wildcardRule(text, false, grant)).concat(wildcards);
-  const controlled = all.filter(({ grant }) => grant.constraints?.factors);
-  if (controlled.length === 0) return undefined;
-  const isInSubset = (name: string): boolean => subset.includes(name);
-  const granting = all.filter(
-    (rule) => grantsSomething(rule.grant.capabilities) && policiesWith(rule).some(isInSubset),
-  );
-  const overridesGranting = overridesAny(granting.filter((rule) => rule.isPrefix || rule.pieces.length > 0));
-  const ownersOf = (rules: readonly WildcardRule[]): string[] => [
-    ...new Set(rules.flatMap((rule) => policiesWith(rule, "control-group"))),
-  ];
-  const allowed = controlled.filter((rule) => policiesWith(rule).some(isInSubset) || overridesGranting(rule));
-  const templated = allowed.flatMap((rule) => {
-    const owners = ownersOf([rule]).filter((name) => policiesWith(rule, "template").includes(name));
-    if (owners.length === 0) return [];
-    // A templated rule of the subset grants nothing without the entity either.
-    return policiesWith(rule, "literal").some(isInSubset) || overridesGranting(rule) ? owners : [];
-  });
-  return {
-    omitted: ownersOf(controlled).filter((name) => !isInSubset(name)),
-    avoided: ownersOf(allowed).filter((name) => !isInSubset(name)),
-    templated: [...new Set(templated)],
-  };
 }
 
 /** A rule can only override rules whose stem is a prefix of its own, so only those are compared. */

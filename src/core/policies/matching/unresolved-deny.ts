@@ -1,10 +1,14 @@
 // A deny rule whose template has no value for this caller. Without it, the caller could do what the rule
-// prevents. So it denies every path that any value could match, before all other rules.
+// prevents. So it denies every path that any value could match, before all other rules. A control group
+// in such a rule applies to the same paths.
 
 import { matchesGlob } from "#lib/base/glob.ts";
 import { indexOfText } from "#lib/base/text-search.ts";
+import type { Factor } from "#sdk/logical/control-group.ts";
+import type { CapabilitySet } from "../capability-set.ts";
 import type { PathPattern } from "../document/path-pattern.ts";
 import type { TemplatePart } from "../document/path-template.ts";
+import { factorsOf, type Grant } from "./grant.ts";
 
 /** The literal parts of one path segment around its templates. Without a template there is one part. */
 type Segment = readonly [string, ...string[]];
@@ -17,6 +21,24 @@ export function isCoveredByAny(denies: readonly UnresolvedDeny[], path: string):
   if (denies.length * path.length > MAX_SEARCHED_CHARACTERS) return true;
   const bare = path.endsWith("/") ? path.slice(0, -1) : undefined;
   return denies.some((deny) => deny.covers(path) || (bare !== undefined && deny.covers(bare)));
+}
+
+export interface UnresolvedControl {
+  readonly paths: UnresolvedDeny;
+  /** Only its factors apply. */
+  readonly grant: Grant;
+}
+
+/** The factors that control any of these capabilities at the path; all of them if the path is too long. */
+export function unresolvedFactors(
+  controls: readonly UnresolvedControl[],
+  path: string,
+  used: CapabilitySet,
+): Factor[] {
+  const isTooLong = controls.length * path.length > MAX_SEARCHED_CHARACTERS;
+  return controls.flatMap(({ paths, grant }) =>
+    isTooLong || isCoveredByAny([paths], path) ? factorsOf(grant, used) : [],
+  );
 }
 
 export class UnresolvedDeny {

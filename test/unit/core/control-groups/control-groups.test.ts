@@ -199,7 +199,7 @@ test("a child token cannot omit the policy with the control group", async () => 
   const { core, ada } = await aControlGroup();
   const create = (policies: string[]) => core.post("auth/token/create", { policies }, ada.client_token);
   assert.match((await create(["wide"])).errors.join(), /avoid a control group; add control/);
-  assert.equal((await create(["default"])).status, 200);
+  assert.equal((await create(["control"])).status, 200);
 });
 
 test("a snapshot read cannot await approval", async () => {

@@ -13,46 +13,64 @@ const rule = (path: string, more = "") => `path "${path}" {
 `;
 const withRules = (control: string) => aControlGroup(undefined, { control });
 
-test("a token without the user's entity cannot avoid a templated control group", async () => {
+const TEAM = rule("kv/data/{{identity.entity.metadata.team}}/*");
+
+for (const team of [undefined, "a+b", "a/b"])
+  test(`a templated control group covers every value's paths if its value is ${team}`, async () => {
+    const { core, ada, approved, unwrap } = await withRules(TEAM);
+    await core.post(`identity/entity/id/${ada.entity_id}`, { metadata: { team } });
+    const path = `kv/data/${team ?? "red"}/key`;
+    const held = (await core.post(path, { data: { a: "1" } }, ada.client_token)).body.wrap_info;
+    assert.equal((await core.get(path)).status, 404);
+    assert.equal((await unwrap(await approved(held))).data.version, 1);
+    assert.equal((await core.get(PROD, ada.client_token)).data.data.password, "old");
+  });
+
+test("a templated control group without a value grants nothing", async () => {
+  const { core, ada } = await withRules(rule("other/{{identity.entity.metadata.team}}"));
+  assert.equal((await core.get("other/red", ada.client_token)).status, 403);
+});
+
+test("an orphan without an entity keeps a templated control group", async () => {
   const { core, ada } = await withRules(rule("kv/data/{{identity.entity.id}}"));
-  const create = (path: string) => core.post(`auth/token/${path}`, {}, ada.client_token);
-  assert.match((await create("create-orphan")).errors.join(), /a templated rule of control/);
-  assert.equal((await create("create")).status, 200);
+  const { auth } = await core.post("auth/token/create-orphan", {}, ada.client_token);
+  const { body } = await core.get(`kv/data/${ada.entity_id}`, auth.client_token);
+  assert.equal(body.wrap_info.creation_path, `kv/data/${ada.entity_id}`);
 });
 
-test("an orphan may keep a templated control group on a path that nothing else allows", async () => {
-  const { core, ada } = await withRules(rule("other/{{identity.entity.id}}"));
-  assert.equal((await core.post("auth/token/create-orphan", {}, ada.client_token)).status, 200);
+test("a token of another entity cannot avoid a templated control group", async () => {
+  const { core, ada } = await withRules(rule("kv/data/{{identity.entity.id}}"));
+  await core.post("auth/token/roles/any", { allowed_entity_aliases: "*" });
+  const { errors } = await core.post("auth/token/create/any", { entity_alias: "other" }, ada.client_token);
+  assert.match(errors.join(), /a templated rule of control/);
 });
 
-test("a child token that omits the control group gets no access grant", async () => {
-  const { core, ada, ben } = await aControlGroup();
-  const { auth } = await core.post("auth/token/create", { policies: ["default"] }, ada.client_token);
-  const wish = { paths: [PROD], capabilities: ["read"], reason: "test" };
-  const { id } = (await core.post("identity/access/own", wish, ada.client_token)).data;
-  await core.post(`identity/access/request/${id}`, { decision: "grant" }, ben.client_token);
-  assert.equal((await core.get(PROD, auth.client_token)).status, 403);
+for (const control of [rule("sys/auth/*"), TEAM])
+  test(`a child token keeps the control group of ${control.split(" ")[1]}, whatever else it has`, async () => {
+    const { core, ada } = await withRules(control);
+    const { errors } = await core.post("auth/token/create", { policies: ["default"] }, ada.client_token);
+    assert.match(errors.join(), /add control/);
+  });
+
+test("a child token need not name an identity policy with a control group", async () => {
+  const { core, ben } = await aControlGroup();
+  await core.post(`identity/entity/id/${ben.entity_id}`, { policies: ["control"] });
+  const body = { policies: ["wide"], limit_identity_policies: true };
+  const { auth } = await core.post("auth/token/create", body, ben.client_token);
+  assert.equal((await core.get(PROD, auth.client_token)).body.wrap_info.creation_path, PROD);
 });
 
-test("a child token that omits the control group gets no later identity policy", async () => {
-  const { core, ada } = await aControlGroup();
-  const { auth } = await core.post("auth/token/create", { policies: ["default"] }, ada.client_token);
-  await core.post(`identity/entity/id/${ada.entity_id}`, { policies: ["wide"] });
-  assert.equal((await core.get(PROD, auth.client_token)).status, 403);
-});
-
-test("a batch token cannot omit the control group", async () => {
-  const { core, ada } = await aControlGroup();
-  const body = { policies: ["default"], type: "batch" };
-  assert.match((await core.post("auth/token/create", body, ada.client_token)).errors.join(), /add control/);
-});
-
-test("a token may omit the control group if it does not inherit the policy that allows the path", async () => {
-  const { core, ada } = await aControlGroup();
-  await core.post(`identity/entity/id/${ada.entity_id}`, { policies: ["wide"] });
-  const body = { policies: ["default"], limit_identity_policies: true };
-  assert.equal((await core.post("auth/token/create", body, ada.client_token)).status, 200);
-});
+for (const path of [
+  "auth/token/lookup-self",
+  "auth/token/renew-self",
+  "auth/token/revoke-self",
+  "sys/wrapping/unwrap",
+])
+  test(`${path} cannot await approval, since it needs the caller's token`, async () => {
+    const { core, ada } = await withRules(rule(path));
+    const body = path.startsWith("sys/") ? { token: "other" } : {};
+    assert.match((await core.post(path, body, ada.client_token)).errors.join(), /cannot await/);
+  });
 
 const KEYS = { allowed_managed_keys: ["ca"] };
 const APPROVED: readonly (readonly [
