@@ -149,15 +149,17 @@ async function allPages(call: Call): Promise<ApiResponse> {
   });
   if (first && !first.warnings.some((text) => text.startsWith(IS_CUT))) return first;
   const response = first ?? (await page(undefined));
+  const limit = Number(query.limit) || Number.POSITIVE_INFINITY;
   let keys: readonly string[] = [];
   const info = {};
   for (
     let { data } = response;
     textsOf(data.keys).length > 0 && textsOf(data.keys).at(-1) !== keys.at(-1);
   ) {
-    keys = [...keys, ...textsOf(data.keys)];
+    // Callers take any length other than `limit` for the end of the list.
+    keys = [...keys, ...textsOf(data.keys)].slice(0, limit);
     Object.assign(info, data.key_info);
-    if (keys.length >= Number(query.limit)) break;
+    if (keys.length === limit) break;
     data = (await page(keys.at(-1)).catch(emptyIfNotFound)).data;
   }
   return { ...response, data: { ...response.data, keys, key_info: info }, warnings: [] };

@@ -10,7 +10,7 @@ const place = await startServerWithPage();
 const { address, complaints, page, root } = place;
 after(() => place[Symbol.asyncDispose]());
 
-const { agree, logIn, open, panel, press, shown } = handsOn(page);
+const { agree, choose, logIn, open, panel, press, shown } = handsOn(page);
 
 async function put(path: string, body: object) {
   const response = (await root.put(`/v1/${path}`, body)).expect(200, 204);
@@ -173,6 +173,21 @@ test("a folder shows all of its names under a pagination limit", { skip }, async
   );
   await visit("secrets/secret/paged/", user.client_token);
   await page().getByRole("link", { name: "last" }).waitFor();
+});
+
+test("a folder's actions cover all secrets when the page size does not divide a scan", { skip }, async () => {
+  // The first scan asks for 1,000 names, and two pages have 1,002.
+  const names = Array.from({ length: 1003 }, (_, at) => `secret/data/many/${at}`);
+  while (names.length > 0)
+    await Promise.all(names.splice(0, 50).map((path) => put(path, { data: { x: "1" } })));
+  const user = await userWith(
+    "scanner",
+    'path "secret/metadata/*" { capabilities = ["list", "scan", "delete"], pagination_limit = 501 }',
+  );
+  await visit("secrets/secret/many/", user.client_token);
+  await choose("Delete permanently");
+  const question = page().getByText(/Secrets found/);
+  assert.match(await question.innerText(), /Secrets found: 1,003/);
 });
 
 test("the leases page leads to a quota and its count", { skip }, async () => {
