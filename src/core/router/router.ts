@@ -67,7 +67,7 @@ export class Router {
 
   #opened(key: string, record: CachedRecord<MountEntry>): OpenMount | undefined {
     const open = this.#open.get(key);
-    // A record that was only evicted keeps its engine: closing it would abort its database requests.
+    // A record that was only evicted keeps its engine: reopening it would lose its connections.
     if (open?.version === record.version) return open.mount;
     const entry = record.value;
     const declared = entry && this.#options.catalog.get(engineKey(entry));

@@ -110,7 +110,8 @@ export class MountEgress implements Egress {
   readonly #proxy: ProxySettings;
   /** By the hosts that they reach and the authorities that they trust. */
   readonly #pools = new Map<string, NodeTransport>();
-  readonly #sockets = new Set<{ destroy(): void }>();
+  /** With the check whether each is in use. */
+  readonly #sockets = new Map<Socket, () => boolean>();
   #running = 0;
   #isClosed = false;
 
@@ -153,9 +154,9 @@ export class MountEgress implements Egress {
     return this.#counted(() => exchangeDatagrams(exchange));
   }
 
-  openSocket(place: SocketPlace): DriverSocket {
+  openSocket(place: SocketPlace, isInUse = (): boolean => false): DriverSocket {
     const socket = openDriverSocket(place);
-    this.#sockets.add(socket);
+    this.#sockets.set(socket, isInUse);
     socket.once("close", () => this.#sockets.delete(socket));
     return socket;
   }
@@ -177,7 +178,7 @@ export class MountEgress implements Egress {
     this.#isClosed = true;
     for (const pool of this.#pools.values()) pool.closeIdle();
     this.#pools.clear();
-    for (const socket of this.#sockets) socket.destroy();
+    for (const [socket, isInUse] of this.#sockets) if (!isInUse()) socket.destroy();
   }
 
   /** @throws EgressError when too many others are under way */

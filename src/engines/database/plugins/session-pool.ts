@@ -33,6 +33,8 @@ interface Kept {
 export class SessionPool {
   readonly #options: PoolOptions;
   readonly #idle: Kept[] = [];
+  /** The sockets of each running call. They stay open when the core closes or reopens the mount. */
+  readonly #inUse = new Set<ReadonlySet<Duplex>>();
   #isClosed = false;
 
   constructor(options: PoolOptions) {
@@ -62,6 +64,7 @@ export class SessionPool {
     const sockets = idle?.sockets ?? new Set<Duplex>();
     const end = () => destroyAll(sockets);
     time.signal.addEventListener("abort", end);
+    this.#inUse.add(sockets);
     let hasSession = false;
     try {
       time.signal.throwIfAborted();
@@ -74,6 +77,7 @@ export class SessionPool {
       end();
       throw failureOf(error, time, hasSession);
     } finally {
+      this.#inUse.delete(sockets);
       time.signal.removeEventListener("abort", end);
     }
   }
@@ -97,7 +101,7 @@ export class SessionPool {
       open: (place) => {
         // Stops a driver that tries several addresses in turn.
         signal.throwIfAborted();
-        const socket = this.#options.egress.openSocket(place) as Duplex;
+        const socket = this.#options.egress.openSocket(place, () => this.#inUse.has(sockets)) as Duplex;
         socket.on("error", (error) => {
           fault ??= error;
         });

@@ -1,10 +1,13 @@
 // Sessions with a database that are used again.
 import assert from "node:assert/strict";
-import { PassThrough } from "node:stream";
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { type Duplex, PassThrough } from "node:stream";
 import { test } from "node:test";
 import { widthOf } from "#engines/database/config/connection-record.ts";
 import type { Session } from "#engines/database/plugins/plugin.ts";
 import { SessionPool } from "#engines/database/plugins/session-pool.ts";
+import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 
 const time = { signal: new AbortController().signal, remainingMs: () => 30_000 };
@@ -30,6 +33,34 @@ test("after a session without an answer, no other one of the same time is tried"
   const next = await pool.use(time, async (session) => session);
   assert.equal(opened.indexOf(next), 3);
   pool.close();
+});
+
+test("closing the mount closes idle sessions, and lets a running call finish", async (t) => {
+  const server = createServer((socket) => socket.on("error", () => {}).resume()).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  const egress = new MountEgress();
+  const sockets: Duplex[] = [];
+  const pool = new SessionPool({
+    egress,
+    clock: { pause: async () => {}, wallMs: Date.now },
+    maxIdle: 4,
+    maxLifetimeMs: 0,
+    async connect(line) {
+      sockets.push(line.open({ host: "127.0.0.1", port }));
+      return {} as Session;
+    },
+  });
+  t.after(() => {
+    pool.close();
+    server.close();
+  });
+  await Promise.all([1, 2].map(() => pool.use(time, async () => {})));
+  const destroyed = await pool.use(time, async () => {
+    egress.close();
+    return sockets.map((socket) => socket.destroyed);
+  });
+  assert.deepEqual(destroyed, [true, false]);
 });
 
 test("below 0, max_open_connections is no limit", () => {
