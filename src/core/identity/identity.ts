@@ -40,6 +40,9 @@ import { missingMfa } from "./mfa/missing-factor.ts";
 import { MfaServices } from "./mfa/services/factor-services.ts";
 
 const MAX_KNOWN = 16_384;
+/** Heap size of an identity's reference to one record, such as a group. */
+const BYTES_PER_RECORD = 128;
+const BYTES_PER_POLICY = 8;
 
 /**
  * A thread's cache of the entities behind recent tokens. Group policies and templates are computed once per
@@ -52,6 +55,7 @@ class KnownIdentities {
 
   constructor(cache: StateCache) {
     this.#cache = cache;
+    cache.onRelease(() => this.#known.clear());
     cache.onChange("identity", (key) => this.#changed(key));
     cache.onChange("job", (key) => {
       if (key?.startsWith(mountRemovalKey(""))) this.#known.clear();
@@ -65,7 +69,7 @@ class KnownIdentities {
   }
 
   #read(key: string, namespace: string, entityId: string): CallerIdentity | undefined {
-    const { value: stored, version } = this.#cache.read(entityRecord, key);
+    const { value: stored, version } = this.#cache.retain(entityRecord, key);
     if (!stored) {
       const merged = this.#cache.read(idRecord, mergedKey(namespace, entityId)).value;
       return merged && this.find(namespace, merged.id);
@@ -79,7 +83,7 @@ class KnownIdentities {
     });
     const groups = groupsAbove(entity, (id) => {
       const groupAt = groupKey(namespace, id);
-      const record = this.#cache.read(groupRecord, groupAt);
+      const record = this.#cache.retain(groupRecord, groupAt);
       authPreconditions.push({ key: groupAt, version: record.version });
       return record.value;
     });
@@ -93,6 +97,9 @@ class KnownIdentities {
       ...(entity.grants?.length && { grants: entity.grants }),
       authPreconditions,
     };
+    this.#cache.charge(
+      authPreconditions.length * BYTES_PER_RECORD + identity.policies.length * BYTES_PER_POLICY,
+    );
     if (this.#known.size >= MAX_KNOWN) this.#known.clear();
     this.#known.set(key, identity);
     return identity;

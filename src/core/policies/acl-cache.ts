@@ -6,7 +6,6 @@ export interface CachedAcl {
   readonly acl: Acl;
   /** When the first of its policies expires. */
   readonly expiresAtMs: number;
-  readonly ruleCount: number;
 }
 
 interface Node<T> {
@@ -14,14 +13,12 @@ interface Node<T> {
   value: T | undefined;
 }
 
+/** Their total size is limited by `StateCache.charge`. */
 const MAX_SETS = 4096;
-/** Limit on the total number of rules and names in the cache. */
-const MAX_WEIGHT = 1_000_000;
 
 export class AclCache<T extends CachedAcl> {
   #root = emptyNode<T>();
   #sets = 0;
-  #weight = 0;
 
   get size(): number {
     return this.#sets;
@@ -35,19 +32,16 @@ export class AclCache<T extends CachedAcl> {
 
   /** Clears the cache when it is full, which is rare. Compiling an ACL again is cheap. */
   set(namespace: string, names: readonly string[], value: T): void {
-    const weight = value.ruleCount + names.length;
-    if (this.#sets >= MAX_SETS || this.#weight + weight > MAX_WEIGHT) this.clear();
+    if (this.#sets >= MAX_SETS) this.clear();
     let node = childOf(this.#root, namespace);
     for (const name of names) node = childOf(node, name);
     if (!node.value) this.#sets++;
-    this.#weight += weight;
     node.value = value;
   }
 
   clear(): void {
     this.#root = emptyNode<T>();
     this.#sets = 0;
-    this.#weight = 0;
   }
 }
 

@@ -36,6 +36,9 @@ const NEVER = Number.POSITIVE_INFINITY;
 const NO_CHECKS: readonly Check[] = [];
 /** Policies up to this total size are parsed and compiled in one turn. */
 const BYTES_AT_ONCE = 128 * 1024;
+/** Heap size of a compiled rule and of a cached policy name, without their text. */
+const BYTES_PER_RULE = 256;
+const BYTES_PER_NAME = 400;
 
 export class Policies {
   readonly #options: PoliciesOptions;
@@ -50,6 +53,7 @@ export class Policies {
   constructor(options: PoliciesOptions) {
     this.#options = options;
     this.#library = new PolicyLibrary(options);
+    options.cache.onRelease(() => this.#sets.clear());
     options.cache.onChange("policy", (key) => this.#changed(key));
   }
 
@@ -221,15 +225,16 @@ export class Policies {
 
   #compiled(set: PolicySet, rules: AclRules, templates: TemplateContext | undefined): Compiled {
     const { authPreconditions, expiresAtMs, ruleCount, isTemplated, problem } = set;
+    const ofNames = authPreconditions.reduce((bytes, { key }) => bytes + BYTES_PER_NAME + 2 * key.length, 0);
+    this.#options.cache.charge(ofNames + (problem ? 0 : set.bytes + ruleCount * BYTES_PER_RULE));
     const common = { authPreconditions, expiresAtMs, forIdentities: new WeakMap<TemplateContext, Acl>() };
     if (problem === undefined)
       return {
         ...common,
         acl: new CompiledAcl(rules, set.policiesByPath(templates)),
-        ruleCount,
         isTemplated,
       };
     this.#options.logger.error(`denied a request: ${problem}`, { policy: set.lastName });
-    return { ...common, acl: { ...CLOSED_ACL, problem }, ruleCount: 0, isTemplated: false };
+    return { ...common, acl: { ...CLOSED_ACL, problem }, isTemplated: false };
   }
 }

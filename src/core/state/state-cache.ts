@@ -23,9 +23,12 @@ const MAX_RECORDS = 65_536;
 const MAX_BYTES = 32 * 1024 * 1024;
 /** Any client can name absent keys, and a few long ones must not displace the records in use. */
 const MAX_ABSENT_KEY_LENGTH = 512;
+/** Of identities, ACLs and other data that is computed from records. */
+const MAX_DERIVED_BYTES = 96 * 1024 * 1024;
 
 interface Entry extends CachedRecord<unknown> {
   readonly bytes: number;
+  isRetained: boolean;
 }
 
 export interface StateCacheOptions {
@@ -49,8 +52,10 @@ export class StateCache {
   readonly #options: StateCacheOptions;
   readonly #records = new Map<string, Entry>();
   readonly #listeners: { area: string; changed: (key: string | undefined) => void }[] = [];
+  readonly #releasers: (() => void)[] = [];
   #generation: number;
   #bytes = 0;
+  #derivedBytes = 0;
 
   constructor(options: StateCacheOptions) {
     this.#options = options;
@@ -60,6 +65,32 @@ export class StateCache {
   /** Calls back with each changed key of an area; `undefined`: any key may have changed. */
   onChange(area: KeyArea, changed: (key: string | undefined) => void): void {
     this.#listeners.push({ area: `${area}/`, changed });
+  }
+
+  /** Calls back when caches of derived data must be emptied to free memory. */
+  onRelease(release: () => void): void {
+    this.#releasers.push(release);
+  }
+
+  /**
+   * Accounts for derived data, before the caller caches it. It is never subtracted, and all of it is released
+   * together with the records: a cached token keeps its identity and ACL alive after their caches drop them.
+   * @param bytes an estimate
+   */
+  charge(bytes: number): void {
+    if (this.#derivedBytes + bytes > MAX_DERIVED_BYTES) this.#release();
+    this.#derivedBytes += bytes;
+  }
+
+  /** Like `read`, for a record that derived data keeps alive after its eviction. */
+  retain<T>(kind: RecordKind<T>, key: string): CachedRecord<T> {
+    const record = this.read(kind, key);
+    const entry = this.#records.get(key);
+    if (entry && !entry.isRetained) {
+      entry.isRetained = true;
+      this.charge(entry.bytes);
+    }
+    return record;
   }
 
   /** Resolves when there are changes for `refresh`, or `signal` aborts. */
@@ -109,6 +140,7 @@ export class StateCache {
       version: stored?.version ?? 0,
       value: stored && kind.decode(barrier.decrypt(key, stored.value)),
       bytes: key.length + (stored?.value.length ?? 0),
+      isRetained: false,
     };
     if (stored || key.length <= MAX_ABSENT_KEY_LENGTH) this.#keep(key, record);
     return record;
@@ -116,9 +148,15 @@ export class StateCache {
 
   /** Drops everything: the barrier was sealed, or changes were missed. */
   clear(): void {
+    this.#release();
+    for (const { changed } of this.#listeners) changed(undefined);
+  }
+
+  #release(): void {
     this.#records.clear();
     this.#bytes = 0;
-    for (const { changed } of this.#listeners) changed(undefined);
+    this.#derivedBytes = 0;
+    for (const release of this.#releasers) release();
   }
 
   #keep(key: string, entry: Entry): void {

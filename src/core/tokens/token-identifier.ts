@@ -193,6 +193,7 @@ export class TokenIdentifier {
       known.identity = identity;
       known.caller = callerOf(known.entry, identity);
       known.identified = undefined;
+      if (identity && known.stored) this.#options.cache.charge(bytesPerToken(identity));
     }
     if (identity && known.entry.identityLimit) return this.#withLimit(known, identity);
     if (identity?.grants) return this.#withGrants(known, identity);
@@ -323,6 +324,11 @@ function knownOf(entry: TokenEntry, stored: Principal["stored"], kind: Principal
     lineageEpoch: -1,
     identified: undefined,
   };
+}
+
+/** Each cached token has its own copy of the preconditions and policy names, and two in its audit text. */
+function bytesPerToken({ authPreconditions, policies }: CallerIdentity): number {
+  return policies.reduce((bytes, name) => bytes + 24 + 2 * name.length, 8 * authPreconditions.length);
 }
 
 function callerOf(entry: TokenEntry, identity: CallerIdentity | undefined): Caller {

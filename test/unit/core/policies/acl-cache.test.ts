@@ -3,10 +3,9 @@ import { test } from "node:test";
 import { AclCache, type CachedAcl } from "#core/policies/acl-cache.ts";
 import { CLOSED_ACL } from "#core/policies/matching/compiled-acl.ts";
 
-const entry = (ruleCount = 1): CachedAcl => ({
+const entry = (): CachedAcl => ({
   acl: CLOSED_ACL,
   expiresAtMs: Number.POSITIVE_INFINITY,
-  ruleCount,
 });
 
 test("the tuple is the key: order, number and namespace matter", () => {
@@ -35,12 +34,6 @@ test("it holds so many sets and begins anew", () => {
     assert.ok(cache.size <= 4096);
   }
   assert.ok(cache.get("root", ["p9999"]));
-});
-
-test("it holds so many rules and begins anew", () => {
-  const cache = new AclCache<CachedAcl>();
-  for (let at = 0; at < 50; at++) cache.set("root", [`p${at}`], entry(100_000));
-  assert.ok(cache.size < 10);
 });
 
 test("a set that is put again is counted once", () => {

@@ -1,0 +1,92 @@
+// Identities and ACLs are computed from cached records, and share one memory limit.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { StateCache } from "#core/state/state-cache.ts";
+import { bytesRecord } from "#sdk/logical/record.ts";
+import { PolicyHarness } from "#test/policies/policy-harness.ts";
+import { identityCore, login } from "../identity/stage/identity-core.ts";
+
+const LIMIT = 96 * 2 ** 20;
+const kind = bytesRecord("sample", 1);
+
+/** Whether `work` causes a release if only `room` bytes are left. */
+async function exceeds(cache: StateCache, room: number, work: () => unknown): Promise<boolean> {
+  cache.charge(LIMIT);
+  cache.charge(LIMIT - room);
+  let isReleased = false;
+  cache.onRelease(() => {
+    isReleased = true;
+  });
+  await work();
+  return isReleased;
+}
+
+/** A user whose group has 100 policies with names of 200 characters, and 20 parent groups. */
+async function aMember() {
+  const core = await identityCore({ ada: {} });
+  const { auth } = await login(core, "ada");
+  const policies = Array.from({ length: 100 }, (_, at) => String(at).padEnd(200, "x"));
+  const { data } = await core.post("identity/group", { member_entity_ids: [auth.entity_id], policies });
+  for (let at = 0; at < 20; at++) await core.post("identity/group", { member_group_ids: [data.id] });
+  core.thread.cache.refresh();
+  return { core, cache: core.thread.cache, find: () => core.thread.identity.find("root", auth.entity_id) };
+}
+
+test("a release drops records and ACLs, but reports no change", () => {
+  const harness = new PolicyHarness();
+  const { cache } = harness;
+  const acl = harness.aclFor("default");
+  const record = cache.read(kind, "token/root/a");
+  cache.onChange("mount", () => assert.fail("engines would be reopened"));
+  cache.charge(LIMIT);
+  assert.notEqual(cache.read(kind, "token/root/a"), record);
+  assert.notEqual(harness.aclFor("default"), acl);
+});
+
+test("a retained record is charged once", async () => {
+  const harness = new PolicyHarness();
+  const transaction = harness.transaction();
+  transaction.write(kind, "token/root/a", new Uint8Array(1000));
+  harness.commit(transaction);
+  const retainTwice = () => [1, 2].map(() => harness.cache.retain(kind, "token/root/a"));
+  assert.ok(await exceeds(harness.cache, 1000, retainTwice));
+  assert.ok(!(await exceeds(harness.cache, 1500, retainTwice)));
+});
+
+test("the ACL of each entity is charged", async () => {
+  const harness = new PolicyHarness();
+  const rules = Array.from({ length: 100 }, (_, at) => `path "kv/${at}/*" { capabilities = ["read"] }`);
+  harness.put("team", rules.join("\n"));
+  harness.cache.refresh();
+  const compile = (entities: number) => () => {
+    for (let at = 0; at < entities; at++)
+      harness.policies.aclFor("root", ["default", "team"], { valueOf: () => `id${at}` });
+  };
+  assert.ok(!(await exceeds(harness.cache, 200_000, compile(1))));
+  assert.ok(await exceeds(harness.cache, 200_000, compile(10)));
+});
+
+test("names without a policy are charged", async () => {
+  const harness = new PolicyHarness();
+  const names = Array.from({ length: 1000 }, (_, at) => `p${at}`);
+  assert.ok(await exceeds(harness.cache, 400_000, () => harness.aclFor(...names)));
+});
+
+test("an identity is charged with its groups, and dropped by a release", async () => {
+  const { cache, find } = await aMember();
+  const before = find();
+  assert.equal(find(), before);
+  assert.ok(await exceeds(cache, 25_000, find));
+  assert.notEqual(find(), before);
+});
+
+test("each token of an entity is charged for the entity's policy names", async () => {
+  const { core, cache } = await aMember();
+  const tokens: string[] = [];
+  for (let at = 0; at < 10; at++) tokens.push((await login(core, "ada")).auth.client_token);
+  const use = (some: readonly string[]) => async () => {
+    for (const token of some) await core.get("identity/group/name/none", token);
+  };
+  assert.ok(!(await exceeds(cache, 300_000, use(tokens.slice(0, 1)))));
+  assert.ok(await exceeds(cache, 300_000, use(tokens)));
+});
