@@ -1,3 +1,5 @@
+import { AWAITS_APPROVAL } from "#lib/base/awaits-approval.ts";
+import { nextPageAfter } from "#lib/base/list-pages.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
 import { namespace } from "../state/namespace.ts";
 import { isObject, type JsonObject, objectOf, parseJson, textOf, textsOf } from "./json.ts";
@@ -84,8 +86,6 @@ export async function send(call: Call): Promise<ApiResponse> {
 }
 
 /** The beginnings of the server's messages. */
-const IS_HELD = "The request has not run";
-const IS_CUT = "pagination_limit shows only";
 const NEEDS_APPROVAL = "Request needs further approval";
 const IS_GONE = "wrapping token is not valid";
 /** The status of the error for a held request. Not 400, which some callers take for an absent object. */
@@ -118,7 +118,7 @@ async function responded(call: Call): Promise<ApiResponse> {
     if (!(error instanceof ApiError && error.message.startsWith(IS_GONE))) throw error;
   }
   const response = await allPages(call);
-  if (!response.warnings.some((text) => text.startsWith(IS_HELD))) return response;
+  if (!response.warnings.includes(AWAITS_APPROVAL)) return response;
   const { token, accessor } = objectOf(response.body.wrap_info);
   held.add({ token: textOf(token), accessor: textOf(accessor), owner: session.token(), read });
   throw new ApiError(HELD, NEEDS_APPROVAL);
@@ -147,7 +147,7 @@ async function allPages(call: Call): Promise<ApiResponse> {
   const first = await withSession(call).catch((error: unknown) => {
     if (query.limit === undefined || !(error instanceof ApiError) || error.status !== 403) throw error;
   });
-  if (first && !first.warnings.some((text) => text.startsWith(IS_CUT))) return first;
+  if (first && nextPageAfter(first.warnings) === undefined) return first;
   const response = first ?? (await page(undefined));
   const limit = Number(query.limit) || Number.POSITIVE_INFINITY;
   let keys: readonly string[] = [];
