@@ -18,10 +18,12 @@ const ANY_NODE = [
   ["perfstandbyok", "true"],
 ] as const;
 
-const LIST_RULES = ["list_scan_response_keys_filter_path", "pagination_limit"];
+const FILTER = "list_scan_response_keys_filter_path";
+const FILTER_WITHOUT_LIST = `${FILTER} without the list capability`;
+const LIST_RULES = [FILTER, "pagination_limit"];
 const ADDED_IN_COFFER_0_2 = ["ML-DSA", "control_group", ...LIST_RULES];
 const ADDED_IN_OPENBAO_2_7 = ["ML-DSA", "control_group"];
-const NOT_IN_OPENBAO = ["hmac", "recover", "subscribe", "subscribe_event_types"];
+const NOT_IN_OPENBAO = ["hmac", "recover", "subscribe", "subscribe_event_types", FILTER_WITHOUT_LIST];
 const NOT_IN_VAULT = ["ML-DSA", "xchacha20-poly1305", "scan", ...LIST_RULES];
 const NOT_EVERYWHERE = new Set([...ADDED_IN_COFFER_0_2, ...NOT_IN_OPENBAO, ...NOT_IN_VAULT]);
 
@@ -56,8 +58,12 @@ export class TargetFeatures {
 
 function featuresOf(policy: string): string[] {
   return new HclReader(parseHcl(policy)).blocks("path", 1).flatMap(({ object }) => {
-    const capabilities = new HclReader(object).texts("capabilities") ?? [];
-    return [...capabilities, ...object.items.map(({ keys }) => keys[0].name)];
+    const rule = new HclReader(object);
+    const capabilities = rule.texts("capabilities") ?? [];
+    const features = [...capabilities, ...object.items.map(({ keys }) => keys[0].name)];
+    // Every legacy `policy` value includes `list` or `deny`.
+    const takesFilter = rule.text("policy") || capabilities.includes("list") || capabilities.includes("deny");
+    return rule.text(FILTER) && !takesFilter ? [...features, FILTER_WITHOUT_LIST] : features;
   });
 }
 

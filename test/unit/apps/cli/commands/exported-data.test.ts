@@ -62,14 +62,23 @@ const RULES: Readonly<Record<string, string>> = {
   recover: 'capabilities = ["recover"]',
   events: 'capabilities = ["read"], subscribe_event_types = ["*"]',
   approval: 'capabilities = ["read"], control_group = { ttl = "1h" }',
+  scanFilter: 'capabilities = ["scan"], list_scan_response_keys_filter_path = "{{ .key }}"',
+  denyFilter: 'capabilities = ["deny"], list_scan_response_keys_filter_path = "{{ .key }}"',
+  legacyFilter: 'policy = "read", list_scan_response_keys_filter_path = "{{ .key }}"',
+  emptyFilter: 'capabilities = ["read"], list_scan_response_keys_filter_path = ""',
 };
+const MORE_FILTERS = ["scanFilter", "denyFilter", "legacyFilter", "emptyFilter"];
 
 for (const [product, status, skipped] of [
-  ["Vault", { version: "2.0.1", enterprise: false }, ["scan", "filter", "pages", "approval"]],
-  ["Vault Enterprise", { version: "1.14.0+ent" }, ["scan", "filter", "pages"]],
-  ["OpenBao 2.6", { version: "2.6.2" }, ["recover", "events", "approval"]],
-  ["OpenBao 2.7", { version: "2.7.0" }, ["recover", "events"]],
-  ["Coffer 0.1", { coffer_version: "0.1.0" }, ["filter", "pages", "approval"]],
+  [
+    "Vault",
+    { version: "2.0.1", enterprise: false },
+    ["scan", "filter", "pages", "approval", ...MORE_FILTERS],
+  ],
+  ["Vault Enterprise", { version: "1.14.0+ent" }, ["scan", "filter", "pages", ...MORE_FILTERS]],
+  ["OpenBao 2.6", { version: "2.6.2" }, ["recover", "events", "approval", "scanFilter"]],
+  ["OpenBao 2.7", { version: "2.7.0" }, ["recover", "events", "scanFilter"]],
+  ["Coffer 0.1", { coffer_version: "0.1.0" }, ["filter", "pages", "approval", ...MORE_FILTERS]],
   ["Coffer 0.2", { coffer_version: "0.2.0" }, []],
 ] as const)
   test(`export skips only the policies that ${product} does not support`, async () => {
