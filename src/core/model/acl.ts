@@ -115,7 +115,7 @@ export function requireStoredPath(
   requireAllowed(acl, { ...questionAt(request, path), fields, needsSudo: call.needsSudo });
 }
 
-function questionAt(request: Request, path: string): AclQuestion {
+export function questionAt(request: Request, path: string): AclQuestion {
   const { parameters, wrapTtlSeconds, isWithoutBody, isApproved } = request;
   const operation = request.recovery ? "recover" : request.operation;
   const question = { operation, path, parameters, wrapTtlSeconds, isApproved, needsSudo: false };

@@ -16,7 +16,7 @@ import type {
   SubRequests,
 } from "#sdk/logical/sub-requests.ts";
 import type { TokenCreator } from "#sdk/logical/token-origin.ts";
-import { type Acl, firstDenied, type ListFilter } from "../model/acl.ts";
+import { type Acl, firstDenied, type ListFilter, questionAt } from "../model/acl.ts";
 import type { CoreResponse } from "../model/core-response.ts";
 import type { Delegation } from "../model/delegation.ts";
 import type { Dispatcher, Requester, Requests, Target } from "../model/dispatcher.ts";
@@ -155,6 +155,10 @@ export class SubRequestDispatcher implements Requests, SubRequests {
 
   denies(path: string, allowed?: string): boolean {
     return this.#deniedBy(this.#principal.acl, path, allowed);
+  }
+
+  lacksApprovalAt(path: string): boolean {
+    return this.#principal.acl.lacksApproval?.(questionAt(this.#parent.request, path)) === true;
   }
 
   firstDenied(find: (denies: SubRequests["denies"]) => string | undefined): string | undefined {

@@ -43,6 +43,8 @@ export interface TokenEntry {
   entityId: string;
   /** The only policies that it inherits from its entity and groups; it gets no grants. Absent: all. */
   identityLimit?: readonly string[];
+  /** Its creator's policies with a control group that it omits. They restrict it, and grant nothing. */
+  restrictedBy?: readonly string[];
   cubbyholeId: string;
   /** Id of the namespace whose policies it has. */
   namespace: string;

@@ -90,9 +90,11 @@ export class TokenCreation {
     const spec = this.#specOf(creation, type, policies);
     if (type === "service") requireValidId(wanted.id);
     const entityId = this.#entityOf(creation);
-    this.#requireControlGroups(creation, { ...spec, entityId });
-    const limit = entityId === "" ? {} : identityLimitOf(creation, type);
-    const outdated = limit.identityLimit ? this.#options.outdatedMembers() : [];
+    const limit = {
+      ...this.#keepControlGroups(creation, { ...spec, entityId }),
+      ...(entityId !== "" && identityLimitOf(creation, type)),
+    };
+    const outdated = limit.identityLimit || limit.restrictedBy ? this.#options.outdatedMembers() : [];
     if (outdated.length > 0) throwInvalid(`limit_identity_policies: upgrade ${outdated.join(", ")} first`);
     this.#mint(call, { ...spec, entityId, ...limit });
     return undefined;
@@ -102,20 +104,25 @@ export class TokenCreation {
    * A user must not avoid an approval with a new token. It keeps every control group, since a second path, a
    * grant or a later edit of its other policies could reach the controlled object.
    */
-  #requireControlGroups({ call, parent, role, isSudo }: Creation, spec: TokenSpec): void {
-    if (isSudo || role?.allowedPolicies.length || role?.allowedPoliciesGlob.length) return;
+  #keepControlGroups(creation: Creation, spec: TokenSpec): Pick<TokenSpec, "restrictedBy"> {
+    const { call, parent, role, isSudo, wanted } = creation;
+    if (isSudo || role?.allowedPolicies.length || role?.allowedPoliciesGlob.length) return {};
     const { all = [], templated = [] } = call.acl?.controllingPolicies?.() ?? {};
-    if (all.length === 0) return;
+    if (all.length === 0) return {};
     const isSameUser = spec.entityId === parent.entityId;
     // Identity policies restrict a token even if it does not inherit them.
     const ofIdentity = isSameUser ? this.#options.identities.policiesOf(call.transaction, spec) : [];
     const kept = new Set([...spec.policies, ...ofIdentity]);
     const omitted = all.filter((name) => !kept.has(name));
     const avoids = "policies: the token would avoid a control group";
-    if (omitted.length > 0) throwInvalid(`${avoids}; add ${omitted.join(", ")}`);
+    if (omitted.length > 0 && spec.type === "batch")
+      throwInvalid(`${avoids}; add ${omitted.join(", ")}, or create a service token`);
+    const lost = wanted.limitsIdentity ? [] : omitted.filter((name) => !parent.restrictedBy?.includes(name));
+    if (lost.length > 0) throwInvalid(`${avoids}; add ${lost.join(", ")}, or set limit_identity_policies`);
     // Without an entity, a templated control group covers the paths of every entity.
     if (!isSameUser && spec.entityId !== "" && templated.length > 0)
       throwInvalid(`${avoids}: a templated rule of ${templated.join(", ")} needs the entity of your token`);
+    return omitted.length > 0 ? { restrictedBy: omitted } : {};
   }
 
   #mint(call: CreateCall, spec: TokenSpec): void {

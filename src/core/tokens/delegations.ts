@@ -96,7 +96,7 @@ export class Delegations {
   /** The sources of a token's permissions, whether or not they still count. */
   describe(token: TokenEntry): Delegator {
     const { displayName: name, policies, entityId, namespace, namespacePath = "", identityLimit } = token;
-    const { createdAtMs } = token;
+    const { createdAtMs, restrictedBy } = token;
     const transaction = this.#options.read();
     let origin = token;
     let tokenRole = roleOf(token);
@@ -116,6 +116,7 @@ export class Delegations {
     return {
       ...{ name, policies, entityId, namespace, namespacePath, createdAtMs, token: referenceTo(token) },
       ...(identityLimit && { identityLimit }),
+      ...(restrictedBy && { restrictedBy }),
       ...(login && { login }),
       ...(tokenRole && { tokenRole }),
     };
@@ -188,7 +189,7 @@ export class Delegations {
     isValid = this.#isValid(delegator, transaction),
   ): Held | undefined {
     const { policies, identities, logins } = this.#options;
-    const { namespace, entityId, login } = delegator;
+    const { namespace, entityId, login, restrictedBy = [] } = delegator;
     if (!isOpen(transaction, namespace, delegator.namespacePath)) return undefined;
     const identity = entityId === "" ? undefined : identities.find(namespace, entityId);
     if (entityId !== "" && (!identity || identity.isDisabled)) return undefined;
@@ -212,7 +213,12 @@ export class Delegations {
     if (delegator.policies.includes(ROOT_POLICY)) return { acl, names, authPreconditions };
     // A policy that no longer counts may have had a deny rule, and losing it must not widen the delegation.
     const ofGroups = current.flatMap((one) => one.ofExternalGroups);
-    const all = withIdentityPolicies(delegator.policies, [...ofLogin, ...ofGroups, ...ofIdentity]);
+    const all = withIdentityPolicies(delegator.policies, [
+      ...ofLogin,
+      ...ofGroups,
+      ...ofIdentity,
+      ...restrictedBy,
+    ]);
     const bound = policies.aclFor(namespace, all, identity?.templates);
     const limited = bound === acl ? acl : new LimitedAcl(acl, bound);
     return {

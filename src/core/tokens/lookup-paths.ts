@@ -105,8 +105,9 @@ function lookUp(finder: TokenFinder, call: SystemReadCall<typeof TOKEN_FIELDS>, 
 
 function lookUpSelf(call: SystemReadCall, show: Show): Response {
   const { token, request } = call;
-  if (!token || !request.token) throw permissionDenied("no token");
-  return show(token, new TextDecoder().decode(request.token.reveal()), call.nowMs);
+  // An approved request runs without the token's ID.
+  if (!token || !(request.token || request.isApproved)) throw permissionDenied("no token");
+  return show(token, new TextDecoder().decode(request.token?.reveal()), call.nowMs);
 }
 
 function lookUpByAccessor(

@@ -195,7 +195,8 @@ export class TokenIdentifier {
       known.identified = undefined;
       if (identity && known.stored) this.#options.cache.charge(bytesPerToken(identity));
     }
-    if (identity && known.entry.identityLimit) return this.#withLimit(known, identity);
+    const isLimited = known.entry.restrictedBy || (identity && known.entry.identityLimit);
+    if (isLimited) return this.#withLimit(known, identity);
     if (identity?.grants) return this.#withGrants(known, identity);
     const acl = policies.aclFor(known.entry.namespace, known.caller.policies, identity?.templates);
     const before = known.identified;
@@ -207,18 +208,19 @@ export class TokenIdentifier {
     return identified;
   }
 
-  #withLimit({ kind, entry, caller, stored }: Known, identity: CallerIdentity): Principal {
+  #withLimit({ kind, entry, caller, stored }: Known, identity: CallerIdentity | undefined): Principal {
     const { policies } = this.#options;
-    const limited = policies.aclFor(entry.namespace, caller.policies, identity.templates);
-    const all = withIdentityPolicies(entry.policies, identity.policies);
-    const acl = new LimitedAcl(limited, policies.aclFor(entry.namespace, all, identity.templates));
+    const limited = policies.aclFor(entry.namespace, caller.policies, identity?.templates);
+    const restricting = new Set([...(identity?.policies ?? []), ...(entry.restrictedBy ?? [])]);
+    const all = withIdentityPolicies(entry.policies, [...restricting]);
+    const acl = new LimitedAcl(limited, policies.aclFor(entry.namespace, all, identity?.templates));
     return new Principal({
       kind,
       entry,
       stored,
       caller,
       acl,
-      authPreconditions: [...policies.authPreconditions(), ...identity.authPreconditions],
+      authPreconditions: [...policies.authPreconditions(), ...(identity?.authPreconditions ?? [])],
     });
   }
 

@@ -52,6 +52,7 @@ export interface TokenSpec {
   boundCidrs: readonly string[];
   entityId: string;
   identityLimit?: readonly string[];
+  restrictedBy?: readonly string[];
   /** The token role that creates it. */
   role?: string;
   login?: NonNullable<TokenEntry["login"]>;
@@ -82,6 +83,7 @@ function entryOf(spec: TokenSpec, nowMs: number, revocationStamp: number | undef
     boundCidrs: spec.boundCidrs,
     entityId: spec.entityId,
     ...(spec.identityLimit && { identityLimit: spec.identityLimit }),
+    ...(spec.restrictedBy && { restrictedBy: spec.restrictedBy }),
     cubbyholeId: "",
     namespace: spec.namespace,
     ...(spec.namespacePath && { namespacePath: spec.namespacePath }),

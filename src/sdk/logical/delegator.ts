@@ -25,6 +25,8 @@ export interface Delegator {
   readonly policies: readonly string[];
   /** As in the token. */
   readonly identityLimit?: readonly string[];
+  /** As in the token. */
+  readonly restrictedBy?: readonly string[];
   /** Absent in records of version 0.1.0. */
   readonly token?: DelegatorToken;
   /** When that token was created. Absent in records of version 0.1.0. */

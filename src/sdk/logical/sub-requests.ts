@@ -62,6 +62,8 @@ export interface SubRequests {
    * @param allowed a rule that also matches this path does not count: a more specific one has overridden it
    */
   denies(path: string, allowed?: string): boolean;
+  /** Whether this request would lack the approvals of a control group at another path of its object. */
+  lacksApprovalAt(path: string): boolean;
   /**
    * For a request that fails if any of several paths is denied: one grant must pass them all.
    * @param find returns a denied path. It runs once for each grant that allows the request.

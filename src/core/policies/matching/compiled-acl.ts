@@ -51,6 +51,8 @@ export class CompiledAcl implements Acl {
   readonly #wildcards: WildcardIndex;
   /** The grants of deny rules with `+` and no final `*`. They also deny lists, whose path ends in a slash. */
   readonly #segmentDenies: ReadonlySet<Grant>;
+  /** The same for rules with a control group, which adds to the rule that applies to the list. */
+  readonly #segmentControls: ReadonlySet<Grant>;
   /** Sorted exact paths that grant something; built when first needed. */
   #openPaths: readonly string[] | undefined;
   #stems: readonly string[] | undefined;
@@ -61,11 +63,9 @@ export class CompiledAcl implements Acl {
   constructor(rules: AclRules, policiesWith: PoliciesWith = () => []) {
     this.rules = rules;
     this.#wildcards = new WildcardIndex(rules.wildcards);
-    this.#segmentDenies = new Set(
-      rules.wildcards.flatMap(({ grant, isPrefix }) =>
-        isPrefix || grantsSomething(grant.capabilities) ? [] : [grant],
-      ),
-    );
+    const ofSegments = rules.wildcards.flatMap(({ grant, isPrefix }) => (isPrefix ? [] : [grant]));
+    this.#segmentDenies = new Set(ofSegments.filter((grant) => !grantsSomething(grant.capabilities)));
+    this.#segmentControls = new Set(ofSegments.filter((grant) => grant.constraints?.factors));
     this.#policiesWith = policiesWith;
   }
 
@@ -130,13 +130,10 @@ export class CompiledAcl implements Acl {
 
   denies(path: string, allowed?: string, ignoresControlGroups?: boolean): boolean {
     if (this.#isDeniedByTemplate(path)) return true;
-    if (!ignoresControlGroups && this.#factorsAt(path, undefined, READ).length > 0) return true;
     const grant = this.#forList(path);
-    if (!grant) return false;
-    const isControlled = !ignoresControlGroups && factorsOf(grant, READ).length > 0;
-    if (grant.capabilities !== DENY && !isControlled) return false;
+    if (!ignoresControlGroups && this.#controlsRead(path, grant, allowed)) return true;
+    if (grant?.capabilities !== DENY) return false;
     if (allowed === undefined) return true;
-    if (grant.capabilities !== DENY) return this.#forList(allowed) !== grant;
     const rule = this.rules.wildcards.find((one) => one.grant === grant);
     return !(rule && allowed.startsWith(rule.stem) && matchesAfterStem(rule, allowed));
   }
@@ -202,13 +199,31 @@ export class CompiledAcl implements Acl {
     return factors.length > 0 && isApproved?.(factors) !== true;
   }
 
-  /** Those of the path's rule, and of the rules whose template has no value. */
+  /** Factors that also control `allowed` do not count: the request for that path has met them. */
+  #controlsRead(path: string, grant: Grant | undefined, allowed: string | undefined): boolean {
+    const factors = this.#factorsAt(path, grant, READ);
+    if (factors.length === 0 || allowed === undefined) return factors.length > 0;
+    const met = new Set(this.#factorsAt(allowed, this.#forList(allowed), READ));
+    return factors.some((factor) => !met.has(factor));
+  }
+
+  /** Those of the path's rule, and of the rules that would override it if they denied the path. */
   #factorsAt(path: string, grant: Grant | undefined, used: CapabilitySet): readonly Factor[] {
     const own = factorsOf(grant, used);
     const { unresolvedControls } = this.rules;
-    return unresolvedControls.length === 0
+    const ofFolder = this.#folderControl(path, grant);
+    return unresolvedControls.length === 0 && !ofFolder
       ? own
-      : [...own, ...unresolvedFactors(unresolvedControls, path, used)];
+      : [...own, ...factorsOf(ofFolder, used), ...unresolvedFactors(unresolvedControls, path, used)];
+  }
+
+  /** A rule with `+` and a control group that matches the path only without its slash. */
+  #folderControl(path: string, deciding: Grant | undefined): Grant | undefined {
+    if (this.#segmentControls.size === 0 || !path.endsWith("/")) return undefined;
+    const bare = path.slice(0, -1);
+    if (this.rules.exact.has(path) || this.rules.exact.has(bare)) return undefined;
+    const grant = this.#wildcards.find(bare);
+    return grant && grant !== deciding && this.#segmentControls.has(grant) ? grant : undefined;
   }
 
   #isDeniedByTemplate(path: string): boolean {

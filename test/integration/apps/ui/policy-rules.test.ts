@@ -72,6 +72,18 @@ test("an approver finds a held request in the inbox, and approves it", { skip },
   await shown("inbox: 1 of 1 approvals");
 });
 
+test("an approver sees the values of a request as they were sent", { skip }, async () => {
+  const { requester, approver } = await controlled("literal", "update");
+  await root
+    .with({ token: requester.client_token })
+    .put("/v1/secret/data/literal", { options: { cas: 2e9 } });
+  await visit("access/requests/", approver.client_token);
+  await page()
+    .getByRole("link", { name: /update secret.data.literal/ })
+    .click();
+  await shown('"cas": 2000000000');
+});
+
 test("a controlled secret opens after one approval", { skip }, async () => {
   const { requester, approveAll } = await controlled("vaulted", "read");
   await visit("secrets/secret/vaulted", requester.client_token);

@@ -72,6 +72,39 @@ for (const path of [
     assert.match((await core.post(path, body, ada.client_token)).errors.join(), /cannot await/);
   });
 
+const LIMITED = { policies: ["wide"], limit_identity_policies: true };
+
+for (const path of ["auth/token/create", "auth/token/create-orphan"]) {
+  test(`a limited token of ${path} and its child keep the control group of an omitted policy`, async () => {
+    const { core, ada, approved, unwrap } = await aControlGroup();
+    const limited = (await core.post(path, LIMITED, ada.client_token)).auth;
+    const child = (await core.post("auth/token/create", {}, limited.client_token)).auth;
+    for (const { client_token } of [limited, child]) {
+      const held = (await core.get(PROD, client_token)).body.wrap_info;
+      assert.equal((await unwrap(await approved(held))).data.data.password, "old");
+    }
+  });
+
+  test(`an omitted policy grants nothing to a limited token of ${path}`, async () => {
+    const { core, ada } = await aControlGroup();
+    const { auth } = await core.post(path, { ...LIMITED, policies: ["default"] }, ada.client_token);
+    assert.equal((await core.get(PROD, auth.client_token)).status, 403);
+  });
+}
+
+test("a batch token cannot omit a control group, since it cannot store the restriction", async () => {
+  const { core, ada } = await aControlGroup();
+  const body = { ...LIMITED, type: "batch" };
+  const { errors } = await core.post("auth/token/create-orphan", body, ada.client_token);
+  assert.match(errors.join(), /add control, or create a service token/);
+});
+
+test("a control group with + holds a list that a wider rule allows", async () => {
+  const { core, ada, approved, unwrap } = await withRules(rule("kv/+").replace('"sudo"', '"list"'));
+  const held = (await core.list("kv/metadata/", ada.client_token)).body.wrap_info;
+  assert.deepEqual((await unwrap(await approved(held))).data.keys, ["prod"]);
+});
+
 const KEYS = { allowed_managed_keys: ["ca"] };
 const APPROVED: readonly (readonly [
   rules: string[],
@@ -80,6 +113,7 @@ const APPROVED: readonly (readonly [
   status: number,
 ])[] = [
   [["auth/token/create"], "auth/token/create", { period: "1h" }, 200],
+  [["auth/token/lookup"], "auth/token/lookup", {}, 200],
   [["sys/mounts/*"], "sys/mounts/new", { type: "kv", config: KEYS }, 204],
   [["sys/mounts/*"], "sys/mounts/kv/tune", KEYS, 204],
   [["sys/mounts/*", "sys/auth/*"], "sys/mounts/auth/staff/tune", { description: "staff" }, 204],
@@ -117,4 +151,41 @@ test("a new mount cannot take managed keys that a controlled tune rule restricts
 test("the status of a request needs no approval itself", async () => {
   const { ada, write, status } = await withRules(rule(PROD) + rule("sys/*"));
   assert.equal((await status(await write(), ada)).data.request_path, PROD);
+});
+
+async function aShopWith(control: string) {
+  const stage = await withRules(`path "config/*" { capabilities = ["read", "update"] }\n${control}`);
+  await stage.core.post("config/apps/shop", {});
+  await stage.core.post("config/namespaces/shop/application", {});
+  await stage.core.post("config/draft/shop/default/application", { items: { host: "db" } });
+  await stage.core.post("config/releases/shop/default/application", {});
+  return stage;
+}
+
+test("an approved config read includes the layers that its unresolved template also controls", async () => {
+  const control = rule("config/data/{{identity.entity.metadata.app}}/*");
+  const { core, ada, approved, unwrap } = await aShopWith(control);
+  const held = (await core.get("config/data/shop/prod/application", ada.client_token)).body.wrap_info;
+  assert.deepEqual((await unwrap(await approved(held))).data.data, { host: "db" });
+});
+
+test("an Apollo item whose writes are controlled cannot be created through its folder", async () => {
+  const items = "config/apollo/openapi/v1/envs/DEV/apps/shop/clusters/default/namespaces/application/items";
+  const group = factor(2, 'controlled_capabilities = ["update"]');
+  const { core, ada } = await aShopWith(rule(`${items}/db.*`).replace(factor(2), group));
+  const create = async (key: string) =>
+    (await core.post(items, { key, value: "1" }, ada.client_token)).status;
+  assert.deepEqual([await create("db.url"), await create("size")], [403, 200]);
+});
+
+test("a limited token cannot grant a path that its omitted policy controls", async () => {
+  const { core, ada, dan } = await aControlGroup();
+  const { auth } = await core.post("auth/token/create-orphan", LIMITED, ada.client_token);
+  const own = { policies: ["default"] };
+  const reader = (await core.post("auth/token/create", own, dan.client_token)).auth.client_token;
+  const wish = { paths: ["kv/data/*"], capabilities: ["read"], reason: "test" };
+  const { id } = (await core.post("identity/access/own", wish, reader)).data;
+  await core.post(`identity/access/request/${id}`, { decision: "grant" }, auth.client_token);
+  const statusOf = async (path: string) => (await core.get(path, reader)).status;
+  assert.deepEqual([await statusOf(PROD), await statusOf("kv/data/other")], [403, 404]);
 });

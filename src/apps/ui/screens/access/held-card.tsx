@@ -43,7 +43,7 @@ export function HeldCard({ accessor }: { accessor: string }) {
       <section class="panel" aria-label={t.controlGroup}>
         <h2 class="value">{more}</h2>
         <Facts facts={factsOf(request)} />
-        {sent.length > 0 && <ValuesView data={Object.fromEntries(sent)} isPlain />}
+        {sent.length > 0 && <ValuesView data={Object.fromEntries(sent)} isPlain isLiteral />}
         {own && <NamedSecret name={t.token} value={own.token} />}
         {request.can_approve === true && <ActionButton class="primary" text={t.allow} act={approve} />}
         {request.approved === true && own && <ActionButton class="primary" text={t.run} act={run} />}

@@ -34,6 +34,8 @@ interface ValuesViewProps {
   areSecret?: boolean;
   /** Shows the API's names instead of labels. */
   isPlain?: boolean;
+  /** Shows values as they were sent, not as dates, sizes or durations. */
+  isLiteral?: boolean;
   /** Whether they were just created, so that the first secret is the main result. */
   areResult?: boolean;
   /** For settings: the mount type, and the fields that write them. */
@@ -42,7 +44,7 @@ interface ValuesViewProps {
 }
 
 export function ValuesView(props: ValuesViewProps) {
-  const { data, areSecret = false, isPlain = false, areResult, type, fields = [] } = props;
+  const { data, areSecret = false, isPlain = false, isLiteral = false, areResult, type, fields = [] } = props;
   // Secret keys are user-defined, so they get no labels.
   const hasOwnNames = isPlain || areSecret;
   const entries = Object.entries(data).filter(([, value]) => value !== null && value !== "");
@@ -61,7 +63,7 @@ export function ValuesView(props: ValuesViewProps) {
               {secret ? (
                 <span class="value">{value === true ? t.secretIsSet : t.asItIs}</span>
               ) : (
-                <Value {...{ name, value, field, areSecret }} isResult={name === result} />
+                <Value {...{ name, value, field, areSecret, isLiteral }} isResult={name === result} />
               )}
             </dd>
           </div>
@@ -76,13 +78,18 @@ interface ValueProps {
   value: unknown;
   field: ApiField | undefined;
   areSecret: boolean;
+  isLiteral: boolean;
   isResult: boolean;
 }
 
-function Value({ name, value, field, areSecret, isResult }: ValueProps) {
+function Value({ name, value, field, areSecret, isLiteral, isResult }: ValueProps) {
   const isReference = field?.isSensitive === false && REFERENCE.test(name);
-  if (!areSecret && (isReference || !isSecret(name, value)))
-    return <PlainValue name={name} value={field?.isDuration ? lengthOf(value) : value} />;
+  const isShown = !areSecret && (isReference || !isSecret(name, value));
+  if (isShown && isLiteral)
+    return (
+      <span class="code value">{typeof value === "string" ? value : JSON.stringify(value, null, 2)}</span>
+    );
+  if (isShown) return <PlainValue name={name} value={field?.isDuration ? lengthOf(value) : value} />;
   const text = isObject(value) ? JSON.stringify(value, null, 2) : textOf(value);
   return <Masked name={name} value={text} isResult={isResult} />;
 }

@@ -1,6 +1,6 @@
 // Items and releases in Apollo's open API.
 import { utf8 } from "#lib/base/bytes.ts";
-import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { needsApproval, permissionDenied } from "#lib/base/permission-denied.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
@@ -76,7 +76,7 @@ async function writeItem(call: WriteCall<Fields>, kind: "create" | "update" | "e
   if (key === "" || value === undefined) throwInvalid(key === "" ? "key is missing" : "value is missing");
   const item: Item = { key, value, ...(comment && { comment }) };
   const place = placeOf(call);
-  if (kind === "create" && deniedItems(call, place)(key)) throw permissionDenied("a policy denies the item");
+  if (kind === "create") requireUnrestricted(call, place, key);
   const draft = await changeDraft(call, place, {
     items(before) {
       const at = before.findIndex((known) => known.key === key);
@@ -181,6 +181,13 @@ function deniedItems(call: Given, { namespace }: Place): (key: string) => boolea
   const others = call.subRequests();
   const folder = `${namespacePathOf(call, namespace)}/items/`;
   return (key) => others.denies(folder + key, call.request.path);
+}
+
+/** A request that creates an item has its key in the body, so rules for the item's path do not match it. */
+function requireUnrestricted(call: Given, place: Place, key: string): void {
+  if (call.subRequests().lacksApprovalAt(`${namespacePathOf(call, place.namespace)}/items/${key}`))
+    throw needsApproval("the item needs approval");
+  if (deniedItems(call, place)(key)) throw permissionDenied("a policy denies the item");
 }
 
 /** The items of the draft, without denied ones. */

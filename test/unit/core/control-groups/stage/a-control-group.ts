@@ -4,6 +4,7 @@ import { Jobs } from "#core/jobs/jobs.ts";
 import { mountPaths } from "#core/mounts/mount-paths.ts";
 import { MountUpgrade } from "#core/mounts/mount-upgrade.ts";
 import { wrappingPaths } from "#core/wrapping/wrapping-paths.ts";
+import { configEngine } from "#engines/config/config-engine.ts";
 import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -39,12 +40,13 @@ export async function aControlGroup(
   const others = { policies: ["wide"] } as never;
   const users = { ada: { policies: ["control", "wide"] } as never, ben: others, cleo: others, dan: others };
   const core = await aCore({
-    engines: [system, cubbyholeEngine, kvEngine, loginEngine(users)],
+    engines: [system, configEngine, cubbyholeEngine, kvEngine, loginEngine(users)],
     mounts: [
       { path: "sys/", type: "system" },
       { path: "cubbyhole/", type: "cubbyhole" },
       { path: "identity/", type: "identity" },
       { path: "kv/", type: "kv", options: { version: "2" } },
+      { path: "config/", type: "config" },
       { path: "auth/staff/", type: "open" },
     ],
     policyTexts: { control: controlled(group), wide: WIDE, ...policyTexts },
