@@ -13,7 +13,7 @@ import { clientOf, UnsealedServer } from "#test/server/unsealed-server.ts";
 const UNWRAPPING = ["POST sys/wrapping/rewrap", "POST sys/wrapping/unwrap"];
 
 /** Any valid token may use these, for its own data only. */
-const SELF_SERVICE = /^\w+ sys\/internal\/ui\/(bookmarks|folder|secrets)$/;
+const SELF_SERVICE = /^\w+ sys\/(internal\/ui\/(bookmarks|folder|secrets)|control-group\/request)$/;
 
 /** Answered without the barrier. */
 const SERVED_WHILE_SEALED = [

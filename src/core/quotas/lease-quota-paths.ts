@@ -103,7 +103,7 @@ function save(options: LeaseQuotaOptions, call: SystemWriteCall<typeof FIELDS>):
   awaitRecount(options, call);
 }
 
-/** Without `path`, an update keeps the omitted fields. Otherwise its limit would apply to the whole cluster. */
+/** An update without `path` keeps the omitted fields, so that the quota does not become global. */
 function scopeFields(fields: FieldValues<typeof FIELDS>, before: LeaseQuota | undefined) {
   if (!before || fields.path !== undefined) return fields;
   const { role = before.role ?? "", inheritable = before.inheritable } = fields;

@@ -50,6 +50,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
     "secret identity oidc/provider/:name issuer",
     "secret sys config/ui/headers/:header values",
     "secret sys policies/acl/:name* ttl",
+    "secret sys quotas/lease-count/:name path",
     "secret sys quotas/rate-limit/:name path",
   ],
   "is not shown, as in Vault": [
@@ -59,6 +60,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
     "secret ldap config rotation_url",
     "secret ldap config use_pre111_group_cn_behavior",
     "secret pki roles/:name backend",
+    "secret sys quotas/lease-count/:name type",
     "secret sys quotas/rate-limit/:name type",
   ],
   "is taken only when a mount is made, as in Vault": ["force_no_cache"],
@@ -67,6 +69,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
     "secret identity mfa/method/totp/:method_id key_size",
     "secret identity mfa/method/totp/:method_id period",
     "secret sys config/cors allowed_origins",
+    "secret sys quotas/lease-count/:name max_leases",
     "secret sys quotas/rate-limit/:name rate",
     "auth aws config/certificate/:cert_name aws_public_cert",
     "auth aws config/sts/:account_id sts_role",
