@@ -110,8 +110,8 @@ export class MountEgress implements Egress {
   readonly #proxy: ProxySettings;
   /** By the hosts that they reach and the authorities that they trust. */
   readonly #pools = new Map<string, NodeTransport>();
-  /** With the check whether each is in use. */
-  readonly #sockets = new Map<Socket, () => boolean>();
+  /** With the function that releases each. */
+  readonly #sockets = new Map<Socket, () => void>();
   #running = 0;
   #isClosed = false;
 
@@ -154,9 +154,10 @@ export class MountEgress implements Egress {
     return this.#counted(() => exchangeDatagrams(exchange));
   }
 
-  openSocket(place: SocketPlace, isInUse = (): boolean => false): DriverSocket {
+  openSocket(place: SocketPlace, release?: () => void): DriverSocket {
     const socket = openDriverSocket(place);
-    this.#sockets.set(socket, isInUse);
+    this.#sockets.set(socket, release ?? (() => socket.destroy()));
+    if (this.#isClosed) release?.();
     socket.once("close", () => this.#sockets.delete(socket));
     return socket;
   }
@@ -178,7 +179,7 @@ export class MountEgress implements Egress {
     this.#isClosed = true;
     for (const pool of this.#pools.values()) pool.closeIdle();
     this.#pools.clear();
-    for (const [socket, isInUse] of this.#sockets) if (!isInUse()) socket.destroy();
+    for (const release of this.#sockets.values()) release();
   }
 
   /** @throws EgressError when too many others are under way */

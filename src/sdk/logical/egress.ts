@@ -240,8 +240,11 @@ export interface Egress extends EgressExchange {
   exchangeDatagrams(exchange: DatagramExchange): Promise<Uint8Array>;
   /** Connects for the duration of `work`. @throws EgressError */
   withDirectory<T>(server: DirectoryServer, work: (directory: Directory) => Promise<T>): Promise<T>;
-  /** The caller closes the socket; closing the mount closes any that remain and are not in use. */
-  openSocket(place: SocketPlace, isInUse?: () => boolean): DriverSocket;
+  /**
+   * The caller closes the socket; closing the mount closes any that remain.
+   * @param release called instead, also if the mount is already closed, so that a running call can finish
+   */
+  openSocket(place: SocketPlace, release?: () => void): DriverSocket;
   /** Not cached, since Kubernetes replaces the file. `undefined`: not in a pod, or not readable. */
   readPodFile(name: PodFile): Promise<string | undefined>;
   /** Called by the core when the mount closes. Running external calls finish within their deadline. */

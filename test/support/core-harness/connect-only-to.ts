@@ -31,9 +31,9 @@ export function connectOnlyTo(origins: readonly string[], options: MountEgressOp
         return inRealTime(() => real.exchangeDatagrams(exchange));
       throw new EgressError("unreachable", "the test has no such server");
     },
-    openSocket(place, isInUse) {
+    openSocket(place, release) {
       const origin = "path" in place ? place.path : `tcp://${place.host}:${place.port}`;
-      if (origins.includes(origin)) return real.openSocket(place, isInUse);
+      if (origins.includes(origin)) return real.openSocket(place, release);
       throw new EgressError("unreachable", "the test has no such server");
     },
     async readProof(proof, rules) {

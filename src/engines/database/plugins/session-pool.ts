@@ -33,8 +33,6 @@ interface Kept {
 export class SessionPool {
   readonly #options: PoolOptions;
   readonly #idle: Kept[] = [];
-  /** The sockets of each running call. They stay open when the core closes or reopens the mount. */
-  readonly #inUse = new Set<ReadonlySet<Duplex>>();
   #isClosed = false;
 
   constructor(options: PoolOptions) {
@@ -64,7 +62,6 @@ export class SessionPool {
     const sockets = idle?.sockets ?? new Set<Duplex>();
     const end = () => destroyAll(sockets);
     time.signal.addEventListener("abort", end);
-    this.#inUse.add(sockets);
     let hasSession = false;
     try {
       time.signal.throwIfAborted();
@@ -77,11 +74,11 @@ export class SessionPool {
       end();
       throw failureOf(error, time, hasSession);
     } finally {
-      this.#inUse.delete(sockets);
       time.signal.removeEventListener("abort", end);
     }
   }
 
+  /** Sessions in use are closed when their call finishes. */
   close(): void {
     this.#isClosed = true;
     for (const kept of this.#idle.splice(0)) discard(kept);
@@ -101,7 +98,7 @@ export class SessionPool {
       open: (place) => {
         // Stops a driver that tries several addresses in turn.
         signal.throwIfAborted();
-        const socket = this.#options.egress.openSocket(place, () => this.#inUse.has(sockets)) as Duplex;
+        const socket = this.#options.egress.openSocket(place, () => this.close()) as Duplex;
         socket.on("error", (error) => {
           fault ??= error;
         });

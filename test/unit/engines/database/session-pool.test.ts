@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { type Duplex, PassThrough } from "node:stream";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { widthOf } from "#engines/database/config/connection-record.ts";
 import type { Session } from "#engines/database/plugins/plugin.ts";
 import { SessionPool } from "#engines/database/plugins/session-pool.ts";
@@ -35,7 +35,7 @@ test("after a session without an answer, no other one of the same time is tried"
   pool.close();
 });
 
-test("closing the mount closes idle sessions, and lets a running call finish", async (t) => {
+async function aMountedPool(t: TestContext) {
   const server = createServer((socket) => socket.on("error", () => {}).resume()).listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
@@ -55,6 +55,24 @@ test("closing the mount closes idle sessions, and lets a running call finish", a
     pool.close();
     server.close();
   });
+  return { egress, pool, sockets };
+}
+
+test("a session that was in use when the mount closed is not kept", async (t) => {
+  const { egress, pool, sockets } = await aMountedPool(t);
+  await pool.use(time, async () => egress.close());
+  assert.equal(sockets[0]?.destroyed, true);
+});
+
+test("a session that opens after the mount closed serves its call and is not kept", async (t) => {
+  const { egress, pool, sockets } = await aMountedPool(t);
+  egress.close();
+  const during = await pool.use(time, async () => sockets[0]?.destroyed);
+  assert.deepEqual([during, sockets[0]?.destroyed], [false, true]);
+});
+
+test("closing the mount closes idle sessions, and lets a running call finish", async (t) => {
+  const { egress, pool, sockets } = await aMountedPool(t);
   await Promise.all([1, 2].map(() => pool.use(time, async () => {})));
   const destroyed = await pool.use(time, async () => {
     egress.close();
