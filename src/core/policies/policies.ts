@@ -1,5 +1,6 @@
 // The policy service of one thread: compiles a caller's ACL, and supplies the preconditions of its writes.
 import { setImmediate as nextTurn } from "node:timers/promises";
+import type { LogFields } from "#lib/base/logger.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { GivenPaths, Scope } from "#sdk/logical/delegator.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
@@ -11,6 +12,7 @@ import type { PolicySubject } from "../model/policy-subject.ts";
 import type { StateCache } from "../state/state-cache.ts";
 import { AclCache, type CachedAcl } from "./acl-cache.ts";
 import { fixedPolicy } from "./built-in-policies.ts";
+import { bytesOfRules } from "./matching/acl-size.ts";
 import { AclWithGrants } from "./matching/acl-with-grants.ts";
 import { compileAcl, compiledRules, mergeRules, rulesOfGrant } from "./matching/compile-acl.ts";
 import { type AclRules, CLOSED_ACL, CompiledAcl, ROOT_ACL } from "./matching/compiled-acl.ts";
@@ -27,7 +29,8 @@ export interface PoliciesOptions extends LibraryOptions {
 
 interface Compiled extends CachedAcl {
   readonly authPreconditions: readonly Check[];
-  readonly isTemplated: boolean;
+  /** `undefined`: the ACL is the same for all entities. */
+  readonly templated: PolicySet | undefined;
   /** The same policies with templates filled in for one identity. Compiled again only after a change. */
   readonly forIdentities: WeakMap<TemplateContext, Acl>;
 }
@@ -36,9 +39,9 @@ const NEVER = Number.POSITIVE_INFINITY;
 const NO_CHECKS: readonly Check[] = [];
 /** Policies up to this total size are parsed and compiled in one turn. */
 const BYTES_AT_ONCE = 128 * 1024;
-/** Heap size of a compiled rule and of a cached policy name, without their text. */
-const BYTES_PER_RULE = 256;
+/** Heap size of a cached policy name without its text, and of an ACL without its rules. */
 const BYTES_PER_NAME = 400;
+const BYTES_PER_ACL = 2048;
 
 export class Policies {
   readonly #options: PoliciesOptions;
@@ -69,9 +72,7 @@ export class Policies {
     if (names.includes(ROOT_POLICY)) return this.#rootAcl(names);
     const set = this.#cached(namespace, names) ?? this.#compileAndKeep(namespace, names);
     this.#authPreconditions = set.authPreconditions;
-    return templates && set.isTemplated
-      ? this.#forIdentity(set, { namespace, policies: names, templates })
-      : set.acl;
+    return templates ? this.#forIdentity(set, templates) : set.acl;
   }
 
   /** Caches the ACL of large policies in slices, so that `aclFor` is fast. @throws VaultError sealed */
@@ -98,7 +99,7 @@ export class Policies {
     const rules = mergeRules(set.rules, undefined);
     await nextTurn();
     // After a change the set may be outdated. `aclFor` then compiles it again, from the parsed policies.
-    if (changes === this.#changes) this.#sets.set(namespace, names, this.#compiled(set, rules, undefined));
+    if (changes === this.#changes) this.#sets.set(namespace, names, this.#compiled(set, rules));
     await nextTurn();
   }
 
@@ -124,13 +125,23 @@ export class Policies {
     return made;
   }
 
-  #forIdentity(set: Compiled, holder: PolicySubject & { templates: TemplateContext }): Acl {
-    const { templates } = holder;
-    const known = set.forIdentities.get(templates);
+  #forIdentity({ acl: shared, templated, forIdentities }: Compiled, templates: TemplateContext): Acl {
+    if (!templated || !(shared instanceof CompiledAcl)) return shared;
+    const known = forIdentities.get(templates);
     if (known) return known;
-    const { acl } = this.#compile(holder);
-    set.forIdentities.set(templates, acl);
+    const acl = this.#compileForIdentity(templated, shared, templates);
+    forIdentities.set(templates, acl);
     return acl;
+  }
+
+  /** The default policy has templates, so without sharing each entity would compile all its paths. */
+  #compileForIdentity(set: PolicySet, shared: CompiledAcl, templates: TemplateContext): Acl {
+    const own = set.forEntity(templates);
+    if ("problem" in own) return this.#closed(own.problem);
+    const rules = mergeRules(own.rules, templates);
+    // The text is also in the index of policy names.
+    this.#options.cache.charge(BYTES_PER_ACL + 2 * own.textLength + bytesOfRules(rules, own.rules.length));
+    return new CompiledAcl(rules, own.policiesWith, shared);
   }
 
   /** The rules that determine what `aclFor` allows at a path. @returns none: nothing is allowed */
@@ -151,6 +162,8 @@ export class Policies {
     const { namespace, policies, templates } = holder;
     if (policies.includes(ROOT_POLICY)) return this.reasonsFor({ namespace, policies: [ROOT_POLICY] }, "");
     const acl = this.aclOf(holder);
+    // No rule applies, and they may be too large to render.
+    if (acl.problem) return [];
     const granted = acl instanceof AclWithGrants ? acl.granted : [];
     return [
       ...policies.flatMap((policy) => {
@@ -214,27 +227,28 @@ export class Policies {
     return set;
   }
 
-  #compile({ namespace, policies, templates }: PolicySubject): Compiled {
+  #compile({ namespace, policies }: Pick<PolicySubject, "namespace" | "policies">): Compiled {
     const set = new PolicySet(namespace, this.#options.logTimeMs());
     for (const policy of policies) {
       set.add(policy, this.#library.find(namespace, policy));
       if (set.problem) break;
     }
-    return this.#compiled(set, mergeRules(set.rules, templates), templates);
+    return this.#compiled(set, mergeRules(set.rules, undefined));
   }
 
-  #compiled(set: PolicySet, rules: AclRules, templates: TemplateContext | undefined): Compiled {
+  #compiled(set: PolicySet, rules: AclRules): Compiled {
     const { authPreconditions, expiresAtMs, ruleCount, isTemplated, problem } = set;
     const ofNames = authPreconditions.reduce((bytes, { key }) => bytes + BYTES_PER_NAME + 2 * key.length, 0);
-    this.#options.cache.charge(ofNames + (problem ? 0 : set.bytes + ruleCount * BYTES_PER_RULE));
+    this.#options.cache.charge(ofNames + (problem ? 0 : set.bytes + bytesOfRules(rules, ruleCount)));
     const common = { authPreconditions, expiresAtMs, forIdentities: new WeakMap<TemplateContext, Acl>() };
-    if (problem === undefined)
-      return {
-        ...common,
-        acl: new CompiledAcl(rules, set.policiesByPath(templates)),
-        isTemplated,
-      };
-    this.#options.logger.error(`denied a request: ${problem}`, { policy: set.lastName });
-    return { ...common, acl: { ...CLOSED_ACL, problem }, isTemplated: false };
+    if (problem)
+      return { ...common, acl: this.#closed(problem, { policy: set.lastName }), templated: undefined };
+    const acl = new CompiledAcl(rules, set.policiesWith);
+    return { ...common, acl, templated: isTemplated ? set : undefined };
+  }
+
+  #closed(problem: string, fields?: LogFields): Acl {
+    this.#options.logger.error(`denied a request: ${problem}`, fields);
+    return { ...CLOSED_ACL, problem };
   }
 }

@@ -5,6 +5,7 @@ import type { StoredValue } from "#storage/kv-store.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { fixedPolicy } from "./built-in-policies.ts";
 import { type ParsedPolicy, parsePolicy, parsePolicyInSlices } from "./document/parse-policy.ts";
+import type { Rule } from "./document/rule.ts";
 import { type PolicyRecord, policyKey, policyRecord } from "./policy-record.ts";
 
 export type LibraryOptions = Pick<CoreThread, "store" | "barrier" | "logger">;
@@ -13,6 +14,8 @@ export interface LibraryEntry {
   /** The version of the stored record. */
   readonly version: number;
   readonly bytes: number;
+  /** Of all its paths. */
+  readonly segments: number;
   /** `undefined`: the text cannot be parsed, so all callers with this policy are denied. */
   readonly parsed: ParsedPolicy | undefined;
   readonly expiresAtMs: number;
@@ -24,6 +27,13 @@ const BYTES_PER_RULE = 128;
 
 function weightOf({ parsed, bytes }: LibraryEntry): number {
   return Math.max(parsed?.rules.length ?? 0, Math.ceil(bytes / BYTES_PER_RULE));
+}
+
+function segmentsIn(rules: readonly Rule[]): number {
+  let count = rules.length;
+  for (const { pattern } of rules)
+    for (const part of pattern.parts) if (typeof part === "string") count += part.split("/").length - 1;
+  return count;
 }
 
 export class PolicyLibrary {
@@ -83,6 +93,7 @@ export class PolicyLibrary {
     const entry = {
       version: 0,
       bytes: 0,
+      segments: 0,
       parsed: parsePolicy(record.text),
       expiresAtMs: Number.POSITIVE_INFINITY,
     };
@@ -108,6 +119,7 @@ export class PolicyLibrary {
     const entry = {
       version: stored.version,
       bytes: stored.value.length,
+      segments: segmentsIn(parsed?.rules ?? []),
       parsed,
       expiresAtMs: record.expiresAtMs ?? Number.POSITIVE_INFINITY,
     };

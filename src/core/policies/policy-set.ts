@@ -11,7 +11,21 @@ import { ANY_PATH, type RuleOrigin } from "./matching/restricting-policies.ts";
 import type { LibraryEntry } from "./policy-library.ts";
 import { policyKey } from "./policy-record.ts";
 
-const { maxRulesOfSet, maxBytesOfSet } = POLICY_LIMITS;
+const { maxRulesOfSet, maxBytesOfSet, maxSegmentsOfSet, maxTemplateValuesOfSet } = POLICY_LIMITS;
+
+interface NamedRules {
+  readonly name: string;
+  readonly rules: readonly Rule[];
+}
+
+/** The rules that differ between entities: those with templates, and those that merge with them. */
+interface EntityRules {
+  readonly rules: readonly Rule[];
+  /** Also covers the other rules of the set. */
+  readonly policiesWith: PoliciesWith;
+  /** Of the rendered paths. */
+  readonly textLength: number;
+}
 
 export class PolicySet {
   /** Also covers names without a policy, since one may be created. */
@@ -24,7 +38,10 @@ export class PolicySet {
   problem: string | undefined;
   readonly #namespace: string;
   readonly #nowMs: number;
-  readonly #policies: { readonly name: string; readonly rules: readonly Rule[] }[] = [];
+  readonly #policies: (NamedRules & { readonly templated: readonly Rule[] })[] = [];
+  #segments = 0;
+  /** For a caller without an entity. Use it only after the last `add`. */
+  readonly policiesWith = policiesByPath(this.#policies, undefined);
 
   constructor(namespace: string, nowMs: number) {
     this.#namespace = namespace;
@@ -36,16 +53,20 @@ export class PolicySet {
       this.authPreconditions.push({ key: policyKey(this.#namespace, name), version: entry?.version ?? 0 });
     if (!entry || this.#nowMs >= entry.expiresAtMs) return;
     const { rules = [], isTemplated = false } = entry.parsed ?? {};
-    this.#policies.push({ name, rules });
+    const templated = isTemplated ? rules.filter(({ pattern }) => pattern.isTemplate) : [];
+    this.#policies.push({ name, rules, templated });
     this.expiresAtMs = Math.min(this.expiresAtMs, entry.expiresAtMs);
     this.isTemplated ||= isTemplated;
     this.ruleCount += rules.length;
     this.bytes += entry.bytes;
+    this.#segments += entry.segments;
     if (!entry.parsed) this.problem = "one of the token's policies is invalid";
     else if (this.ruleCount > maxRulesOfSet)
       this.problem = `the token's policies exceed the limit of ${maxRulesOfSet} paths`;
     else if (this.bytes > maxBytesOfSet)
       this.problem = `the token's policies exceed the limit of ${maxBytesOfSet >> 20} MiB`;
+    else if (this.#segments > maxSegmentsOfSet)
+      this.problem = `the token's policies exceed the limit of ${maxSegmentsOfSet} path segments`;
   }
 
   get lastName(): string {
@@ -58,27 +79,86 @@ export class PolicySet {
     return ([] as Rule[]).concat(...this.#policies.map(({ rules }) => rules));
   }
 
-  /** Looks up the names of the policies that have a rule for a path. Each index is built on first use. */
-  policiesByPath(templates: TemplateContext | undefined): PoliciesWith {
-    const indexes: Partial<Record<RuleOrigin | "any", ReadonlyMap<string, readonly string[]>>> = {};
-    return (path, origin) => {
-      const kind = origin ?? "any";
-      indexes[kind] ??= this.#index(templates, origin);
-      return indexes[kind].get(keyOf(path)) ?? [];
+  forEntity(templates: TemplateContext): EntityRules | { readonly problem: string } {
+    const templated = this.#policies.flatMap((policy) => policy.templated);
+    const textLength = renderedLength(templated, templates);
+    if (textLength === undefined)
+      return {
+        problem: `the template values in the token's policies exceed the limit of ${maxTemplateValuesOfSet} characters`,
+      };
+    const policies = this.#rulesThatDiffer(templated, templates);
+    const own = policiesByPath(policies, templates);
+    const policiesWith: PoliciesWith = (path, origin) => {
+      if (origin === "control-group") return this.policiesWith(path, origin);
+      const names = own(path, origin);
+      return names.length > 0 || origin === "unresolved" ? names : this.policiesWith(path, origin);
     };
+    return { rules: policies.flatMap(({ rules }) => rules), policiesWith, textLength };
   }
 
-  #index(templates: TemplateContext | undefined, origin?: RuleOrigin): Map<string, string[]> {
-    const index = new Map<string, string[]>();
-    for (const { name, rules } of this.#policies) {
-      for (const key of rules.flatMap((rule) => keyOfRule(rule, templates, origin) ?? [])) {
-        const names = index.get(key);
-        if (!names) index.set(key, [name]);
-        else if (names.at(-1) !== name) names.push(name);
-      }
+  /** In their original order, on which merging depends. */
+  #rulesThatDiffer(templated: readonly Rule[], templates: TemplateContext): NamedRules[] {
+    const keys = new Set<string | undefined>();
+    const merging = new Set<string>();
+    for (const { pattern } of templated) {
+      const text = renderTemplate(pattern.parts, templates, pattern.allowsSlashes);
+      const path = text === undefined ? undefined : { text, isPrefix: pattern.isPrefix };
+      if (!path || keys.has(keyOf(path))) continue;
+      keys.add(keyOf(path));
+      for (const name of this.policiesWith(path)) merging.add(name);
     }
-    return index;
+    const differs = (rule: Rule) =>
+      rule.pattern.isTemplate || keys.has(keyOfRule(rule, undefined, undefined));
+    return this.#policies
+      .map(({ name, rules, templated }) => ({
+        name,
+        rules: merging.has(name) ? rules.filter(differs) : templated,
+      }))
+      .filter(({ rules }) => rules.length > 0);
   }
+}
+
+/** Renders nothing, since the result could be too large. `undefined`: the values exceed their limit. */
+function renderedLength(rules: readonly Rule[], templates: TemplateContext): number | undefined {
+  let literals = 0;
+  let values = 0;
+  for (const { pattern } of rules) {
+    for (const part of pattern.parts) {
+      if (typeof part === "string") literals += part.length;
+      else values += templates.valueOf(part)?.length ?? 0;
+    }
+    if (values > maxTemplateValuesOfSet) return undefined;
+  }
+  return literals + values;
+}
+
+/** Looks up the names of the policies that have a rule for a path. Each index is built on first use. */
+function policiesByPath(
+  policies: readonly NamedRules[],
+  templates: TemplateContext | undefined,
+): PoliciesWith {
+  const indexes: Partial<Record<RuleOrigin | "any", ReadonlyMap<string, readonly string[]>>> = {};
+  return (path, origin) => {
+    const kind = origin ?? "any";
+    indexes[kind] ??= indexOf(policies, templates, origin);
+    return indexes[kind].get(keyOf(path)) ?? [];
+  };
+}
+
+function indexOf(
+  policies: readonly NamedRules[],
+  templates: TemplateContext | undefined,
+  origin: RuleOrigin | undefined,
+): Map<string, string[]> {
+  const index = new Map<string, string[]>();
+  for (const { name, rules } of policies) {
+    for (const key of rules.flatMap((rule) => keyOfRule(rule, templates, origin) ?? [])) {
+      const names = index.get(key);
+      if (!names) index.set(key, [name]);
+      else if (names.at(-1) !== name) names.push(name);
+    }
+  }
+  return index;
 }
 
 /** `undefined`: the rule does not have this origin, or has no effect. */

@@ -11,4 +11,8 @@ export const POLICY_LIMITS = {
   maxRulesOfSet: 50_000,
   /** Stored size of all policies of one caller. */
   maxBytesOfSet: 32 * 1024 * 1024,
+  /** Path segments of all policies of one caller. A compiled segment is much larger than its text. */
+  maxSegmentsOfSet: 1_000_000,
+  /** Total length of the values of all templates for one caller, in UTF-16 units. */
+  maxTemplateValuesOfSet: 8_000_000,
 } as const;

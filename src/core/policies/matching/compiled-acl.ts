@@ -47,35 +47,44 @@ export type PoliciesWith = (path: RulePath, origin?: RuleOrigin) => readonly str
 
 export class CompiledAcl implements Acl {
   readonly isRoot = false;
-  readonly rules: AclRules;
+  readonly #rules: AclRules;
+  readonly #shared: CompiledAcl | undefined;
   readonly #wildcards: WildcardIndex;
-  /** The grants of deny rules with `+` and no final `*`. They also deny lists, whose path ends in a slash. */
-  readonly #segmentDenies: ReadonlySet<Grant>;
-  /** The same for rules with a control group, which adds to the rule that applies to the list. */
-  readonly #segmentControls: ReadonlySet<Grant>;
+  /** Whether a rule with `+` and no final `*` denies. It also denies lists, whose path ends in a slash. */
+  readonly #hasSegmentDenies: boolean;
+  /** The same for a control group, which adds to the rule that applies to the list. */
+  readonly #hasSegmentControls: boolean;
   /** Sorted exact paths that grant something; built when first needed. */
   #openPaths: readonly string[] | undefined;
-  #stems: readonly string[] | undefined;
+  /** Weak, since it includes the shared rules and each entity has its own. */
+  #stems: WeakRef<readonly string[]> | undefined;
   readonly #policiesWith: PoliciesWith;
   /** Cached by grant, since each rule path has its own. */
-  readonly #policiesOf = new Map<Grant, readonly string[]>();
+  readonly #policiesOf: WeakMap<Grant, readonly string[]>;
 
-  constructor(rules: AclRules, policiesWith: PoliciesWith = () => []) {
-    this.rules = rules;
-    this.#wildcards = new WildcardIndex(rules.wildcards);
-    const ofSegments = rules.wildcards.flatMap(({ grant, isPrefix }) => (isPrefix ? [] : [grant]));
-    this.#segmentDenies = new Set(ofSegments.filter((grant) => !grantsSomething(grant.capabilities)));
-    this.#segmentControls = new Set(ofSegments.filter((grant) => grant.constraints?.factors));
+  /**
+   * @param shared the ACL of the same policies without an entity. Its exact and wildcard rules also apply,
+   * except at the paths of `rules`
+   */
+  constructor(rules: AclRules, policiesWith: PoliciesWith = () => [], shared?: CompiledAcl) {
+    this.#rules = rules;
+    this.#shared = shared;
+    this.#wildcards = new WildcardIndex(rules.wildcards, shared ? shared.#wildcards : undefined);
+    this.#hasSegmentDenies =
+      (shared ? shared.#hasSegmentDenies : false) || rules.wildcards.some(isSegmentDeny);
+    this.#hasSegmentControls =
+      (shared ? shared.#hasSegmentControls : false) || rules.wildcards.some(isSegmentControl);
     this.#policiesWith = policiesWith;
+    this.#policiesOf = shared ? shared.#policiesOf : new WeakMap();
   }
 
   /** Cached, since audit entries contain them for every request. */
   grantingPolicies(path: string): readonly string[] {
     const grant = this.#forList(path);
-    if (!grant) return [];
+    if (!grant || this.#isDeniedByTemplate(path)) return [];
     const known = this.#policiesOf.get(grant);
     if (known) return known;
-    const deciding = this.decidingRule(path);
+    const deciding = this.#pathOf(grant);
     const found = deciding ? this.#policiesWith(deciding) : [];
     this.#policiesOf.set(grant, found);
     return found;
@@ -134,7 +143,7 @@ export class CompiledAcl implements Acl {
     if (!ignoresControlGroups && this.#controlsRead(path, grant, allowed)) return true;
     if (grant?.capabilities !== DENY) return false;
     if (allowed === undefined) return true;
-    const rule = this.rules.wildcards.find((one) => one.grant === grant);
+    const rule = this.#wildcardOf(grant);
     return !(rule && allowed.startsWith(rule.stem) && matchesAfterStem(rule, allowed));
   }
 
@@ -145,7 +154,7 @@ export class CompiledAcl implements Acl {
   }
 
   otherCases(path: string): readonly string[] {
-    return otherCases(this, path);
+    return otherCases({ rules: this.rules, decidingRule: (one) => this.decidingRule(one) }, path);
   }
 
   restrictingPolicies(subset: readonly string[], scope?: DenyScope): readonly string[] {
@@ -156,41 +165,75 @@ export class CompiledAcl implements Acl {
   decidingRule(path: string): RulePath | undefined {
     const requested = path.replace(/^\/+/, "");
     const grant = this.#isDeniedByTemplate(requested) ? undefined : this.#forList(requested);
-    if (!grant) return undefined;
-    // Each rule path has its own grant object.
-    const wildcard = this.rules.wildcards.find((rule) => rule.grant === grant);
+    return grant && this.#pathOf(grant);
+  }
+
+  /** Each rule path has its own grant object. */
+  #pathOf(grant: Grant): RulePath | undefined {
+    const wildcard = this.#rules.wildcards.find((rule) => rule.grant === grant);
     if (wildcard) return { text: wildcard.text, isPrefix: wildcard.isPrefix };
-    for (const [text, own] of this.rules.exact) if (own === grant) return { text, isPrefix: false };
-    return undefined;
+    for (const [text, own] of this.#rules.exact) if (own === grant) return { text, isPrefix: false };
+    return this.#shared ? this.#shared.#pathOf(grant) : undefined;
+  }
+
+  #wildcardOf(grant: Grant): WildcardRule | undefined {
+    const own = this.#rules.wildcards.find((rule) => rule.grant === grant);
+    return own ?? (this.#shared ? this.#shared.#wildcardOf(grant) : undefined);
+  }
+
+  /** Includes the shared rules. Not cached: the copy would take as much memory as sharing saves. */
+  get rules(): AclRules {
+    if (!this.#shared) return this.#rules;
+    const { exact, wildcards } = this.#shared.#rules;
+    return {
+      ...this.#rules,
+      exact: new Map([...exact, ...this.#rules.exact]),
+      wildcards: wildcards.filter(this.#wildcards.keeps).concat(this.#rules.wildcards),
+    };
   }
 
   get pathPrefixes(): readonly string[] {
-    this.#stems ??= pathPrefixesOf(this.rules);
-    return this.#stems;
+    const known = this.#stems?.deref();
+    if (known) return known;
+    const stems = pathPrefixesOf(this.rules);
+    this.#stems = new WeakRef(stems);
+    return stems;
   }
 
   mayReachBelow(prefix: string): boolean {
     const here = this.#forList(prefix);
     if (here && grantsSomething(here.capabilities)) return true;
-    this.#openPaths ??= openPathsOf(this.rules.exact);
-    const next = this.#openPaths[countUpTo(this.#openPaths, prefix)];
-    return next?.startsWith(prefix) || this.#wildcards.reachesBelow(prefix);
+    if (this.#opensBelow(prefix) || this.#wildcards.reachesBelow(prefix)) return true;
+    return this.#shared ? this.#shared.#opensBelow(prefix, this.#rules.exact) : false;
+  }
+
+  /** Whether an exact path that begins with `prefix` grants something. */
+  #opensBelow(prefix: string, replaced?: AclRules["exact"]): boolean {
+    this.#openPaths ??= openPathsOf(this.#rules.exact);
+    for (let at = countUpTo(this.#openPaths, prefix); ; at++) {
+      const path = this.#openPaths[at];
+      if (!path?.startsWith(prefix)) return false;
+      if (!replaced?.has(path)) return true;
+    }
+  }
+
+  #exact(path: string): Grant | undefined {
+    return this.#rules.exact.get(path) ?? (this.#shared ? this.#shared.#exact(path) : undefined);
   }
 
   #find(path: string): Grant | undefined {
-    return this.rules.exact.get(path) ?? this.#wildcards.find(path);
+    return this.#exact(path) ?? this.#wildcards.find(path)?.grant;
   }
 
   /** The path with its slash comes first, so that no deny rule for a prefix is missed (CVE-2026-12624). */
   #forList(path: string): Grant | undefined {
-    const exact = this.rules.exact.get(path);
-    if (exact || !path.endsWith("/")) return exact ?? this.#wildcards.find(path);
+    if (!path.endsWith("/")) return this.#find(path);
     const bare = path.slice(0, -1);
-    const exactly = this.rules.exact.get(bare);
-    if (exactly) return exactly;
-    const denied = this.#segmentDenies.size > 0 ? this.#wildcards.find(bare) : undefined;
-    if (denied && this.#segmentDenies.has(denied)) return denied;
-    return this.#wildcards.find(path) ?? this.#wildcards.find(bare);
+    const exact = this.#exact(path) ?? this.#exact(bare);
+    if (exact) return exact;
+    const denied = this.#hasSegmentDenies ? this.#wildcards.find(bare) : undefined;
+    if (denied && isSegmentDeny(denied)) return denied.grant;
+    return (this.#wildcards.find(path) ?? this.#wildcards.find(bare))?.grant;
   }
 
   #lacksApproval(grant: Grant | undefined, { operation, path, needsSudo, isApproved }: AclQuestion): boolean {
@@ -210,7 +253,7 @@ export class CompiledAcl implements Acl {
   /** Those of the path's rule, and of the rules that would override it if they denied the path. */
   #factorsAt(path: string, grant: Grant | undefined, used: CapabilitySet): readonly Factor[] {
     const own = factorsOf(grant, used);
-    const { unresolvedControls } = this.rules;
+    const { unresolvedControls } = this.#rules;
     const ofFolder = this.#folderControl(path, grant);
     return unresolvedControls.length === 0 && !ofFolder
       ? own
@@ -219,17 +262,25 @@ export class CompiledAcl implements Acl {
 
   /** A rule with `+` and a control group that matches the path only without its slash. */
   #folderControl(path: string, deciding: Grant | undefined): Grant | undefined {
-    if (this.#segmentControls.size === 0 || !path.endsWith("/")) return undefined;
+    if (!this.#hasSegmentControls || !path.endsWith("/")) return undefined;
     const bare = path.slice(0, -1);
-    if (this.rules.exact.has(path) || this.rules.exact.has(bare)) return undefined;
-    const grant = this.#wildcards.find(bare);
-    return grant && grant !== deciding && this.#segmentControls.has(grant) ? grant : undefined;
+    if (this.#exact(path) || this.#exact(bare)) return undefined;
+    const rule = this.#wildcards.find(bare);
+    return rule && rule.grant !== deciding && isSegmentControl(rule) ? rule.grant : undefined;
   }
 
   #isDeniedByTemplate(path: string): boolean {
-    const { unresolvedDenies } = this.rules;
+    const { unresolvedDenies } = this.#rules;
     return unresolvedDenies.length > 0 && isCoveredByAny(unresolvedDenies, path);
   }
+}
+
+function isSegmentDeny({ isPrefix, grant }: WildcardRule): boolean {
+  return !isPrefix && !grantsSomething(grant.capabilities);
+}
+
+function isSegmentControl({ isPrefix, grant }: WildcardRule): boolean {
+  return !isPrefix && grant.constraints?.factors !== undefined;
 }
 
 function openPathsOf(exact: ReadonlyMap<string, Grant>): readonly string[] {
@@ -279,10 +330,7 @@ export const CLOSED_ACL: Acl = {
 };
 
 interface Rules {
-  readonly rules: {
-    readonly exact: ReadonlyMap<string, unknown>;
-    readonly wildcards: readonly WildcardRule[];
-  };
+  readonly rules: AclRules;
   decidingRule(path: string): RulePath | undefined;
 }
 

@@ -53,6 +53,10 @@ export class UnresolvedDeny {
     this.#isPrefix = pattern.isPrefix;
   }
 
+  get segmentCount(): number {
+    return this.#segments.length;
+  }
+
   covers(path: string): boolean {
     if (this.#glob !== undefined) return matchesGlob(this.#glob, path);
     const last = this.#segments.length - 1;

@@ -2,7 +2,6 @@
 // text before it, the stem. A binary search finds the longest stem of the path, and links lead to shorter
 // ones.
 import { grantsSomething } from "../capability-set.ts";
-import type { Grant } from "./grant.ts";
 import { byPriority, endOfSegment, matchesAfterStem, type WildcardRule } from "./wildcard-rules.ts";
 
 /** Whether the rule matches some path that begins with `prefix`. @param prefix begins with the rule's stem */
@@ -31,35 +30,68 @@ export class WildcardIndex {
   readonly #stems: readonly Stem[];
   /** Sorted stems of rules that grant something. */
   readonly #openStems: readonly string[];
+  readonly #shared: WildcardIndex | undefined;
+  #byText: ReadonlyMap<string, readonly WildcardRule[]> | undefined;
 
-  constructor(rules: readonly WildcardRule[]) {
+  /** @param shared its rules also apply, except those that `rules` replace by having the same path */
+  constructor(rules: readonly WildcardRule[], shared?: WildcardIndex) {
+    this.#shared = shared;
     this.#stems = stemsOf(rules);
-    this.#openStems = this.#stems
-      .filter((stem) => stem.rules.some((rule) => grantsSomething(rule.grant.capabilities)))
-      .map((stem) => stem.text);
+    this.#openStems = this.#stems.filter((stem) => stem.rules.some(isOpen)).map((stem) => stem.text);
   }
 
-  /** The grant of the highest-priority matching rule. */
-  find(path: string): Grant | undefined {
+  /** The matching rule of highest priority. */
+  find(path: string): WildcardRule | undefined {
+    const own = this.#findOwn(path);
+    const shared = this.#shared?.find(path);
+    return shared && (!own || byPriority(shared, own) < 0) ? shared : own;
+  }
+
+  #findOwn(path: string): WildcardRule | undefined {
     for (let stem = this.#longestStemOf(path); stem; stem = stem.parent) {
-      for (const rule of stem.rules) if (matchesAfterStem(rule, path)) return rule.grant;
+      for (const rule of stem.rules) if (matchesAfterStem(rule, path)) return rule;
     }
     return undefined;
   }
 
+  /** Whether a rule of the shared index is still in effect. */
+  readonly keeps = ({ text, isPrefix }: WildcardRule): boolean => {
+    this.#byText ??= Map.groupBy(
+      this.#stems.flatMap(({ rules }) => rules),
+      (rule) => rule.text,
+    );
+    return !this.#byText.get(text)?.some((own) => own.isPrefix === isPrefix);
+  };
+
   /** Whether a granting rule may apply to some path that begins with `prefix`. */
   reachesBelow(prefix: string): boolean {
-    const next = this.#openStems[countUpTo(this.#openStems, prefix)];
-    if (next?.startsWith(prefix)) return true;
-    for (let stem = this.#longestStemOf(prefix); stem; stem = stem.parent) {
-      for (const rule of stem.rules) {
-        const isOpen = grantsSomething(rule.grant.capabilities);
-        // This rule matches everything below the prefix, so later rules cannot apply there.
-        if (rule.pieces.length === 0) return isOpen;
-        if (isOpen && reachesBelow(rule, prefix)) return true;
-      }
+    const shared = this.#shared;
+    if (this.#startsBelow(prefix, () => true)) return true;
+    if (shared ? shared.#startsBelow(prefix, this.keeps) : false) return true;
+    const inherited = shared ? shared.#rulesAbove(prefix).filter(this.keeps) : [];
+    for (const rule of this.#rulesAbove(prefix).concat(inherited).sort(byPriority)) {
+      // This rule matches everything below the prefix, so later rules cannot apply there.
+      if (rule.pieces.length === 0) return isOpen(rule);
+      if (isOpen(rule) && reachesBelow(rule, prefix)) return true;
     }
     return false;
+  }
+
+  /** Whether the stem of a granting rule begins with `prefix`. */
+  #startsBelow(prefix: string, applies: (rule: WildcardRule) => boolean): boolean {
+    for (let at = countUpTo(this.#openStems, prefix); ; at++) {
+      const text = this.#openStems[at];
+      if (!text?.startsWith(prefix)) return false;
+      if (this.#longestStemOf(text)?.rules.some((rule) => isOpen(rule) && applies(rule))) return true;
+    }
+  }
+
+  /** The rules with whose stem `prefix` begins. */
+  #rulesAbove(prefix: string): WildcardRule[] {
+    const rules: WildcardRule[] = [];
+    for (let stem = this.#longestStemOf(prefix); stem; stem = stem.parent)
+      for (const rule of stem.rules) rules.push(rule);
+    return rules;
   }
 
   /** The longest stem with which `path` begins. */
@@ -79,6 +111,10 @@ export class WildcardIndex {
     while (stem && stem.text.length > shared) stem = stem.parent;
     return stem;
   }
+}
+
+function isOpen({ grant }: WildcardRule): boolean {
+  return grantsSomething(grant.capabilities);
 }
 
 function stemsOf(rules: readonly WildcardRule[]): Stem[] {

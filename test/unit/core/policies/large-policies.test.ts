@@ -124,6 +124,32 @@ test("policies above the total size deny every request, and the error names the 
   assert.match(String(errors), /permission denied: the token's policies exceed the limit of 32 MiB/);
 });
 
+test("policies with too many path segments deny every request, and the error names the limit", async () => {
+  const policy = range(15, (at) => `path "${at}${"/a".repeat(15_000)}" { capabilities = ["read"] }`).join(
+    "\n",
+  );
+  const { core, token } = await withToken(Object.fromEntries(range(5, (at) => [`p${at}`, policy])));
+  assert.match(String((await core.get(SELF, token)).errors), /exceed the limit of 1000000 path segments/);
+});
+
+test("template values above their limit deny every request of that entity only", () => {
+  const harness = new PolicyHarness();
+  const rule = (at: number) =>
+    `path "${at}/${"{{identity.entity.name}}".repeat(100)}" { capabilities = ["read"] }`;
+  harness.put("wide", range(100, rule).join("\n"));
+  harness.cache.refresh();
+  const holder = (name: string) => ({
+    namespace: ROOT_NAMESPACE,
+    policies: ["default", "wide"],
+    templates: { valueOf: () => name },
+  });
+  const long = holder("a".repeat(1024));
+  assert.match(String(harness.policies.aclOf(long).problem), /exceed the limit of 8000000 characters/);
+  assert.equal(may(harness.policies.aclOf(long), "read", SELF), false);
+  assert.deepEqual(harness.policies.rulesOf(long), []);
+  assert.equal(may(harness.policies.aclOf(holder("ada")), "read", SELF), true);
+});
+
 function listing(key: string, patterns: readonly string[]) {
   const acl = aclOf(`path "k" { capabilities = ["update"] ${key} = { v = ${JSON.stringify(patterns)} } }`);
   return (v: unknown): boolean => may(acl, "update", "k", { body: { v } });

@@ -53,18 +53,40 @@ test("a retained record is charged once", async () => {
   assert.ok(!(await exceeds(harness.cache, 1500, retainTwice)));
 });
 
-test("the ACL of each entity is charged", async () => {
+const lines = (count: number, make: (at: number) => string): string =>
+  Array.from({ length: count }, (_, at) => make(at)).join("\n");
+const NAME = "{{identity.entity.name}}";
+const PARAMETERS = `allowed_parameters = {\n${lines(400, (at) => `p${at} = []`)}\n}`;
+
+/** Whether ten entities with this policy take more than 200 KB, after the rules that they share. */
+function entitiesExceed(policy: string, name?: string): boolean {
   const harness = new PolicyHarness();
-  const rules = Array.from({ length: 100 }, (_, at) => `path "kv/${at}/*" { capabilities = ["read"] }`);
-  harness.put("team", rules.join("\n"));
-  harness.cache.refresh();
-  const compile = (entities: number) => () => {
-    for (let at = 0; at < entities; at++)
-      harness.policies.aclFor("root", ["default", "team"], { valueOf: () => `id${at}` });
+  harness.put("team", policy);
+  harness.aclFor("default", "team");
+  let charged = 0;
+  harness.cache.charge = (bytes) => {
+    charged += bytes;
   };
-  assert.ok(!(await exceeds(harness.cache, 200_000, compile(1))));
-  assert.ok(await exceeds(harness.cache, 200_000, compile(10)));
+  for (let at = 0; at < 10; at++)
+    harness.policies.aclFor("root", ["default", "team"], { valueOf: () => name });
+  return charged > 200_000;
+}
+
+test("entities share the rules without templates", () => {
+  const policy = lines(5000, (at) => `path "kv/${at}/*" { capabilities = ["read"] }`);
+  assert.ok(!entitiesExceed(policy, "ada"));
 });
+
+for (const [part, policy, name] of [
+  ["templated rules", lines(100, (at) => `path "${at}/${NAME}" { capabilities = ["read"] }`), "ada"],
+  ["template values", `path "${NAME.repeat(10)}" { capabilities = ["read"] }`, "a".repeat(1024)],
+  ["+ segments", `path "${NAME}${"/+".repeat(500)}" { capabilities = ["read"] }`, "ada"],
+  ["unresolved deny rules", `path "${NAME}${"/a".repeat(500)}" { capabilities = ["deny"] }`, undefined],
+  ["merged constraints", lines(2, () => `path "${NAME}" { ${PARAMETERS} }`), "ada"],
+] as const)
+  test(`each entity is charged for its ${part}`, () => {
+    assert.ok(entitiesExceed(policy, name));
+  });
 
 test("names without a policy are charged", async () => {
   const harness = new PolicyHarness();

@@ -32,7 +32,7 @@ test("the index finds what sorting every matching rule finds", () => {
       const path = text(9);
       const matching = rules.filter((rule) => path.startsWith(rule.stem) && matchesAfterStem(rule, path));
       const [best] = matching.sort(byPriority);
-      assert.equal(index.find(path), best?.grant, `${path} in ${texts.join(" ")}`);
+      assert.equal(index.find(path), best, `${path} in ${texts.join(" ")}`);
     }
   }
 });
@@ -42,7 +42,7 @@ test("a chain of ever longer prefixes does not make a lookup slow", () => {
   const index = new WildcardIndex(rules);
   const path = `${"a".repeat(5000)}b${"a".repeat(20_000)}`;
   const tookMs = processorMs(() => {
-    for (let round = 0; round < 100; round++) assert.equal(index.find(path), rules[5000]?.grant);
+    for (let round = 0; round < 100; round++) assert.equal(index.find(path), rules[5000]);
   });
   assert.ok(tookMs < 1000, `100 lookups took ${tookMs} ms`);
 });
