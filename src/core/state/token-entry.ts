@@ -63,7 +63,11 @@ export interface TokenEntry {
   revoking?: RevocationMode;
 }
 
-export const tokenRecord = jsonRecord<TokenEntry>("token", 1);
+export const tokenRecord = jsonRecord<TokenEntry>("token", 2, {
+  oldest: 1,
+  // Version 0.1.0 would ignore these limits.
+  versionOf: ({ identityLimit, restrictedBy }) => (identityLimit || restrictedBy ? 2 : 1),
+});
 
 /** One key space for all namespaces, since a child token may be in another namespace than its parent. */
 export function tokenKey(name: string): string {
