@@ -1,6 +1,7 @@
 // One run of a command: its flags and arguments, the terminal, and requests to the server.
 import type { FlagSet, FlagValues } from "#lib/base/flags/flag.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
+import type { HeldRequestError } from "#lib/client/held-request.ts";
 import type { Json } from "#lib/client/json-text.ts";
 import type { Query } from "#lib/client/server-address.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
@@ -29,6 +30,8 @@ export class Call<F extends FlagSet> {
   readonly args: readonly string[];
   /** Flags that were given, by name. */
   readonly given: ReadonlySet<string>;
+  /** Requests that a control group holds, until their wrapping token has been shown. */
+  readonly held = new Set<HeldRequestError>();
   #client: Promise<VaultClient> | undefined;
   #needsToken = false;
   #preflightClient: Promise<VaultClient> | undefined;
@@ -121,7 +124,7 @@ export class Call<F extends FlagSet> {
 
   async #open(token: "with token" | "without token", shared = this.shared): Promise<VaultClient> {
     const { openClient } = await import("./open-client.ts");
-    return await openClient(this.terminal, shared, token);
+    return await openClient(this.terminal, shared, token, (held) => this.held.add(held));
   }
 
   /** Sends a request with the token in use. @throws CliError (exit 2): server or network failed */

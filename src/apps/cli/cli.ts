@@ -159,6 +159,7 @@ async function runCommand(
   } catch (error) {
     return await reportCommand(call, error, path.join(" "));
   } finally {
+    if (call.held.size > 0) (await import("./report-held.ts")).warnOfHeld(call);
     await call.close();
   }
 }

@@ -20,12 +20,14 @@ export async function openClient(
   terminal: Terminal,
   flags: SharedFlags,
   token: "with token" | "without token" = "with token",
+  onHeld?: ClientOptions["onHeld"],
 ): Promise<VaultClient> {
   const { environment } = terminal;
   try {
     const options = await clientOptions(environment, flags);
     return new VaultClient({
       ...options,
+      onHeld,
       token: token === "with token" ? await tokenOf(terminal) : undefined,
       transport: await dryRunTransport(flags),
     });

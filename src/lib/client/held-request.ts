@@ -22,12 +22,11 @@ export class HeldRequestError extends ApiError {
   }
 }
 
-/** @throws HeldRequestError */
-export function requireNotHeld(body: Uint8Array, request: RequestLine): void {
+export function heldRequestIn(body: Uint8Array, request: RequestLine): HeldRequestError | undefined {
   const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);
-  if (!bytes.includes(JSON.stringify(AWAITS_APPROVAL))) return;
+  if (!bytes.includes(JSON.stringify(AWAITS_APPROVAL))) return undefined;
   // A secret may contain the same text.
   const envelope = readEnvelope(objectOf(readJson(body, request)));
-  if (envelope.wrapInfo && envelope.warnings?.includes(AWAITS_APPROVAL))
-    throw new HeldRequestError(request, envelope);
+  const isHeld = envelope.wrapInfo && envelope.warnings?.includes(AWAITS_APPROVAL);
+  return isHeld ? new HeldRequestError(request, envelope) : undefined;
 }

@@ -6,7 +6,7 @@ import type { Secret } from "#lib/base/secret.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { type Envelope, joinedPages, readEnvelope } from "./envelope.ts";
 import { Exchange, type OutgoingRequest, type RateLimit } from "./exchange.ts";
-import { requireNotHeld } from "./held-request.ts";
+import { type HeldRequestError, heldRequestIn } from "./held-request.ts";
 import { isJsonObject, type Json, stringifyJson } from "./json-text.ts";
 import { NodeTransport } from "./node-transport.ts";
 import type { ProxySettings } from "./proxy-settings.ts";
@@ -40,6 +40,8 @@ export interface ClientOptions {
   /** Default: 128 MiB. Streams have no limit. */
   readonly maxResponseBytes?: number | undefined;
   readonly transport?: Transport | undefined;
+  /** Gets each error for a request that a control group holds, even if the caller catches it. */
+  readonly onHeld?: ((held: HeldRequestError) => void) | undefined;
 }
 
 export interface ApiRequest {
@@ -162,8 +164,10 @@ export class VaultClient implements Disposable {
       status: response.status,
       bytes: await readBody(response, this.#maxResponseBytes, this.#askedFor(request)),
     }));
-    requireNotHeld(received.bytes, this.#askedFor(request));
-    return received;
+    const held = heldRequestIn(received.bytes, this.#askedFor(request));
+    if (!held) return received;
+    this.#options.onHeld?.(held);
+    throw held;
   }
 
   /** Streams the body, which the caller must drain or destroy. The time limit covers only the headers. */

@@ -1,5 +1,8 @@
 // Commands whose request a control group holds.
 import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { AWAITS_APPROVAL } from "#lib/base/awaits-approval.ts";
 import { FakeVault } from "#test/fakes/fake-vault.ts";
@@ -26,6 +29,27 @@ for (const [line, code, stream] of [
     assert.match(result[stream], /hvs\.held/);
     assert.equal(result.code, code);
   });
+
+test("a command that continues after held requests shows each wrapping token once", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-held-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, "secrets.json");
+  writeFileSync(file, JSON.stringify({ a: { key: "1" }, b: { key: "2" } }));
+  let count = 0;
+  await using vault = await FakeVault.start(({ method }) => {
+    if (method === "GET") return { status: 404, json: { errors: [] } };
+    return { json: { ...HELD, wrap_info: { ...HELD.wrap_info, token: `hvs.held${++count}` } } };
+  });
+  const { stderr } = await runCommand(`kv import -yes ${file} kv/`, {
+    environment: { VAULT_ADDR: vault.address, VAULT_TOKEN: "t" },
+  });
+  assert.deepEqual(stderr.match(/hvs\.held\d/g)?.sort(), ["hvs.held1", "hvs.held2"]);
+});
+
+test("a command that a held request stops shows its wrapping token once", async () => {
+  const { stdout, stderr } = await run("policy delete app");
+  assert.deepEqual((stdout + stderr).match(/hvs\.held/g), ["hvs.held"]);
+});
 
 test("a secret that contains the warning is not a held request", async () => {
   const { stdout } = await run("read -field=text a/b", { data: { text: AWAITS_APPROVAL } });

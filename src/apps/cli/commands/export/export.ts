@@ -91,7 +91,7 @@ async function openTarget(call: ExportCall): Promise<VaultClient> {
     ...(authority && { "ca-cert": authority }),
     ...(namespace && { namespace }),
   };
-  const client = await openClient(call.terminal, shared, "without token");
+  const client = await openClient(call.terminal, shared, "without token", (held) => call.held.add(held));
   return client.with({ token: Secret.ofText(token) });
 }
 
