@@ -85,7 +85,11 @@ async function show(groups: ControlGroups, call: Call): Promise<Response> {
   const review = await requireReview(groups, call);
   if (!maySee(call, review)) throw permissionDenied("the caller is neither the requester nor an approver");
   const parameters = objectOf(groups.parametersOf(call.transaction, review.token));
-  return { data: { ...describe(call, review), request_data: parameters } };
+  const { target } = review.held;
+  const query = target?.slice(target.indexOf("?") + 1);
+  return {
+    data: { ...describe(call, review), request_data: parameters, ...(query && { request_query: query }) },
+  };
 }
 
 async function list(groups: ControlGroups, call: Call): Promise<Response | undefined> {

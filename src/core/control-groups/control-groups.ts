@@ -6,7 +6,7 @@ import { NOT_EXECUTED, throwInvalid, VaultError } from "#lib/base/vault-error.ts
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Factor } from "#sdk/logical/control-group.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import type { Request } from "#sdk/logical/request.ts";
+import { hasQueryBesideBody, type Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { MAX_ORIGIN, type TokenCreator } from "#sdk/logical/token-origin.ts";
 import { clusterKey } from "#storage/key-areas.ts";
@@ -107,6 +107,7 @@ export class ControlGroups implements ControlGroupService {
     transaction.write(heldRequestRecord, heldRequestsPrefix(namespace, requester) + token.name, {
       ...{ accessor, operation, path, requester: entry, origin, approvals: [] },
       ...(wrapTtlSeconds !== undefined && { wrapTtlSeconds }),
+      ...(hasQueryBesideBody(request) && { target: request.target }),
       remoteAddress: request.connection.remoteAddress,
     });
     return { token: id, accessor, ttlSeconds, createdAtMs, creationPath: path, wrappedAccessor: undefined };
@@ -158,6 +159,7 @@ export class ControlGroups implements ControlGroupService {
       connection: unwrap.connection,
       parameters: this.parametersOf(transaction, token),
       isApproved: (required) => approvers.satisfy(required),
+      approvedOperation: held.operation,
       ...(wrapTtlSeconds !== undefined && { wrapTtlSeconds }),
       ...(unwrap.remainingMs && { remainingMs: unwrap.remainingMs }),
     };
@@ -216,6 +218,7 @@ function requestOf(held: HeldRequest, { namespace, namespacePath = "" }: TokenEn
     id: randomUuid(),
     operation: held.operation === "create" ? "update" : held.operation,
     path: held.path,
+    ...(held.target !== undefined && { target: held.target }),
     namespace,
     namespacePath,
     parameters: NO_PARAMETERS,

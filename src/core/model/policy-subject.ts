@@ -9,6 +9,8 @@ export interface PolicySubject {
   readonly namespacePath?: string | undefined;
   /** The policies of the token and its identity. */
   readonly policies: readonly string[];
+  /** For a limited token: these and the policies that it omits, which restrict it but grant nothing. */
+  readonly restrictingPolicies?: readonly string[];
   readonly templates?: TemplateContext | undefined;
   /** Temporary access grants. */
   readonly grants?: readonly LiveGrant[] | undefined;

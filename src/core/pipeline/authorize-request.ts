@@ -1,6 +1,6 @@
 // Resolves a request's operation, authorizes it and parses its fields. Every attempt does all of this again.
 import { needsApproval, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
-import { oneError, VaultError } from "#lib/base/vault-error.ts";
+import { oneError, throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { Factor } from "#sdk/logical/control-group.ts";
 import { isListOperation, isReadOperation, type Operation } from "#sdk/logical/operation.ts";
 import { type AnyPath, type OperationDeclaration, reads } from "#sdk/logical/path.ts";
@@ -67,6 +67,7 @@ export function authorizeRequest({
   // (CVE-2020-25594).
   const check = { request, route, principal, operation };
   const factors = isSealed || isAuthorized(check) ? undefined : factorsToAwait(check);
+  requireApprovedOperation(request, operation);
   if (operation === "help" && hasHelp(route)) return authorizedHelp(route);
   if (route?.snapshot) requireReadableInSnapshot(route, request);
   const found = findDeclared(route, request);
@@ -92,6 +93,13 @@ export function authorizeRequest({
     warnings,
     factors,
   };
+}
+
+/** An approval to create an object must not change one that was created since, or the reverse. */
+function requireApprovedOperation({ approvedOperation, path }: Request, operation: Operation): void {
+  if (approvedOperation === undefined || approvedOperation === operation) return;
+  const change = operation === "create" ? "no longer exists" : "now exists";
+  throwInvalid(`the request was approved as ${approvedOperation}, but ${path} ${change}: send it again`);
 }
 
 /** For a request that is not authorized. @throws VaultError unless approvals would authorize it */

@@ -22,6 +22,8 @@ export interface HeldRequest {
   /** As policies saw it. */
   readonly operation: Operation;
   readonly path: string;
+  /** As in the request, for a write with a query. */
+  readonly target?: string;
   readonly wrapTtlSeconds?: number;
   /** The requester's token. A service token is read again before each use. */
   readonly requester: TokenEntry;

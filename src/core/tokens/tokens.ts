@@ -244,11 +244,14 @@ export class Tokens implements TokenService {
   #rightsOf(entry: TokenEntry | undefined): PolicySubject | undefined {
     if (!entry) return undefined;
     const { namespace, namespacePath, policies, entityId } = entry;
-    if (entityId === "") return { namespace, namespacePath, policies };
-    const holder = this.rightsOfEntity(entry, entityId, policies);
-    if (!holder || !entry.identityLimit) return holder;
+    const holder =
+      entityId === ""
+        ? { namespace, namespacePath, policies }
+        : this.rightsOfEntity(entry, entityId, policies);
+    if (!holder || !(entry.identityLimit || entry.restrictedBy)) return holder;
     const limited = withIdentityPolicies(policies, inheritedPolicies(entry, holder.policies));
-    return { ...holder, policies: limited, grants: [] };
+    const restrictingPolicies = withIdentityPolicies(holder.policies, entry.restrictedBy ?? []);
+    return { ...holder, policies: limited, restrictingPolicies, grants: [] };
   }
 }
 

@@ -31,7 +31,7 @@ export interface Request {
   admits?: "update" | "patch";
   /** A JSON query from another node to this one (apps/server/request/forwarding/member-request.ts). */
   question?: string;
-  /** The path and query as the client sent them, for verifying signatures. */
+  /** The path and query as the client sent them, for signatures and the query of a write. */
   target?: string;
   /** Normalized, without `v1/` or a leading slash. Ends in `/` for a list. */
   path: string;
@@ -62,6 +62,8 @@ export interface Request {
   isWithoutBody?: true;
   /** Set when a held request runs. Absent: a rule with a control group denies the request. */
   isApproved?: ApprovalCheck;
+  /** Set when a held request runs: the operation that its approvers saw. */
+  approvedOperation?: Operation;
   /** For a sub-request, or a held request that an unwrap runs: the ID of the request that issued it. */
   parentId?: string;
   /** For a sub-request whose value is only compared, and never reaches the caller. */
@@ -70,6 +72,12 @@ export interface Request {
   depth?: number;
   /** Milliseconds that the client still waits. 0: it has disconnected, or was told of a timeout. */
   remainingMs?(): number;
+}
+
+/** The query of a write is not among its parameters, so a copy of the request needs its `target`. */
+export function hasQueryBesideBody(request: Request): request is Request & { target: string } {
+  const { operation, target } = request;
+  return (operation === "update" || operation === "patch") && target?.includes("?") === true;
 }
 
 /** What an engine's `recover` handler restores. */

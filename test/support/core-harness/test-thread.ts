@@ -255,7 +255,7 @@ export class TestThread {
       transactor: this.transactor,
       jobs: this.jobs,
       logger,
-      policies: this.#options.hasStoredPolicies ? this.#storedPolicies() : this.#options.policies,
+      policies: this.#options.hasStoredPolicies ? this.storedPolicies() : this.#options.policies,
       identities: this.identity,
       outdatedMembers: () => this.outdatedMembers,
       mounts,
@@ -278,7 +278,7 @@ export class TestThread {
     return { identity, jobs, barrier, keyWork: this.#keyWork, apiAddress };
   }
 
-  #storedPolicies(): Policies {
+  storedPolicies(): Policies {
     const { clock, disk, logger } = this.#node;
     const { cache, barrier } = this;
     return new Policies({ cache, barrier, logger, store: disk.store, logTimeMs: () => clock.logTimeMs() });

@@ -4,7 +4,12 @@ import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { coffer } from "#proto/forwarding.js";
 import type { Operation } from "#sdk/logical/operation.ts";
-import type { Parameter, Request, RequestHeaders } from "#sdk/logical/request.ts";
+import {
+  hasQueryBesideBody,
+  type Parameter,
+  type Request,
+  type RequestHeaders,
+} from "#sdk/logical/request.ts";
 import { SNAPSHOT_PARAMETERS } from "#sdk/logical/snapshot-requests.ts";
 
 const { Request: Message } = coffer.forwarding.v1;
@@ -26,6 +31,7 @@ const OPERATIONS: ReadonlySet<string> = new Set<Operation>([
 /** @param request without a raw body */
 export function encodeRequest(request: Request): Uint8Array {
   const { connection, headers, token } = request;
+  const needsTarget = headers.get("authorization") || hasQueryBesideBody(request);
   return Message.encode({
     id: request.id,
     operation: request.operation,
@@ -41,7 +47,7 @@ export function encodeRequest(request: Request): Uint8Array {
     wrapTtlSeconds: request.wrapTtlSeconds ?? 0,
     isOpenToAnybody: request.isFromNode === true,
     isHead: request.isHead === true,
-    ...(request.target && headers.get("authorization") && { target: request.target }),
+    ...(request.target && needsTarget && { target: request.target }),
     ...(request.admits && { admits: request.admits, operation: "help" }),
     ...(request.question && { siteStep: request.question }),
   }).finish();

@@ -13,6 +13,7 @@ import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { Acl } from "../../model/acl.ts";
 import { aclIn } from "../../model/acl-of-other-namespace.ts";
+import { LimitedAcl } from "../../model/limited-acl.ts";
 import { requireReachable } from "../../model/other-namespaces.ts";
 import type { EntitySubject, PolicySubject } from "../../model/policy-subject.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../../model/system-path.ts";
@@ -151,14 +152,21 @@ async function responseFor(
   if (!holder) throwInvalid(oneError(missing));
   const { namespacePath: own = "" } = holder;
   const { namespacePath: requested = "" } = request;
-  await policies.load(holder);
-  const acl = policies.aclOf(holder);
+  const acl = await loadAcl(policies, holder);
   const response = await respond(aclIn(acl, own, requested), { fields, request });
   if (!fields.explain) return response;
   return withReasons(response, { fields, request }, (path) => {
     const full = requested + path;
     return full.startsWith(own) ? policies.reasonsFor(holder, full.slice(own.length)) : [];
   });
+}
+
+async function loadAcl(policies: Policies, holder: PolicySubject): Promise<Acl> {
+  const full = holder.restrictingPolicies && { ...holder, policies: holder.restrictingPolicies };
+  await policies.load(holder);
+  if (!full) return policies.aclOf(holder);
+  await policies.load(full);
+  return new LimitedAcl(policies.aclOf(holder), policies.aclOf(full));
 }
 
 function requirePaths(fields: RequestedPaths): readonly string[] {

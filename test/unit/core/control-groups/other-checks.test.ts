@@ -85,6 +85,13 @@ for (const path of ["auth/token/create", "auth/token/create-orphan"]) {
     }
   });
 
+  test(`the capabilities of a limited token of ${path} exclude what its omitted policy removes`, async () => {
+    const { core, ada } = await aControlGroup();
+    const { accessor } = (await core.post(path, LIMITED, ada.client_token)).auth;
+    const { data } = await core.post("sys/capabilities-accessor", { accessor, paths: [PROD] });
+    assert.deepEqual(data.capabilities, ["create", "read", "update"]);
+  });
+
   test(`an omitted policy grants nothing to a limited token of ${path}`, async () => {
     const { core, ada } = await aControlGroup();
     const { auth } = await core.post(path, { ...LIMITED, policies: ["default"] }, ada.client_token);
@@ -176,6 +183,39 @@ test("an Apollo item whose writes are controlled cannot be created through its f
   const create = async (key: string) =>
     (await core.post(items, { key, value: "1" }, ada.client_token)).status;
   assert.deepEqual([await create("db.url"), await create("size")], [403, 200]);
+});
+
+test("an approved write keeps its query, which approvers see", async () => {
+  const item = "config/apollo/openapi/v1/envs/DEV/apps/shop/clusters/default/namespaces/application/items/db";
+  const { core, ada, ben, approved, status, unwrap } = await aShopWith(rule(item));
+  const query = "createIfNotExists=true";
+  const sent = { path: item, target: `/v1/${item}?${query}`, body: { value: "1" }, token: ada.client_token };
+  const held = (await core.request({ method: "POST", ...sent })).body.wrap_info;
+  assert.equal((await status(held, ben)).data.request_query, query);
+  assert.equal((await unwrap(await approved(held))).status, 200);
+});
+
+test("an approved create does not change a secret that was created since", async () => {
+  const { core, approved, unwrap, version } = await aControlGroup();
+  await core.delete("kv/metadata/prod");
+  const held = await approved();
+  await core.post(PROD, { data: { password: "other" } });
+  assert.match((await unwrap(held)).errors.join(), /approved as create, but kv.data.prod now exists/);
+  assert.equal(await version(), 1);
+});
+
+test("an approved update does not create a secret that was deleted since", async () => {
+  const { core, approved, unwrap } = await aControlGroup();
+  const held = await approved();
+  await core.delete("kv/metadata/prod");
+  assert.match((await unwrap(held)).errors.join(), /approved as update, but kv.data.prod no longer exists/);
+  assert.equal((await core.get(PROD)).status, 404);
+});
+
+test("an approved create runs while the secret does not exist", async () => {
+  const { core, approved, unwrap } = await aControlGroup();
+  await core.delete("kv/metadata/prod");
+  assert.equal((await unwrap(await approved())).data.version, 1);
 });
 
 test("a limited token cannot grant a path that its omitted policy controls", async () => {

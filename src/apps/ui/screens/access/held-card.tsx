@@ -42,6 +42,7 @@ export function HeldCard({ accessor }: { accessor: string }) {
       <Head title={name} above={ABOVE} />
       <section class="panel" aria-label={t.controlGroup}>
         <h2 class="value">{more}</h2>
+        {request.request_query !== undefined && <p class="code value">?{textOf(request.request_query)}</p>}
         <Facts facts={factsOf(request)} />
         {sent.length > 0 && <ValuesView data={Object.fromEntries(sent)} isPlain isLiteral />}
         {own && <NamedSecret name={t.token} value={own.token} />}

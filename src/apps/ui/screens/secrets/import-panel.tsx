@@ -153,6 +153,7 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
       {rejected && (
         <Notice kind="good">
           {fill(t.imported, { count: numberText(wanted.length - rejected.length) })}
+          {rejected.length === 0 && ` ${t.importedDeleteFile}`}
         </Notice>
       )}
       {rejected && rejected.length > 0 && <NotWritten all={rejected} />}

@@ -31,6 +31,11 @@ test("the question whether somebody may write has no effect at a leader that doe
   assert.equal(Message.decode(encodeRequest({ ...aRequest(), admits: "patch" })).operation, "help");
 });
 
+test("a write keeps its query", () => {
+  const target = "/v1/secret/data/a?createIfNotExists=true";
+  assert.equal(decodeRequest(encodeRequest(aRequest({ target })))?.target, target);
+});
+
 test("no token is no token, and an empty one is an empty one", () => {
   const { token: none, ...anonymous } = aRequest();
   assert.ok(none);

@@ -3,6 +3,7 @@ import { controlGroupPaths, controlGroupSettingsPath } from "#core/control-group
 import { Jobs } from "#core/jobs/jobs.ts";
 import { mountPaths } from "#core/mounts/mount-paths.ts";
 import { MountUpgrade } from "#core/mounts/mount-upgrade.ts";
+import { capabilityPaths } from "#core/policies/paths/capability-paths.ts";
 import { wrappingPaths } from "#core/wrapping/wrapping-paths.ts";
 import { configEngine } from "#engines/config/config-engine.ts";
 import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
@@ -56,6 +57,8 @@ export async function aControlGroup(
   paths.push(...wrappingPaths({ wrapping, tokens: tokens.forWrapping, jwt, release }));
   paths.push(...controlGroupPaths(controlGroups), controlGroupSettingsPath);
   const { mounts } = core.thread;
+  const byAccessor = tokens.rightsByAccessor.bind(tokens);
+  paths.push(...capabilityPaths(core.thread.storedPolicies(), { byAccessor } as never));
   const jobs = new Jobs({
     store: core.store,
     monotonicMs: () => core.clock.monotonicMs(),
