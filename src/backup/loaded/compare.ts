@@ -39,6 +39,8 @@ interface Listed {
 }
 
 const MAX_PATHS = 1000;
+/** Fields of a policy that differ even after it is recovered. */
+const OF_EACH_WRITE = /^sys\/polic(y|ies\/acl)\/.* (modified|version)$/;
 
 /**
  * @param requested a secret or a folder; it may begin with a child namespace
@@ -75,13 +77,20 @@ export async function compare(
     shownPrefix,
     kvMount,
   });
-  if (route && !live)
-    comparison.found.deleted_mount = `${shownPrefix}sys/${route.mount.entry.kind === "auth" ? "" : "mounts/"}${withoutLastSlashes(mount)}`;
-  const readings = readingsOf(path, mount, kvMount !== undefined);
+  const disabled = live ? undefined : route?.mount.entry;
+  if (disabled) comparison.found.deleted_mount = shownPrefix + systemPathOf(disabled);
+  const wholeMount = folder === mount ? disabled : undefined;
+  // Only KV can list its root.
+  const readings = wholeMount && !isKvType(type) ? [] : readingsOf(path, mount, kvMount !== undefined);
   // A policy for one folder denies the other interpretations, which must not hide the allowed one.
   for (const start of new Set([...readings.filter((one) => comparison.isAllowed(one)), ...readings]))
     if (await comparison.compare(start, after)) return comparison.found;
+  if (wholeMount && comparison.noteMount(systemPathOf(wholeMount))) return comparison.found;
   return throwInvalid(`nothing is stored at ${requested}, neither in the snapshot nor now`);
+}
+
+function systemPathOf({ kind, path }: MountEntry): string {
+  return `sys/${kind === "auth" ? "" : "mounts/"}${withoutLastSlashes(path)}`;
 }
 
 /** Equal paths then name different data on the two sides, so a comparison would hide what was lost. */
@@ -133,6 +142,14 @@ class Comparison {
       : this.#targets("read", this.#apiPath("data", start)).every((target) => requests.check(target));
   }
 
+  /** Reports a disabled mount as one item. @returns false if the caller may not know that it existed */
+  noteMount(path: string): boolean {
+    const { requests, shownPrefix } = this.#options;
+    if (!this.#targets("read", path).every((target) => requests.check(target))) return false;
+    this.found.deleted.push(shownPrefix + path);
+    return true;
+  }
+
   /** @returns false if neither side has anything there */
   async compare(start: string, after: string): Promise<boolean> {
     if (!start.endsWith("/")) return await this.#compareOne(start);
@@ -179,7 +196,9 @@ class Comparison {
     const shown = this.#options.shownPrefix + path;
     const [old, now] = (await this.#onBothSides("read", path)).map(contentOf);
     if (old instanceof Map && now instanceof Map) {
-      const names = [...new Set([...old.keys(), ...now.keys()])];
+      const names = [...new Set([...old.keys(), ...now.keys()])].filter(
+        (key) => !OF_EACH_WRITE.test(`${path} ${key}`),
+      );
       const differing = names.filter((key) => old.get(key) !== now.get(key)).sort();
       if (differing.length > 0) this.found.changed[shown] = differing;
     } else if (old instanceof Map || (old && !now)) this.found.deleted.push(shown);

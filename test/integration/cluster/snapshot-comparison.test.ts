@@ -8,6 +8,8 @@ import { startServer } from "#test/server-for-tests.ts";
 const server = await startServer();
 const client = new HttpClient(server).with({ token: server.rootToken });
 const LOAD = "/v1/sys/storage/raft/snapshot-load";
+const DISABLED = { "sys/mounts/pki": "pki", "sys/mounts/empty": "kv", "sys/auth/staff": "userpass" };
+const SAME = 'path "same" { capabilities = ["read"] }';
 let snapshotId: string;
 /** May compare only the folder `mail/`. */
 let narrowToken: string;
@@ -16,9 +18,14 @@ before(async () => {
   (await client.put("/v1/sys/mounts/shop", { type: "kv", options: { version: "2" } })).expect(204);
   for (const name of ["a", "b"])
     (await client.put(`/v1/shop/data/mail/${name}`, { data: { name } })).expect(200);
+  for (const [path, type] of Object.entries(DISABLED))
+    (await client.put(`/v1/${path}`, { type })).expect(204);
+  (await client.put("/v1/sys/policies/acl/same", { policy: SAME })).expect(204);
   const { bytes: body } = (await client.get("/v1/sys/storage/raft/snapshot")).expect(200);
   snapshotId = (await client.send({ method: "POST", path: LOAD, body })).expect(200).data.snapshot_id;
   for (const name of ["a", "b"]) (await client.delete(`/v1/shop/metadata/mail/${name}`)).expect(204);
+  for (const path of Object.keys(DISABLED)) (await client.delete(`/v1/${path}`)).expect(204);
+  (await client.delete("/v1/sys/policies/acl/same")).expect(204);
   const policy = `
     path "shop/+/mail/*" { capabilities = ["read", "list"] }
     path "sys/storage/raft/snapshot-load/+/compare" { capabilities = ["read"] }`;
@@ -65,6 +72,26 @@ for (const [path, names] of [
     const deleted = names.map((name) => `shop/data/mail/${name}`);
     assert.deepEqual((await compareNarrowly(path)).expect(200).data.deleted, deleted);
   });
+
+for (const [path, mount] of [
+  ["pki", "sys/mounts/pki"],
+  ["empty/", "sys/mounts/empty"],
+  ["auth/staff/", "sys/auth/staff"],
+] as const)
+  test(`the disabled mount ${path} is one deleted item`, async () => {
+    const { deleted, deleted_mount } = (await compare(path, "")).expect(200).data;
+    assert.deepEqual([deleted, deleted_mount], [[mount], mount]);
+  });
+
+test("a disabled mount is not reported to a caller who may not read it", async () => {
+  assert.doesNotMatch((await compareNarrowly("pki/")).expect(400, 403).json.errors[0], /sys\/mounts/);
+});
+
+test("a recovered policy does not differ", async () => {
+  (await client.put(`/v1/sys/policies/acl/same?recover_snapshot_id=${snapshotId}`, {})).expect(200, 204);
+  const { deleted, changed } = (await compare("sys/policies/acl/same", "")).expect(200).data;
+  assert.deepEqual([deleted, changed], [[], {}]);
+});
 
 test("a path with no allowed interpretation is denied", async () => {
   assert.equal((await compareNarrowly("shop/data/")).status, 403);

@@ -11,6 +11,7 @@ import { printData, printDone, printTable, printWarnings } from "../output/print
 import { findSecret } from "./kv/secret-path.ts";
 
 const LOADED = "sys/storage/raft/snapshot-load";
+const MOUNT = /(?:^|\/)sys\/(?:mounts|auth)\/(?!.*\/tune$)/;
 const REVERTED =
   "WARNING! The mount is as it was in the snapshot. Repeat later revocations, such as of users, secret IDs and certificates.";
 
@@ -47,7 +48,7 @@ export const recover = defineCommand({
     if (compare) return await showDifference(call, id, await differenceAt(call, id, path));
     if (path.endsWith("/")) return await recoverFolder(call, id, path);
     await recoverFirst(call, id, await readingsOf(call, path, from || undefined));
-    if (/(?:^|\/)sys\/(?:mounts|auth)\/(?!.*\/tune$)/.test(path)) call.warn(REVERTED);
+    if (MOUNT.test(path)) call.warn(REVERTED);
   },
 });
 
@@ -108,6 +109,7 @@ async function recoverFolder(call: RecoverCall, id: string, path: string): Promi
     );
   const targets = [...deleted, ...changed.map(([one]) => one)];
   for (const target of targets) await recoverFirst(call, id, [{ target }]);
+  if (deleted.some((target) => MOUNT.test(target))) call.warn(REVERTED);
   if (targets.length === 0) printDone(call, `No current value in ${path} was deleted or changed.`);
   for (const [one, versions] of lostVersions) printDone(call, `${one}: ${lostVersionsText(id, versions)}`);
 }

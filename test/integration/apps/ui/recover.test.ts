@@ -27,6 +27,7 @@ const read = async (name: string) => (await root.get(`/v1/secret/data/${name}`))
 
 test("a deleted secret is recovered, and nothing else changes", { skip }, async () => {
   await write("kept", "first");
+  (await root.put("/v1/sys/auth/machines", { type: "approle" })).expect(204);
   await page().goto(at("cluster/"));
   await logIn(page(), "root");
   const file = await downloadedBy(() => press("Download a snapshot", panel("Snapshots")));
@@ -57,6 +58,18 @@ test("a disabled secrets engine is recovered with its secrets", { skip }, async 
   await press("Recover");
   await shown("sys/mounts/secret was recovered.");
   assert.equal(await read("kept"), "first");
+});
+
+test("a disabled auth method is recovered, with a warning about revocations", { skip }, async () => {
+  (await root.delete("/v1/sys/auth/machines")).expect(204);
+  await page().getByLabel("Path").fill("auth/machines");
+  await press("Compare");
+  await page()
+    .getByRole("row", { name: /sys\/auth\/machines/ })
+    .getByRole("button")
+    .click();
+  await shown("sys/auth/machines was recovered. Repeat any revocations");
+  (await root.get("/v1/sys/auth/machines")).expect(200);
 });
 
 test("a missing secret leads to the scheduled snapshots, and its folder is recovered at once", {

@@ -3,6 +3,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { send } from "../../api/client.ts";
 import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
+import { unless } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Field, Form } from "../../parts/field.tsx";
@@ -96,6 +97,8 @@ const COLUMNS: readonly Column<Difference>[] = [
   { title: t.columnDifference, value: ({ text }) => text, isLong: true },
 ];
 
+const MOUNT = /(^|\/)sys\/(mounts|auth)\//;
+
 function useRecovery(id: string) {
   const [found, setFound] = useState<Compared | undefined>(undefined);
   const [outcome, setOutcome] = useState({ done: "", failures: [] as readonly string[] });
@@ -121,14 +124,16 @@ function useRecovery(id: string) {
         );
         progress(done.length + failures.length, rows.length);
       }
-      const text = done.length === 1 ? t.wasRecovered : t.recoveredCount;
+      const warning = done.some((path) => MOUNT.test(path)) ? ` ${t.mountReverted}` : "";
+      const text = (done.length === 1 ? t.wasRecovered : t.recoveredCount) + warning;
       setOutcome({ done: fill(text, { name: done.join(), count: numberText(done.length) }), failures });
       // Comparing again would discard the later pages.
       const gone = new Set([...done, ...skipped]);
       if (found?.hasPages)
         return setFound({ ...found, all: found.all.filter(({ path }) => !gone.has(path)) });
       setFound(undefined);
-      setFound(await compare(id, found?.path ?? ""));
+      // Of the mounts that exist, only KV can be compared as a whole.
+      setFound(await unless([400], compare(id, found?.path ?? "")));
     });
   const showMore = ({ path, all, next }: Compared): Promise<void> =>
     transfer(async () => {
