@@ -18,7 +18,7 @@ export interface PickItem {
   readonly more: string;
   /** Below /ui/. */
   readonly to: string;
-  /** Creation and expiry, both as RFC 3339. */
+  /** Creation and expiry, both as RFC 3339. Empty if both are unknown. */
   readonly begins: string;
   /** Empty if it does not expire. */
   readonly ends: string;
@@ -149,10 +149,11 @@ export const TIME_COLUMNS: readonly Column<PickItem>[] = [
   timeColumn(
     t.columnExpires,
     ({ ends }) => ends,
-    ({ ends }) => (
-      <span class={Date.parse(ends) - Date.now() < SOON_MS ? "tag bad" : ""}>
-        {ends === "" ? t.never : whenText(ends)}
-      </span>
-    ),
+    ({ begins, ends }) =>
+      begins && (
+        <span class={Date.parse(ends) - Date.now() < SOON_MS ? "tag bad" : ""}>
+          {ends === "" ? t.never : whenText(ends)}
+        </span>
+      ),
   ),
 ];

@@ -60,6 +60,36 @@ test("a new key replaces that of the parent namespace's method", { skip }, async
   assert.equal(await replaceKey("child/", "New key"), ids.phone);
 });
 
+test("a child namespace enforces the method that its users were enrolled in", { skip }, async () => {
+  await put("child/identity/group", { name: "team" });
+  await page().goto(`${at("access/identity/mfa/")}/child`);
+  await logIn(page(), "root");
+  const form = panel("Require MFA");
+  await page().locator('option[value="team"]').waitFor({ state: "attached" });
+  await form.getByLabel("Groups").pressSequentially("team");
+  await press("Require MFA", form);
+  await agree("Require MFA");
+  await shown("staff", page().locator(".rows"));
+  assert.deepEqual((await read("child/identity/mfa/login-enforcement/staff")).mfa_method_ids, [ids.phone]);
+});
+
+test("the login form lets a user choose among the methods of an enforcement", { skip }, async () => {
+  await put("sys/auth/either", { type: "userpass", config: { listing_visibility: "unauth" } });
+  await put("auth/either/users/max", { password: "correct-horse" });
+  const { accessor } = await read("sys/auth/either");
+  const rule = { mfa_method_ids: [ids.old, ids.phone], auth_method_accessors: [accessor] };
+  await put("identity/mfa/login-enforcement/either", rule);
+  await page().goto(at(""));
+  await press("either");
+  await fill(page(), { Username: "max", Password: "correct-horse" });
+  await press("Log in");
+  await page().getByLabel("MFA method").selectOption("totp: phone");
+  await fill(page(), { "Code from your authenticator app (phone)": "123456" });
+  const validated = page().waitForRequest(/mfa\/validate$/);
+  await press("Log in");
+  assert.deepEqual((await validated).postDataJSON().mfa_payload, { [ids.phone]: ["123456"] });
+});
+
 test("a new key replaces that of the chosen method", { skip }, async () => {
   assert.equal(await replaceKey("", "New key (TOTP: phone)"), ids.phone);
 });
@@ -78,6 +108,7 @@ test("one login's deny rule does not hide the access of another login", { skip }
   await fill(page(), { Name: "kim", Path: "prod/db" });
   await press("Check");
   await shown("Yes: read is allowed at prod/db.");
+  await shown("Alias name: kim @ staff");
 });
 
 test("a denial for a user without an entity says that a login may add access", { skip }, async () => {
@@ -86,6 +117,24 @@ test("a denial for a user without an entity says that a login may add access", {
   await press("Check");
   await shown("A login as lee @ staff may add policies");
 });
+
+for (const [name, role, result] of [
+  ["subset", { allowed_policies: "guests,staff" }, "Yes: read is allowed"],
+  ["glob", { allowed_policies_glob: "sta*" }, "A login as auth/token/roles/glob may add policies"],
+  ["named", { allowed_policies: "staff", disallowed_policies: "staff" }, "No: read is not allowed"],
+  ["matched", { allowed_policies: "staff", disallowed_policies_glob: "*aff" }, "No: read is not allowed"],
+] as const)
+  test(`the access check of a token role follows ${JSON.stringify(role)}`, { skip }, async () => {
+    await put(`auth/token/roles/${name}`, role);
+    await open("tools/");
+    await page().getByLabel("Who", { exact: true }).waitFor({ state: "detached" });
+    await open("policies/default");
+    await page().getByLabel("Who", { exact: true }).selectOption("role");
+    await page().locator("section[aria-label='Check access'] input").first().fill(`auth/token/roles/${name}`);
+    await fill(page(), { Path: "prod/db" });
+    await press("Check");
+    await shown(result);
+  });
 
 test("a new group's name is rejected if its URL would change it", { skip }, async () => {
   await open("access/identity/group/name/");
@@ -114,6 +163,25 @@ test("the leases of an auth method include its tokens", { skip }, async () => {
   await put("auth/staff/login/kim", { password: "correct-horse" });
   await open("cluster/leases/auth/staff/login/");
   await page().getByRole("link", { name: "kim/", exact: true }).waitFor();
+});
+
+test("a lease without a known expiry is not shown as permanent", { skip }, async () => {
+  await open("cluster/leases/auth/staff/login/kim/");
+  const lease = page().locator("tbody tr");
+  await lease.waitFor();
+  assert.doesNotMatch(await lease.innerText(), /Never/);
+});
+
+test("a rotation that has been due for hours is overdue", { skip }, async () => {
+  const credentials = [3, 0.1].map((hours) => {
+    const time = new Date(Date.now() - hours * 3_600_000).toISOString();
+    return { mount: "db/", kind: "static", name: `due-${hours}`, changed: time, next_change: time };
+  });
+  await page().route(/ui\/credentials$/, (route) => route.fulfill({ json: { data: { credentials } } }));
+  await open("cluster/ending/");
+  await row(/db\/due-0.1/);
+  const marked = page().locator("tr:has(.bad)", { hasText: "db/due-" }).getByRole("link");
+  assert.deepEqual(await marked.allInnerTexts(), ["db/due-3"]);
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

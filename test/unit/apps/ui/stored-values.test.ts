@@ -28,6 +28,13 @@ test("a negative duration is shown without a unit", () => {
   });
 });
 
+test("the separator of statements stays outside a comment", () => {
+  const stored = { creation_statements: ["CREATE ROLE a", "GRANT b TO a -- readers", "ALTER ROLE a;"] };
+  assert.deepEqual(typedOf([field("creation_statements", "array")], stored), {
+    creation_statements: "CREATE ROLE a;\nGRANT b TO a -- readers\n;\nALTER ROLE a;",
+  });
+});
+
 test("a stored secret counts as dropped only if the user empties it", () => {
   const fields = [field("jwt", "string")];
   const dropped = (changes: Typed) => droppedSecrets(form(fields, { jwt_set: true }, changes));

@@ -23,12 +23,18 @@ export function durationText(seconds: number): string {
 /** Multiline values that are sent unchanged, since the server splits them. */
 export const STATEMENTS = /_statements$/;
 
+/** A semicolon after a line comment would be part of the comment. */
+function terminated(statement: string): string {
+  const text = statement.trimEnd();
+  return /(--|#).*$/.test(text) ? `${text}\n;` : text.replace(/;?$/, ";");
+}
+
 function typedValue({ name, type, isDuration }: ApiField, value: unknown): string {
   if (value === undefined || value === null) return "";
   if (isDuration && typeof value === "number") return durationText(value);
   if (type === "array" && Array.isArray(value)) {
     const isOpen = STATEMENTS.test(name) && value.length > 1;
-    return value.map((one) => (isOpen ? textOf(one).replace(/;?\s*$/, ";") : textOf(one))).join("\n");
+    return value.map((one) => (isOpen ? terminated(textOf(one)) : textOf(one))).join("\n");
   }
   if (isObject(value)) return Object.keys(value).length === 0 ? "" : JSON.stringify(value, null, 2);
   return textOf(value);

@@ -29,6 +29,8 @@ const DAY_MS = 86_400_000;
 const SOON_MS = 7 * DAY_MS;
 /** A common maximum age for passwords. */
 const OLD_MS = 90 * DAY_MS;
+/** Scheduled rotations start a little after they are due. */
+const LATE_MS = 3_600_000;
 
 export function Expiring() {
   const kept = useLoaded(keptCredentials, []);
@@ -205,7 +207,8 @@ const ABOUT = {
 
 /** Whether an operator should rotate it, or check why rotation fails. */
 export function isOverdue({ changed, next, isRejected }: KeptCredential): boolean {
-  return isRejected || (next === "" && Date.now() - Date.parse(changed) > OLD_MS);
+  // An unreachable server rejects nothing: the rotation only stays due.
+  return isRejected || Date.now() - Date.parse(next || changed) > (next ? LATE_MS : OLD_MS);
 }
 
 function NextRotation(one: KeptCredential) {

@@ -25,9 +25,12 @@ const METHODS = "identity/mfa/method/totp";
 const RULES = "identity/mfa/login-enforcement";
 const SERVICES: Readonly<Record<string, string>> = { duo: "Duo", okta: "Okta", pingid: "PingID" };
 
+/** Enrollment and enforcement must choose from the same methods, or enrolled users are locked out. */
+const INHERITED = { inherited: "true" };
+
 /** For screens that offered no choice. The first TOTP method is created when it is needed. */
-async function methodId(query: Readonly<Record<string, string>> = {}): Promise<string> {
-  const [known, other] = Object.keys(await infoOf(METHODS, query));
+async function methodId(): Promise<string> {
+  const [known, other] = Object.keys(await infoOf(METHODS, INHERITED));
   if (other) throw new Error(fill(t.changedMeanwhile, { name: METHODS }));
   if (known) return known;
   const body = { method_name: "app", issuer: "Coffer" };
@@ -41,10 +44,14 @@ interface Method {
 }
 
 /** The methods to choose from. A single TOTP method is left out: `methodId` finds it. */
-async function choicesAt(path: string, query?: Readonly<Record<string, string>>): Promise<readonly Method[]> {
-  const all = Object.entries(await infoOf(path, query)).map(([id, info]) => {
+async function choicesAt(path: string): Promise<readonly Method[]> {
+  const found = Object.entries(await infoOf(path, INHERITED));
+  const all = found.map(([id, info]) => {
     const { type, name } = objectOf(info);
-    return { id, title: `${SERVICES[textOf(type)] ?? "TOTP"}: ${name || id}`, isTotp: type === "totp" };
+    // Names are unique only within a namespace.
+    const isShared = found.some(([other, one]) => other !== id && objectOf(one).name === name);
+    const shown = name && isShared ? `${name}, ${id.slice(0, 4)}` : name || id;
+    return { id, title: `${SERVICES[textOf(type)] ?? "TOTP"}: ${shown}`, isTotp: type === "totp" };
   });
   const others = all.filter(({ isTotp }) => !isTotp);
   return all.length - others.length > 1 ? all : others;
@@ -183,16 +190,14 @@ function NewRule({ logins, groups, methods, nameOf, onDone }: NewRuleProps) {
   );
 }
 
-const INHERITED = { inherited: "true" };
-
 /** Creates a new key for an authenticator app, for example after a phone was lost. */
 export function AuthenticatorApp({ id, name }: { id: string; name: string }) {
   const [response, setResponse] = useState<ApiResponse | undefined>(undefined);
   const { isBusy, error, run } = useAction();
-  const methods = useLoaded(() => choicesAt(METHODS, INHERITED), []);
+  const methods = useLoaded(() => choicesAt(METHODS), []);
   const make = (method?: Method): Promise<void> =>
     run(async () => {
-      const body = { method_id: method?.id ?? (await methodId(INHERITED)), entity_id: id };
+      const body = { method_id: method?.id ?? (await methodId()), entity_id: id };
       const generate = (): Promise<ApiResponse> =>
         send({ method: "POST", path: `${METHODS}/admin-generate`, body });
       let made = await generate();

@@ -1,5 +1,6 @@
 // The login screen: the listed auth methods, a token, or any other method by path.
 import { useEffect, useRef, useState } from "preact/hooks";
+import { type JsonObject, textOf } from "../../api/json.ts";
 import { hasStatus } from "../../api/read.ts";
 import { logIn, session } from "../../api/session.ts";
 import { Button } from "../../parts/button.tsx";
@@ -113,7 +114,8 @@ function LoginForm({ loginMount, username = "" }: { loginMount: LoginMount; user
         ? logInAtProvider(there)
         : logInAt(loginMount, values, (number) => setOnPhone(fill(t.tapNumber, { number }))));
       setWaiting(undefined);
-      const askCode = (name: string) => new Promise<string>((respond) => setQuestion({ name, respond }));
+      const askCode = (methods: readonly JsonObject[]) =>
+        new Promise<[JsonObject, string]>((respond) => setQuestion({ methods, respond }));
       const onPhone = (): void => {
         setQuestion(undefined);
         setOnPhone(t.confirmOnPhone);
@@ -132,7 +134,7 @@ function LoginForm({ loginMount, username = "" }: { loginMount: LoginMount; user
       setQuestion(undefined);
       setOnPhone("");
     });
-  if (question) return <CodeForm key={question.name} question={question} />;
+  if (question) return <CodeForm key={textOf(question.methods)} question={question} />;
   return (
     <Form onSubmit={submit}>
       {method.fields.map(({ name, label, isSecret = false, isOptional = false }, at) => (
@@ -165,25 +167,37 @@ function rememberKeeping(isOn: boolean): boolean {
 }
 
 interface CodeQuestion {
-  readonly name: string;
-  respond(code: string): void;
+  readonly methods: readonly JsonObject[];
+  respond(response: [method: JsonObject, code: string]): void;
 }
 
-function CodeForm({ question: { name, respond } }: { question: CodeQuestion }) {
+function CodeForm({ question: { methods, respond } }: { question: CodeQuestion }) {
   const [code, setCode] = useState("");
+  const [chosen, setChosen] = useState("0");
+  const method = methods[Number(chosen)] ?? {};
+  const name = textOf(method.name);
+  const options = methods.map((one, at) => ({
+    value: String(at),
+    text: `${one.type}: ${one.name || one.id}`,
+  }));
   const label = name === "" ? t.authenticatorCode : `${t.authenticatorCode} (${name})`;
   return (
-    <Form onSubmit={async () => respond(code.trim())}>
-      <Field
-        label={label}
-        name="code"
-        value={code}
-        onValue={setCode}
-        required
-        autoFocus
-        autoComplete="one-time-code"
-        isCode
-      />
+    <Form onSubmit={async () => respond([method, code.trim()])}>
+      {methods.length > 1 && (
+        <Choice label={t.mfaMethod} value={chosen} options={options} onValue={setChosen} />
+      )}
+      {method.uses_passcode !== false && (
+        <Field
+          label={label}
+          name="code"
+          value={code}
+          onValue={setCode}
+          required
+          autoFocus
+          autoComplete="one-time-code"
+          isCode
+        />
+      )}
       <Button type="submit" class="primary" text={t.logIn} />
     </Form>
   );

@@ -107,8 +107,8 @@ function showNumber(
   return nonce;
 }
 
-/** @param method name of the MFA method; may be empty */
-type AskCode = (method: string) => Promise<string>;
+/** Asks for one of an enforcement's methods, and its code if it uses one. */
+type AskCode = (methods: readonly JsonObject[]) => Promise<readonly [method: JsonObject, code: string]>;
 
 interface MfaMethod {
   /** The namespace of the login. */
@@ -127,10 +127,11 @@ export async function tokenOf(auth: JsonObject, { at, askCode, onPhone }: MfaMet
   for (const constraint of Object.values(objectOf(requirement.mfa_constraints))) {
     const { any } = objectOf(constraint);
     const methods = (Array.isArray(any) ? any : []).map(objectOf);
-    const [method] = methods;
-    if (!method || methods.some((one) => textOf(one.id) in codes)) continue;
+    const [first, second] = methods;
+    if (!first || methods.some((one) => textOf(one.id) in codes)) continue;
+    const [method, code] = second || first.uses_passcode !== false ? await askCode(methods) : [first, ""];
     if (method.uses_passcode === false) onPhone();
-    codes[textOf(method.id)] = method.uses_passcode === false ? [] : [await askCode(textOf(method.name))];
+    codes[textOf(method.id)] = method.uses_passcode === false ? [] : [code];
   }
   const body = { mfa_request_id: id, mfa_payload: codes };
   const response = await send({

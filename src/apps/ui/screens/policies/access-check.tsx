@@ -22,6 +22,8 @@ interface AccessResult {
   readonly capability: string;
   readonly capabilities: readonly string[];
   readonly rules: readonly Rule[];
+  /** The login that has the access, if there are several. */
+  readonly login?: string | undefined;
   /** Logins that may add policies. */
   readonly unknown: readonly string[];
 }
@@ -124,13 +126,14 @@ interface Question {
 }
 
 async function checkAccess({ who, whose, capability, path: typed }: Question): Promise<AccessResult> {
-  const { path: target, logins, unknown = [] } = await subjectOf(who, whose);
+  const { path: target, logins, names, unknown = [] } = await subjectOf(who, whose);
   const path = apiPathOf(typed, capability, await knownMounts());
   const results = await Promise.all(
-    logins.map(async (fields) => {
+    logins.map(async (fields, at) => {
       const body = { paths: [path], explain: true, ...fields };
       const { data } = await send({ method: "POST", path: `sys/${target}`, body });
-      return { capabilities: textsOf(data.capabilities), rules: rulesOf(objectOf(data.rules)[path]) };
+      const rules = rulesOf(objectOf(data.rules)[path]);
+      return { capabilities: textsOf(data.capabilities), rules, login: names?.[at] };
     }),
   );
   const allowed = results.find((one) => one.capabilities.some((word) => [capability, "root"].includes(word)));
@@ -139,7 +142,7 @@ async function checkAccess({ who, whose, capability, path: typed }: Question): P
 }
 
 function AccessResultView({
-  result: { path, capability, capabilities, rules, unknown },
+  result: { path, capability, capabilities, rules, login, unknown },
 }: {
   result: AccessResult;
 }) {
@@ -153,6 +156,7 @@ function AccessResultView({
     <div role="status" class="form">
       <Notice kind={may ? "good" : "plain"}>{fill(may ? t.mayDo : t.mayNotDo, { capability, path })}</Notice>
       {!isAll && rules.length === 0 && <p>{t.noRule}</p>}
+      {login && <p>{`${t.nameThere}: ${login}`}</p>}
       {isAll && <p>{t.allAllowed}</p>}
       {!may && unknown.length > 0 && <p>{fill(t.mayGiveMore, { logins: unknown.join(", ") })}</p>}
       <ul class="rows">

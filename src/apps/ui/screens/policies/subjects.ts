@@ -20,6 +20,8 @@ interface Subject {
   readonly path: "capabilities" | "capabilities-self" | "capabilities-accessor";
   /** One set for each login: a token never combines the policies of several. */
   readonly logins: readonly JsonObject[];
+  /** The name of each login, if an entity has several. */
+  readonly names?: readonly string[];
   /** Logins whose policies depend on the next login, such as those from groups of a directory. */
   readonly unknown?: readonly string[];
 }
@@ -31,7 +33,7 @@ export async function subjectOf(kind: SubjectKind, name: string): Promise<Subjec
   if (kind === "policies") {
     return { path: "capabilities", logins: [{ policies: name.split(/[\s,]+/).filter(Boolean) }] };
   }
-  if (kind === "role") return { path: "capabilities", logins: [{ policies: await policiesOfRole(name) }] };
+  if (kind === "role") return subjectOfRole(name);
   const data = await unless([404], dataAt(`identity/entity/name/${name}`));
   if (data) return subjectOfEntity(identityOf(textOf(data.id), data));
   const login = await withAuthMethod(name);
@@ -69,7 +71,7 @@ async function usersWithoutEntity(): Promise<readonly { readonly text: string; r
 async function policiesOfUser(name: string): Promise<readonly string[]> {
   const user = (await usersWithoutEntity()).find(({ text }) => text === name);
   if (!user) throw new Error(fill(t.nobodyKnown, { name }));
-  return policiesOfRole(user.path);
+  return policiesIn(await roleAt(user.path));
 }
 
 /** Adds the policies of a login to those of the entity. */
@@ -78,7 +80,7 @@ async function subjectOfEntity({ id, aliases }: Identity): Promise<Subject> {
     aliases.map(async (alias) => {
       const folder = usersFolderOf(alias.mountType);
       const user = `${alias.mountPath}${folder}/${alias.name}`;
-      return { alias, policies: folder && (await policiesOfRole(user).catch(() => undefined)) };
+      return { alias, policies: folder && (await roleAt(user).then(policiesIn, () => undefined)) };
     }),
   );
   // Groups and teams of the auth method are known only at login.
@@ -89,15 +91,41 @@ async function subjectOfEntity({ id, aliases }: Identity): Promise<Subject> {
     entity_id: id,
     policies: one?.policies || ["default"],
   }));
-  return { path: "capabilities", logins, unknown };
+  return { path: "capabilities", logins, unknown, names: aliases.length > 1 ? aliases.map(aliasText) : [] };
+}
+
+async function subjectOfRole(path: string): Promise<Subject> {
+  const data = await roleAt(path);
+  if (!data.allowed_policies) return { path: "capabilities", logins: [{ policies: policiesIn(data) }] };
+  // A token role's tokens can have any subset of its policies, so one policy's deny rule does not bind them.
+  const allowed = textsOf(data.allowed_policies);
+  const mayHave = (name: string): boolean =>
+    !textsOf(data.disallowed_policies).includes(name) &&
+    !textsOf(data.disallowed_policies_glob).some((glob) => matchesAtEnds(glob, name));
+  const names = [...allowed, ...policiesIn(data)].filter(mayHave);
+  const isOpen = allowed.length === 0 || textsOf(data.allowed_policies_glob).length > 0;
+  return {
+    path: "capabilities",
+    logins: names.map((name) => ({ policies: [name] })),
+    unknown: isOpen ? [path] : [],
+  };
+}
+
+function matchesAtEnds(glob: string, name: string): boolean {
+  const text = glob.replace(/^\*|\*$/g, "");
+  return `\0${name}\0`.includes((glob.startsWith("*") ? "" : "\0") + text + (glob.endsWith("*") ? "" : "\0"));
+}
+
+async function roleAt(path: string): Promise<JsonObject> {
+  const data = await unless([404], dataAt(path));
+  if (!data) throw new Error(fill(t.nobodyNamed, { name: path }));
+  return data;
 }
 
 /** The token policies of a role or user. */
-async function policiesOfRole(path: string): Promise<readonly string[]> {
-  const data = await unless([404], dataAt(path));
-  if (!data) throw new Error(fill(t.nobodyNamed, { name: path }));
+function policiesIn(data: JsonObject): readonly string[] {
   const ofGithub = textOf(data.value).split(",").filter(Boolean);
-  const named = [data.token_policies, data.policies, data.allowed_policies, ofGithub].flatMap(textsOf);
+  const named = [data.token_policies, data.policies, ofGithub].flatMap(textsOf);
   return [...new Set([...named, ...(data.token_no_default_policy === true ? [] : ["default"])])];
 }
 
