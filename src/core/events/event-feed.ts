@@ -35,6 +35,8 @@ interface Following {
   position: number;
   next: Cursor;
   isBlocked: boolean;
+  /** Whether the current page takes too long to check in one turn. */
+  isSlow?: boolean;
   /** When the subscriber was last sent anything. */
   sentAtMs: number;
 }
@@ -53,6 +55,8 @@ const MAX_COLLECT_MS = 1000;
 const COLLECTING_PER_WORK = 100;
 /** Other requests wait at most this long for the thread. */
 const SLICE_MS = 2;
+/** Far above the usual time for a page, whose result subscribers can then share. */
+const MAX_CHOICE_MS = 20;
 const IDLE_MS = 10_000;
 const PAGE_BYTES = 256 * 1024;
 const MAX_PAGES = 8;
@@ -206,21 +210,27 @@ export class EventFeed {
   }
 
   /**
-   * Regular expressions run for one time slice; the rest of the page follows in later turns. They see only
-   * events that the subscriber may receive, so that neither an error nor a delay reveals other events.
+   * Regular expressions and slow checks run for one time slice; the rest of the page follows in later turns.
+   * Regular expressions see only events that the subscriber may receive, so that neither an error nor a
+   * delay reveals other events.
    */
   #nextBatch(following: Following, page: EventPage, acl: Acl): EventBatch {
     const { subscription } = following.subscriber;
-    const allowed = withoutSeen(page.choose(subscription, acl), following.next);
-    if (!subscription.hasPatterns) {
-      this.#advance(following, page);
-      return allowed;
-    }
     const { clock } = this.#options;
+    const lateMs = clock.monotonicMs() + MAX_CHOICE_MS;
+    const isLate = (): boolean => clock.monotonicMs() > lateMs;
+    const chosen = following.isSlow ? undefined : page.choose(subscription, acl, isLate);
+    following.isSlow = chosen === undefined;
+    const unseen = withoutSeen(chosen ?? page.messages, following.next);
+    if (chosen && !subscription.hasPatterns) {
+      this.#advance(following, page);
+      return unseen;
+    }
     const deadlineMs = clock.monotonicMs() + SLICE_MS;
     const batch: EventMessage[] = [];
-    for (const message of allowed) {
-      if (subscription.passesFilter(message)) batch.push(message);
+    for (const message of unseen) {
+      const isChosen = chosen !== undefined || page.selects(message, subscription, acl);
+      if (isChosen && subscription.passesFilter(message)) batch.push(message);
       if (clock.monotonicMs() < deadlineMs) continue;
       following.next = message.cursor;
       return batch;
@@ -231,6 +241,7 @@ export class EventFeed {
 
   #advance(following: Following, { next, messages }: EventPage): void {
     following.position = next;
+    following.isSlow = false;
     const last = messages.at(-1);
     if (last && last.index >= following.next.index) following.next = last.cursor;
   }

@@ -34,7 +34,8 @@ export class EventPage {
     this.next = next;
   }
 
-  choose(subscription: Subscription, acl: Acl): EventBatch {
+  /** @returns `undefined` once `isLate`: the caller must then check each event with `selects` */
+  choose(subscription: Subscription, acl: Acl, isLate: () => boolean = () => false): EventBatch | undefined {
     let ofRights = this.#chosen.get(acl);
     if (!ofRights) {
       ofRights = new Map();
@@ -42,24 +43,49 @@ export class EventPage {
     }
     const known = ofRights.get(subscription.name);
     if (known) return known;
-    const selection = this.#selectedBy(subscription);
+    const selection = this.#selectedBy(subscription, isLate);
+    if (!selection) return undefined;
     const { messages } = selection;
     const isSearched = messages.length >= MANY && this.#chosen.size > MANY_CALLERS;
     if (isSearched) selection.byPath ??= messages.toSorted(byDataPath);
     const open = isSearched && selection.byPath ? below(selection.byPath, acl.pathPrefixes) : messages;
-    const batch = open.filter((one) => mayReceive(one.note, acl) && !this.#isHidden(one, acl));
+    const batch = filterInTime(open, (one) => this.#isAllowed(one, acl), isLate);
+    if (!batch) return undefined;
     if (isSearched) batch.sort((a, b) => a.index - b.index || a.at - b.at);
     ofRights.set(subscription.name, batch);
     return batch;
   }
 
-  #selectedBy(subscription: Subscription): Selection {
+  selects(message: EventMessage, subscription: Subscription, acl: Acl): boolean {
+    return subscription.wants(message) && this.#isAllowed(message, acl);
+  }
+
+  #isAllowed(message: EventMessage, acl: Acl): boolean {
+    return mayReceive(message.note, acl) && !this.#isHidden(message, acl);
+  }
+
+  #selectedBy(subscription: Subscription, isLate: () => boolean): Selection | undefined {
     const known = this.#selections.get(subscription.name);
     if (known) return known;
-    const selection: Selection = { messages: this.messages.filter((message) => subscription.wants(message)) };
+    const messages = filterInTime(this.messages, (message) => subscription.wants(message), isLate);
+    if (!messages) return undefined;
+    const selection: Selection = { messages };
     this.#selections.set(subscription.name, selection);
     return selection;
   }
+}
+
+function filterInTime(
+  messages: EventBatch,
+  isKept: (message: EventMessage) => boolean,
+  isLate: () => boolean,
+): EventMessage[] | undefined {
+  const kept: EventMessage[] = [];
+  for (const message of messages) {
+    if (isLate()) return undefined;
+    if (isKept(message)) kept.push(message);
+  }
+  return kept;
 }
 
 function pathOf({ note }: EventMessage): string {

@@ -182,3 +182,21 @@ test("only an event that the subscriber may receive can exceed the limit of its 
   const { error } = await until("the disconnect", async () => listener.ended);
   assert.match(String(error), /filter: exceeds the limit of 1000000 steps/);
 });
+
+test("slow permission checks are spread over several turns", async () => {
+  using world = new World();
+  world.tickMs = 15;
+  world.write("a", "hidden/b", "c");
+  world.write("d");
+  const listener = await world.listener("*", { index: 1, skip: 0 });
+  assert.deepEqual(await listener.has(3), ["a", "c", "d"]);
+  assert.equal(listener.batches, 3);
+});
+
+test("a filter still applies when the checks are slow", async () => {
+  using world = new World();
+  world.tickMs = 15;
+  world.write("a", "b", "c", "d");
+  const listener = await world.listener("*", { index: 1, skip: 1 }, 'path != "secret/data/c"');
+  assert.deepEqual(await listener.has(2), ["b", "d"]);
+});
