@@ -50,6 +50,8 @@ const isHmac = (algorithm: number) => algorithm >= 7 && algorithm <= 0x0b;
 const MAX_HMAC_BITS = 4096;
 const PAIR_SHAPE: readonly string[] = ["Cryptographic Algorithm", "Cryptographic Length"];
 const MAX_TEMPLATES = 16;
+/** An object with one of these must not be used any more. */
+const END_DATES: readonly string[] = ["Compromise Date", "Destroy Date"];
 
 /** Objects by the tags of their structures. */
 const TYPES = new Map<number, number>(
@@ -140,7 +142,7 @@ export async function register(payload: Item, batch: Batch): Promise<Content> {
 
 /** Attributes inside a Key Value apply like the others. @throws KmipRejection if the two conflict */
 function withEmbedded(given: Attributes, body: Item): Attributes {
-  const embedded = supported(embeddedIn(body)).filter(isSettable);
+  const embedded = settable(embeddedIn(body));
   requireStorable(embedded);
   supported([...given, ...embedded]);
   const byName = Map.groupBy(given, ({ name }) => name);
@@ -176,6 +178,8 @@ export async function importObject(payload: Item, batch: Batch): Promise<Content
   const state = stateOf({ attributes });
   if (state < STATE.preActive || state > STATE.compromised)
     rejectKmip("invalidField", "State must be Pre-Active, Active, Deactivated or Compromised");
+  const endDate = state < STATE.deactivated && END_DATES.find((name) => firstValue(attributes, name));
+  if (endDate) rejectKmip("invalidField", `a Pre-Active or Active object cannot have a ${endDate}`);
   if ((firstValue(attributes, "Initial Date")?.type ?? TYPE.dateTime) !== TYPE.dateTime)
     rejectKmip("invalidField", "Initial Date must be a Date-Time");
   await batch.objects.requireFreeNames(attributes, id);
@@ -239,11 +243,16 @@ async function attributesFor(structure: Item | undefined, { objects }: Batch): P
   return overlaid(all, own);
 }
 
-/** Some clients repeat attributes that the server sets, which are dropped unless they would restrict use. */
 function settableIn(structure: Item | undefined): Attributes {
-  const attributes = supported(attributesIn(structure));
-  if (stateOf({ attributes }) > STATE.active)
-    rejectKmip("permissionDenied", "only the server can set State: use Revoke");
+  return settable(attributesIn(structure));
+}
+
+/** Some clients repeat attributes that the server sets, which are dropped unless they would restrict use. */
+function settable(given: Attributes): Attributes {
+  const attributes = supported(given);
+  const isRevoked = stateOf({ attributes }) > STATE.active;
+  const restricting = isRevoked ? "State" : END_DATES.find((name) => firstValue(attributes, name));
+  if (restricting) rejectKmip("permissionDenied", `only the server can set ${restricting}: use Revoke`);
   return attributes.filter(isSettable);
 }
 

@@ -261,3 +261,17 @@ test("the order of a Name's fields does not matter", async () => {
     await assert.rejects(aKey(client, other), /another object has this Name/);
   }
 });
+
+test("a key that is marked as compromised or destroyed does not become usable", async () => {
+  const client = await aClient();
+  for (const name of ["Compromise Date", "Destroy Date"]) {
+    const date = attribute(name, item.dateTime("attributeValue", 1000));
+    const template = item.structure("templateAttribute", date);
+    await assert.rejects(ask(client, "import", [id("a"), date, keyWith()]), new RegExp(name));
+    await assert.rejects(ask(client, "register", [template, keyWith()]), new RegExp(name));
+  }
+  const compromised = attribute("State", item.enumeration("attributeValue", 4));
+  await assert.rejects(ask(client, "register", [keyWith(compromised)]), /State/);
+  const date = attribute("Compromise Date", item.dateTime("attributeValue", 1000));
+  await ask(client, "import", [id("a"), compromised, date, keyWith()]);
+});
