@@ -130,23 +130,31 @@ const CREDENTIAL_SETTING = /[;?& ]?\b\w*(?:password|pwd|secret|token|key)=/i;
 /** A shorter password may be an ordinary word of the title, such as "admin". */
 const MIN_UNIQUE_LENGTH = 8;
 const LONG_WORD = /\w{20,}/g;
-const LONG_WORD_WITH_DASHES = /[\w-]{20,}/g;
+const LONG_ENCODED_WORD = /[\w+/-]{20,}/g;
 const CARD_NUMBER = /^(\d[ -]?){13,19}$/;
 const HOST_AND_PATH = /^[\w-]+\.[\w.-]+(?::\d+)?([/?].*)/s;
 
 /** @returns "" if the title is no safe name */
-function shownTitle(title: string, { url, password }: FoundSecret["data"]): string {
+function shownTitle(title: string, data: FoundSecret["data"]): string {
+  const { url, password, username, number } = data;
   // Such a URL may lack a scheme, or contain spaces.
   const [, scheme = "", rest = ""] = (title === url && /^([\w+.:-]+:\/\/)?(.*)$/s.exec(title)) || [];
   const shown = withoutCredentials(PLAIN_ORIGIN.test(rest) ? title : scheme + hostOf(rest));
-  return revealsPassword(shown, textOf(password)) ? "" : shown;
+  // Safari's titles repeat the username.
+  const secrets = [username, number].map(textOf).filter(looksSecret);
+  const isRevealing = secrets.some((secret) => containsText(shown, secret));
+  return isRevealing || revealsPassword(shown, textOf(password)) ? "" : shown;
 }
 
-/** Some APIs take a token as the username, and browsers save card numbers as one. @returns "" for those */
+/** @returns "" if the username is no safe name */
 function shownUser({ username, password }: FoundSecret["data"]): string {
   const user = textOf(username);
-  const isSecret = hasToken(user, LONG_WORD_WITH_DASHES) || mayHoldCredential(user);
-  return isSecret || revealsPassword(user, textOf(password)) ? "" : user;
+  return looksSecret(user) || revealsPassword(user, textOf(password)) ? "" : user;
+}
+
+/** Some APIs take a token as the username, and browsers save card numbers as one. */
+function looksSecret(text: string): boolean {
+  return hasToken(text, LONG_ENCODED_WORD) || mayHoldCredential(text);
 }
 
 function revealsPassword(name: string, password: string): boolean {

@@ -105,3 +105,22 @@ test("an ordinary URL in the first column is a name", async () => {
   const { secrets } = await read("a.csv", "Service,Token\nhttps://host/v1/login,x");
   assert.deepEqual(secrets[0]?.data, { "https://host/v1/login": "x" });
 });
+
+test("a title that repeats a secret username is not used", async () => {
+  for (const [user, path] of [
+    ["ghp_16C7e42F292c6912E7710c838347Ae178B4a", "x.com"],
+    ["4111111111111111", "x.com"],
+    ["dGhpcyBp+cyBhIHNlY3/JldA9+dG9rZW4=", "x.com"],
+    ["bob@example.com", "x.com (bob@example.com)"],
+  ]) {
+    const row = `x.com (${user}),https://x.com/,${user},p,,`;
+    const { secrets } = await read("a.csv", `Title,URL,Username,Password,Notes,OTPAuth\n${row}`);
+    assert.equal(secrets[0]?.path, path);
+  }
+});
+
+test("a card is not named after its number", async () => {
+  const items = [{ name: "4111111111111111", card: { number: "4111111111111111" } }];
+  const { secrets } = await read("a.json", JSON.stringify({ encrypted: false, folders: [], items }));
+  assert.equal(secrets[0]?.path, "secret");
+});
