@@ -18,7 +18,7 @@ export async function parseYaml(text: string, content: Content = "secrets"): Pro
   const lineCounter = new LineCounter();
   // The library's check for duplicate keys and its alias lookup take quadratic time.
   const options = { schema: "failsafe", uniqueKeys: false, prettyErrors: false, lineCounter };
-  const { errors, contents } = parseDocument(text, options);
+  const { errors, contents } = withinDepth(() => parseDocument(text, options));
   const [error] = errors;
   if (error?.code === "RESOURCE_EXHAUSTION") checkLimit(Number.POSITIVE_INFINITY, LIMITS.depth);
   if (error?.code === "MULTIPLE_DOCS") {
@@ -28,6 +28,16 @@ export async function parseYaml(text: string, content: Content = "secrets"): Pro
   // The library's messages quote the text.
   if (error) throw new UnreadableFile("not valid", `line ${lineCounter.linePos(error.pos[0]).line}`);
   return new Converter({ isAlias, isMap, isScalar }, lineCounter, content).document(contents);
+}
+
+/** The library reports a stack overflow in its composer, but not in its parser. */
+function withinDepth<T>(parse: () => T): T {
+  try {
+    return parse();
+  } catch (error) {
+    if (error instanceof RangeError) checkLimit(Number.POSITIVE_INFINITY, LIMITS.depth);
+    throw error;
+  }
 }
 
 class Converter {

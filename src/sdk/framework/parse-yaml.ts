@@ -10,6 +10,8 @@ export type ParsedYaml =
 
 /** Composing and printing a document cannot yield, and take about 1 ms per 1,000 tokens. */
 const MAX_TOKENS = 200_000;
+/** The parser closes nested collections recursively, and does not catch a stack overflow. */
+const MAX_DEPTH = 1000;
 
 /** For new input only, so that what is already stored stays readable. @throws VaultError */
 export async function requireYamlSize(field: string, text: string): Promise<void> {
@@ -33,6 +35,7 @@ export async function parseYamlDocuments(text: string): Promise<ParsedYaml> {
   const parser = new Parser(lines.addNewLine);
   const tokens: CST.Token[] = [];
   for (const lexeme of new Lexer().lex(text)) {
+    if (parser.stack.length > MAX_DEPTH) return { mistake: lines.linePos(parser.offset) };
     for (const token of parser.next(lexeme)) {
       if (token.type === "error") return { mistake: lines.linePos(token.offset) };
       tokens.push(token);

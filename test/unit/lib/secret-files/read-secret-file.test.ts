@@ -198,3 +198,8 @@ test("settings stay as they are written, and a file without names of secrets giv
   await rejects("not valid", read("all.json", '{"a": '));
   await rejects("nothing in it", read("empty.env", "# nothing\n"));
 });
+
+test("YAML that would overflow the stack exceeds the nesting limit", async () => {
+  const bytes = new TextEncoder().encode(`a: {${"b: ".repeat(20_000)}c}`);
+  await assert.rejects(readSecretFile({ name: "a.yaml", bytes }), /exceeds a limit.*64/);
+});

@@ -47,3 +47,7 @@ test("YAML that would block a thread is rejected with the limit", async () => {
   await requireYamlSize("content", "  key: value\n".repeat(24_000));
   await assert.rejects(requireYamlSize("content", `[${"a,".repeat(70_000)}]`), /content: .*200,000 tokens/);
 });
+
+test("nesting that would overflow the stack is a mistake", async () => {
+  assert.ok("mistake" in (await parseYamlDocuments(`a: {${"b: ".repeat(20_000)}c}`)));
+});
