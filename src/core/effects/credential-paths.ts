@@ -1,8 +1,10 @@
 // sys/internal/ui/credentials: the age and next rotation of credentials and keys, without their values. A row
 // is shown only if the caller may read the path that it comes from.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { commandLine } from "#lib/base/shell-word.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -38,8 +40,10 @@ async function describeAll(options: CredentialPathsOptions, call: SystemReadCall
   const { namespace } = request;
   const prefix = credentialPrefix(namespace);
   const { rows: credentials, isComplete } = await options.others(call);
+  const pause = timeSlices();
   for await (const page of transaction.allKeys(prefix)) {
     for (const key of page) {
+      await pause();
       const [accessor = "", kind = "", ...parts] = key.slice(prefix.length).split("/");
       const name = parts.join("/");
       const mount = options.mountOf(transaction, namespace, accessor);

@@ -1,9 +1,11 @@
 // sys/leases/*, and the older sys/renew, sys/revoke, …, for leases of engines and for tokens.
+
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { defaultTrue, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath, Effect } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -48,8 +50,10 @@ async function scanLeases(
     const owner = token === undefined ? undefined : transaction.peek(tokenRecord, tokenKey(token));
     return { display_name: owner?.displayName ?? "", entity_id: owner?.entityId ?? "" };
   };
+  const pause = timeSlices();
   for (const source of sources) {
     for (const name of (await source.scan?.(transaction, namespace, range)) ?? []) {
+      await pause();
       const lease = source.find(transaction, namespace, prefix + name);
       if (!lease) continue;
       keys.push(name);

@@ -1,7 +1,9 @@
 // Removes the `key_info` of listed items whose own path a policy denies. Their names stay in `keys`, and
 // `list` alone still shows the details of all other items, as in Vault.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
+import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 import type { Route } from "./route.ts";
@@ -13,9 +15,9 @@ export interface ListRequest {
   findRoute(path: string): Route | undefined;
 }
 
-export function withoutDeniedDetails(response: Response, list: ListRequest): Response {
+export async function withoutDeniedDetails(response: Response, list: ListRequest): Promise<Response> {
   const all = Object.entries((response.data?.key_info ?? {}) as Readonly<Record<string, JsonObject>>);
-  const shown = all.filter(([key, info]) => !isDenied(list, key, info));
+  const shown = await filterInSlices(all, ([key, info]) => !isDenied(list, key, info));
   if (shown.length === all.length) return response;
   return { ...response, data: { ...response.data, key_info: Object.fromEntries(shown) } };
 }

@@ -45,9 +45,11 @@ async function summarize(mounts: Mounts, call: SystemReadCall<typeof FIELDS>): P
   const access = new FolderAccess(requests, entry.path, names);
   if (!access.mayList(folder)) return { data: { secrets } };
   const { storage } = viewsOfMount(transaction, { ...entry, namespace: request.namespace });
+  const pause = timeSlices();
   for (const name of await shownNames(storage.below(names.storedBelow + folder), { after, limit }, (one) =>
     access.shows(folder + one),
   )) {
+    await pause();
     const isShown = !name.endsWith("/") && access.mayReadMetadata(folder + name);
     const metadata = isShown ? names.metadata.of(storage, folder + name) : undefined;
     if (!metadata) continue;

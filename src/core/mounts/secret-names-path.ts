@@ -1,8 +1,10 @@
 // sys/internal/ui/secrets: names and custom metadata of secrets in all mounts, for the search of the web UI.
 // One request covers any number of small mounts; `after` continues after its last name.
+
 import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, parseRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { type Pause, timeSlices } from "#sdk/framework/time-slices.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -30,8 +32,6 @@ type Call = SystemReadCall<typeof FIELDS>;
 
 const MAX_NAMES = 20_000;
 const MAX_DESCRIBED = 2000;
-/** A few milliseconds of work, after which the thread serves other requests. */
-const NAMES_A_TURN = 64;
 /** Each mount costs time, even an empty one. */
 const NAMES_A_MOUNT = 4;
 const PAGE = 2000;
@@ -58,7 +58,9 @@ async function findNames(mounts: Mounts, cipher: CursorCipher, call: Call): Prom
   const continuedAt = (position: string): Response => ({
     data: { mounts: found, next: encodeCursor(cipher, position) },
   });
+  const pause = timeSlices();
   for (const entry of await mounts.all(transaction, request.namespace)) {
+    await pause();
     const names = searchedNamesOf(mounts, entry);
     const isDone = entry.path < after && !after.startsWith(entry.path);
     if (!names || isDone || !requests.reaches(entry.path)) continue;
@@ -67,7 +69,11 @@ async function findNames(mounts: Mounts, cipher: CursorCipher, call: Call): Prom
     const access = new FolderAccess(requests, entry.path, names);
     const from = after.startsWith(entry.path) ? after.slice(entry.path.length) : "";
     const part = { toShow, toCheck, areOnlyNames, changed, expiring };
-    const { checked, last, ...shown } = await searchMount({ names, storage, nowMs, access }, from, part);
+    const { checked, last, ...shown } = await searchMount(
+      { names, storage, nowMs, access, pause },
+      from,
+      part,
+    );
     if (shown.keys.length > 0) found[entry.path] = shown;
     if (last !== undefined) return continuedAt(entry.path + last);
     toShow -= shown.keys.length;
@@ -98,6 +104,7 @@ interface SearchedMount {
   readonly storage: ReadStorageView;
   readonly nowMs: number;
   readonly access: FolderAccess;
+  readonly pause: Pause;
 }
 
 interface Part {
@@ -127,7 +134,7 @@ async function searchMount(
   from: string,
   part: Part,
 ): Promise<Found & { checked: number; last: string | undefined }> {
-  const { names, storage, access } = mount;
+  const { names, storage, access, pause } = mount;
   const found: Found = { keys: [], custom_metadata: Object.create(null) };
   if (part.changed) found.changes = Object.create(null);
   let checked = 0;
@@ -137,7 +144,8 @@ async function searchMount(
     for (const stored of page) {
       if (found.keys.length === part.toShow || checked === part.toCheck)
         return { ...found, checked, last: after };
-      if (++checked % NAMES_A_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
+      checked++;
+      await pause();
       after = stored;
       const name = part.expiring ? expiringName(mount, stored) : stored;
       if (name && access.shows(name)) addName(found, name, mount, part);

@@ -1,9 +1,11 @@
 // sys/internal/ui/mounts: the mounts that the caller may reach, and the preflight request of `vault kv`
 // commands and templates. Needs no token, but the response depends on it.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -26,9 +28,13 @@ export async function shownMounts(
   { transaction, request, acl }: SystemReadCall,
 ): Promise<ShownMount[]> {
   const all = await mounts.all(transaction, request.namespace);
-  return all
-    .map((entry) => ({ entry, isReachable: acl?.mayReachBelow(entry.path) === true }))
-    .filter(({ entry, isReachable }) => isReachable || entry.config.listingVisibility === "unauth");
+  const checked = await mapInSlices(all, (entry) => ({
+    entry,
+    isReachable: acl?.mayReachBelow(entry.path) === true,
+  }));
+  return checked.filter(
+    ({ entry, isReachable }) => isReachable || entry.config.listingVisibility === "unauth",
+  );
 }
 
 const FIELDS = { path: text("Path whose mount to return.") };

@@ -1,5 +1,6 @@
 // Paths that Vault's web UI and similar clients read at login. Custom messages and feature flags exist only
 // in other editions of Vault, so the responses are empty.
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
@@ -18,8 +19,10 @@ async function usableNamespaces({ transaction, request, requests }: SystemReadCa
   const folder = namespaceKey(request.namespacePath ?? "");
   // The namespace itself, as in Vault.
   const keys = [""];
+  const pause = timeSlices();
   for await (const page of transaction.allKeys(folder)) {
     for (const key of page) {
+      await pause();
       const path = key.slice(folder.length);
       if (path !== "" && requests.reaches(path)) keys.push(path);
     }

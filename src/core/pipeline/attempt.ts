@@ -329,9 +329,16 @@ export class Attempt {
     created?: GrantedLease,
   ): MaybePromise<CoreResponse> {
     this.#routed.restrictions?.beforeCommit?.({ transaction: this.transaction, hasExternalEffect: false });
-    const response = this.#responseOf(
-      returned?.data?.key_info ? this.#allowedDetails(call, returned) : returned,
-    );
+    if (!returned?.data?.key_info) return this.#resultOf(call, returned, created);
+    return andThen(this.#allowedDetails(call, returned), (shown) => this.#resultOf(call, shown, created));
+  }
+
+  #resultOf(
+    call: HandlerCall,
+    returned: Response | undefined,
+    created: GrantedLease | undefined,
+  ): MaybePromise<CoreResponse> {
+    const response = this.#responseOf(returned);
     const result = this.#newResponse(call, response);
     if (!response?.auth) return this.#finish(result, created);
     const issuing = this.#dependencies.tokens.issueLogin(this.transaction, response.auth, this.#loginOrigin);
@@ -377,7 +384,7 @@ export class Attempt {
     return wrapped;
   }
 
-  #allowedDetails(call: HandlerCall, response: Response): Response {
+  #allowedDetails(call: HandlerCall, response: Response): MaybePromise<Response> {
     if (!this.#routed.principal || !isListOperation(this.operation)) return response;
     const { namespace, path } = this.request;
     const { route } = this.#authorization;

@@ -1,8 +1,10 @@
 // auth/token/lookup, lookup-self, lookup-accessor and accessors.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -166,6 +168,7 @@ async function list(
   const keys: string[] = [];
   const key_info: Record<string, JsonObject> = Object.create(null);
   let after = last === "" ? undefined : finder.accessorKeyOf(request.namespace, last);
+  const pause = timeSlices();
   for (let size = PAGE; size === PAGE && keys.length < most; ) {
     const page = await transaction.records(accessorRecord, {
       prefix,
@@ -173,6 +176,7 @@ async function list(
       after,
     });
     for (const [, index] of page) {
+      if (isDetailed) await pause();
       keys.push(index.accessor);
       const entry = isDetailed && transaction.peek(tokenRecord, tokenKey(index.token));
       if (entry && finder.isValid(entry, transaction.nowMs) && mayLookUp(requests, index.accessor)) {

@@ -25,3 +25,14 @@ export async function mapInSlices<T, R>(items: readonly T[], map: (item: T, at: 
   }
   return results;
 }
+
+/** For checks of a caller's policies, each of which can take milliseconds. */
+export async function filterInSlices<T>(items: readonly T[], isKept: (item: T) => boolean): Promise<T[]> {
+  const pause = timeSlices();
+  const kept: T[] = [];
+  for (const item of items) {
+    await pause();
+    if (isKept(item)) kept.push(item);
+  }
+  return kept;
+}

@@ -77,16 +77,14 @@ test("details of every secret below a path", async () => {
   assert.equal(data.key_info["d/e"].current_version, 1);
 });
 
-test("others are answered while many secrets are described", async () => {
+test("the details of one list are limited in size", async () => {
   const core = await withEngines();
-  for (let at = 0; at < 500; at++) await core.post(`two/data/${at}`, { data: {} });
-  const order: string[] = [];
-  const described = scan(core, "two/detailed-metadata").then(() => order.push("details"));
-  await new Promise((resolve) => setImmediate(resolve));
-  await core.request({ method: "GET", path: "two/data/7" });
-  order.push("secret");
-  await described;
-  assert.deepEqual(order, ["secret", "details"]);
+  const entries = Array.from({ length: 64 }, (_, at) => [String(at).padEnd(128, '"'), '"'.repeat(512)]);
+  const custom_metadata = Object.fromEntries(entries);
+  for (let at = 0; at < 850; at++) await core.post(`two/metadata/${at}`, { custom_metadata });
+  assert.match((await scan(core, "two/detailed-metadata")).errors.join(), /exceeds 64 MiB: paginate/);
+  const page = await core.request({ method: "SCAN", path: "two/detailed-metadata", query: { limit: "10" } });
+  assert.equal(page.data.keys.length, 10);
 });
 
 test("a scan needs its own capability, and list is another", async () => {

@@ -1,5 +1,6 @@
 // The rows of the rotation overview for the barrier key, the unseal keys, the keys of engines, and tokens
 // that never expire. Each is shown only if the caller may read the path that it comes from.
+
 import type { SystemReadCall } from "#core/model/system-path.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import { ROTATION_KEY, readKeyring, rotationRecord } from "#core/sealing/rotation.ts";
@@ -12,6 +13,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { commandLine } from "#lib/base/shell-word.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { KvReader } from "#storage/kv-store.ts";
@@ -40,12 +42,15 @@ export async function rotatedSecrets(
   const mayRead = (path: string): boolean => requests.check({ operation: "read", path });
   if (namespace === ROOT_NAMESPACE && mayRead("sys/key-status"))
     found.push(barrierKey(transaction), ...unsealKeys(store));
+  const pause = timeSlices();
   for (const entry of await mounts.all(transaction, namespace)) {
+    await pause();
     const rotatedKeys = mounts.engineOfMount(entry)?.rotatedKeys;
     if (!rotatedKeys || !requests.reaches(entry.path)) continue;
     const { path, type } = entry;
     const views = viewsOfMount(transaction, { ...entry, namespace });
     for await (const { name, changedMs, nextMs, renewedAt, describedAt } of rotatedKeys(views)) {
+      await pause();
       const renew = commandLine("vault write -f", { namespace: namespacePath }, path + renewedAt);
       if (mayRead(path + describedAt))
         found.push({ kind: "key", name, changedMs, nextMs, renew, mount: { path, type } });
@@ -97,8 +102,10 @@ async function addEndlessTokens(
   { namespace, namespacePath }: Pick<Request, "namespace" | "namespacePath">,
 ): Promise<boolean> {
   let seen = 0;
+  const pause = timeSlices();
   for await (const page of transaction.allKeys(storageKey("token", namespace, ""))) {
     for (const key of page) {
+      await pause();
       const entry = transaction.peek(tokenRecord, key);
       if (entry?.expiresAtMs !== 0 || !mayLookUp(requests, entry.accessor)) continue;
       const { displayName, accessor, createdAtMs } = entry;

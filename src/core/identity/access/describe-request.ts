@@ -1,5 +1,6 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { namesWithInfo, type Response } from "#sdk/logical/response.ts";
 import type { SystemReadCall } from "../../model/system-path.ts";
 import type { Identity } from "../identity.ts";
@@ -39,12 +40,12 @@ export function describeRequest(identity: Identity, call: SystemReadCall, asked:
   };
 }
 
-export function responseOf(
+export async function responseOf(
   identity: Identity,
   call: SystemReadCall,
   all: readonly FoundRequest[],
-): Response | undefined {
+): Promise<Response | undefined> {
   const others = call.subRequests();
-  const shown = all.filter(({ request }) => !others.denies(call.request.path + request.id));
+  const shown = await filterInSlices(all, ({ request }) => !others.denies(call.request.path + request.id));
   return namesWithInfo(shown.map((asked) => [asked.request.id, describeRequest(identity, call, asked)]));
 }

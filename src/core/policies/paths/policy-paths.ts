@@ -1,7 +1,9 @@
 // sys/policies/acl and the older sys/policy.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { filterInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
 import { givesAnyRight } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -40,6 +42,7 @@ const OLD_FIELDS = { ...policyFields, rules: givesAnyRight(text("Deprecated: use
 const OLD_ROUTE: PolicyRoute = { stem: "sys/policy/", textKey: "rules" };
 const folderFields = { name: text("List only names under this prefix.") };
 const summary = "ACL policies.";
+const MAX_DETAILED_MIB = 32;
 
 /** Members below the feature level of version 0.2.0. */
 type OutdatedMembers = () => readonly string[];
@@ -231,7 +234,10 @@ class PolicyHandlers {
     const { namespace } = call.request;
     const folder = policyFolderOf(call, stem, nameIn(call));
     const stored = await storedNames(call.transaction, namespace, folder);
-    const names = stored.filter((name) => this.#policies.current(namespace, name));
+    const names = await filterInSlices(
+      stored,
+      (name) => this.#policies.current(namespace, name) !== undefined,
+    );
     return folder === "" && namespace === ROOT_NAMESPACE ? [...names, ROOT_POLICY] : names;
   }
 
@@ -239,10 +245,16 @@ class PolicyHandlers {
     const keys = await this.names(call, stem);
     if (keys.length === 0) return undefined;
     const info = Object.create(null);
+    const pause = timeSlices();
+    let length = 0;
     for (const name of keys) {
+      await pause();
       const record = this.#policies.current(call.request.namespace, name);
-      if (record && call.acl?.denies?.(ROUTE.stem + name) !== true)
-        info[name] = policyResponse(record, "policy");
+      if (!record || call.acl?.denies?.(ROUTE.stem + name)) continue;
+      length += record.text.length;
+      if (length > MAX_DETAILED_MIB * 2 ** 20)
+        throwInvalid(`the policies exceed ${MAX_DETAILED_MIB} MiB: list a prefix, or read them individually`);
+      info[name] = policyResponse(record, "policy");
     }
     return { data: { keys, key_info: info } };
   }

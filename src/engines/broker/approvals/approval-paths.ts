@@ -1,8 +1,10 @@
 // broker/approvals/:id: users approve or deny applications' requests.
+
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { isCreatedBy } from "#sdk/framework/created-by.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -39,10 +41,12 @@ export const approvalPaths = [
 async function listApprovals(_mount: BrokerMount, call: ReadCall<typeof listFields>): Promise<Response> {
   const { storage, nowMs } = call;
   const others = call.subRequests();
-  const infos = (await storage.list(APPROVAL_FOLDER, call.fields)).flatMap((id) => {
+  const ids = await storage.list(APPROVAL_FOLDER, call.fields);
+  const found = await mapInSlices(ids, (id) => {
     const approval = findApproval(storage, id, nowMs);
     return approval && !others.denies(call.request.path + id) ? [[id, describe(approval)] as const] : [];
   });
+  const infos = found.flat();
   return { data: { keys: infos.map(([id]) => id), key_info: Object.fromEntries(infos) } };
 }
 

@@ -1,7 +1,9 @@
 // <mount>/metadata/:path: settings and versions of a key, without its values.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { listFields, scanNames } from "#sdk/framework/list-names.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { boolean, integer } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -32,8 +34,9 @@ const metadataFields = {
 type Call = WriteCall<typeof metadataFields>;
 
 const MAX_DESCRIBED = 10_000;
-/** Yields every few milliseconds: a leader that is unresponsive for a second loses leadership. */
-const DESCRIBED_A_TURN = 64;
+const MAX_DESCRIBED_MIB = 64;
+/** An estimate of its JSON, with an author. */
+const BYTES_PER_VERSION = 200;
 
 export const metadataPath = definePath<KvMount>()(metadataFields, {
   pattern: "metadata/:path*",
@@ -167,11 +170,19 @@ async function detailsOf(call: DetailsCall, keys: string[]): Promise<Response> {
   const info: Record<string, JsonObject> = Object.create(null);
   const others = call.subRequests();
   const mountPath = others.mountOf(call.request.path)?.path ?? "";
-  for (const [at, name] of keys.entries()) {
-    if (at > 0 && at % DESCRIBED_A_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
+  const pause = timeSlices();
+  let length = 0;
+  for (const name of keys) {
+    await pause();
     const isHidden = name.endsWith("/") || others.denies(`${mountPath}metadata/${pathOf(call)}${name}`);
     const key = isHidden ? undefined : readKey(call.storage, pathOf(call) + name);
-    if (key) info[name] = isShort ? customOf(key) : describeKey(call.storage, key);
+    if (!key) continue;
+    const row = isShort ? customOf(key) : describeKey(call.storage, key);
+    info[name] = row;
+    length += key.settings.customMetadata?.bytes.length ?? 0;
+    length += Object.keys(row.versions ?? {}).length * BYTES_PER_VERSION;
+    if (length > MAX_DESCRIBED_MIB * 2 ** 20)
+      throwInvalid(`the metadata exceeds ${MAX_DESCRIBED_MIB} MiB: paginate with "limit" and "after"`);
   }
   return { data: { keys, key_info: info } };
 }

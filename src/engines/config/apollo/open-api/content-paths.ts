@@ -1,8 +1,10 @@
 // Items and releases in Apollo's open API.
+
 import { utf8 } from "#lib/base/bytes.ts";
 import { needsApproval, permissionDenied } from "#lib/base/permission-denied.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -44,7 +46,7 @@ export const openItemPaths = [
     pattern: `${NAMESPACE}/items`,
     summary: "Draft items (Apollo Open API).",
     operations: {
-      read: reads((_mount, call) => plain(shownItems(call, placeOf(call)))),
+      read: reads(async (_mount, call) => plain(await shownItems(call, placeOf(call)))),
       update: writes((_mount, call) => writeItem(call, "create"), {
         summary: "Create an item.",
       }),
@@ -191,10 +193,11 @@ function requireUnrestricted(call: Given, place: Place, key: string): void {
 }
 
 /** The items of the draft, without denied ones. */
-export function shownItems(call: ReadCall<typeof openFields>, place: Place) {
+export async function shownItems(call: ReadCall<typeof openFields>, place: Place) {
   const draft = readDraft(call.storage, place);
   const isDenied = deniedItems(call, place);
-  return draft.items.filter(({ key }) => !isDenied(key)).map((item) => itemOf(item, draft));
+  const shown = await filterInSlices(draft.items, ({ key }) => !isDenied(key));
+  return shown.map((item) => itemOf(item, draft));
 }
 
 /** JSON without Vault's envelope. */

@@ -1,4 +1,5 @@
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { filterInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -70,8 +71,14 @@ export const openNamespacePaths = [
       read: reads(async (_mount, call) => {
         const names = await listDefinitions(call.cachedStorage, call.fields.application ?? "");
         const others = call.subRequests();
-        const shown = names.filter((name) => others.mayRepeatAt(namespacePathOf(call, name)));
-        return plain(shown.map((namespace) => namespaceOf(call, namespace)));
+        const shown = await filterInSlices(names, (name) => others.mayRepeatAt(namespacePathOf(call, name)));
+        const described = [];
+        const pause = timeSlices();
+        for (const namespace of shown) {
+          await pause();
+          described.push(await namespaceOf(call, namespace));
+        }
+        return plain(described);
       }),
     },
   }),
@@ -79,7 +86,7 @@ export const openNamespacePaths = [
     pattern: NAMESPACE,
     summary: "A namespace with its items (Apollo Open API).",
     operations: {
-      read: reads((_mount, call) => plain(namespaceOf(call, call.fields.namespace ?? ""))),
+      read: reads(async (_mount, call) => plain(await namespaceOf(call, call.fields.namespace ?? ""))),
     },
   }),
   definePath<ConfigMount>()(newFields, {
@@ -117,7 +124,7 @@ async function createNamespace(mount: ConfigMount, call: WriteCall<typeof newFie
   return plain({ appId: application, name: namespace, format, isPublic, comment: shownComment });
 }
 
-function namespaceOf(call: Call, namespace: string) {
+async function namespaceOf(call: Call, namespace: string) {
   const place = placeOf(call, namespace);
   return {
     appId: place.application,
@@ -126,6 +133,6 @@ function namespaceOf(call: Call, namespace: string) {
     comment: place.definition.description,
     format: formatOf(place.namespace),
     isPublic: place.definition.isPublic,
-    items: shownItems(call, place),
+    items: await shownItems(call, place),
   };
 }

@@ -247,6 +247,12 @@ describe("lists", () => {
     assert.deepEqual((await list(harness, "policies/detailed/acl/team"))?.keys, ["team/b"]);
   });
 
+  test("in detail are limited in size", async () => {
+    const harness = new PolicyHarness();
+    for (let at = 0; at < 70; at++) harness.put(`p${at}`, "#".repeat(500_000));
+    await assert.rejects(list(harness, "policies/detailed/acl"), /the policies exceed 32 MiB/);
+  });
+
   test("page through storage without leaving anything out", async () => {
     const harness = new PolicyHarness();
     for (let at = 0; at < 2500; at++) harness.put(`p${String(at).padStart(4, "0")}`, "");
