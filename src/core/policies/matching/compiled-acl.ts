@@ -1,6 +1,6 @@
 // The compiled rules of a caller's policies. One rule applies to a path: the exact one, or the wildcard rule
 // of highest priority. `allows` does not allocate, unless it also tries a list without its slash.
-import { matchesGlob } from "#lib/base/glob.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
 import type { Factor } from "#sdk/logical/control-group.ts";
 import { type Capability, isListOperation } from "#sdk/logical/operation.ts";
 import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
@@ -28,6 +28,9 @@ import {
 } from "./unresolved-deny.ts";
 import { countUpTo, WildcardIndex } from "./wildcard-index.ts";
 import { bySpecificity, matchesAfterStem, type WildcardRule } from "./wildcard-rules.ts";
+
+/** Each pattern is parsed anew for each event. */
+const STEPS_PER_EVENT_TYPE = 1024;
 
 export interface AclRules {
   readonly exact: ReadonlyMap<string, Grant>;
@@ -125,7 +128,9 @@ export class CompiledAcl implements Acl {
     const showing = grant.capabilities & (grant.constraints?.list?.filters.length ? READ : SHOWS_NAME);
     if (showing === NOTHING || this.#isDeniedByTemplate(path)) return false;
     if (this.#factorsAt(path, grant, showing | SUBSCRIBE).length > 0) return false;
-    return grant.eventTypes.some((type) => matchesGlob(type, eventType));
+    const budget = new MatchBudget("the policy's subscribe_event_types");
+    budget.spend(grant.eventTypes.length * STEPS_PER_EVENT_TYPE);
+    return grant.eventTypes.some((type) => budget.matchesGlob(type, eventType));
   }
 
   /** Matched like a list request, so that the result for a prefix does not depend on its trailing slash. */

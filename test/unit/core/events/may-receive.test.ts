@@ -64,3 +64,10 @@ test("reading is not enough where a read needs sudo", () => {
     assert.equal(knows('"read", "sudo"', type, path), true, type);
   }
 });
+
+test("matching the event types of a rule is limited", () => {
+  const types = Array(2000).fill('"*x*"').join(",");
+  const rule = `path "secret/*" { capabilities = ["read", "subscribe"]\nsubscribe_event_types = [${types}] }`;
+  const note = { type: "a".repeat(4000), namespace: "root", dataPath: "secret/a" };
+  assert.throws(() => mayReceive(note, aclOf(rule)), /subscribe_event_types exceeds the limit/);
+});
