@@ -9,6 +9,9 @@ export interface Check {
   version: number;
 }
 
+/** As `extraBytes`: the most that the log allows. */
+export const MAX_EXTRA_BYTES = Number.POSITIVE_INFINITY;
+
 export interface Proposal {
   /** Seal epoch under which the values were encrypted. An older epoch is rejected. */
   epoch: number;

@@ -9,9 +9,9 @@ import type { MountRemoval } from "#core/mounts/mount-removal.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { recoverQuotas } from "#core/quotas/mount-quotas.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
-import type { Transaction } from "#core/state/transaction.ts";
+import { STEP_BYTES, type Transaction } from "#core/state/transaction.ts";
 import { loginKey } from "#core/tokens/token-records.ts";
-import type { Check } from "#storage/consensus.ts";
+import { type Check, MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { Write } from "#storage/kv-store.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
@@ -27,9 +27,6 @@ export interface RestoreMountOptions {
   /** Reads the snapshot's decrypted records. */
   readonly reader: Transaction;
 }
-
-/** Some milliseconds of work for the consensus thread. */
-const BATCH_BYTES = 256 * 1024;
 
 /**
  * The records are written before the mount entry, so clients never see a partial mount. After an interruption
@@ -60,6 +57,7 @@ export async function restoreMount(
       for await (const step of steps)
         await transactor.run((transaction) => {
           removal.requireReturning(transaction, entry);
+          transaction.extraBytes = MAX_EXTRA_BYTES;
           step(transaction);
         });
     const path = `sys/${entry.kind === "auth" ? "" : "mounts/"}${entry.path.slice(0, -1)}`;
@@ -114,13 +112,16 @@ async function write(
 ): Promise<void> {
   let batch: Write[] = [];
   let bytes = 0;
+  // An import can store records that exceed max_entry_size.
+  const options = { epoch: thread.barrier.epoch, checks, extraBytes: MAX_EXTRA_BYTES };
   for (const one of writes) {
+    const size = one.key.length + (one.value?.length ?? 0);
+    if (batch.length > 0 && bytes + size > STEP_BYTES) {
+      await proposeConfirmed(thread, { ...options, writes: batch });
+      [batch, bytes] = [[], 0];
+    }
     batch.push(one);
-    bytes += one.value?.length ?? 0;
-    if (bytes < BATCH_BYTES) continue;
-    await proposeConfirmed(thread, { epoch: thread.barrier.epoch, checks, writes: batch });
-    [batch, bytes] = [[], 0];
+    bytes += size;
   }
-  if (batch.length > 0)
-    await proposeConfirmed(thread, { epoch: thread.barrier.epoch, checks, writes: batch });
+  if (batch.length > 0) await proposeConfirmed(thread, { ...options, writes: batch });
 }

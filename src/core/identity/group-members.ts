@@ -2,6 +2,7 @@
 // a login that joins an external group writes no record that other logins also write.
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import type { JobEntry, JobKind } from "../state/job-record.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { type Group, groupsHolding } from "./group.ts";
@@ -91,6 +92,10 @@ export class LeavingMembers implements JobKind<LeavingState> {
 /** @returns whether none are left */
 export async function removeSomeMembers(records: IdentityRecords, groupId: string): Promise<boolean> {
   const members = await records.someMembersOf(groupId, BATCH);
-  for (const id of members) leave(records, groupId, id);
+  records.transaction.extraBytes = MAX_EXTRA_BYTES;
+  for (const id of members) {
+    if (records.transaction.isStepFull) return false;
+    leave(records, groupId, id);
+  }
   return members.length < BATCH;
 }

@@ -1,7 +1,8 @@
 // Removes the aliases of a disabled auth mount, and restores them when it is recovered.
 // Their entities and groups stay.
+import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import type { MountDependents } from "../model/lease.ts";
-import type { Transaction } from "../state/transaction.ts";
+import { STEP_BYTES, type Transaction } from "../state/transaction.ts";
 import type { Alias } from "./entity.ts";
 import { currentEntity, type Identity } from "./identity.ts";
 import type { IdentityRecords } from "./identity-records.ts";
@@ -12,14 +13,17 @@ export function mountAliases(identity: Identity): MountDependents {
   const removeSome: MountDependents["removeSome"] = async (transaction, namespace, mountUuid) => {
     const records = identity.records(transaction, namespace);
     const { entities, groups } = records;
+    transaction.extraBytes = MAX_EXTRA_BYTES;
     const ofEntities = await records.aliasKeysOf("alias", mountUuid, BATCH);
     for (const key of ofEntities) {
+      if (transaction.isStepFull) return false;
       const entity = entities.byIndex(key);
       const aliases = entity?.aliases.filter((alias) => alias.mountUuid !== mountUuid) ?? [];
       if (entity) entities.save(entity, { ...entity, aliases });
     }
     const ofGroups = await records.aliasKeysOf("group-alias", mountUuid, BATCH);
     for (const key of ofGroups) {
+      if (transaction.isStepFull) return false;
       const group = groups.byIndex(key);
       if (!group) continue;
       const { alias, ...rest } = group;
@@ -42,21 +46,28 @@ export async function* recoverAliases(
 ): AsyncGenerator<(live: Transaction) => void> {
   const { entities, groups } = identity.records(snapshot, namespace);
   let batch: ((records: IdentityRecords) => void)[] = [];
+  let bytes = 0;
+  const add = (record: object, change: (records: IdentityRecords) => void): void => {
+    batch.push(change);
+    bytes += JSON.stringify(record).length;
+  };
+  const isFull = (): boolean => batch.length === BATCH || bytes >= STEP_BYTES;
   const takeStep = () => {
     const changes = batch;
-    batch = [];
+    [batch, bytes] = [[], 0];
     return (live: Transaction): void => {
       for (const change of changes) change(identity.records(live, namespace));
     };
   };
-  for await (const { id, aliases } of entities.all()) {
-    const alias = aliases.find(({ mountUuid }) => mountUuid === uuid);
-    if (alias) batch.push((records) => addToEntity(records, id, alias));
-    if (batch.length === BATCH) yield takeStep();
+  for await (const entity of entities.all()) {
+    const alias = entity.aliases.find(({ mountUuid }) => mountUuid === uuid);
+    if (alias) add(entity, (records) => addToEntity(records, entity.id, alias));
+    if (isFull()) yield takeStep();
   }
-  for await (const { id, alias } of groups.all()) {
-    if (alias?.mountUuid === uuid) batch.push((records) => addToGroup(records, id, alias));
-    if (batch.length === BATCH) yield takeStep();
+  for await (const group of groups.all()) {
+    const { id, alias } = group;
+    if (alias?.mountUuid === uuid) add(group, (records) => addToGroup(records, id, alias));
+    if (isFull()) yield takeStep();
   }
   if (batch.length > 0) yield takeStep();
 }

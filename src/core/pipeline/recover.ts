@@ -9,8 +9,9 @@ import { type AnyPath, reads } from "#sdk/logical/path.ts";
 import type { Parameter, Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { SNAPSHOT_PARAMETERS, snapshotParameter } from "#sdk/logical/snapshot-requests.ts";
+import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import { authorize } from "../model/authorize.ts";
-import type { Dispatcher, Requester, RequestRestrictions } from "../model/dispatcher.ts";
+import type { Dispatcher, HandlerOutcome, Requester, RequestRestrictions } from "../model/dispatcher.ts";
 import { requireExactRecovery } from "../model/exact-recovery.ts";
 import type { Principal } from "../model/principal.ts";
 import type { DataSource, Route } from "../model/route.ts";
@@ -96,7 +97,15 @@ async function recover(recovery: Recovery): Promise<Response | undefined> {
   // The engine copies stored bytes, so the target's parameter constraints are checked here.
   const parameters = writableParameters(route.match, found);
   authorize({ request: { ...write, parameters }, route, principal, operation: "recover" });
-  return (await dispatcher.dispatch({ ...write, isWithoutBody: true }, requester)).response;
+  const restrictions = { beforeCommit: allowAllVersions };
+  return (await dispatcher.dispatch({ ...write, isWithoutBody: true }, requester, restrictions)).response;
+}
+
+/** Each version had its own log entry, but they return in one. */
+function allowAllVersions({ transaction }: HandlerOutcome): void {
+  transaction.extraBytes = MAX_EXTRA_BYTES;
+  transaction.sizeAdvice =
+    "all versions of the secret count: copy the current one to another path with -from";
 }
 
 /** A namespace prefix in the target's path may be in the source's too. */

@@ -41,6 +41,8 @@ export interface TransactionOptions {
 
 /** Page size of `allKeys` and `allChildren`. The thread can serve other requests between two pages. */
 const PAGE = 500;
+/** A few milliseconds of work for the consensus thread. */
+export const STEP_BYTES = 256 * 1024;
 /** A version that no record ever has. */
 const NO_VERSION = Number.MAX_SAFE_INTEGER;
 
@@ -92,6 +94,13 @@ export class Transaction {
 
   get hasWrites(): boolean {
     return this.#writes !== undefined || this.#sealed !== undefined;
+  }
+
+  /** Whether a step that rewrites records of any size should leave the rest to the next one. */
+  get isStepFull(): boolean {
+    let bytes = 0;
+    for (const [key, value] of this.#writes ?? []) bytes += key.length + (value?.length ?? 0);
+    return bytes >= STEP_BYTES;
   }
 
   get readKeys(): string[] {

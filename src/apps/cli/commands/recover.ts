@@ -108,10 +108,18 @@ async function recoverFolder(call: RecoverCall, id: string, path: string): Promi
       `${path} has more than 1000 paths: recover one longer prefix at a time, or the whole mount`,
     );
   const targets = [...deleted, ...changed.map(([one]) => one)];
-  for (const target of targets) await recoverFirst(call, id, [{ target }]);
+  const tooLarge: string[] = [];
+  for (const target of targets)
+    await recoverFirst(call, id, [{ target }]).catch((error: unknown) => {
+      // A retry would stop at the same secret, so the later ones could never be recovered.
+      if (!(error instanceof CliError && error.cause instanceof ApiError && error.cause.status === 413))
+        throw error;
+      tooLarge.push(error.message);
+    });
   if (deleted.some((target) => MOUNT.test(target))) call.warn(REVERTED);
   if (targets.length === 0) printDone(call, `No current value in ${path} was deleted or changed.`);
   for (const [one, versions] of lostVersions) printDone(call, `${one}: ${lostVersionsText(id, versions)}`);
+  if (tooLarge.length > 0) throw new CliError(tooLarge.join("\n\n"), 2);
 }
 
 function lostVersionsText(id: string, versions: readonly number[]): string {
