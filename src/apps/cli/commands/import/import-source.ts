@@ -127,8 +127,17 @@ async function* fileEntries(folder: string, prefix = ""): AsyncGenerator<VaultEn
     const target = item.isSymbolicLink() ? await stat(join(folder, prefix, item.name)) : item;
     if (target.isDirectory()) yield* fileEntries(folder, `${prefix}${item.name}/`);
     else if (item.name.startsWith("_")) {
-      const { Value } = JSON.parse(await readFile(join(folder, prefix, item.name), "utf8"));
-      yield { key: withLostSlash(prefix + item.name.slice(1)), value: decodeBase64(Value) ?? EMPTY_BYTES };
+      const value = await valueIn(join(folder, prefix, item.name));
+      yield { key: withLostSlash(prefix + item.name.slice(1)), value: decodeBase64(value) ?? EMPTY_BYTES };
     }
+  }
+}
+
+async function valueIn(path: string): Promise<string> {
+  const text = await readFile(path, "utf8");
+  try {
+    return JSON.parse(text).Value;
+  } catch (cause) {
+    throw new Error(`${path} is empty or damaged`, { cause });
   }
 }
