@@ -6,7 +6,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { isArchived } from "#storage/key-areas.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import type { PageSize } from "#storage/level/level-ranges.ts";
-import type { RecordSnapshot } from "#storage/level/record-snapshot.ts";
+import { isCorruption, type RecordSnapshot } from "#storage/level/record-snapshot.ts";
 import type { ArchivedState } from "#storage/snapshot/write-archive.ts";
 import {
   APPLIED_STATE_KEY,
@@ -15,7 +15,13 @@ import {
   type RawRecord,
 } from "#storage/state/applied-state.ts";
 import { SetHash } from "#storage/state/set-hash.ts";
-import { ELEMENT_BYTES, encodeStored, storedVersion, verifiedElement } from "#storage/state/stored-value.ts";
+import {
+  ELEMENT_BYTES,
+  encodeStored,
+  STORED_HEADER_BYTES,
+  storedVersion,
+  verifiedElement,
+} from "#storage/state/stored-value.ts";
 
 export interface ArchiveSourceOptions {
   readonly freeze: () => RecordSnapshot;
@@ -42,15 +48,16 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
   readonly #records: RecordSnapshot;
   readonly #applied: AppliedState;
   readonly #ticket: RawRecord;
-  #needsCheck: boolean;
+  readonly #allowsDamage: boolean;
+  #isVerified = false;
 
   private constructor(
     records: RecordSnapshot,
     applied: AppliedState,
     ticket: RawRecord,
-    needsCheck: boolean,
+    allowsDamage: boolean,
   ) {
-    this.#needsCheck = needsCheck;
+    this.#allowsDamage = allowsDamage;
     this.#records = records;
     this.#applied = applied;
     this.#ticket = ticket;
@@ -81,7 +88,7 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
     const ticket = ticketOf(barrier, number);
     // Otherwise the ticket may be encrypted with a key that the archive does not hold.
     if (storedVersion(keyring) !== store.get(KEYRING_KEY)?.version) return undefined;
-    return new ArchiveSource(records, decodeAppliedState(applied), ticket, !allowsDamage);
+    return new ArchiveSource(records, decodeAppliedState(applied), ticket, allowsDamage);
   }
 
   get id(): string {
@@ -100,20 +107,29 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
     return this.#applied.logTimeMs;
   }
 
-  /**
-   * The first pass verifies the records: the archive's own checksums would also match damaged ones.
-   * @throws DamagedStateError
-   */
+  /** @throws DamagedStateError */
   async *pages(): AsyncIterable<readonly RawRecord[]> {
-    const hash = this.#needsCheck ? new SetHash() : undefined;
-    for await (const page of this.#records.pages(PAGES)) {
-      if (hash) addVerified(hash, page);
-      yield page.filter(([key]) => isArchived(key) && key !== LAST_TICKET_KEY);
+    for await (const page of this.#allowsDamage ? this.#records.salvagedPages() : this.#intactPages())
+      yield page.filter(
+        ([key, bytes]) => isArchived(key) && key !== LAST_TICKET_KEY && bytes.length >= STORED_HEADER_BYTES,
+      );
+    yield [this.#ticket];
+  }
+
+  /** The first pass verifies the records: the archive's own checksums would also match damaged ones. */
+  async *#intactPages(): AsyncIterable<readonly RawRecord[]> {
+    const hash = this.#isVerified ? undefined : new SetHash();
+    try {
+      for await (const page of this.#records.pages(PAGES)) {
+        if (hash) addVerified(hash, page);
+        yield page;
+      }
+    } catch (error) {
+      throw isCorruption(error) ? new DamagedStateError("a table is corrupt") : error;
     }
     if (hash && !hash.equals(SetHash.decode(this.#applied.setHash)))
       throw new DamagedStateError("records are missing or outdated");
-    this.#needsCheck = false;
-    yield [this.#ticket];
+    this.#isVerified = true;
   }
 
   [Symbol.asyncDispose](): Promise<void> {

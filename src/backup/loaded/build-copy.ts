@@ -61,6 +61,6 @@ function requireOwnKey(barrier: BuildOptions["barrier"], { key, value }: Content
   if (opened) opened.fill(0);
   else if (!key.startsWith(WITH_PLAIN))
     throw new ArchiveError(
-      "it was encrypted with keys that this cluster does not have: it is another cluster's",
+      "it was encrypted with keys that this cluster does not have: it is another cluster's, or damaged",
     );
 }

@@ -38,10 +38,15 @@ const MIN_FREE_BYTES = 1024 ** 3;
 const REPLACE_NODE =
   "Replace the node's data: remove it from the cluster (operator raft remove-peer), empty its data directory, and restart it.";
 
+const KEEP_NODE =
+  "No node has reported intact data, so do not empty any data directory yet. Restore a good snapshot to a new cluster.";
+
 export function evaluate(verification: Verification, facts: ClusterFacts): readonly Check[] {
   const reports = Object.entries(verification.reports).filter(([node]) => facts.members.has(node));
+  const hasIntactCopy = reports.some(([, { damaged, isWhole }]) => isWhole && damaged.length === 0);
+  const repair = hasIntactCopy ? REPLACE_NODE : KEEP_NODE;
   return [
-    ...reports.flatMap(([node, report]) => ofNode(node, report, facts.nowMs)),
+    ...reports.flatMap(([node, report]) => ofNode(node, report, facts.nowMs, repair)),
     ...ofDifferences(reports),
     ...reports.flatMap(([, report]) => ofMissingSnapshots(report)),
     ...ofSecrets(reports, facts.nowMs),
@@ -54,12 +59,11 @@ function found(status: CheckStatus, name: string, message: string, advice: strin
   return { name, status, message, advice };
 }
 
-function ofNode(node: string, report: NodeReport, nowMs: number): readonly Check[] {
+function ofNode(node: string, report: NodeReport, nowMs: number, repair: string): readonly Check[] {
   const { damaged, isWhole, freeBytes, bytes, failingSeals, certificateEnds } = report;
   const checks: Check[] = [];
-  if (damaged.length > 0)
-    checks.push(found("fail", node, `damaged records: ${damaged.join(", ")}`, REPLACE_NODE));
-  else if (!isWhole) checks.push(found("fail", node, "records are missing, or outdated", REPLACE_NODE));
+  if (damaged.length > 0) checks.push(found("fail", node, `damaged records: ${damaged.join(", ")}`, repair));
+  else if (!isWhole) checks.push(found("fail", node, "records are missing, or outdated", repair));
   const neededBytes = Math.max(MIN_FREE_BYTES, SPACE_FACTOR * bytes);
   if (freeBytes < neededBytes) {
     const message = `the disk has ${mib(freeBytes)} MiB left, but a restore may need ${mib(neededBytes)} MiB`;

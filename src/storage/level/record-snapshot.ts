@@ -15,6 +15,10 @@ interface Reader {
   from: string;
 }
 
+export function isCorruption(error: unknown): boolean {
+  return error instanceof Error && "code" in error && error.code === "LEVEL_CORRUPTION";
+}
+
 export class RecordSnapshot implements AsyncDisposable {
   readonly #iterator: RecordIterator;
   /** The reader at whose position the iterator is. */
@@ -57,6 +61,24 @@ export class RecordSnapshot implements AsyncDisposable {
       const own = prefix === "" ? page : page.filter(([key]) => key.startsWith(prefix));
       if (own.length > 0) yield own;
       if (own.length === 0 || own.length < page.length) return await this.#throwIfCorrupt(reader);
+    }
+  }
+
+  /** All records that are left of a corrupt database. */
+  async *salvagedPages(): AsyncIterable<readonly RawRecord[]> {
+    let reader = { from: LOWEST };
+    // The error replaces the records of the last read, so these are read again one by one.
+    for (const count of [SMALL_PAGES.records, 1]) {
+      try {
+        for (;;) {
+          const part = await this.#read(reader, count);
+          if (part.length === 0) return;
+          yield part;
+        }
+      } catch (error) {
+        if (!isCorruption(error)) throw error;
+        reader = { ...reader };
+      }
     }
   }
 

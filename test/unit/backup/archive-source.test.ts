@@ -22,7 +22,8 @@ async function archivedKeys(damage: (records: Records) => unknown, allowsDamage 
   }
   records.set(APPLIED_STATE_KEY, encodeAppliedState({ ...INITIAL_STATE, setHash: hash.encode() }));
   damage(records);
-  const view = { getRaw: async (key: string) => records.get(key), pages: () => [[...records]] };
+  const pages = () => [[...records]];
+  const view = { getRaw: async (key: string) => records.get(key), pages, salvagedPages: pages };
   const source = await ArchiveSource.open({
     freeze: () => view as never,
     barrier: { encrypt: () => utf8("ticket") } as never,

@@ -178,3 +178,11 @@ test("a check waits for a connected member only until its deadline", () => {
   assert.deepEqual(withSecond(member, 30_000)[0], ["two"]);
   assert.deepEqual(withSecond(member, 40_000), [[], ["not checked: it did not report"]]);
 });
+
+test("replacing a damaged node is advised only if another one is intact", () => {
+  const damaged = { ...HEALTHY, isWhole: false };
+  const adviceWith = (two: NodeReport) =>
+    evaluate({ id: "1", startedAtMs: NOW_MS, reports: { one: damaged, two } }, facts)[0]?.advice ?? "";
+  assert.match(adviceWith(HEALTHY), /^Replace the node/);
+  assert.match(adviceWith(damaged), /do not empty any data directory/);
+});

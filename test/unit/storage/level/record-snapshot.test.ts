@@ -128,3 +128,15 @@ for (const [name, read] of Object.entries(READS))
     await using view = new RecordSnapshot(database);
     await assert.rejects(read(view), { code: "LEVEL_CORRUPTION" });
   });
+
+test("salvaging a corrupt table returns the records before and after the damage", async (t) => {
+  const { database, corrupt } = await aDatabase(t);
+  await corrupt();
+  await using view = new RecordSnapshot(database);
+  const isIntact = (key: string) => !key.startsWith("b/");
+  for (const _pass of ["size", "content"])
+    assert.deepEqual(
+      keysOf(await Array.fromAsync(view.salvagedPages())).filter(isIntact),
+      KEYS.filter(isIntact),
+    );
+});
