@@ -76,10 +76,17 @@ export class ArchiveStaging {
     this.#requireWell();
   }
 
-  /** Switches the cluster to the staged data if the checks hold. @throws VaultError */
-  async putInPlace(others: OtherData = "replaced", checks: readonly Check[] = []): Promise<void> {
+  /**
+   * Switches the cluster to the staged data if the checks hold.
+   * @param writes applied to the new state, in the same entry @throws VaultError
+   */
+  async putInPlace(
+    others: OtherData,
+    checks: readonly Check[],
+    writes: readonly Write[] = [],
+  ): Promise<void> {
     await this.flush();
-    await this.#propose([switchWrite(this.#claim, others)], checks);
+    await this.#propose([switchWrite(this.#claim, others), ...writes], checks);
   }
 
   /** Deletes the pieces. If this node cannot write any more, the next restore deletes them. */

@@ -1,5 +1,6 @@
 // Saves all data to an archive, and restores it from one.
 import { Readable } from "node:stream";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
 import type { RestoreOptions, SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
@@ -8,11 +9,16 @@ import { nextTicket, proveRestoredMembers, wasIssued } from "#cluster/membership
 import type { EffectsOwner } from "#core/effects/effects-owner.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { nameOfDisk } from "#core/pipeline/space-for-writes.ts";
+import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
+import { NodeDisk } from "#storage/disk/node-disk.ts";
+import { stateDirectory } from "#storage/disk/state-directory.ts";
 import type { RecordSnapshot } from "#storage/level/record-snapshot.ts";
 import { SECOND_STATE_LEAVES_BYTES } from "#storage/level/second-state.ts";
+import { TableCheck } from "#storage/level/table-damage.ts";
 import { isSealOfSums, sealSums } from "#storage/snapshot/archive-sums.ts";
+import { REPLACED_ID_KEY } from "#storage/snapshot/restore-progress.ts";
 import { writeArchive } from "#storage/snapshot/write-archive.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
 import { ArchiveSource, DamagedStateError } from "./archive-source.ts";
@@ -33,6 +39,8 @@ export interface SnapshotServiceOptions {
 
 /** Each save reads the whole disk, so more at a time would only be slower. */
 const MAX_SAVES = 2;
+/** Otherwise clients that stop reading would block all snapshots. Allows for a slow link's full buffers. */
+const MAX_STALL_MS = 5 * 60_000;
 const TICKET_WAIT_MS = 5000;
 const CHECK_INTERVAL_MS = 5;
 
@@ -70,6 +78,7 @@ export class SnapshotService implements SnapshotPort {
         if (error instanceof DamagedStateError)
           thread.logger.error("cannot save a snapshot", { error: error.message });
       });
+      abortWhenStalled(archive);
       return Readable.toWeb(archive) as ReadableStream<Uint8Array>;
     } catch (error) {
       this.#saves--;
@@ -100,11 +109,13 @@ export class SnapshotService implements SnapshotPort {
     if (verifier.forgeries > 0) {
       throw new VaultError("internal", "the record of a member is not authentic: see the log");
     }
+    await this.#requireIntactTables();
     const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes: data.maxEntryBytes });
+    let hasOwnKey: boolean;
     try {
       const { sums, sealedSums = "", stateBytes } = await stage(archive, staging);
-      if (!isForced && !thread.barrier.withRootKey((key) => isSealOfSums(key, sums, sealedSums)))
-        throw ofOtherKeys();
+      hasOwnKey = thread.barrier.withRootKey((key) => isSealOfSums(key, sums, sealedSums));
+      if (!isForced && !hasOwnKey) throw ofOtherKeys();
       await this.#requireRoom(stateBytes);
       await staging.flush();
       authorizeAgain();
@@ -113,14 +124,17 @@ export class SnapshotService implements SnapshotPort {
       throw error instanceof ArchiveError ? rejectionOf(error) : error;
     }
     const owner = this.#options.effectsOwner();
-    const idBefore = owner.originalDataId();
-    await staging.putInPlace();
+    // Stored with the switch, because another leader may complete the restore.
+    const id = hasOwnKey ? owner.originalDataId() : undefined;
+    await staging.putInPlace(
+      "replaced",
+      [],
+      id === undefined ? [] : [{ key: REPLACED_ID_KEY, value: utf8(id) }],
+    );
     thread.logger.warn("restored a snapshot: all data was replaced", { forced: isForced });
     if (thread.barrier.isSealed) return;
     try {
       await proveRestoredMembers(thread, owner);
-      if (idBefore !== undefined && idBefore === owner.dataId())
-        await thread.transactor.run((transaction) => owner.noteOwnSnapshot(transaction));
     } catch (error) {
       // A new root key often causes an election. The data is replaced, so the client must not be told to
       // retry.
@@ -129,6 +143,23 @@ export class SnapshotService implements SnapshotPort {
         error: error.message,
       });
     }
+  }
+
+  /** The switch reads the old state. LevelDB can crash on a corrupt block, and would again at each start. */
+  async #requireIntactTables(): Promise<void> {
+    const check = TableCheck.begin(new NodeDisk(), stateDirectory(this.#options.data.dataDirectory));
+    if (!check) return;
+    let isIntact: boolean | undefined;
+    try {
+      for (; isIntact === undefined; await nextTurn()) isIntact = check.step();
+    } finally {
+      check.close();
+    }
+    if (!isIntact)
+      throw new VaultError(
+        "invalid_request",
+        "not restored: this node's data is damaged: replace the node, or restore to a new cluster",
+      );
   }
 
   /** Once the switch is logged, every node needs the new state. Assumes disks of similar size. */
@@ -142,6 +173,20 @@ export class SnapshotService implements SnapshotPort {
       `not restored: ${nameOfDisk(this.#options.data)} needs ${mib} MiB more free space`,
     );
   }
+}
+
+/** A paused stream waits for its reader; a flowing one waits for the disk. */
+function abortWhenStalled(archive: Readable): void {
+  let timer: NodeJS.Timeout | undefined;
+  const clear = (): void => clearTimeout(timer);
+  archive.on("pause", () => {
+    clear();
+    timer = setTimeout(() => archive.destroy(new Error("the snapshot's reader has stalled")), MAX_STALL_MS);
+    timer.unref();
+  });
+  // The event is asynchronous, so the stream may be paused again by then.
+  archive.on("resume", () => archive.isPaused() || clear());
+  archive.once("close", clear);
 }
 
 function rejectionOf({ message, isTooLarge }: ArchiveError): VaultError {

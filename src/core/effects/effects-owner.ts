@@ -38,6 +38,8 @@ export interface EffectsOwnerOptions {
   wasRestored(): boolean;
   /** Whether the state was replaced by a snapshot, and `noteRestore` has not been committed yet. */
   isRestorePending(): boolean;
+  /** `originalDataId` before the last restore, if the snapshot had this cluster's root key. */
+  replacedDataId(): string | undefined;
 }
 
 export class EffectsOwner {
@@ -84,13 +86,15 @@ export class EffectsOwner {
 
   /** Called in the transaction that completes a restore. */
   noteRestore(transaction: Transaction): void {
+    const replacedId = this.#options.replacedDataId();
     const isOwner = transaction.read(ownerRecord, OWNER_KEY)?.clusterId === this.#options.clusterId();
-    if (!isOwner || transaction.has(COPY_KEY))
+    if (replacedId !== undefined && replacedId === transaction.read(clusterRecord, CLUSTER_KEY)?.id)
+      this.#noteOwnSnapshot(transaction);
+    else if (!isOwner || transaction.has(COPY_KEY))
       transaction.write(copyRecord, COPY_KEY, { isReleased: isOwner });
   }
 
-  /** The restored snapshot has proved to be this cluster's own. */
-  noteOwnSnapshot(transaction: Transaction): void {
+  #noteOwnSnapshot(transaction: Transaction): void {
     if (transaction.has(COPY_KEY)) transaction.delete(COPY_KEY);
     transaction.write(originalRecord, ORIGINAL_KEY, { clusterId: this.#options.clusterId() ?? "" });
   }

@@ -12,6 +12,9 @@ const SWITCH_KEY = `${STAGING}switch`;
 /** The present claim; a later claim replaces it. */
 export const CLAIM_KEY = `${STAGING}claim`;
 
+/** Written with the switch if the archive has this cluster's root key: the ID of the replaced data. */
+export const REPLACED_ID_KEY = `${STAGING}replaced-id`;
+
 /** Whether `key` exists only until the restore is finished. */
 export function isStaging(key: string): boolean {
   return key.startsWith(STAGING);

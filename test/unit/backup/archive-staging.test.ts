@@ -20,7 +20,7 @@ test("a state goes through the log in pieces that do not keep a leader from its 
     pause: async () => {},
   } as never);
   await staging.add(new Uint8Array(3_000_000));
-  await staging.putInPlace();
+  await staging.putInPlace("replaced", []);
   assert.ok(Math.max(...sizes) <= 256 * 1024);
   assert.ok(sizes.reduce((sum, size) => sum + size) >= 3_000_000);
 });

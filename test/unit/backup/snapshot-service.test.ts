@@ -1,12 +1,18 @@
 import assert from "node:assert/strict";
 import { tmpdir } from "node:os";
 import { test } from "node:test";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { ArchiveSource } from "#backup/archive-source.ts";
 import { ArchiveStaging } from "#backup/archive-staging.ts";
 import { SnapshotService } from "#backup/snapshot-service.ts";
+import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { TableCheck } from "#storage/level/table-damage.ts";
+import { REPLACED_ID_KEY } from "#storage/snapshot/restore-progress.ts";
 import { inChunks } from "#test/snapshot-archive.ts";
 import { archive as validArchive } from "#test/snapshot-schedules.ts";
 
+const barrier = { isSealed: false, withRootKey: () => false };
 const FORCED = { isForced: true, authorizeAgain: () => {} };
 
 test("nothing is restored while a member could not apply it: it would end, or keep other data than the others", async () => {
@@ -35,7 +41,7 @@ test("a restore succeeds if the leader changes after the data was replaced", asy
   const run = t.mock.fn(() => Promise.reject(new VaultError("not_executed", "the leader changed")));
   const snapshots = new SnapshotService({
     data: { dataDirectory: tmpdir() } as never,
-    thread: { barrier: { isSealed: false }, transactor: { run }, logger: { warn: () => {} } } as never,
+    thread: { barrier, transactor: { run }, logger: { warn: () => {} } } as never,
     effectsOwner: () => ({ originalDataId: () => undefined }) as never,
     peers: {} as never,
     verifier: { forgeries: 0 },
@@ -56,7 +62,7 @@ test("a restore discards its data if the caller loses access while it is replica
   }));
   const snapshots = new SnapshotService({
     data: { dataDirectory: tmpdir() } as never,
-    thread: {} as never,
+    thread: { barrier } as never,
     effectsOwner: () => ({}) as never,
     peers: {} as never,
     verifier: { forgeries: 0 },
@@ -68,4 +74,56 @@ test("a restore discards its data if the caller loses access while it is replica
   const restoring = snapshots.restore(inChunks(validArchive), { isForced: true, authorizeAgain });
   await assert.rejects(restoring, /permission denied/);
   assert.deepEqual(steps, ["flush", "discard"]);
+});
+
+function aService(thread: object): SnapshotService {
+  return new SnapshotService({
+    data: { dataDirectory: tmpdir() } as never,
+    thread: thread as never,
+    effectsOwner: () => ({ originalDataId: () => "data" }) as never,
+    peers: {} as never,
+    verifier: { forgeries: 0 },
+    membership: { withoutImports: () => [] },
+  });
+}
+
+for (const hasOwnKey of [true, false])
+  test(`the switch names the replaced data only for the cluster's root key: ${hasOwnKey}`, async (t) => {
+    const putInPlace = t.mock.fn(async (..._: unknown[]) => {});
+    t.mock.method(ArchiveStaging, "begin", async () => ({
+      add: async () => {},
+      flush: async () => {},
+      putInPlace,
+    }));
+    const thread = { barrier: { isSealed: true, withRootKey: () => hasOwnKey }, logger: { warn: () => {} } };
+    await aService(thread).restore(inChunks(validArchive), FORCED);
+    const expected = hasOwnKey ? [{ key: REPLACED_ID_KEY, value: utf8("data") }] : [];
+    assert.deepEqual(putInPlace.mock.calls[0]?.arguments[2], expected);
+  });
+
+test("a node with a corrupt table rejects a restore", async (t) => {
+  t.mock.method(TableCheck, "begin", () => ({ step: () => false, close: () => {} }));
+  await assert.rejects(aService({}).restore(inChunks(validArchive), FORCED), /this node's data is damaged/);
+});
+
+test("downloads that stall give up their slots", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  let open = 0;
+  t.mock.method(ArchiveSource, "open", async () => {
+    open++;
+    const pages = () => Array.from({ length: 8 }, () => [["logical/a", new Uint8Array(1024 * 1024)]]);
+    return { id: "a", index: 1, term: 1, logTimeMs: 0, pages, [Symbol.asyncDispose]: async () => open-- };
+  });
+  const snapshots = aService({
+    cache: { refresh: () => {}, read: () => ({ value: { number: 1 } }) },
+    clock: { monotonicMs: () => 0, wallMs: () => 0 },
+  });
+  await snapshots.save(1);
+  await snapshots.save(1);
+  await assert.rejects(snapshots.save(1), /already being taken/);
+  for (let turns = 0; open > 0 && turns < 100_000; turns++) {
+    t.mock.timers.tick(5 * 60_000);
+    await nextTurn();
+  }
+  await (await snapshots.save(1)).cancel();
 });

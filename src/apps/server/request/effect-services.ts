@@ -1,4 +1,5 @@
 // Wires up leases and effects on external systems, which depend on each other.
+
 import { isRestorePendingIn } from "#cluster/membership/restore-ticket.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
 import { CredentialWork } from "#core/effects/credential-work.ts";
@@ -18,7 +19,9 @@ import { oldestVersion } from "#core/sealing/seal-records.ts";
 import type { CoreThread } from "#core/state/core-thread.ts";
 import { storedAt } from "#core/state/mount-entry.ts";
 import type { Transaction } from "#core/state/transaction.ts";
+import { utf8Text } from "#lib/base/bytes.ts";
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
+import { REPLACED_ID_KEY } from "#storage/snapshot/restore-progress.ts";
 
 export interface EffectDependencies extends CoreThread {
   /** `connectionSlots` is shared by all threads of the node (`ConnectionSlots.memory`). */
@@ -48,6 +51,10 @@ export function createEffectServices(
     oldestVersion: () => oldestVersion(dependencies.store),
     wasRestored: () => status.get("restoredAt") > 0,
     isRestorePending: () => isRestorePendingIn(cache),
+    replacedDataId: () => {
+      const stored = dependencies.store.get(REPLACED_ID_KEY);
+      return stored && utf8Text(stored.value);
+    },
   });
   const holdReason = (): string | undefined => effectsOwner.holdReason();
   const findMount: FindMountOf = (transaction, within, accessor) => {

@@ -17,6 +17,7 @@ test("restored data counts as original only if this cluster restored its own sna
       oldestVersion: () => 0,
       wasRestored: () => wasRestored,
       isRestorePending: () => false,
+      replacedDataId: () => "data",
     });
   await node.turns.during(
     transactor.run((now) => now.write(clusterRecord, CLUSTER_KEY, { name: "a", id: "data" })),
@@ -24,11 +25,37 @@ test("restored data counts as original only if this cluster restored its own sna
   cache.refresh();
   assert.equal(ownerIn("production", false).originalDataId(), "data");
   assert.equal(ownerIn("staging", true).originalDataId(), undefined, "as restored by 0.1.0");
-  await node.turns.during(transactor.run((now) => ownerIn("production", true).noteOwnSnapshot(now)));
+  await node.turns.during(transactor.run((now) => ownerIn("production", true).noteRestore(now)));
   cache.refresh();
   assert.equal(ownerIn("production", true).originalDataId(), "data");
   assert.equal(ownerIn("staging", true).originalDataId(), undefined);
 });
+
+for (const [replacedId, isHeld] of [
+  ["data", false],
+  ["other", true],
+  [undefined, true],
+] as const)
+  test(`a leader that completes a restore over ${replacedId} ${isHeld ? "holds" : "does not hold"} effects`, async () => {
+    const { thread, node } = await aCore();
+    const { cache, transactor } = thread;
+    const owner = new EffectsOwner({
+      cache,
+      clusterId: () => "production",
+      oldestVersion: () => 0,
+      wasRestored: () => true,
+      isRestorePending: () => false,
+      replacedDataId: () => replacedId,
+    });
+    await node.turns.during(
+      transactor.run((now) => {
+        now.write(clusterRecord, CLUSTER_KEY, { name: "a", id: "data" });
+        owner.noteRestore(now);
+      }),
+    );
+    cache.refresh();
+    assert.equal(owner.copyReason() !== undefined, isHeld);
+  });
 
 test("a password that is first set right after a restore has its rotation times", async () => {
   const { core, server } = await accountsCore({ periodMs: 3_600_000 });
