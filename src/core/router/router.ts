@@ -19,8 +19,8 @@ export interface RouterOptions {
 }
 
 interface Opened {
-  /** Of the mount's record. `undefined`: the record may have changed. */
-  version: number | undefined;
+  /** Of the mount's record. */
+  version: number;
   context: MountContext;
   mount: OpenMount;
 }
@@ -32,10 +32,10 @@ export class Router {
 
   constructor(options: RouterOptions) {
     this.#options = options;
-    // A restore can reuse a version, and no engine may keep keys across a seal.
+    // A restore can reuse a version, and no engine may keep keys across a seal. Closes at once, since the
+    // path of a moved or disabled mount may never be requested again.
     options.cache.onChange("mount", (key) => {
-      for (const open of key === undefined ? this.#open.values() : [this.#open.get(key)])
-        if (open) open.version = undefined;
+      for (const changed of key === undefined ? this.#open.keys() : [key]) this.#close(changed);
     });
   }
 
