@@ -1,8 +1,8 @@
-// Large policies take too long to parse in one turn of the event loop. Repeatable work gets this error
-// wherever it requests an ACL that is not loaded: for a token, a grant or its delegator.
+// Large policies, or those of many callers, take too long to compile in one turn of the event loop.
+// Repeatable work gets this error wherever it requests such an ACL: for a token, a grant or its delegator.
 export class PoliciesLoading extends Error {
   readonly key: string;
-  /** Builds and caches the ACL in slices. @throws VaultError sealed */
+  /** Caches large policies in slices, and waits until the thread can compile. @throws VaultError sealed */
   readonly load: () => Promise<void>;
 
   constructor(key: string, load: () => Promise<void>) {
@@ -50,10 +50,10 @@ export async function withPoliciesLoaded<T>(work: () => T): Promise<T> {
       return withoutBlocking(work);
     } catch (error) {
       if (!(error instanceof PoliciesLoading)) throw error;
-      // A policy has changed since. The others are parsed, so this is fast, and it bounds the loop.
+      await error.load();
+      // The cache has changed since the first load, and may again. Blocking once bounds the loop.
       if (loaded.has(error.key)) return work();
       loaded.add(error.key);
-      await error.load();
     }
   }
 }

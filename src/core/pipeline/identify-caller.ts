@@ -25,7 +25,7 @@ interface Dependencies extends CallerRecorders {
 }
 
 /**
- * @returns a function if the caller's policies are large and must be loaded first
+ * @returns a function if the caller's policies must be loaded first
  * @throws VaultError permission_denied
  */
 export function identifyCaller(

@@ -12,6 +12,7 @@ import type { PolicySubject } from "../model/policy-subject.ts";
 import type { StateCache } from "../state/state-cache.ts";
 import { AclCache, type CachedAcl } from "./acl-cache.ts";
 import { fixedPolicy } from "./built-in-policies.ts";
+import { CompileBudget } from "./compile-budget.ts";
 import { bytesOfRules } from "./matching/acl-size.ts";
 import { AclWithGrants } from "./matching/acl-with-grants.ts";
 import { compileAcl, compiledRules, mergeRules, rulesOfGrant } from "./matching/compile-acl.ts";
@@ -48,6 +49,7 @@ export class Policies {
   readonly #library: PolicyLibrary;
   readonly #sets = new AclCache<Compiled>();
   readonly #scopes = new WeakMap<GivenPaths, CompiledAcl>();
+  readonly #budget = new CompileBudget();
   #authPreconditions = NO_CHECKS;
   #changes = 0;
   /** Loads run one at a time: the slices of concurrent loads would add up in each turn. */
@@ -72,7 +74,7 @@ export class Policies {
     if (names.includes(ROOT_POLICY)) return this.#rootAcl(names);
     const set = this.#cached(namespace, names) ?? this.#compileAndKeep(namespace, names);
     this.#authPreconditions = set.authPreconditions;
-    return templates ? this.#forIdentity(set, templates) : set.acl;
+    return templates ? this.#forIdentity(set, names, templates) : set.acl;
   }
 
   /** Caches the ACL of large policies in slices, so that `aclFor` is fast. @throws VaultError sealed */
@@ -125,10 +127,13 @@ export class Policies {
     return made;
   }
 
-  #forIdentity({ acl: shared, templated, forIdentities }: Compiled, templates: TemplateContext): Acl {
+  #forIdentity(set: Compiled, names: readonly string[], templates: TemplateContext): Acl {
+    const { acl: shared, templated, forIdentities } = set;
     if (!templated || !(shared instanceof CompiledAcl)) return shared;
     const known = forIdentities.get(templates);
     if (known) return known;
+    if (canWaitForPolicies() && this.#budget.isUsedUp)
+      throw new PoliciesLoading(JSON.stringify(names), () => this.#budget.available());
     const acl = this.#compileForIdentity(templated, shared, templates);
     forIdentities.set(templates, acl);
     return acl;
@@ -140,7 +145,7 @@ export class Policies {
     if ("problem" in own) return this.#closed(own.problem);
     const rules = mergeRules(own.rules, templates);
     // The text is also in the index of policy names.
-    this.#options.cache.charge(BYTES_PER_ACL + 2 * own.textLength + bytesOfRules(rules, own.rules.length));
+    this.#charge(BYTES_PER_ACL + 2 * own.textLength + bytesOfRules(rules, own.rules.length));
     return new CompiledAcl(rules, own.policiesWith, shared);
   }
 
@@ -220,8 +225,14 @@ export class Policies {
 
   #compileAndKeep(namespace: string, names: readonly string[]): Compiled {
     const holder = { namespace, policies: names };
-    if (canWaitForPolicies() && this.#library.areLargerThan(BYTES_AT_ONCE, namespace, names))
-      throw new PoliciesLoading(JSON.stringify(holder), () => this.load(holder));
+    if (
+      canWaitForPolicies() &&
+      (this.#budget.isUsedUp || this.#library.areLargerThan(BYTES_AT_ONCE, namespace, names))
+    )
+      throw new PoliciesLoading(JSON.stringify(holder), async () => {
+        await this.load(holder);
+        await this.#budget.available();
+      });
     const set = this.#compile(holder);
     this.#sets.set(namespace, names, set);
     return set;
@@ -239,12 +250,17 @@ export class Policies {
   #compiled(set: PolicySet, rules: AclRules): Compiled {
     const { authPreconditions, expiresAtMs, ruleCount, isTemplated, problem } = set;
     const ofNames = authPreconditions.reduce((bytes, { key }) => bytes + BYTES_PER_NAME + 2 * key.length, 0);
-    this.#options.cache.charge(ofNames + (problem ? 0 : set.bytes + bytesOfRules(rules, ruleCount)));
+    this.#charge(ofNames + (problem ? 0 : set.bytes + bytesOfRules(rules, ruleCount)));
     const common = { authPreconditions, expiresAtMs, forIdentities: new WeakMap<TemplateContext, Acl>() };
     if (problem)
       return { ...common, acl: this.#closed(problem, { policy: set.lastName }), templated: undefined };
     const acl = new CompiledAcl(rules, set.policiesWith);
     return { ...common, acl, templated: isTemplated ? set : undefined };
+  }
+
+  #charge(bytes: number): void {
+    this.#options.cache.charge(bytes);
+    this.#budget.spend(bytes);
   }
 
   #closed(problem: string, fields?: LogFields): Acl {

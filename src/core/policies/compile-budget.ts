@@ -1,0 +1,28 @@
+// Limits the ACLs that one turn of the event loop compiles. After a cache is emptied, all active callers need
+// theirs at once, and a leader steps down if its request threads stop responding.
+import { setImmediate as nextTurn } from "node:timers/promises";
+
+/** Of compiled rules: about 5,000 paths, or 15 ms. */
+const BYTES_PER_TURN = 2 * 1024 * 1024;
+
+export class CompileBudget {
+  #bytes = 0;
+
+  get isUsedUp(): boolean {
+    return this.#bytes >= BYTES_PER_TURN;
+  }
+
+  spend(bytes: number): void {
+    if (this.#bytes === 0)
+      setImmediate(() => {
+        this.#bytes = 0;
+      });
+    this.#bytes += bytes;
+  }
+
+  /** Always yields first, so that waiters resume in order and each sees what the previous one spent. */
+  async available(): Promise<void> {
+    do await nextTurn();
+    while (this.isUsedUp);
+  }
+}
