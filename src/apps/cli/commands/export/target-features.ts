@@ -1,6 +1,7 @@
 // The key types and policy features that the target of an export lacks. Its response is no reliable check: a
 // transit backup has its type as a number that the products assign differently, so a restore can create a
 // broken key, and Vault Community Edition accepts a control group without enforcing it.
+import { parseDurationMs } from "#lib/base/duration.ts";
 import { HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
@@ -23,6 +24,13 @@ const FILTER_WITHOUT_LIST = `${FILTER} without the list capability`;
 const LIST_RULES = [FILTER, "pagination_limit"];
 const ADDED_IN_COFFER_0_2 = ["ML-DSA", "control_group", ...LIST_RULES];
 const ADDED_IN_OPENBAO_2_7 = ["ML-DSA", "control_group"];
+/** OpenBao accepts a control group without a TTL, but then issues no wrapping token. */
+const CONTROL_FORMS = {
+  noTtl: "control_group without ttl",
+  noCapabilities: "a factor without controlled_capabilities",
+  sudo: "sudo in controlled_capabilities",
+  groupIds: "group_ids in a factor",
+};
 const NOT_IN_OPENBAO = ["hmac", "recover", "subscribe", "subscribe_event_types", FILTER_WITHOUT_LIST];
 const NOT_IN_VAULT = ["ML-DSA", "xchacha20-poly1305", "scan", ...LIST_RULES];
 const NOT_EVERYWHERE = new Set([...ADDED_IN_COFFER_0_2, ...NOT_IN_OPENBAO, ...NOT_IN_VAULT]);
@@ -61,10 +69,26 @@ function featuresOf(policy: string): string[] {
     const rule = new HclReader(object);
     const capabilities = rule.texts("capabilities") ?? [];
     const features = [...capabilities, ...object.items.map(({ keys }) => keys[0].name)];
+    features.push(...rule.blocks("control_group").flatMap((group) => formsOf(new HclReader(group.object))));
     // Every legacy `policy` value includes `list` or `deny`.
     const takesFilter = rule.text("policy") || capabilities.includes("list") || capabilities.includes("deny");
     return rule.text(FILTER) && !takesFilter ? [...features, FILTER_WITHOUT_LIST] : features;
   });
+}
+
+function formsOf(group: HclReader): string[] {
+  const ttl = group.value("ttl");
+  const hasTtl = (ttl?.kind === "string" || ttl?.kind === "number") && parseDurationMs(ttl.value) !== 0;
+  const forms = hasTtl ? [] : [CONTROL_FORMS.noTtl];
+  for (const { object } of group.blocks("factor", 1)) {
+    const factor = new HclReader(object);
+    const controlled = factor.texts("controlled_capabilities") ?? [];
+    if (controlled.length === 0) forms.push(CONTROL_FORMS.noCapabilities);
+    if (controlled.includes("sudo")) forms.push(CONTROL_FORMS.sudo);
+    if (factor.blocks("identity").some((one) => new HclReader(one.object).texts("group_ids")?.length))
+      forms.push(CONTROL_FORMS.groupIds);
+  }
+  return forms;
 }
 
 async function productOf(target: VaultClient): Promise<Product> {
@@ -78,7 +102,7 @@ async function productOf(target: VaultClient): Promise<Product> {
   // OpenBao's versions start at 2.0, and it does not report an edition.
   if ("enterprise" in health || isBefore(version, 2, 0))
     return { name: "Vault Community Edition", lacks: [...NOT_IN_VAULT, "control_group"] };
-  const later = isBefore(version, 2, 7) ? ADDED_IN_OPENBAO_2_7 : [];
+  const later = isBefore(version, 2, 7) ? ADDED_IN_OPENBAO_2_7 : Object.values(CONTROL_FORMS);
   return { name: `OpenBao ${version}`, lacks: [...NOT_IN_OPENBAO, ...later] };
 }
 

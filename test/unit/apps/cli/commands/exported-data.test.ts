@@ -96,6 +96,29 @@ for (const [product, status, skipped] of [
     );
   });
 
+const factor = (controlled: string, groups = "group_names") =>
+  `factor "f" {\n${controlled}\nidentity { ${groups} = ["g"], approvals = 1 }\n}`;
+const OF_READS = 'controlled_capabilities = ["read"]';
+
+for (const [form, group, isExported] of [
+  ["a TTL and capabilities", `ttl = "1h"\n${factor(OF_READS)}`, true],
+  ["no TTL", factor(OF_READS), false],
+  ["a TTL of 0", `ttl = 0\n${factor(OF_READS)}`, false],
+  ["a factor without capabilities", `ttl = 60\n${factor(OF_READS)}\n${factor("")}`, false],
+  ["sudo", `ttl = 60\n${factor('controlled_capabilities = ["sudo"]')}`, false],
+  ["group IDs", `ttl = 60\n${factor(OF_READS, "group_ids")}`, false],
+] as const)
+  test(`export to OpenBao 2.7 ${isExported ? "writes" : "skips"} a control group with ${form}`, async () => {
+    const policy = `path "a/*" {\ncapabilities = ["read", "sudo"]\ncontrol_group = {\n${group}\n}\n}`;
+    const source = serverWith({ "sys/policies/acl": { keys: ["p"] }, "sys/policies/acl/p": { policy } });
+    const target = serverWith({ "sys/seal-status": {}, "sys/health": { version: "2.7.2" } });
+    const items = await Array.fromAsync(exportedData({ source, target }, []));
+    assert.deepEqual(
+      items.map(({ writes }) => Boolean(writes)),
+      [isExported],
+    );
+  });
+
 test("an exported PKI role can be written to Coffer", async () => {
   const pki = await withPki();
   const role = await done(pki.post("pki/roles/web", { allowed_domains: ["example.org"] }));
