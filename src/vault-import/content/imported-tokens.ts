@@ -145,12 +145,19 @@ async function* changedTokens(vault: StoredVault, suffix: string): AsyncGenerato
 }
 
 /** Why a token is not imported; "" for tokens that are no longer usable. */
-function problemOf(token: StoredJson, lease: StoredJson | undefined, namespace: string): string | undefined {
+export function problemOf(
+  token: StoredJson,
+  lease: StoredJson | undefined,
+  namespace: string,
+): string | undefined {
   const uses = token.num_uses || token.NumUses || 0;
   if (uses < 0) return "";
   if (token.namespace_id && token.namespace_id !== namespace) return "it belongs to another namespace";
   if (token.inline_policy || token.no_identity_policies)
     return "it has an inline policy, which Coffer does not support";
+  // Its cubbyhole has an empty response, so an unwrap would succeed without running the request.
+  if (lease && token.internal_meta?.control_group)
+    return "its request awaits a control group: send the request again after the cutover";
   const isEndless = !lease && !token.ttl && listOf(token.policies).includes("root");
   return lease || isEndless ? undefined : "";
 }
