@@ -73,6 +73,8 @@ interface Held {
 
 /** Bounds the search for the login behind a token. */
 const MAX_ANCESTORS = 1000;
+/** A new record version would instead lock the recipient out of 0.1.0, even after the grant has expired. */
+const NO_SUCH_ENTITY = "limited-token";
 
 export class Delegations {
   readonly #options: DelegationsOptions;
@@ -117,6 +119,7 @@ export class Delegations {
       ...{ name, policies, entityId, namespace, namespacePath, createdAtMs, token: referenceTo(token) },
       ...(identityLimit && { identityLimit }),
       ...(restrictedBy && { restrictedBy }),
+      ...((identityLimit || restrictedBy) && { entityId: NO_SUCH_ENTITY, limitedEntityId: entityId }),
       ...(login && { login }),
       ...(tokenRole && { tokenRole }),
     };
@@ -189,7 +192,7 @@ export class Delegations {
     isValid = this.#isValid(delegator, transaction),
   ): Held | undefined {
     const { policies, identities, logins } = this.#options;
-    const { namespace, entityId, login, restrictedBy = [] } = delegator;
+    const { namespace, limitedEntityId: entityId = delegator.entityId, login, restrictedBy = [] } = delegator;
     if (!isOpen(transaction, namespace, delegator.namespacePath)) return undefined;
     const identity = entityId === "" ? undefined : identities.find(namespace, entityId);
     if (entityId !== "" && (!identity || identity.isDisabled)) return undefined;

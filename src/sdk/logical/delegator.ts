@@ -18,7 +18,10 @@ interface GivenPolicies {
 export interface Delegator {
   /** The display name of the token. */
   readonly name: string;
+  /** For a limited token, an ID that no entity has: version 0.1.0 ignores limits, so it must find nobody. */
   readonly entityId: string;
+  /** The entity of a token with `identityLimit` or `restrictedBy`. */
+  readonly limitedEntityId?: string;
   readonly namespace: string;
   readonly namespacePath: string;
   /** The token's policies. Each counts only while the token or the user still has it. */

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type TokenEntry, tokenRecord } from "#core/state/token-entry.ts";
+import { Delegations } from "#core/tokens/delegations.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { aBroker, done } from "../../engines/broker/broker-stage.ts";
 
@@ -71,6 +72,17 @@ for (const [limit, format] of [
     const stored = tokenRecord.encode(limit as Partial<TokenEntry> as TokenEntry);
     assert.equal(utf8Text(stored).split("\n")[0], format);
     assert.deepEqual(tokenRecord.decode(stored), limit);
+  });
+
+for (const [limit, entityId] of [
+  [{}, "anna"],
+  [{ identityLimit: [] }, "limited-token"],
+  [{ restrictedBy: ["control"] }, "limited-token"],
+] as const)
+  test(`version 0.1.0 reads the delegator of a token with ${JSON.stringify(limit)} as ${entityId}`, () => {
+    const services = { identities: { find() {} }, logins: { loginOf() {} }, read() {} };
+    const token = { entityId: "anna", type: "service", ...limit } as Partial<TokenEntry> as TokenEntry;
+    assert.equal(new Delegations(services as never).describe(token).entityId, entityId);
   });
 
 test("a limit is rejected while a member would ignore it", async () => {
