@@ -8,6 +8,7 @@ import type { SystemReadCall } from "#core/model/system-path.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { namespacesDownTo } from "#core/state/namespace-record.ts";
 import { parseKeepingNumbers, RawJson } from "#lib/base/json/raw-json.ts";
+import { deniedByPolicy } from "#lib/base/permission-denied.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { isKvType } from "#sdk/logical/kv-type.ts";
@@ -81,7 +82,8 @@ export async function compare(
   if (disabled) comparison.found.deleted_mount = shownPrefix + systemPathOf(disabled);
   const wholeMount = folder === mount ? disabled : undefined;
   // Only KV can list its root.
-  const readings = wholeMount && !isKvType(type) ? [] : readingsOf(path, mount, kvMount !== undefined);
+  if (wholeMount && !isKvType(type)) return comparison.asOneItem(systemPathOf(wholeMount));
+  const readings = readingsOf(path, mount, kvMount !== undefined);
   // A policy for one folder denies the other interpretations, which must not hide the allowed one.
   for (const start of new Set([...readings.filter((one) => comparison.isAllowed(one)), ...readings]))
     if (await comparison.compare(start, after)) return comparison.found;
@@ -107,11 +109,15 @@ function hasMoved(snapshot: DataSource, namespace: string, old?: MountEntry, liv
   );
 }
 
-/** The path as `vault kv get` takes it comes first, then the API path with `data/` or `metadata/`. */
+/**
+ * The path as `vault kv get` takes it comes first, then the API path with `data/` or `metadata/`. Secrets come
+ * before folders, because `recover` takes a path without a trailing slash for a secret.
+ */
 function readingsOf(path: string, mount: string, isVersioned: boolean): string[] {
   if (`${path}/` === mount) return [mount];
   const short = isVersioned ? mount + path.slice(mount.length).replace(/^(meta)?data\//, "") : path;
-  return [...new Set([path, short])].flatMap((one) => (one.endsWith("/") ? [one] : [one, `${one}/`]));
+  const given = [...new Set([path, short])];
+  return path.endsWith("/") ? given : [...given, ...given.map((one) => `${one}/`)];
 }
 
 interface ComparisonOptions {
@@ -148,6 +154,12 @@ class Comparison {
     if (!this.#targets("read", path).every((target) => requests.check(target))) return false;
     this.found.deleted.push(shownPrefix + path);
     return true;
+  }
+
+  /** @throws VaultError permission_denied, as for a name that never existed */
+  asOneItem(mountPath: string): Difference {
+    if (!this.noteMount(mountPath)) throw deniedByPolicy(`no read on ${mountPath}`);
+    return this.found;
   }
 
   /** @returns false if neither side has anything there */

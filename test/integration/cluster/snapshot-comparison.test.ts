@@ -83,8 +83,9 @@ for (const [path, mount] of [
     assert.deepEqual([deleted, deleted_mount], [[mount], mount]);
   });
 
-test("a disabled mount is not reported to a caller who may not read it", async () => {
-  assert.doesNotMatch((await compareNarrowly("pki/")).expect(400, 403).json.errors[0], /sys\/mounts/);
+test("a disabled mount looks like a missing one to a caller who may not read it", async () => {
+  const [disabled, missing] = [await compareNarrowly("pki/"), await compareNarrowly("none/")];
+  assert.deepEqual(disabled.expect(403).json, missing.expect(403).json);
 });
 
 test("a recovered policy does not differ", async () => {
@@ -103,4 +104,9 @@ test("recover does not take a readable secret below data/ for the API path of an
   const { stderr } = await runCommand("recover shop/data/mail/b", { environment });
   assert.match(stderr, /no data in the snapshot/);
   (await client.get("/v1/shop/data/mail/b")).expect(404);
+});
+
+test("the API path of a secret is compared before a folder of that name below data/", async () => {
+  (await client.put("/v1/shop/data/data/mail/a/x", { data: { name: "new" } })).expect(200);
+  assert.deepEqual((await compare("shop/data/mail/a", "")).expect(200).data.deleted, ["shop/data/mail/a"]);
 });
