@@ -140,7 +140,7 @@ function saveLimit(call: LimitCall, findMount: FindMount): undefined {
   const all = limitsOf(transaction);
   const before = all.find((limit) => limit.name === name);
   const others = all.filter((limit) => limit !== before);
-  const { inheritable, ...scope } = readScope(fields, others, findMount);
+  const { inheritable, ...scope } = readScope(fields, others, (path) => findMount(path, transaction));
   const limit: RateLimit = {
     ...scope,
     rate,

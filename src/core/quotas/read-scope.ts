@@ -6,9 +6,12 @@ import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { type MountEntry, pathFromRoot } from "../state/mount-entry.ts";
 import { MAX_QUOTAS, type QuotaScope } from "../state/quota-scope.ts";
+import type { Transaction } from "../state/transaction.ts";
 
 /** @returns the mount that contains `path`, or the namespace that it names */
-export type FindMount = (path: string) => LimitedMount | LimitedNamespace | undefined;
+export type FindMount = (path: string, transaction: Transaction) => Limited;
+
+type Limited = LimitedMount | LimitedNamespace | undefined;
 
 interface LimitedNamespace {
   readonly namespacePath: string;
@@ -32,7 +35,7 @@ export const SCOPE_FIELDS = {
 export function readScope(
   { name = "", path = "", role = "", inheritable }: FieldValues<typeof SCOPE_FIELDS>,
   others: readonly QuotaScope[],
-  findMount: FindMount,
+  findMount: (path: string) => Limited,
 ): QuotaScope {
   const place = placeOf({ path, role }, findMount);
   const duplicate = others.find(
@@ -63,7 +66,7 @@ function inheritableOf(
 
 function placeOf(
   { path: given, role }: { readonly path: string; readonly role: string },
-  findMount: FindMount,
+  findMount: (path: string) => Limited,
 ): Pick<QuotaScope, "mount" | "below" | "role" | "isOfNamespace"> {
   const path = withoutSlashes(given);
   const found = path === "" ? undefined : findMount(`${path}/`);

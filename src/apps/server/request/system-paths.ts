@@ -43,7 +43,7 @@ import { policyPaths } from "#core/policies/paths/policy-paths.ts";
 import { writeDefaultPolicy } from "#core/policies/policy-store.ts";
 import { leaseQuotaPaths } from "#core/quotas/lease-quota-paths.ts";
 import { quotaPaths } from "#core/quotas/quota-paths.ts";
-import type { FindMount } from "#core/quotas/read-scope.ts";
+import { scopeFinder } from "#core/quotas/scope-finder.ts";
 import { EncryptionCounter } from "#core/sealing/encryption-counter.ts";
 import { healthPaths } from "#core/sealing/health-paths.ts";
 import { rekeyPaths } from "#core/sealing/quorum/rekey-paths.ts";
@@ -119,12 +119,12 @@ function quotaPathsOf(
   { thread, membership, isAudited = true }: AssembleOptions,
   { router, jobs }: SystemPathServices,
 ): AnyPath<unknown>[] {
-  const findMount: FindMount = (path) => {
-    const place = locate(thread.cache, { path });
-    const isNamespace = place?.path === "" && place.namespacePath !== "";
-    if (isNamespace) return { namespacePath: place.namespacePath };
-    return place && router.findMount(place.namespace, place.path);
-  };
+  const { cache } = thread;
+  const findMount = scopeFinder({
+    cache,
+    locate: (path) => locate(cache, { path }),
+    findMount: (...at) => router.findMount(...at),
+  });
   return [
     ...quotaPaths(findMount),
     ...leaseQuotaPaths({

@@ -2,13 +2,16 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { approleEngine } from "#auth/approle/approle-engine.ts";
 import { leasePaths } from "#core/leases/lease-paths.ts";
+import { locate } from "#core/mounts/namespaces/locate.ts";
 import { leaseQuotaPaths } from "#core/quotas/lease-quota-paths.ts";
 import { recountAllLeases } from "#core/quotas/mount-quotas.ts";
+import { scopeFinder } from "#core/quotas/scope-finder.ts";
 import { sshEngine } from "#engines/ssh/ssh-engine.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { SeededRandom } from "#lib/base/seeded-random.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
+import { overlapping } from "#test/core-harness/overlapping.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 
 const QUOTAS = "sys/quotas/lease-count";
@@ -26,12 +29,15 @@ async function withQuotas(t: TestContext) {
     ],
     namespaces: ["team/"],
   });
-  const { router, jobs, tokens, effectServices, outdatedMembers } = core.thread;
+  const { cache, router, jobs, tokens, effectServices, outdatedMembers } = core.thread;
   paths.push(
     ...leasePaths([effectServices.leases, tokens.leases]),
     ...leaseQuotaPaths({
-      findMount: (path) =>
-        path === "team/" ? { namespacePath: path } : router.findMount(ROOT_NAMESPACE, path),
+      findMount: scopeFinder({
+        cache,
+        locate: (path) => locate(cache, { path }),
+        findMount: (...at) => router.findMount(...at),
+      }),
       finished: (job) => jobs.finished(job, 20_000),
       outdatedMembers: () => outdatedMembers,
     }),
@@ -226,3 +232,21 @@ test("no quota can be set while a member runs an earlier version", async (t) => 
   core.thread.outdatedMembers.push("n2");
   assert.match((await core.post(`${QUOTAS}/all`, { max_leases: 1 })).errors.join(), /upgrade n2 first/);
 });
+
+for (const change of ["move", "remove"] as const)
+  test(`a quota is rejected during a ${change} of its mount`, async (t) => {
+    const { core } = await withQuotas(t);
+    await core.node.turns.during(core.stopLeaderTasks());
+    const { mounts, transactor } = core.thread;
+    const [, written] = await overlapping(
+      core,
+      () =>
+        transactor.run(async (transaction) => {
+          const entry = mounts.forChange(transaction, ROOT_NAMESPACE, "ssh/");
+          assert.ok(entry);
+          await mounts[change](transaction, ROOT_NAMESPACE, entry, "moved/");
+        }),
+      () => core.post(`${QUOTAS}/ssh`, { path: "ssh/", max_leases: 1 }),
+    );
+    assert.match(written.errors.join(), /invalid mount path/);
+  });
