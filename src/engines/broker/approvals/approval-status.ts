@@ -2,6 +2,7 @@
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { WriteCall } from "#sdk/logical/path.ts";
 import type { BrokerMount } from "../broker-mount.ts";
+import { services } from "../services/service.ts";
 import type { Program, Use } from "../use/use.ts";
 import {
   APPROVAL_FOLDER,
@@ -21,7 +22,7 @@ type Standing = "allowed" | "allowed once" | { readonly asked: string };
 /** @throws VaultError permission_denied if an approver denied it */
 export async function approvalStatus(
   { commitPart }: Pick<BrokerMount, "commitPart">,
-  { storage, nowMs, emitEvent, request }: Pick<WriteCall, "storage" | "nowMs" | "emitEvent" | "request">,
+  { storage, cachedStorage, nowMs, emitEvent, request }: Omit<WriteCall, "fields">,
   { program, use, source }: { readonly program: Program; readonly use: Use; readonly source: string },
 ): Promise<Standing> {
   const id = approvalId(program, use, source);
@@ -42,6 +43,7 @@ export async function approvalStatus(
     if (pending.length >= MAX_PENDING)
       throwInvalid(`the application already has ${MAX_PENDING} pending approval requests`);
     writeApproval(storage, id, { program, use, askedMs: nowMs, untilMs: nowMs + PENDING_MS });
+    services.touch(cachedStorage, use.service);
     emitEvent("broker/approval-asked", { dataPath: `approvals/${id}`, metadata: { service: use.service } });
   }
   if (!known?.decision) return { asked: id };

@@ -112,7 +112,8 @@ function requireSafeVariables(names: readonly string[], placeholder: string): vo
 
 /** Also deletes its approvals, which would otherwise apply to a new service of the same name. */
 async function deleteService(_mount: BrokerMount, call: WriteCall<typeof serviceFields>): Promise<undefined> {
-  services.delete(call.cachedStorage, nameOf(call));
+  // The read makes a concurrent approval request a conflict.
+  if (services.find(call.cachedStorage, nameOf(call))) services.delete(call.cachedStorage, nameOf(call));
   await deleteApprovalsOf(call.storage, nameOf(call));
 }
 

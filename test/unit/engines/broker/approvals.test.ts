@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jsonRecord } from "#sdk/logical/record.ts";
+import { overlapping } from "#test/core-harness/overlapping.ts";
 import { aBroker, done, KEY, type Stage } from "./broker-stage.ts";
 
 const MERGE = { method: "POST", path: "/repos/a/merges" };
@@ -53,6 +54,17 @@ test("an approval does not apply to a re-created service", async () => {
   const service = { template: "github", source: "secret/data/github", approve: ["POST /repos/*/merges"] };
   await done(core.post("broker/services/github", service));
   assert.match((await fetch(MERGE)).errors.join(), /waits for approval/);
+});
+
+test("deleting a service deletes an approval that is being requested", async () => {
+  const { core } = await withQuestion();
+  const use = { host: "api.github.com", method: "POST", path: "/repos/b/merges" };
+  await overlapping(
+    core,
+    () => done(core.post("broker/use/github", use)),
+    () => core.delete("broker/services/github"),
+  );
+  assert.equal((await core.list("broker/approvals")).status, 404);
 });
 
 test("an approval does not cover another source of the same service", async () => {
