@@ -28,6 +28,8 @@ export interface ListFilter {
   readonly text: string;
   /** The path that decides whether a name is listed. `undefined`: it would be too long. */
   pathOf(listPath: string, key: string): string | undefined;
+  /** Set if the filter is a delegator's: their ACL, relative to the caller's namespace, must allow it too. */
+  readonly delegator?: Acl;
 }
 
 export interface ListRule {

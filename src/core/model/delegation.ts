@@ -3,7 +3,7 @@
 import type { Delegator, Scope } from "#sdk/logical/delegator.ts";
 import type { Capability } from "#sdk/logical/operation.ts";
 import type { Check } from "#storage/consensus.ts";
-import type { Acl, AclQuestion, ListRule } from "./acl.ts";
+import type { Acl, AclQuestion, ListFilter, ListRule } from "./acl.ts";
 import { allListRules } from "./list-rule.ts";
 
 export interface Delegation {
@@ -67,8 +67,18 @@ export class DelegatedAcl implements Acl {
     return [scope, delegator, recipient].some((acl) => acl.lacksApproval?.(unapproved));
   }
 
+  /** The recipient may be allowed to read more, but must not see names that the delegator cannot list. */
   listRule(question: AclQuestion): ListRule | undefined {
-    return allListRules([this.scope, this.#parts.delegator].map((acl) => acl.listRule?.(question)));
+    const { delegator } = this.#parts;
+    const given = delegator.listRule?.(question);
+    const filters = given?.filters.map(
+      (filter): ListFilter => ({
+        text: filter.text,
+        pathOf: (listPath, key) => filter.pathOf(listPath, key),
+        delegator,
+      }),
+    );
+    return allListRules([this.scope.listRule?.(question), given && { ...given, filters: filters ?? [] }]);
   }
 
   grantingPolicies(path: string): readonly string[] {

@@ -5,6 +5,7 @@ import type { TokenEntry } from "../state/token-entry.ts";
 import type { Acl } from "./acl.ts";
 import { aclIn } from "./acl-of-other-namespace.ts";
 import type { EffectiveAccess } from "./delegation.ts";
+import { LimitedAcl } from "./limited-acl.ts";
 
 /**
  * - `token`: the bearer of a valid token.
@@ -90,6 +91,12 @@ export class Principal implements PrincipalParts {
     const using = (one: Acl): Principal => new Principal({ ...this, acl: one, ownAcl }).in(namespacePath);
     if (!acl.withGrantDenials || allows(using(ownAcl))) return this;
     return using(acl.withGrantDenials((withOne) => allows(using(withOne))));
+  }
+
+  /** The same principal, confined to what `other` also allows. `other` is relative to its own namespace. */
+  limitedBy(other: Acl, namespacePath: string): Principal {
+    const { acl, ownAcl } = this.#home;
+    return new Principal({ ...this, acl: new LimitedAcl(acl, other), ownAcl }).in(namespacePath);
   }
 
   /** The same principal after its token has been charged a use. */

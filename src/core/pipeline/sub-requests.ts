@@ -129,7 +129,12 @@ export class SubRequestDispatcher implements Requests, SubRequests {
       ...(namespace && { namespace }),
     } as const;
     const request = { ...this.#request(target), isApproved: () => true };
-    return this.#isAuthorized(request, placed(this.#principal, target));
+    const principal = placed(this.#principal, target);
+    if (!this.#isAuthorized(request, principal)) return false;
+    const { delegator } = filter;
+    return (
+      !delegator || this.#isAuthorized(request, principal.limitedBy(delegator, request.namespacePath ?? ""))
+    );
   }
 
   #isAuthorized(request: Request, principal: Principal): boolean {

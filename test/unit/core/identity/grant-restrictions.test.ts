@@ -158,3 +158,26 @@ test("the recipient's own sudo keeps its parameter constraints under a grant", a
   const eve = await grantedBy(company, "", { paths: "auth/token/create", capabilities: "update" }, "barred");
   assert.equal((await company.core.post("auth/token/create", { policies: ["finance"] }, eve)).status, 400);
 });
+
+const FILTER = String.raw`{{ .path | replace \"kv/metadata/\" \"kv/data/\" }}{{ .key }}`;
+
+for (const namespace of ["", "team/"])
+  test(`a grant for ${namespace}kv/ lists only the names that the grantor's filter shows`, async () => {
+    const company = await aCompany({ mounts: [{ path: "kv/", type: "kv", options: { version: "2" } }] });
+    const mount = `${namespace}kv/`;
+    for (const name of ["open", "payroll"])
+      await done(company.core.post(`${mount}data/${name}`, { data: { a: 1 } }));
+    await company.setPolicy("finance", rule(`${mount}data/*`, "read"));
+    const rules = `${rule(`${mount}data/open`, "read")}path "${mount}metadata/*" {
+      capabilities = ["list"]
+      list_scan_response_keys_filter_path = "${FILTER}"
+    }`;
+    const token = await grantedBy(
+      company,
+      rules,
+      { paths: `${mount}metadata/*`, capabilities: "list" },
+      "finance",
+    );
+    const { data } = await company.core.request({ method: "LIST", path: `${mount}metadata/`, token });
+    assert.deepEqual(data.keys, ["open"]);
+  });
