@@ -30,6 +30,9 @@ const CONTROL_FORMS = {
   noCapabilities: "a factor without controlled_capabilities",
   sudo: "sudo in controlled_capabilities",
   groupIds: "group_ids in a factor",
+  // OpenBao keeps only the last block of the first rule for a path.
+  repeated: "several control_group blocks in a rule",
+  laterRule: "control_group in a later rule for the same path",
 };
 const NOT_IN_OPENBAO = ["hmac", "recover", "subscribe", "subscribe_event_types", FILTER_WITHOUT_LIST];
 const NOT_IN_VAULT = ["ML-DSA", "xchacha20-poly1305", "scan", ...LIST_RULES];
@@ -65,11 +68,17 @@ export class TargetFeatures {
 }
 
 function featuresOf(policy: string): string[] {
-  return new HclReader(parseHcl(policy)).blocks("path", 1).flatMap(({ object }) => {
+  const paths = new Set<string>();
+  return new HclReader(parseHcl(policy)).blocks("path", 1).flatMap(({ object, labels: [label = ""] }) => {
     const rule = new HclReader(object);
     const capabilities = rule.texts("capabilities") ?? [];
     const features = [...capabilities, ...object.items.map(({ keys }) => keys[0].name)];
-    features.push(...rule.blocks("control_group").flatMap((group) => formsOf(new HclReader(group.object))));
+    const groups = rule.blocks("control_group");
+    features.push(...groups.flatMap((group) => formsOf(new HclReader(group.object))));
+    if (groups.length > 1) features.push(CONTROL_FORMS.repeated);
+    const path = label.replace(/^\//, "");
+    if (groups.length > 0 && paths.has(path)) features.push(CONTROL_FORMS.laterRule);
+    paths.add(path);
     // Every legacy `policy` value includes `list` or `deny`.
     const takesFilter = rule.text("policy") || capabilities.includes("list") || capabilities.includes("deny");
     return rule.text(FILTER) && !takesFilter ? [...features, FILTER_WITHOUT_LIST] : features;

@@ -96,6 +96,13 @@ for (const [product, status, skipped] of [
     );
   });
 
+async function writtenToOpenBao(policy: string): Promise<boolean[]> {
+  const source = serverWith({ "sys/policies/acl": { keys: ["p"] }, "sys/policies/acl/p": { policy } });
+  const target = serverWith({ "sys/seal-status": {}, "sys/health": { version: "2.7.2" } });
+  const items = await Array.fromAsync(exportedData({ source, target }, []));
+  return items.map(({ writes }) => Boolean(writes));
+}
+
 const factor = (controlled: string, groups = "group_names") =>
   `factor "f" {\n${controlled}\nidentity { ${groups} = ["g"], approvals = 1 }\n}`;
 const OF_READS = 'controlled_capabilities = ["read"]';
@@ -110,13 +117,20 @@ for (const [form, group, isExported] of [
 ] as const)
   test(`export to OpenBao 2.7 ${isExported ? "writes" : "skips"} a control group with ${form}`, async () => {
     const policy = `path "a/*" {\ncapabilities = ["read", "sudo"]\ncontrol_group = {\n${group}\n}\n}`;
-    const source = serverWith({ "sys/policies/acl": { keys: ["p"] }, "sys/policies/acl/p": { policy } });
-    const target = serverWith({ "sys/seal-status": {}, "sys/health": { version: "2.7.2" } });
-    const items = await Array.fromAsync(exportedData({ source, target }, []));
-    assert.deepEqual(
-      items.map(({ writes }) => Boolean(writes)),
-      [isExported],
-    );
+    assert.deepEqual(await writtenToOpenBao(policy), [isExported]);
+  });
+
+const GROUP = `control_group {\nttl = 60\n${factor(OF_READS)}\n}`;
+const rule = (path: string, groups = "") => `path "${path}" {\ncapabilities = ["read"]\n${groups}\n}\n`;
+
+for (const [place, policy, isExported] of [
+  ["the first rule for its path", rule("a", GROUP) + rule("a"), true],
+  ["a rule after one for another path", rule("a*") + rule("a", GROUP), true],
+  ["a later rule for its path", rule("/a") + rule("a", GROUP), false],
+  ["a rule that has two", rule("a", `${GROUP}\n${GROUP}`), false],
+] as const)
+  test(`export to OpenBao 2.7 ${isExported ? "writes" : "skips"} a control group in ${place}`, async () => {
+    assert.deepEqual(await writtenToOpenBao(policy), [isExported]);
   });
 
 test("an exported PKI role can be written to Coffer", async () => {
