@@ -10,7 +10,7 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { isCoreMount } from "../state/mount-entry.ts";
 import type { Acl, AclQuestion, ListRule } from "./acl.ts";
-import { allListRules } from "./list-rule.ts";
+import { allListRules, hasFiltersOf } from "./list-rule.ts";
 import type { Principal } from "./principal.ts";
 import type { Route } from "./route.ts";
 import { accessOf, findDeclared } from "./tokenless-access.ts";
@@ -55,9 +55,12 @@ export function requiredFactors(check: AccessCheck): Factor[] | undefined {
 
 /** How policies restrict an authorized list or scan, in any spelling of its path. */
 export function listRuleOf(check: AccessCheck): ListRule | undefined {
+  return isListOperation(check.operation) ? listRuleIn(actingPrincipal(check)?.acl, check) : undefined;
+}
+
+function listRuleIn(acl: Acl | undefined, check: AccessCheck): ListRule | undefined {
   const { request, route, operation } = check;
-  const acl = isListOperation(operation) ? actingPrincipal(check)?.acl : undefined;
-  if (!acl?.listRule) return undefined;
+  if (!acl?.listRule || !isListOperation(operation)) return undefined;
   const question = questionOf(check);
   const others = (route && otherSpellings(route, request.path, operation)) ?? [];
   return allListRules([request.path, ...others].map((path) => acl.listRule?.({ ...question, path })));
@@ -67,7 +70,12 @@ export function listRuleOf(check: AccessCheck): ListRule | undefined {
 export function actingPrincipal(check: AccessCheck): Principal | undefined {
   const { principal, request } = check;
   if (!principal?.hasGrants) return principal;
-  return principal.actingIn(request.namespacePath ?? "", (own) => deniedPath(check, own) === undefined);
+  // If a grant lifts a list's filter, permissions that show fewer names must not lift its deny rules.
+  const applied = listRuleIn(principal.acl, check);
+  return principal.actingIn(
+    request.namespacePath ?? "",
+    (one) => deniedPath(check, one) === undefined && hasFiltersOf(applied, listRuleIn(one.acl, check)),
+  );
 }
 
 function denial({ request, route, principal, operation }: AccessCheck, path: string): VaultError {

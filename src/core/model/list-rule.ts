@@ -22,3 +22,10 @@ export function allListRules(rules: readonly (ListRule | undefined)[]): ListRule
     filters: present.flatMap(({ filters }) => filters),
   };
 }
+
+/** Whether `rule` has every filter of `other`, and so shows no name that `other` hides. */
+export function hasFiltersOf(rule: ListRule | undefined, other: ListRule | undefined): boolean {
+  return (other?.filters ?? []).every(({ text, delegator }) =>
+    rule?.filters.some((one) => one.text === text && one.delegator === delegator),
+  );
+}

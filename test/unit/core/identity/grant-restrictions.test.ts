@@ -181,3 +181,51 @@ for (const namespace of ["", "team/"])
     const { data } = await company.core.request({ method: "LIST", path: `${mount}metadata/`, token });
     assert.deepEqual(data.keys, ["open"]);
   });
+
+const DETAILS = "kv/detailed-metadata/";
+const listRule = (setting: string) => `path "${DETAILS}*" { capabilities = ["list"]\n${setting} }\n`;
+const showsOnly = (name: string) =>
+  listRule('list_scan_response_keys_filter_path = "kv/data/{{ .key }}"') + rule(`kv/data/${name}`, "read");
+const HIDES_PAYROLL = rule("kv/metadata/payroll", "deny");
+
+/** eve has her own rules, and a grant for the list from a grantor with each of the others. */
+async function detailedList(own: string, ...grantors: string[]) {
+  const company = await aCompany({ mounts: [{ path: "kv/", type: "kv", options: { version: "2" } }] });
+  for (const name of ["open", "payroll"])
+    await done(company.core.post(`kv/data/${name}`, { data: { a: 1 } }));
+  await company.setPolicy("own", own);
+  const token = await company.user("eve", "own");
+  for (const [at, rules] of grantors.entries()) {
+    await company.setPolicy(`p${at}`, rules);
+    const id = await company.ask({ paths: `${DETAILS}*`, capabilities: "list" }, token);
+    await done(company.decide(await company.user(`grantor${at}`, `gives,p${at}`), id));
+  }
+  const { data } = await company.core.request({ method: "LIST", path: DETAILS, token });
+  return { keys: data.keys, details: Object.keys(data.key_info) };
+}
+
+test("a grant that lifts the recipient's filter keeps the grantor's deny rules", async () => {
+  assert.deepEqual(await detailedList(showsOnly("open"), listRule("") + HIDES_PAYROLL), {
+    keys: ["open", "payroll"],
+    details: ["open"],
+  });
+});
+
+test("a filtered grant does not cancel the deny rules of an unfiltered one", async () => {
+  assert.deepEqual(
+    await detailedList(rule("kv/data/*", "read"), showsOnly("open"), listRule("") + HIDES_PAYROLL),
+    { keys: ["open", "payroll"], details: ["open"] },
+  );
+});
+
+test("a filtered grant does not cancel the deny rules of the grant whose filter applies", async () => {
+  assert.deepEqual(
+    await detailedList(rule("kv/data/*", "read"), showsOnly("*") + HIDES_PAYROLL, showsOnly("open")),
+    { keys: ["open", "payroll"], details: ["open"] },
+  );
+});
+
+test("a grantor's deny rules do not hide details that the recipient's own filter shows", async () => {
+  const { details } = await detailedList(showsOnly("payroll"), showsOnly("open") + HIDES_PAYROLL);
+  assert.deepEqual(details, ["payroll"]);
+});
