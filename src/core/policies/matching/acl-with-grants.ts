@@ -72,7 +72,8 @@ export class AclWithGrants implements Acl {
   /** Each of the ACLs that allow the list would suffice, so one without restrictions lifts them. */
   listRule(question: AclQuestion): ListRule | undefined {
     const rules = this.#all.filter((acl) => acl.allows(question)).map((acl) => acl.listRule?.(question));
-    return rules.includes(undefined) ? undefined : rules[0];
+    if (rules.includes(undefined)) return undefined;
+    return rules.find((rule) => rule?.filters.length === 0) ?? rules[0];
   }
 
   controllingPolicies(): ControllingPolicies | undefined {

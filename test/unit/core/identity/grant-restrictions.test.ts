@@ -229,3 +229,8 @@ test("a grantor's deny rules do not hide details that the recipient's own filter
   const { details } = await detailedList(showsOnly("payroll"), showsOnly("open") + HIDES_PAYROLL);
   assert.deepEqual(details, ["payroll"]);
 });
+
+test("a grantor's page limit does not keep a grant from lifting the recipient's filter", async () => {
+  const { keys } = await detailedList(showsOnly("open"), listRule("pagination_limit = 100"));
+  assert.deepEqual(keys, ["open", "payroll"]);
+});
