@@ -1,7 +1,6 @@
 // The key types and policy features that the target of an export lacks. Its response is no reliable check: a
 // transit backup has its type as a number that the products assign differently, so a restore can create a
 // broken key, and Vault Community Edition accepts a control group without enforcing it.
-import { parseDurationMs } from "#lib/base/duration.ts";
 import { HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
@@ -23,18 +22,16 @@ const FILTER = "list_scan_response_keys_filter_path";
 const FILTER_WITHOUT_LIST = `${FILTER} without the list capability`;
 const LIST_RULES = [FILTER, "pagination_limit"];
 const ADDED_IN_COFFER_0_2 = ["ML-DSA", "control_group", ...LIST_RULES];
-const ADDED_IN_OPENBAO_2_7 = ["ML-DSA", "control_group"];
-/** OpenBao accepts a control group without a TTL, but then issues no wrapping token. */
-const CONTROL_FORMS = {
-  noTtl: "control_group without ttl",
-  noCapabilities: "a factor without controlled_capabilities",
-  sudo: "sudo in controlled_capabilities",
-  groupIds: "group_ids in a factor",
-  // OpenBao keeps only the last block of the first rule for a path.
-  repeated: "several control_group blocks in a rule",
-  laterRule: "control_group in a later rule for the same path",
-};
-const NOT_IN_OPENBAO = ["hmac", "recover", "subscribe", "subscribe_event_types", FILTER_WITHOUT_LIST];
+const ADDED_IN_OPENBAO_2_7 = ["ML-DSA"];
+/** OpenBao 2.7 has control groups, but can drop one when it merges rules for the same path. */
+const NOT_IN_OPENBAO = [
+  "hmac",
+  "recover",
+  "subscribe",
+  "subscribe_event_types",
+  "control_group",
+  FILTER_WITHOUT_LIST,
+];
 const NOT_IN_VAULT = ["ML-DSA", "xchacha20-poly1305", "scan", ...LIST_RULES];
 const NOT_EVERYWHERE = new Set([...ADDED_IN_COFFER_0_2, ...NOT_IN_OPENBAO, ...NOT_IN_VAULT]);
 
@@ -55,7 +52,7 @@ export class TargetFeatures {
   /** @returns why the target cannot take the policy; `undefined`: it can */
   async reasonAgainstPolicy(text: string): Promise<string | undefined> {
     const missing = await this.#missing(featuresOf(text));
-    return missing && `${missing.name} does not support ${missing.lacks.join(", ")}`;
+    return missing && `${missing.name} does not support Coffer's ${missing.lacks.join(", ")}`;
   }
 
   async #missing(features: readonly string[]): Promise<Product | undefined> {
@@ -68,36 +65,14 @@ export class TargetFeatures {
 }
 
 function featuresOf(policy: string): string[] {
-  const paths = new Set<string>();
-  return new HclReader(parseHcl(policy)).blocks("path", 1).flatMap(({ object, labels: [label = ""] }) => {
+  return new HclReader(parseHcl(policy)).blocks("path", 1).flatMap(({ object }) => {
     const rule = new HclReader(object);
     const capabilities = rule.texts("capabilities") ?? [];
     const features = [...capabilities, ...object.items.map(({ keys }) => keys[0].name)];
-    const groups = rule.blocks("control_group");
-    features.push(...groups.flatMap((group) => formsOf(new HclReader(group.object))));
-    if (groups.length > 1) features.push(CONTROL_FORMS.repeated);
-    const path = label.replace(/^\//, "");
-    if (groups.length > 0 && paths.has(path)) features.push(CONTROL_FORMS.laterRule);
-    paths.add(path);
     // Every legacy `policy` value includes `list` or `deny`.
     const takesFilter = rule.text("policy") || capabilities.includes("list") || capabilities.includes("deny");
     return rule.text(FILTER) && !takesFilter ? [...features, FILTER_WITHOUT_LIST] : features;
   });
-}
-
-function formsOf(group: HclReader): string[] {
-  const ttl = group.value("ttl");
-  const hasTtl = (ttl?.kind === "string" || ttl?.kind === "number") && parseDurationMs(ttl.value) !== 0;
-  const forms = hasTtl ? [] : [CONTROL_FORMS.noTtl];
-  for (const { object } of group.blocks("factor", 1)) {
-    const factor = new HclReader(object);
-    const controlled = factor.texts("controlled_capabilities") ?? [];
-    if (controlled.length === 0) forms.push(CONTROL_FORMS.noCapabilities);
-    if (controlled.includes("sudo")) forms.push(CONTROL_FORMS.sudo);
-    if (factor.blocks("identity").some((one) => new HclReader(one.object).texts("group_ids")?.length))
-      forms.push(CONTROL_FORMS.groupIds);
-  }
-  return forms;
 }
 
 async function productOf(target: VaultClient): Promise<Product> {
@@ -111,7 +86,7 @@ async function productOf(target: VaultClient): Promise<Product> {
   // OpenBao's versions start at 2.0, and it does not report an edition.
   if ("enterprise" in health || isBefore(version, 2, 0))
     return { name: "Vault Community Edition", lacks: [...NOT_IN_VAULT, "control_group"] };
-  const later = isBefore(version, 2, 7) ? ADDED_IN_OPENBAO_2_7 : Object.values(CONTROL_FORMS);
+  const later = isBefore(version, 2, 7) ? ADDED_IN_OPENBAO_2_7 : [];
   return { name: `OpenBao ${version}`, lacks: [...NOT_IN_OPENBAO, ...later] };
 }
 

@@ -77,7 +77,7 @@ for (const [product, status, skipped] of [
   ],
   ["Vault Enterprise", { version: "1.14.0+ent" }, ["scan", "filter", "pages", ...MORE_FILTERS]],
   ["OpenBao 2.6", { version: "2.6.2" }, ["recover", "events", "approval", "scanFilter"]],
-  ["OpenBao 2.7", { version: "2.7.0" }, ["recover", "events", "scanFilter"]],
+  ["OpenBao 2.7", { version: "2.7.0" }, ["recover", "events", "approval", "scanFilter"]],
   ["Coffer 0.1", { coffer_version: "0.1.0" }, ["filter", "pages", "approval", ...MORE_FILTERS]],
   ["Coffer 0.2", { coffer_version: "0.2.0" }, []],
 ] as const)
@@ -94,43 +94,6 @@ for (const [product, status, skipped] of [
       items.filter(({ writes }) => !writes).map(({ what }) => what.split(" ").at(-1)),
       skipped,
     );
-  });
-
-async function writtenToOpenBao(policy: string): Promise<boolean[]> {
-  const source = serverWith({ "sys/policies/acl": { keys: ["p"] }, "sys/policies/acl/p": { policy } });
-  const target = serverWith({ "sys/seal-status": {}, "sys/health": { version: "2.7.2" } });
-  const items = await Array.fromAsync(exportedData({ source, target }, []));
-  return items.map(({ writes }) => Boolean(writes));
-}
-
-const factor = (controlled: string, groups = "group_names") =>
-  `factor "f" {\n${controlled}\nidentity { ${groups} = ["g"], approvals = 1 }\n}`;
-const OF_READS = 'controlled_capabilities = ["read"]';
-
-for (const [form, group, isExported] of [
-  ["a TTL and capabilities", `ttl = "1h"\n${factor(OF_READS)}`, true],
-  ["no TTL", factor(OF_READS), false],
-  ["a TTL of 0", `ttl = 0\n${factor(OF_READS)}`, false],
-  ["a factor without capabilities", `ttl = 60\n${factor(OF_READS)}\n${factor("")}`, false],
-  ["sudo", `ttl = 60\n${factor('controlled_capabilities = ["sudo"]')}`, false],
-  ["group IDs", `ttl = 60\n${factor(OF_READS, "group_ids")}`, false],
-] as const)
-  test(`export to OpenBao 2.7 ${isExported ? "writes" : "skips"} a control group with ${form}`, async () => {
-    const policy = `path "a/*" {\ncapabilities = ["read", "sudo"]\ncontrol_group = {\n${group}\n}\n}`;
-    assert.deepEqual(await writtenToOpenBao(policy), [isExported]);
-  });
-
-const GROUP = `control_group {\nttl = 60\n${factor(OF_READS)}\n}`;
-const rule = (path: string, groups = "") => `path "${path}" {\ncapabilities = ["read"]\n${groups}\n}\n`;
-
-for (const [place, policy, isExported] of [
-  ["the first rule for its path", rule("a", GROUP) + rule("a"), true],
-  ["a rule after one for another path", rule("a*") + rule("a", GROUP), true],
-  ["a later rule for its path", rule("/a") + rule("a", GROUP), false],
-  ["a rule that has two", rule("a", `${GROUP}\n${GROUP}`), false],
-] as const)
-  test(`export to OpenBao 2.7 ${isExported ? "writes" : "skips"} a control group in ${place}`, async () => {
-    assert.deepEqual(await writtenToOpenBao(policy), [isExported]);
   });
 
 test("an exported PKI role can be written to Coffer", async () => {
