@@ -167,7 +167,7 @@ class Comparison {
     if (!start.endsWith("/")) return await this.#compareOne(start);
     const listing = await this.#list(start);
     // Every page must choose the same interpretation of the path, so `after` has no say in this.
-    if (listing.length === 0) return start === this.#options.kvMount;
+    if (listing.length === 0) return start === this.#options.kvMount && !this.found.deleted_mount;
     let compared = 0;
     let last = after;
     for await (const { path, isLive } of this.#walk(listing, start + after)) {

@@ -8,7 +8,12 @@ import { startServer } from "#test/server-for-tests.ts";
 const server = await startServer();
 const client = new HttpClient(server).with({ token: server.rootToken });
 const LOAD = "/v1/sys/storage/raft/snapshot-load";
-const DISABLED = { "sys/mounts/pki": "pki", "sys/mounts/empty": "kv", "sys/auth/staff": "userpass" };
+const DISABLED = {
+  "sys/mounts/pki": "pki",
+  "sys/mounts/empty": "kv",
+  "sys/mounts/empty-v2": "kv-v2",
+  "sys/auth/staff": "userpass",
+};
 const SAME = 'path "same" { capabilities = ["read"] }';
 let snapshotId: string;
 /** May compare only the folder `mail/`. */
@@ -76,6 +81,7 @@ for (const [path, names] of [
 for (const [path, mount] of [
   ["pki", "sys/mounts/pki"],
   ["empty/", "sys/mounts/empty"],
+  ["empty-v2/", "sys/mounts/empty-v2"],
   ["auth/staff/", "sys/auth/staff"],
 ] as const)
   test(`the disabled mount ${path} is one deleted item`, async () => {
