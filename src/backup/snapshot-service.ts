@@ -1,6 +1,5 @@
 // Saves all data to an archive, and restores it from one.
 import { Readable } from "node:stream";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import type { MemberVerifier } from "#cluster/membership/member-verifier.ts";
 import type { MembershipOperations } from "#cluster/membership/membership-operations.ts";
 import type { RestoreOptions, SnapshotPort } from "#cluster/membership/paths/snapshot-paths.ts";
@@ -12,11 +11,9 @@ import { nameOfDisk } from "#core/pipeline/space-for-writes.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
-import { NodeDisk } from "#storage/disk/node-disk.ts";
-import { stateDirectory } from "#storage/disk/state-directory.ts";
 import type { RecordSnapshot } from "#storage/level/record-snapshot.ts";
 import { SECOND_STATE_LEAVES_BYTES } from "#storage/level/second-state.ts";
-import { TableCheck } from "#storage/level/table-damage.ts";
+import { hasCorruptTable } from "#storage/level/table-damage.ts";
 import { isSealOfSums, sealSums } from "#storage/snapshot/archive-sums.ts";
 import { REPLACED_ID_KEY } from "#storage/snapshot/restore-progress.ts";
 import { writeArchive } from "#storage/snapshot/write-archive.ts";
@@ -62,7 +59,12 @@ export class SnapshotService implements SnapshotPort {
     }
     this.#saves++;
     try {
-      const { thread, peers } = this.#options;
+      const { data, thread, peers } = this.#options;
+      if (!allowsDamage && (await hasCorruptTable(data.dataDirectory))) {
+        const { message } = new DamagedStateError("a table is corrupt");
+        thread.logger.error("cannot save a snapshot", { error: message });
+        throw new VaultError("internal", message);
+      }
       await this.#waitForTicket(ticket);
       const state = await ArchiveSource.open({
         ...thread,
@@ -109,7 +111,12 @@ export class SnapshotService implements SnapshotPort {
     if (verifier.forgeries > 0) {
       throw new VaultError("internal", "the record of a member is not authentic: see the log");
     }
-    await this.#requireIntactTables();
+    // The switch reads the old state, and would crash the node again at each start.
+    if (await hasCorruptTable(data.dataDirectory))
+      throw new VaultError(
+        "invalid_request",
+        "not restored: this node's data is damaged: replace the node, or restore to a new cluster",
+      );
     const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes: data.maxEntryBytes });
     let hasOwnKey: boolean;
     try {
@@ -143,23 +150,6 @@ export class SnapshotService implements SnapshotPort {
         error: error.message,
       });
     }
-  }
-
-  /** The switch reads the old state. LevelDB can crash on a corrupt block, and would again at each start. */
-  async #requireIntactTables(): Promise<void> {
-    const check = TableCheck.begin(new NodeDisk(), stateDirectory(this.#options.data.dataDirectory));
-    if (!check) return;
-    let isIntact: boolean | undefined;
-    try {
-      for (; isIntact === undefined; await nextTurn()) isIntact = check.step();
-    } finally {
-      check.close();
-    }
-    if (!isIntact)
-      throw new VaultError(
-        "invalid_request",
-        "not restored: this node's data is damaged: replace the node, or restore to a new cluster",
-      );
   }
 
   /** Once the switch is logged, every node needs the new state. Assumes disks of similar size. */

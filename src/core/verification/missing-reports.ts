@@ -23,7 +23,7 @@ const REPORTS_FROM = KNOWS_SITES;
 const BASE_MS = 30_000;
 const MS_PER_RECORD = 2;
 const BYTES_PER_MS = 500;
-/** While no node has reported, the size of the data is unknown. */
+/** Until a node has read its records, the size of the data is unknown. */
 const UNKNOWN_SIZE_MS = 3_600_000;
 
 /** Names of the members whose report is still to be expected. */
@@ -53,8 +53,8 @@ function obstacleOf(member: CheckedMember): readonly [why: string, advice: strin
 }
 
 function allowedMs({ reports }: Verification): number {
-  const times = Object.values(reports).map(
-    ({ records, bytes }) => records * MS_PER_RECORD + bytes / BYTES_PER_MS,
-  );
+  const times = Object.values(reports)
+    .filter(({ records }) => records > 0)
+    .map(({ records, bytes }) => records * MS_PER_RECORD + bytes / BYTES_PER_MS);
   return times.length === 0 ? UNKNOWN_SIZE_MS : BASE_MS + Math.max(...times);
 }

@@ -4,6 +4,7 @@ import { clusterKey } from "#storage/key-areas.ts";
 import type { ComparedAccounts } from "../state/compared-accounts.ts";
 
 export interface NodeReport {
+  /** 0: a table is corrupt, so no record was read. */
   readonly records: number;
   /** The stored size of all records. */
   readonly bytes: number;

@@ -1,8 +1,11 @@
 // Verifies the checksums of all tables in a LevelDB directory. LevelDB's binding does not offer this, and a
 // damaged block makes LevelDB return wrong records or crash the process.
 import { join } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { type Disk, DiskError, type DiskFile } from "../disk/disk.ts";
+import { NodeDisk } from "../disk/node-disk.ts";
+import { stateDirectory } from "../disk/state-directory.ts";
 import { contentOf, fileReader, liveTables } from "./live-tables.ts";
 import { hasChecksum, VarintReader } from "./table-bytes.ts";
 
@@ -129,5 +132,25 @@ export class TableCheck {
     this.#isClosed = true;
     for (const file of this.#files.splice(0)) file.close();
     this.#read = fileReader();
+  }
+}
+
+/**
+ * Call before reading the whole state of a running node, which a corrupt block would crash.
+ * @param pause awaited between two tables @returns false also if the tables cannot be checked
+ */
+export async function hasCorruptTable(
+  dataDirectory: string,
+  pause: () => Promise<unknown> = nextTurn,
+): Promise<boolean> {
+  const check = TableCheck.begin(new NodeDisk(), stateDirectory(dataDirectory));
+  if (!check) return false;
+  try {
+    for (; ; await pause()) {
+      const isIntact = check.step();
+      if (isIntact !== undefined) return !isIntact;
+    }
+  } finally {
+    check.close();
   }
 }

@@ -17,6 +17,8 @@ import { sha256Text } from "#lib/crypto/sha256.ts";
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
 import type { PageSize } from "#storage/level/level-ranges.ts";
+import { isCorruption } from "#storage/level/record-snapshot.ts";
+import { hasCorruptTable } from "#storage/level/table-damage.ts";
 import { APPLIED_STATE_KEY, decodeAppliedState } from "#storage/state/applied-state.ts";
 import type { StateMark } from "#storage/state/state-marks.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
@@ -42,6 +44,11 @@ export interface NodeVerificationOptions {
   readonly writeAsNode: WriteAsNode;
   readonly checkSnapshots: () => Promise<NodeReport["snapshotProblems"]>;
 }
+
+type CheckedState = ReturnType<StateCheck["conclude"]> & { readonly mark?: StateMark };
+
+/** The report on a state that cannot be read safely. */
+const CORRUPT: CheckedState = { records: 0, bytes: 0, damaged: [], isWhole: false };
 
 const PAGES: PageSize = { bytes: 512 * 1024, records: 1024 };
 /** The thread serves requests between the pages: 5 % of its time at most go into the check. */
@@ -126,23 +133,19 @@ export class NodeVerification {
   /** @returns undefined when the node stops. @throws VaultError sealed */
   async #check(): Promise<NodeReport | undefined> {
     const { thread, peers, node, telemetry, audit, data } = this.#options;
-    const { signal } = this.#closing;
-    const check = new StateCheck(thread.barrier);
-    await using state = peers.freeze();
-    for await (const page of state.pages(PAGES)) {
-      const startedMs = thread.monotonicMs();
-      check.take(page);
-      await thread.pause(PAUSE_FACTOR * (thread.monotonicMs() - startedMs), signal);
-      if (signal.aborted) return undefined;
-    }
-    const applied = await state.getRaw(APPLIED_STATE_KEY);
-    if (!applied) return undefined;
-    const { index, setHash } = decodeAppliedState(applied);
+    const found = await this.#checkState().catch((error: unknown) => {
+      if (isCorruption(error)) return CORRUPT;
+      throw error;
+    });
+    if (!found) return undefined;
+    const { mark, ...state } = found;
     const marks = await peers.consensus.call("stateMarks");
     const { backends } = await node.sealCondition();
+    // These checks read records too.
+    const isReadable = found !== CORRUPT;
     return {
-      ...check.conclude(setHash),
-      stateHashes: hashesOf([...marks, { index, setHash }]),
+      ...state,
+      stateHashes: hashesOf(mark ? [...marks, mark] : marks),
       clockMs: thread.clock.wallMs() - thread.logTimeMs(),
       freeBytes: await freeBytesAt(data.dataDirectory),
       version: data.facts.cofferVersion,
@@ -153,10 +156,35 @@ export class NodeVerification {
       ),
       hasAudit: audit.deviceCount > 0,
       failingSeals: backends.flatMap(({ name, failingForMs }) => (failingForMs === undefined ? [] : [name])),
-      snapshotProblems: await this.#options.checkSnapshots(),
-      certificateEnds: await telemetry.certificateEnds(),
-      secretExpiries: await telemetry.secretExpiries(),
+      snapshotProblems: isReadable ? await this.#options.checkSnapshots() : {},
+      certificateEnds: isReadable ? await telemetry.certificateEnds() : {},
+      secretExpiries: isReadable ? await telemetry.secretExpiries() : {},
     };
+  }
+
+  /** @returns undefined when the node stops. @throws VaultError sealed */
+  async #checkState(): Promise<CheckedState | undefined> {
+    const { thread, peers, data } = this.#options;
+    const { signal } = this.#closing;
+    let startedMs = thread.monotonicMs();
+    const pause = async (): Promise<void> => {
+      await thread.pause(PAUSE_FACTOR * (thread.monotonicMs() - startedMs), signal);
+      startedMs = thread.monotonicMs();
+    };
+    if (await hasCorruptTable(data.dataDirectory, pause)) return CORRUPT;
+    if (signal.aborted) return undefined;
+    const check = new StateCheck(thread.barrier);
+    await using state = peers.freeze();
+    for await (const page of state.pages(PAGES)) {
+      startedMs = thread.monotonicMs();
+      check.take(page);
+      await pause();
+      if (signal.aborted) return undefined;
+    }
+    const applied = await state.getRaw(APPLIED_STATE_KEY);
+    if (!applied) return undefined;
+    const { index, setHash } = decodeAppliedState(applied);
+    return { ...check.conclude(setHash), mark: { index, setHash } };
   }
 }
 

@@ -186,3 +186,9 @@ test("replacing a damaged node is advised only if another one is intact", () => 
   assert.match(adviceWith(HEALTHY), /^Replace the node/);
   assert.match(adviceWith(damaged), /do not empty any data directory/);
 });
+
+test("a node with a corrupt table does not shorten the deadline of the others", () => {
+  const reports = { one: { ...HEALTHY, records: 0, bytes: 0, isWhole: false } };
+  const check = { id: "1", startedAtMs: NOW_MS - 60_000, reports };
+  assert.deepEqual(awaitedMembers(check, facts), ["two", "three"]);
+});
