@@ -110,8 +110,8 @@ function hasMoved(snapshot: DataSource, namespace: string, old?: MountEntry, liv
 }
 
 /**
- * The path as `vault kv get` takes it comes first, then the API path with `data/` or `metadata/`. Secrets come
- * before folders, because `recover` takes a path without a trailing slash for a secret.
+ * The path as `vault kv get` takes it comes first, then the API path with `data/` or `metadata/`. Secrets
+ * come before folders, because `recover` takes a path without a trailing slash for a secret.
  */
 function readingsOf(path: string, mount: string, isVersioned: boolean): string[] {
   if (`${path}/` === mount) return [mount];
