@@ -7,7 +7,7 @@ import { defineEngine, type RotatedKey } from "#sdk/logical/engine.ts";
 import { definePath, reads } from "#sdk/logical/path.ts";
 import type { MountViews } from "#sdk/logical/storage-view.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
-import { rotateDue } from "./keys/key-rotation.ts";
+import { nextRotationMs, rotateDue } from "./keys/key-rotation.ts";
 import { listKeys, readKey } from "./keys/stored-keys.ts";
 import { newestOf } from "./keys/transit-key.ts";
 import { backupPaths } from "./paths/backup-paths.ts";
@@ -74,9 +74,7 @@ async function* rotatedKeys({ cachedStorage }: MountViews): AsyncGenerator<Rotat
     const key = readKey(cachedStorage, name);
     if (!key) continue;
     const changedMs = newestOf(key).createdMs;
-    const { autoRotateSeconds } = key.settings;
-    const nextMs =
-      autoRotateSeconds > 0 && !key.type.isManaged ? changedMs + autoRotateSeconds * 1000 : undefined;
+    const nextMs = nextRotationMs(key);
     yield { name, changedMs, nextMs, renewedAt: `keys/${name}/rotate`, describedAt: `keys/${name}` };
   }
 }

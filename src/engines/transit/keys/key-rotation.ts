@@ -26,12 +26,12 @@ export async function rotate(
   return written;
 }
 
-/** Whether automatic rotation is due. Never for a managed key, whose successor is unknown. */
-function isRotationDue(key: TransitKey, nowMs: number): boolean {
+/** When automatic rotation is due. Never for a managed key, whose successor is unknown. */
+export function nextRotationMs(key: TransitKey): number | undefined {
   const { autoRotateSeconds, imported, allowImportedRotation, softDeleted } = key.settings;
   if (autoRotateSeconds === 0 || softDeleted || key.type.isManaged || (imported && !allowImportedRotation))
-    return false;
-  return nowMs >= newestOf(key).createdMs + autoRotateSeconds * 1000;
+    return undefined;
+  return newestOf(key).createdMs + autoRotateSeconds * 1000;
 }
 
 /** Keys checked per step. Generating an RSA key takes seconds. */
@@ -50,7 +50,7 @@ export async function rotateDue(
   const names = await input.cachedStorage.list(ROTATING_KEYS, { limit: STEP_KEYS, after });
   for (const name of names) {
     const key = readKey(input.cachedStorage, name);
-    if (!key || !isRotationDue(key, input.nowMs)) continue;
+    if (!key || input.nowMs < (nextRotationMs(key) ?? Number.POSITIVE_INFINITY)) continue;
     await rotate(mount, input, key);
     return name;
   }
