@@ -222,6 +222,9 @@ export function Form({ onSubmit, children, isOpened = false }: FormProps) {
     <form
       ref={useOpenedForm(isOpened)}
       class="form"
+      // Leaving a list of names adds the typed one, which moves the button before the click is complete.
+      onMouseDown={(event) => buttonAfterNames(event) && event.preventDefault()}
+      onClickCapture={(event) => buttonAfterNames(event)?.focus()}
       onSubmit={(event) => {
         event.preventDefault();
         onSubmit();
@@ -247,6 +250,11 @@ function useOpenedForm(isOpened: boolean) {
     return () => setTimeout(() => returnTo(places));
   }, []);
   return ref;
+}
+
+/** The button that is pressed while a list of names has the focus. */
+function buttonAfterNames({ target }: Event): HTMLElement | null {
+  return document.activeElement?.matches(".chips input") ? (target as Element).closest("button") : null;
 }
 
 /** The form's opening button is the first one in its place, not counting the pin button. */

@@ -73,6 +73,10 @@ test("a child namespace enforces the method that its users were enrolled in", { 
   assert.deepEqual((await read("child/identity/mfa/login-enforcement/staff")).mfa_method_ids, [ids.phone]);
 });
 
+test("a child namespace says that the enforcements of its parents apply", { skip }, () =>
+  shown("MFA enforcements of parent namespaces also apply"),
+);
+
 test("the login form lets a user choose among the methods of an enforcement", { skip }, async () => {
   await put("sys/auth/either", { type: "userpass", config: { listing_visibility: "unauth" } });
   await put("auth/either/users/max", { password: "correct-horse" });
@@ -118,6 +122,36 @@ test("a denial for a user without an entity says that a login may add access", {
   await shown("A login as lee @ staff may add policies");
 });
 
+async function checkRole(path: string): Promise<void> {
+  await open("tools/");
+  await page().getByLabel("Who", { exact: true }).waitFor({ state: "detached" });
+  await open("policies/default");
+  await page().getByLabel("Who", { exact: true }).selectOption("role");
+  await page().locator("section[aria-label='Check access'] input").first().fill(path);
+  await fill(page(), { Path: "prod/db" });
+  await press("Check");
+}
+
+for (const [name, own, ofGroup, result] of [
+  ["ada", "default", "staff", "Yes: read is allowed"],
+  ["eve", "staff", "guests", "No: read is not allowed"],
+] as const)
+  test(`the access check of a user includes the group policy ${ofGroup}`, { skip }, async () => {
+    const password = "correct-horse";
+    await put(`auth/staff/users/${name}`, { password, token_policies: own });
+    const { entity_id } = (await put(`auth/staff/login/${name}`, { password })).json.auth;
+    await put("identity/group", { name, policies: [ofGroup], member_entity_ids: [entity_id] });
+    await checkRole(`auth/staff/users/${name}`);
+    await shown(result);
+  });
+
+test("the access check of a role says that it omits the entity's policies", { skip }, async () => {
+  await put("sys/auth/machines", { type: "approle" });
+  await put("auth/machines/role/ci", { token_policies: "default" });
+  await checkRole("auth/machines/role/ci");
+  await shown("This result omits the policies of the login’s entity");
+});
+
 for (const [name, role, result] of [
   ["subset", { allowed_policies: "guests,staff" }, "Yes: read is allowed"],
   ["glob", { allowed_policies_glob: "sta*" }, "A login as auth/token/roles/glob may add policies"],
@@ -126,13 +160,7 @@ for (const [name, role, result] of [
 ] as const)
   test(`the access check of a token role follows ${JSON.stringify(role)}`, { skip }, async () => {
     await put(`auth/token/roles/${name}`, role);
-    await open("tools/");
-    await page().getByLabel("Who", { exact: true }).waitFor({ state: "detached" });
-    await open("policies/default");
-    await page().getByLabel("Who", { exact: true }).selectOption("role");
-    await page().locator("section[aria-label='Check access'] input").first().fill(`auth/token/roles/${name}`);
-    await fill(page(), { Path: "prod/db" });
-    await press("Check");
+    await checkRole(`auth/token/roles/${name}`);
     await shown(result);
   });
 
@@ -182,6 +210,24 @@ test("a rotation that has been due for hours is overdue", { skip }, async () => 
   await row(/db\/due-0.1/);
   const marked = page().locator("tr:has(.bad)", { hasText: "db/due-" }).getByRole("link");
   assert.deepEqual(await marked.allInnerTexts(), ["db/due-3"]);
+});
+
+test("a soft-deleted transit key has no next rotation", { skip }, async () => {
+  await put("sys/mounts/transit", { type: "transit" });
+  await put("transit/keys/retired", { auto_rotate_period: "1h" });
+  (await root.delete("/v1/transit/keys/retired/soft-delete")).expect(200);
+  const { credentials } = await read("sys/internal/ui/credentials");
+  assert.equal(credentials.find(({ name }: { name: string }) => name === "retired").next_change, null);
+});
+
+test("one click saves a form with a name that is still being typed", { skip }, async () => {
+  await put("auth/machines/role/web", { token_policies: "guests" });
+  await open("access/auth/machines/role/web");
+  await press("Change");
+  await fill(page(), { token_policies: "staff" });
+  await press("Save");
+  await shown("Saved.");
+  assert.deepEqual((await read("auth/machines/role/web")).token_policies, ["guests", "staff"]);
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -197,6 +197,14 @@ test("a question about rights may name a secret as the commands do", () => {
   assert.equal(asked("old/shop", "read"), "old/shop");
 });
 
+test("a list check uses the path that the server authorizes", () => {
+  const typed = ["secret/shop", "secret/metadata/shop", "secret", "secret/", "secret/metadata", "old/shop"];
+  assert.deepEqual(
+    typed.map((path) => apiPathOf(path, "list", MOUNTS)),
+    [...Array(2).fill("secret/metadata/shop/"), ...Array(3).fill("secret/metadata/"), "old/shop/"],
+  );
+});
+
 test("addresses of Vault's own page lead to the same thing", () => {
   const found = (address: string): string | undefined =>
     redirectedPath(address.split("/").map(decodeURIComponent));

@@ -15,6 +15,7 @@ import { Panel } from "../../parts/panel.tsx";
 import { mayCreate } from "../../parts/safe-write.ts";
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import { loadMounts, mounts } from "../../state/mounts.ts";
+import { namespace } from "../../state/namespace.ts";
 import { useStore } from "../../state/store.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -77,7 +78,11 @@ export function MfaMethods() {
       <Head title={t.secondFactors} above={[[t.access, "access/"]]} text={t.secondFactorsHint} />
       <Failure error={rules.error ?? error ?? removal.error} />
       {!rules.value && !rules.error && <Waiting />}
-      {rules.value && Object.keys(rules.value).length === 0 && <p class="empty">{t.noSecondFactors}</p>}
+      {namespace.value !== "" ? (
+        <p class="muted">{t.parentEnforcements}</p>
+      ) : (
+        rules.value && Object.keys(rules.value).length === 0 && <p class="empty">{t.noSecondFactors}</p>
+      )}
       {rules.value && Object.keys(rules.value).length > 0 && (
         <ul class="rows panel">
           {Object.entries(rules.value).map(([name, info]) => (

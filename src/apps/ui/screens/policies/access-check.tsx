@@ -26,6 +26,7 @@ interface AccessResult {
   readonly login?: string | undefined;
   /** Logins that may add policies. */
   readonly unknown: readonly string[];
+  readonly omitsEntity: boolean;
 }
 
 const WHO = [
@@ -126,7 +127,7 @@ interface Question {
 }
 
 async function checkAccess({ who, whose, capability, path: typed }: Question): Promise<AccessResult> {
-  const { path: target, logins, names, unknown = [] } = await subjectOf(who, whose);
+  const { path: target, logins, names, unknown = [], omitsEntity = false } = await subjectOf(who, whose);
   const path = apiPathOf(typed, capability, await knownMounts());
   const results = await Promise.all(
     logins.map(async (fields, at) => {
@@ -138,11 +139,11 @@ async function checkAccess({ who, whose, capability, path: typed }: Question): P
   );
   const allowed = results.find((one) => one.capabilities.some((word) => [capability, "root"].includes(word)));
   const denied = { capabilities: [], rules: results.find(({ rules }) => rules.length > 0)?.rules ?? [] };
-  return { path, capability, unknown, ...(allowed ?? denied) };
+  return { path, capability, unknown, omitsEntity, ...(allowed ?? denied) };
 }
 
 function AccessResultView({
-  result: { path, capability, capabilities, rules, login, unknown },
+  result: { path, capability, capabilities, rules, login, unknown, omitsEntity },
 }: {
   result: AccessResult;
 }) {
@@ -159,6 +160,7 @@ function AccessResultView({
       {login && <p>{`${t.nameThere}: ${login}`}</p>}
       {isAll && <p>{t.allAllowed}</p>}
       {!may && unknown.length > 0 && <p>{fill(t.mayGiveMore, { logins: unknown.join(", ") })}</p>}
+      {omitsEntity && <p>{t.entityNotChecked}</p>}
       <ul class="rows">
         {reason.map((rule) => (
           <li key={`${rule.policy} ${rule.line}`}>

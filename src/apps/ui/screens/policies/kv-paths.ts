@@ -37,10 +37,12 @@ const FOR_NAMES: readonly string[] = ["list", "scan"];
 /** Converts the path of a `vault kv` command to an API path. */
 export function apiPathOf(path: string, capability: string, mounts: readonly Mount[]): string {
   const plain = path.replace(/^\/(v1\/)?/, "");
-  const [mount, rest] = withoutEndpoint(plain, mounts) ?? [];
-  return mount === undefined
-    ? plain
-    : `${mount}${FOR_NAMES.includes(capability) ? "metadata/" : "data/"}${rest}`;
+  const isListing = FOR_NAMES.includes(capability);
+  // The server authorizes a list request with a trailing slash.
+  const full = isListing ? plain.replace(/\/?$/, "/") : plain;
+  if (isListing && mounts.some((one) => one.version === 2 && one.path === full)) return `${full}metadata/`;
+  const [mount, rest] = withoutEndpoint(full, mounts) ?? [];
+  return mount === undefined ? full : `${mount}${isListing ? "metadata/" : "data/"}${rest}`;
 }
 
 interface LostRule {

@@ -6,6 +6,7 @@ import { knownMounts, loadMounts, mounts } from "../../state/mounts.ts";
 import { descriptionOf } from "../../texts/catalog.ts";
 import { fill, t } from "../../texts/texts.ts";
 import {
+  type Alias,
   aliasText,
   ambiguousError,
   findIdentity,
@@ -24,6 +25,8 @@ interface Subject {
   readonly names?: readonly string[];
   /** Logins whose policies depend on the next login, such as those from groups of a directory. */
   readonly unknown?: readonly string[];
+  /** The entity is unknown, so its policies and those of its groups are not checked. */
+  readonly omitsEntity?: boolean;
 }
 
 export async function subjectOf(kind: SubjectKind, name: string): Promise<Subject> {
@@ -78,9 +81,8 @@ async function policiesOfUser(name: string): Promise<readonly string[]> {
 async function subjectOfEntity({ id, aliases }: Identity): Promise<Subject> {
   const given = await Promise.all(
     aliases.map(async (alias) => {
-      const folder = usersFolderOf(alias.mountType);
-      const user = `${alias.mountPath}${folder}/${alias.name}`;
-      return { alias, policies: folder && (await roleAt(user).then(policiesIn, () => undefined)) };
+      const user = userPathOf(alias);
+      return { alias, policies: user && (await roleAt(user).then(policiesIn, () => undefined)) };
     }),
   );
   // Groups and teams of the auth method are known only at login.
@@ -96,7 +98,15 @@ async function subjectOfEntity({ id, aliases }: Identity): Promise<Subject> {
 
 async function subjectOfRole(path: string): Promise<Subject> {
   const data = await roleAt(path);
-  if (!data.allowed_policies) return { path: "capabilities", logins: [{ policies: policiesIn(data) }] };
+  if (data.allowed_policies) return subjectOfTokenRole(path, data);
+  for (const entity of await listIdentities("entity", true).catch(() => [])) {
+    const alias = entity.aliases.find((one) => userPathOf(one) === path);
+    if (alias) return subjectOfEntity({ ...entity, aliases: [alias] });
+  }
+  return { path: "capabilities", logins: [{ policies: policiesIn(data) }], omitsEntity: true };
+}
+
+function subjectOfTokenRole(path: string, data: JsonObject): Subject {
   // A token role's tokens can have any subset of its policies, so one policy's deny rule does not bind them.
   const allowed = textsOf(data.allowed_policies);
   const mayHave = (name: string): boolean =>
@@ -108,6 +118,7 @@ async function subjectOfRole(path: string): Promise<Subject> {
     path: "capabilities",
     logins: names.map((name) => ({ policies: [name] })),
     unknown: isOpen ? [path] : [],
+    omitsEntity: true,
   };
 }
 
@@ -139,6 +150,11 @@ function foldersOf(type: string): readonly string[] {
 /** `users`, or `map/users` for GitHub; `undefined` if the method has no per-user policies. */
 function usersFolderOf(type: string): string | undefined {
   return foldersOf(type).find((folder) => /(^|\/)users$/.test(folder));
+}
+
+function userPathOf({ mountPath, mountType, name }: Alias): string | undefined {
+  const folder = usersFolderOf(mountType);
+  return folder && `${mountPath}${folder}/${name}`;
 }
 
 /** Suggestions. Names that may not be listed can still be typed. */
