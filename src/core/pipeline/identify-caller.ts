@@ -5,11 +5,11 @@ import type { Request } from "#sdk/logical/request.ts";
 import { nowOrAfterLoading } from "../model/policies-loading.ts";
 import type { Principal } from "../model/principal.ts";
 import type { Route } from "../model/route.ts";
-import type { TokenService } from "../model/services.ts";
 import { identifiesCaller } from "../model/tokenless-access.ts";
 import type { StateCache } from "../state/state-cache.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { LastUses } from "../tokens/last-uses.ts";
+import { currentRoute, type PlacingDependencies } from "./resolve-namespace.ts";
 
 export interface CallerRecorders {
   /** Counts active clients. Absent: they are not counted. */
@@ -18,31 +18,35 @@ export interface CallerRecorders {
   uses?: Pick<LastUses, "note">;
 }
 
-interface Dependencies extends CallerRecorders {
-  readonly tokens: TokenService;
+interface Dependencies extends CallerRecorders, PlacingDependencies {
   readonly cache: StateCache;
-  logTimeMs(): number;
+}
+
+interface Routed {
+  readonly request: Request;
+  route: Route | undefined;
 }
 
 /**
- * @returns a function if the caller's policies must be loaded first
+ * @returns a function if the caller's policies must be loaded first. It updates `routed.route`.
  * @throws VaultError permission_denied
  */
 export function identifyCaller(
   dependencies: Dependencies,
-  { request, route }: { readonly request: Request; readonly route: Route | undefined },
+  routed: Routed,
 ): Principal | undefined | (() => Promise<Principal>) {
+  const { request, route } = routed;
   if (!identifiesCaller(route, request)) return undefined;
   return nowOrAfterLoading(
     () => identify(dependencies, request),
-    () => identifyAfterLoading(dependencies, request),
+    () => identifyAfterLoading(dependencies, routed),
   );
 }
 
 /** For the audit entry of a request that is already rejected. */
 export async function callerIfValid(
   dependencies: Dependencies,
-  routed: Parameters<typeof identifyCaller>[1],
+  routed: Routed,
 ): Promise<Principal | undefined> {
   try {
     const found = identifyCaller(dependencies, routed);
@@ -53,10 +57,12 @@ export async function callerIfValid(
   }
 }
 
-function identifyAfterLoading(dependencies: Dependencies, request: Request): Principal {
+function identifyAfterLoading(dependencies: Dependencies, routed: Routed): Principal {
+  const { request } = routed;
   requireAwaited(request);
-  // The token or its policies may have changed in the meantime.
+  // Anything may have changed in the meantime. New policies must not apply to a mount at its former path.
   dependencies.cache.refresh();
+  routed.route = currentRoute(dependencies, request);
   return identify(dependencies, request);
 }
 

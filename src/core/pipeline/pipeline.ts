@@ -53,7 +53,7 @@ interface PipelineDependencies extends AttemptDependencies, PlacingDependencies,
 
 interface PendingRequest {
   readonly request: Request;
-  /** For a request to a loaded snapshot, it is replaced once the snapshot is open. */
+  /** Replaced after a wait for the caller's policies, and once a loaded snapshot is open. */
   route: Route | undefined;
   principal: Principal | undefined;
   /** A use of the token has been committed for this request. */
@@ -149,17 +149,15 @@ export class Pipeline {
    * @throws VaultError
    */
   async readAsFollower(incoming: Request): Promise<CoreResponse | undefined> {
-    const { isSealed, cache, findRoute, rateLimits, meter, locate } = this.#dependencies;
+    const { isSealed, cache, findRoute, meter, locate } = this.#dependencies;
     if (isSealed()) return undefined;
     cache.refresh();
-    if (this.#dependencies.audit.lacksLeaderDevices) return undefined;
     const located = locate(incoming);
     // The leader may know a namespace that this node does not.
     if (!located) return undefined;
     const request = withOwnToken(this.#dependencies, located);
-    const route = findRoute(request.namespace, request.path);
-    if (route?.match?.path.runsOn !== "any" || rateLimits?.limitOf(request, route)) return undefined;
-    const pending = this.#pending(request, route);
+    const pending = this.#pending(request, findRoute(request.namespace, request.path));
+    if (!this.#suitsFollower(pending)) return undefined;
     const attempt = await this.#authorizeRead(pending);
     if (!attempt) return undefined;
     const serve = (): MaybePromise<CoreResponse> =>
@@ -167,10 +165,17 @@ export class Pipeline {
     return meter ? meter.measure(pending, serve) : serve();
   }
 
+  #suitsFollower({ request, route }: PendingRequest): boolean {
+    const { audit, rateLimits } = this.#dependencies;
+    if (audit.lacksLeaderDevices) return false;
+    return route?.match?.path.runsOn === "any" && !rateLimits?.limitOf(request, route);
+  }
+
   async #authorizeRead(pending: PendingRequest): Promise<Attempt | undefined> {
     try {
       const found = identifyCaller(this.#dependencies, pending);
       const principal = typeof found === "function" ? await found() : found;
+      if (typeof found === "function" && !this.#suitsFollower(pending)) return undefined;
       if (principal && principal.entry.usesLeft !== 0) return undefined;
       pending.principal = principal;
       const attempt = new Attempt(this.#dependencies, pending);
@@ -219,11 +224,16 @@ export class Pipeline {
 
   /** @param decided the first attempt, if it is already authorized */
   async #handleLater(pending: PendingRequest, decided?: Attempt): Promise<CoreResponse> {
-    const { audit, tokens } = this.#dependencies;
-    const trail = this.#isAudited(pending) ? new AuditTrail(audit, pending) : undefined;
+    const { tokens } = this.#dependencies;
+    let trail = this.#trailOf(pending);
     let result: CoreResponse | undefined;
     try {
-      const attempt = decided ?? (await this.#authorizeRequest(pending));
+      const attempt =
+        decided ??
+        (await this.#authorizeRequest(pending).finally(() => {
+          // The first audit device may have been enabled while the request waited.
+          if (!this.#dependencies.isSealed()) trail ??= this.#trailOf(pending);
+        }));
       await trail?.request(attempt.operation);
       result = await this.#perform(attempt);
       await this.#recordResponse(pending, result, trail);
@@ -237,6 +247,10 @@ export class Pipeline {
       // After its last use a token is revoked, whatever the outcome of the request.
       if (pending.isCharged && pending.principal?.entry.isLastUse) await tokens.retire(pending.principal);
     }
+  }
+
+  #trailOf(pending: PendingRequest): AuditTrail | undefined {
+    return this.#isAudited(pending) ? new AuditTrail(this.#dependencies.audit, pending) : undefined;
   }
 
   /** At login and renewal, since later reads may be served by standbys, which do not count clients. */
@@ -256,10 +270,10 @@ export class Pipeline {
       attempt.authorizeRequest(await exists);
       return attempt;
     }
-    const { request, route } = pending;
     const { tokens, snapshots } = this.#dependencies;
     const found = pending.requester ? undefined : identifyCaller(this.#dependencies, pending);
     const principal = typeof found === "function" ? await found() : found;
+    const { request, route } = pending;
     if (principal && principal.entry.usesLeft !== 0 && accessOf(route, request) !== "none") {
       pending.principal = await tokens.spendUse(principal);
       pending.isCharged = true;

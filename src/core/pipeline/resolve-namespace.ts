@@ -2,12 +2,13 @@
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Request } from "#sdk/logical/request.ts";
+import type { Route } from "../model/route.ts";
 import { accessOf } from "../model/tokenless-access.ts";
 import type { AttemptDependencies } from "./attempt.ts";
 import { noHandler } from "./authorize-request.ts";
 
 export interface PlacingDependencies
-  extends Pick<AttemptDependencies, "tokens" | "logTimeMs" | "findNodeRoute"> {
+  extends Pick<AttemptDependencies, "tokens" | "logTimeMs" | "findRoute" | "findNodeRoute"> {
   /** The request relative to its namespace. `undefined`: there is no such namespace. */
   locate(request: Request): Request | undefined;
   /** For sub-requests, which may enter another namespace. @throws VaultError */
@@ -41,6 +42,19 @@ export function withOwnToken({ tokens, locate, logTimeMs }: PlacingDependencies,
   const { givenNamespace, namespacePath, ...unplaced } = request;
   const path = (place.namespacePath ?? "") + request.path;
   return locate({ ...unplaced, namespace: ROOT_NAMESPACE, path }) ?? request;
+}
+
+/**
+ * Routes a request whose namespace was resolved on an earlier state.
+ * @returns undefined also if that namespace has been deleted @throws VaultError namespace_locked
+ */
+export function currentRoute(
+  { locate, findRoute }: PlacingDependencies,
+  request: Request,
+): Route | undefined {
+  const { givenNamespace, namespacePath = "", ...unplaced } = request;
+  const located = locate({ ...unplaced, namespace: ROOT_NAMESPACE, path: namespacePath + request.path });
+  return located?.namespace === request.namespace ? findRoute(request.namespace, request.path) : undefined;
 }
 
 export function isLocked({ requireUnlocked }: PlacingDependencies, { namespacePath }: Request): boolean {
