@@ -6,6 +6,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 const BYTES_PER_TURN = 2 * 1024 * 1024;
 
 export class CompileBudget {
+  readonly #waiting: (() => void)[] = [];
   #bytes = 0;
 
   get isUsedUp(): boolean {
@@ -21,8 +22,15 @@ export class CompileBudget {
   }
 
   /** Always yields first, so that waiters resume in order and each sees what the previous one spent. */
-  async available(): Promise<void> {
+  available(): Promise<void> {
+    void this.#resumeOldest();
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
+  /** Not necessarily its own caller: a loop that runs before the reset in each turn never finds room. */
+  async #resumeOldest(): Promise<void> {
     do await nextTurn();
     while (this.isUsedUp);
+    this.#waiting.shift()?.();
   }
 }

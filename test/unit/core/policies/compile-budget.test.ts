@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Acl } from "#core/model/acl.ts";
 import { withoutBlocking, withPoliciesLoaded } from "#core/model/policies-loading.ts";
+import { CompileBudget } from "#core/policies/compile-budget.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { may } from "#test/policies/acl-of.ts";
 import { PolicyHarness } from "#test/policies/policy-harness.ts";
@@ -63,4 +64,18 @@ test("hundreds of entities with a few templated paths do not wait", () => {
     const acl = withoutBlocking(() => ofEntity(harness, `user${at}`));
     assert.equal(may(acl, "read", `0/user${at}`), true);
   }
+});
+
+test("a caller that began to wait before the budget was used up is not overtaken", async () => {
+  const budget = new CompileBudget();
+  const order: string[] = [];
+  const compile = async (user: string): Promise<void> => {
+    await budget.available();
+    budget.spend(2 ** 30);
+    order.push(user);
+  };
+  const first = compile("first");
+  budget.spend(2 ** 30);
+  await Promise.all([first, ...USERS.map(compile)]);
+  assert.deepEqual(order, ["first", ...USERS]);
 });
