@@ -213,6 +213,7 @@ export class Policies {
   #changed(key: string | undefined): void {
     this.#changes++;
     this.#sets.clear();
+    this.#library.forgetSizes();
     if (key === undefined) this.#library.clear();
   }
 

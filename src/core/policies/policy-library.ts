@@ -24,6 +24,7 @@ export interface LibraryEntry {
 /** The maximum number of rules in all cached policies. */
 const MAX_WEIGHT = 500_000;
 const BYTES_PER_RULE = 128;
+const MAX_SIZES = 16_384;
 
 function weightOf({ parsed, bytes }: LibraryEntry): number {
   return Math.max(parsed?.rules.length ?? 0, Math.ceil(bytes / BYTES_PER_RULE));
@@ -40,6 +41,8 @@ export class PolicyLibrary {
   readonly #options: LibraryOptions;
   readonly #known = new Map<string, LibraryEntry>();
   readonly #fixed = new Map<string, LibraryEntry>();
+  /** Stored bytes by key. Otherwise, all callers that wait for a policy would read it in the same turn. */
+  readonly #sizes = new Map<string, number>();
   #weight = 0;
   #clears = 0;
 
@@ -75,9 +78,14 @@ export class PolicyLibrary {
   areLargerThan(bytes: number, namespace: string, names: readonly string[]): boolean {
     let total = 0;
     return names.some((name) => {
-      total += this.#options.store.get(policyKey(namespace, name))?.value.length ?? 0;
+      total += this.#sizeOf(policyKey(namespace, name));
       return total > bytes;
     });
+  }
+
+  /** Call after a policy has changed. */
+  forgetSizes(): void {
+    this.#sizes.clear();
   }
 
   /** Clears the cache, since the barrier may have been sealed. */
@@ -85,6 +93,15 @@ export class PolicyLibrary {
     this.#clears++;
     this.#known.clear();
     this.#weight = 0;
+  }
+
+  #sizeOf(key: string): number {
+    const known = this.#sizes.get(key);
+    if (known !== undefined) return known;
+    const size = this.#options.store.get(key)?.value.length ?? 0;
+    if (this.#sizes.size >= MAX_SIZES) this.#sizes.clear();
+    this.#sizes.set(key, size);
+    return size;
   }
 
   #fixedEntry(record: PolicyRecord): LibraryEntry {

@@ -1,7 +1,7 @@
 // Large policies and large parameter lists must not block a request thread.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { PoliciesLoading, withoutBlocking } from "#core/model/policies-loading.ts";
+import { PoliciesLoading, withoutBlocking, withPoliciesLoaded } from "#core/model/policies-loading.ts";
 import { parsePolicy, parsePolicyInSlices } from "#core/policies/document/parse-policy.ts";
 import { TextPatterns } from "#core/policies/matching/listed-values.ts";
 import { writePolicy } from "#core/policies/policy-store.ts";
@@ -43,6 +43,25 @@ test("a caller that can wait loads large policies first, and small ones at once"
   assert.throws(() => aclFor("large"), PoliciesLoading);
   await harness.policies.load({ namespace: ROOT_NAMESPACE, policies: ["large"] });
   assert.equal(may(aclFor("large"), "read", SELF), true);
+});
+
+test("callers that wait for the same large policy do not each read it", async (t) => {
+  const harness = new PolicyHarness();
+  harness.put("large", padded("read"));
+  harness.cache.refresh();
+  const get = t.mock.method(harness.store, "get");
+  await Promise.all(
+    range(100, () => withPoliciesLoaded(() => harness.policies.aclFor(ROOT_NAMESPACE, ["large"]))),
+  );
+  assert.ok(get.mock.callCount() < 10);
+});
+
+test("a small policy that becomes large is loaded first", () => {
+  const harness = new PolicyHarness();
+  harness.put("growing", padded("read", 10));
+  withoutBlocking(() => harness.aclFor("growing"));
+  harness.put("growing", padded("read"));
+  assert.throws(() => withoutBlocking(() => harness.aclFor("growing")), PoliciesLoading);
 });
 
 test("a path that is too long to check against all unresolved deny rules is denied", async () => {
