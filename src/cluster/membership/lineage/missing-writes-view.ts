@@ -2,16 +2,19 @@
 import type { Acl } from "#core/model/acl.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import type { Capability } from "#sdk/logical/operation.ts";
 import type { MissingWrite, MissingWrites } from "./missing-writes.ts";
 
 export interface Viewer {
-  readonly acl: Pick<Acl, "capabilities" | "listRule" | "lacksApproval"> | undefined;
+  readonly acl: Pick<Acl, "allows" | "capabilities" | "listRule"> | undefined;
   /** Masks tokens and cubbyhole names in a path that is relative to its namespace. */
   readonly withoutSecrets: (path: string) => string;
 }
 
 const HIDDEN = "…";
-const ACCESSOR_PATHS = ["auth/token/lookup-accessor", "auth/token/revoke-accessor", "auth/token/accessors/"];
+const ACCESSOR_PATHS = ["auth/token/lookup-accessor", "auth/token/revoke-accessor"];
+/** A rule with only these may hide names with a list filter, so matching a path does not reveal it. */
+const NO_ACCESS: readonly Capability[] = ["deny", "list", "scan", "subscribe", "sudo"];
 
 export function missingWritesBody(lists: readonly MissingWrites[], viewer: Viewer): JsonObject {
   return {
@@ -32,7 +35,9 @@ export function missingWritesBody(lists: readonly MissingWrites[], viewer: Viewe
 function writeBody(write: MissingWrite, viewer: Viewer): JsonObject {
   const { atMs, path = "", accessor = "", operation = "", namespace = "", targets = [], isCommitted } = write;
   const seesPath = path === "" || maySee(viewer, path);
-  const seesAccessors = ACCESSOR_PATHS.some((one) => hasAccess(viewer, namespace + one));
+  const seesAccessors =
+    ACCESSOR_PATHS.some((one) => hasAccess(viewer, namespace + one)) ||
+    listsAll(viewer, "list", `${namespace}auth/token/accessors/`, true);
   const shown = targets.map(({ type, id, role }) => {
     const seesLease = (): boolean =>
       hasAccess(viewer, `${namespace}sys/leases/revoke`) ||
@@ -62,24 +67,19 @@ function maskedPath({ path = "", namespace = "", operation }: MissingWrite, view
 }
 
 function maySee(viewer: Viewer, path: string): boolean {
-  if (hasAccess(viewer, path)) return true;
-  const list = {
-    operation: "list",
-    path: parentOf(path),
-    parameters: new Map(),
-    wrapTtlSeconds: undefined,
-    needsSudo: false,
-  } as const;
-  const { acl } = viewer;
-  return (
-    acl?.capabilities(list.path).includes("list") === true &&
-    !acl.listRule?.(list)?.filters.length &&
-    !acl.lacksApproval?.(list)
-  );
+  const folder = parentOf(path);
+  return hasAccess(viewer, path) || listsAll(viewer, "list", folder) || listsAll(viewer, "scan", folder);
+}
+
+function listsAll({ acl }: Viewer, operation: "list" | "scan", path: string, needsSudo = false): boolean {
+  // The rule may require a limit.
+  const request = { parameters: new Map(), isWithoutBody: true, wrapTtlSeconds: undefined } as const;
+  const question = { ...request, operation, path, needsSudo };
+  return acl?.allows(question) === true && !acl.listRule?.(question)?.filters.length;
 }
 
 function hasAccess({ acl }: Viewer, path: string): boolean {
-  return acl?.capabilities(path).some((capability) => capability !== "deny") === true;
+  return acl?.capabilities(path).some((capability) => !NO_ACCESS.includes(capability)) === true;
 }
 
 function parentOf(path: string): string {

@@ -3,16 +3,22 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { missingWritesBody } from "#cluster/membership/lineage/missing-writes-view.ts";
 import { withoutSecrets } from "#core/activity/activity-event.ts";
+import type { Acl } from "#core/model/acl.ts";
+import { AclWithGrants } from "#core/policies/matching/acl-with-grants.ts";
 import type { RequestNote } from "#core/state/write-note.ts";
 import type { Capability } from "#sdk/logical/operation.ts";
+import { aclOf } from "#test/policies/acl-of.ts";
 
 type Rules = Readonly<Record<string, Capability[]>>;
 
-/** @param rules absent: a root token */
-function shown(note: RequestNote, rules?: Rules) {
-  const acl = {
-    capabilities: (path: string): Capability[] => (rules ? (rules[path] ?? ["deny"]) : ["read"]),
-  };
+const rule = (path: string, capabilities: readonly string[], setting = "") =>
+  `path "${path}" {\ncapabilities = ${JSON.stringify(capabilities)}\n${setting}\n}\n`;
+
+function shown(note: RequestNote, rules: Rules = { "*": ["read"] }) {
+  return shownTo(aclOf(...Object.entries(rules).map(([path, words]) => rule(path, words))), note);
+}
+
+function shownTo(acl: Acl, note: RequestNote) {
   const list = {
     unreadable: 0,
     head: { atMs: 0, isComplete: true },
@@ -66,3 +72,33 @@ test("a plugin's storage key is shown only to a caller with access to the path o
   assert.deepEqual(shown(note, { "plugin/": ["list"] }).targets, [{ type: "storage_key", id: "…" }]);
   assert.deepEqual(shown(note, { "plugin/role/admin": ["read"] }).targets, targets);
 });
+
+const FILTER = 'list_scan_response_keys_filter_path = "open/{{ .key }}"';
+const CONTROL_GROUP = 'control_group = { factor "a" { identity { group_names = ["a"]\napprovals = 1 } } }';
+const SALARIES = { path: "kv/salaries", accessor: "a", operation: "update" };
+
+for (const [name, policy, path] of [
+  ["a list", rule("kv/*", ["list"]), SALARIES.path],
+  ["a scan", rule("kv/*", ["scan"]), SALARIES.path],
+  ["a list that requires a limit", rule("kv/*", ["list"], 'required_parameters = ["limit"]'), SALARIES.path],
+  ["a filtered list", rule("kv/*", ["list", "scan", "sudo"], FILTER), "…"],
+  ["a list that needs approval", rule("kv/*", ["list"], CONTROL_GROUP), "…"],
+] as const)
+  test(`a wildcard rule for ${name} ${path === "…" ? "hides" : "shows"} the path`, () => {
+    assert.equal(shownTo(aclOf(policy), SALARIES).path, path);
+  });
+
+test("a filter that requires a limit also hides the path from a caller with grants", () => {
+  const own = aclOf(rule("kv/", ["list"], `${FILTER}\nrequired_parameters = ["limit"]`));
+  assert.equal(shownTo(new AclWithGrants(own, []), SALARIES).path, "…");
+});
+
+for (const [name, capabilities, setting, accessor] of [
+  ["a list of accessors shows", ["list", "sudo"], "", "a"],
+  ["a list of accessors without sudo hides", ["list"], "", "…"],
+  ["a filtered list of accessors hides", ["list", "sudo"], FILTER, "…"],
+] as const)
+  test(`${name} the caller's accessor`, () => {
+    const acl = aclOf(rule("auth/token/accessors/", capabilities, setting));
+    assert.equal(shownTo(acl, SALARIES).accessor, accessor);
+  });
