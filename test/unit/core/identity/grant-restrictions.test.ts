@@ -230,6 +230,11 @@ test("a grantor's deny rules do not hide details that the recipient's own filter
   assert.deepEqual(details, ["payroll"]);
 });
 
+test("of several filtered grants, the one that was approved first applies", async () => {
+  const { keys } = await detailedList(rule("kv/data/*", "read"), showsOnly("payroll"), showsOnly("open"));
+  assert.deepEqual(keys, ["payroll"]);
+});
+
 test("a grantor's page limit does not keep a grant from lifting the recipient's filter", async () => {
   const { keys } = await detailedList(showsOnly("open"), listRule("pagination_limit = 100"));
   assert.deepEqual(keys, ["open", "payroll"]);
