@@ -1,10 +1,12 @@
 // Stored secret IDs. Only a keyed hash is stored, never the ID itself.
+
 import { encodeHex, utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { hmacSha256 } from "#lib/crypto/sha256.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { hashedId, type Role } from "./role.ts";
@@ -85,7 +87,9 @@ export async function listAccessors(
     after: after && hashedId(views.cachedStorage, utf8(after)),
     limit,
   });
-  const found = names.map((name) => readSecretId(views.storage, `${SECRET_IDS}${folder}/${name}`, nowMs));
+  const found = await mapInSlices(names, (name) =>
+    readSecretId(views.storage, `${SECRET_IDS}${folder}/${name}`, nowMs),
+  );
   return found.flatMap((one) => one?.secretId.accessor ?? []);
 }
 

@@ -1,8 +1,10 @@
 // Finds the role that a client's certificate may log in with.
+
 import { sameBytes } from "#lib/base/bytes.ts";
 import { MatchBudget } from "#lib/base/match-budget.ts";
 import { type Certificate, extensionText } from "#lib/crypto/x509/certificate.ts";
 import { trustedChains } from "#lib/crypto/x509/trusted-chain.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { ReadCall } from "#sdk/logical/path.ts";
 import type { Cert } from "./cert.ts";
 import { readConfig } from "./config-path.ts";
@@ -45,15 +47,19 @@ export async function matchingRole(
   const { cachedStorage } = call;
   const nowMs = cert.wallMs();
   const names = name === "" ? await cachedStorage.list(ROLES) : [name];
-  const roles = names.flatMap((one) => {
+  const pause = timeSlices();
+  const [pinning, others]: [NamedRole[], NamedRole[]] = [[], []];
+  for (const one of names) {
+    await pause();
     const role = readRole(cachedStorage, one);
-    return role ? [{ name: one, role }] : [];
-  });
+    if (role) (certificatesOf(role)[0]?.isCa === false ? pinning : others).push({ name: one, role });
+  }
+  const roles = [...pinning, ...others];
   const isRevoked = await revocationsIn(call);
-  const isForOne = ({ role }: NamedRole) => certificatesOf(role)[0]?.isCa === false;
   const reasons: string[] = [];
   let isTrusted = false;
-  for (const named of [...roles.filter(isForOne), ...roles.filter((one) => !isForOne(one))]) {
+  for (const named of roles) {
+    await pause();
     const chains = chainsTo(named.role, presented, nowMs);
     isTrusted ||= chains.length > 0;
     const reason =

@@ -1,4 +1,5 @@
 // CRLs: uploaded ones, and those that are fetched periodically from their issuers.
+
 import { sameBytes, utf8Text } from "#lib/base/bytes.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
@@ -6,6 +7,7 @@ import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
 import { type RevocationList, readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
 import { isSignedBy } from "#lib/crypto/x509/signer.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { bytesCodec } from "#sdk/logical/record.ts";
 import type { MountViews, ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { ImportedMount, VaultRecord } from "#sdk/logical/vault-import.ts";
@@ -181,10 +183,11 @@ export async function splitLists(lists: readonly RevocationList[]): Promise<Spli
 
 async function authoritiesIn(cachedStorage: ReadStorageView): Promise<Certificate[]> {
   const names = await cachedStorage.list(ROLES);
-  return names.flatMap((name) => {
+  const ofRoles = await mapInSlices(names, (name) => {
     const role = readRole(cachedStorage, name);
     return role ? certificatesOf(role) : [];
   });
+  return ofRoles.flat();
 }
 
 /** Refreshes one due CRL, and keeps the old one on failure. @param after name of the previous CRL */

@@ -6,6 +6,7 @@ import { nameText, readName } from "#lib/crypto/x509/name.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import { sequence } from "#lib/crypto/x509/write-der.ts";
 import { listFields, namesPath } from "#sdk/framework/list-names.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ListedItem, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -73,13 +74,13 @@ async function listDetailed(
   { storage, fields }: ReadCall<typeof listFields>,
 ): Promise<Response> {
   const names = await listCertificates(storage, pageFrom(fields));
-  const infos = names.flatMap((name) => {
+  const infos = await mapInSlices(names, (name) => {
     const stored = findCertificate(storage, plainSerial(name) ?? "");
     const info = stored && describe(stored.der);
     return info ? [[serialOfKey(name), info]] : [];
   });
   return {
-    data: { keys: names.map(serialOfKey), key_info: Object.fromEntries(infos) },
+    data: { keys: await mapInSlices(names, serialOfKey), key_info: Object.fromEntries(infos.flat()) },
   };
 }
 
@@ -110,7 +111,7 @@ async function showExpiring(mount: PkiMount, call: ReadCall<typeof expiryFields>
     limit: limit > 0 ? limit : USUAL_PAGE,
     ...(last !== undefined && { afterSerial: last }),
   });
-  const infos = ending.map((one) => [
+  const infos = await mapInSlices(ending, (one) => [
     serialWithColons(one.serial),
     {
       ...requesterOf(storage, one),

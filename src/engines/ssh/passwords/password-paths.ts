@@ -1,4 +1,5 @@
 // <mount>/creds/:role, lookup and verify: one-time passwords for hosts.
+
 import { isIP } from "node:net";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -6,6 +7,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { isWithin } from "#sdk/framework/bound-cidrs.ts";
+import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { defineStoredSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { itemsIn, textList } from "#sdk/logical/fields/collections.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
@@ -127,7 +129,7 @@ async function findRoles(
 ): Promise<Response> {
   const ip = addressOf(fields.ip);
   const names = await storedRoles.list(cachedStorage);
-  const roles = names.filter((name) => {
+  const roles = await filterInSlices(names, (name) => {
     const role = storedRoles.find(cachedStorage, name);
     return role?.key_type === "otp" && allowsAddress(cachedStorage, name, role, ip);
   });

@@ -1,8 +1,10 @@
 // <mount>/roles and <mount>/roles/:role.
+
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { withSent } from "#sdk/framework/setting.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { itemsIn, object } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, commaText, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -146,7 +148,7 @@ async function listNames(
   { cachedStorage, fields }: ReadCall<typeof listFields>,
 ): Promise<Response> {
   const keys = await storedRoles.list(cachedStorage, fields);
-  const infos = keys.map((name) => {
+  const infos = await mapInSlices(keys, (name) => {
     const role = storedRoles.find(cachedStorage, name);
     return [
       name,
