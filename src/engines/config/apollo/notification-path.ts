@@ -1,7 +1,9 @@
 // <mount>/apollo/notifications/v2: long polling for changes.
+
 import { utf8 } from "#lib/base/bytes.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { type Pause, timeSlices } from "#sdk/framework/time-slices.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -32,6 +34,8 @@ const fields = {
 type Call = ReadCall<typeof fields>;
 
 const MAX_NAMESPACES = 1000;
+/** A path counts once for each namespace that it affects. */
+const MAX_WATCHED = 50_000;
 
 export const notificationPath = definePath<ConfigMount>()(fields, {
   pattern: "apollo/notifications/v2",
@@ -40,18 +44,24 @@ export const notificationPath = definePath<ConfigMount>()(fields, {
   summary: "Long-poll for settings changes (Apollo client API).",
   operations: {
     read: reads((mount, call) =>
-      forClient(mount, call, call.fields.appId ?? "", async (paths) => respond(mount, call, paths)),
+      forClient(mount, call, call.fields.appId ?? "", (paths) => respond(mount, call, paths)),
     ),
   },
 });
 
-function respond(mount: ConfigMount, call: Call, paths: SubRequests): Response {
+async function respond(mount: ConfigMount, call: Call, paths: SubRequests): Promise<Response> {
   const news: Notification[] = [];
   const watched: Record<string, Watched> = {};
   const known: Record<string, number> = {};
+  const pause = timeSlices();
+  let count = 0;
   for (const [namespaceName, notificationId] of knownTo(call.fields)) {
-    const state = stateOf(mount, call, namespaceName, paths);
+    await pause();
+    const state = await stateOf(mount, call, namespaceName, { others: paths, pause });
     if (!state) continue;
+    count += state.paths.size;
+    if (count > MAX_WATCHED)
+      throwInvalid(`notifications: a poll can watch at most ${MAX_WATCHED} releases and referenced secrets`);
     // A different number may come from a previous Apollo server.
     if (state.last !== notificationId)
       news.push({ namespaceName, notificationId: state.last, messages: { details: state.details } });
@@ -109,12 +119,12 @@ interface NamespaceState {
 }
 
 /** @returns undefined when the client may not read it */
-function stateOf(
+async function stateOf(
   { path: mountPath }: ConfigMount,
   { cachedStorage, fields: { appId = "", cluster = "", dataCenter = "" } }: Call,
   given: string,
-  others: SubRequests,
-): NamespaceState | undefined {
+  { others, pause }: { readonly others: SubRequests; readonly pause: Pause },
+): Promise<NamespaceState | undefined> {
   const name = storedName(cachedStorage, appId, given);
   const mayRead = (one: string) => others.may("read", `${mountPath}data/${appId}/${one}/${name}`);
   if (!mayRead(cluster)) return undefined;
@@ -132,8 +142,11 @@ function stateOf(
       const last = lastOf(definition, one, head);
       paths.set(`${mountPath}data/${definition.application}/${one}/${definition.name}`, last);
       if (head) details[`${definition.application}+${one}+${definition.name}`] = last;
-      for (const secret of referencesOf(head).map((path) => dataPathOf(others, path)))
+      for (const reference of referencesOf(head)) {
+        await pause();
+        const secret = dataPathOf(others, reference);
         if (paths.has(secret) || others.may("read", secret)) paths.set(secret, undefined);
+      }
     }
   }
   return { last: Math.max(-1, ...Object.values(details)), details, paths };

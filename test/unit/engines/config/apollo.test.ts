@@ -198,3 +198,15 @@ test("a poll that names no namespace is refused", async () => {
     assert.equal((await ask(core, "notifications/v2", { query })).status, 400, notifications);
   }
 });
+
+test("a poll watches a limited number of referenced secrets", async () => {
+  const core = await aShopWithKey(["shop-settings", "shop-secrets"]);
+  const references = Array.from({ length: 9000 }, (_, at) => [`k${at}`, `\${secret:secret/shop/${at}#p}`]);
+  const names = ["a", "b", "c", "d", "e", "f"];
+  for (const name of names) {
+    await succeed(core, `namespaces/shop/${name}`, {});
+    await release(core, `shop/default/${name}`, Object.fromEntries(references));
+  }
+  const { errors } = await poll(core, Object.fromEntries(names.map((name) => [name, -1])));
+  assert.deepEqual(errors, ["notifications: a poll can watch at most 50000 releases and referenced secrets"]);
+});

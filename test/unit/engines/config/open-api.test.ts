@@ -92,3 +92,13 @@ test("a denied item cannot be created", async () => {
     (await core.post(`${ROOT}/${APPLICATION}/items`, { key, value: "1" }, token)).status;
   assert.deepEqual([await create("db.user"), await create("size")], [403, 200]);
 });
+
+test("the list of namespaces is limited in size", async () => {
+  const core = await aShop();
+  for (let at = 0; at < 70; at++) {
+    await succeed(core, `namespaces/shop/n${at}`, {});
+    await succeed(core, `draft/shop/default/n${at}`, { items: { text: "x".repeat(500_000) } });
+  }
+  const { errors } = await core.get(`config/apollo/openapi/v1/${NAMESPACES}`);
+  assert.deepEqual(errors, ["the namespaces exceed 32 MiB: read them individually"]);
+});

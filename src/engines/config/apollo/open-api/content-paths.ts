@@ -1,6 +1,7 @@
 // Items and releases in Apollo's open API.
 
-import { utf8 } from "#lib/base/bytes.ts";
+import { encodeJson } from "#lib/base/json/json-text.ts";
+import type { JsonValue } from "#lib/base/json/raw-json.ts";
 import { needsApproval, permissionDenied } from "#lib/base/permission-denied.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
@@ -201,8 +202,8 @@ export async function shownItems(call: ReadCall<typeof openFields>, place: Place
 }
 
 /** JSON without Vault's envelope. */
-export function plain(value: unknown): Response {
-  return { raw: { contentType: "application/json;charset=UTF-8", body: utf8(JSON.stringify(value)) } };
+export function plain(value: JsonValue): Response {
+  return { raw: { contentType: "application/json;charset=UTF-8", body: encodeJson(value) } };
 }
 
 function itemOf({ key, value, comment = "" }: Item, { changedBy, changedMs }: Draft) {

@@ -1,5 +1,7 @@
+import { encodeJson } from "#lib/base/json/json-text.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
-import { filterInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -22,6 +24,8 @@ import {
 } from "./content-paths.ts";
 
 type Call = ReadCall<typeof openFields>;
+
+const MAX_LIST_MIB = 32;
 
 const clusterFields = {
   ...openFields,
@@ -68,18 +72,7 @@ export const openNamespacePaths = [
     pattern: NAMESPACES,
     summary: "Namespaces with their items (Apollo Open API).",
     operations: {
-      read: reads(async (_mount, call) => {
-        const names = await listDefinitions(call.cachedStorage, call.fields.application ?? "");
-        const others = call.subRequests();
-        const shown = await filterInSlices(names, (name) => others.mayRepeatAt(namespacePathOf(call, name)));
-        const described = [];
-        const pause = timeSlices();
-        for (const namespace of shown) {
-          await pause();
-          described.push(await namespaceOf(call, namespace));
-        }
-        return plain(described);
-      }),
+      read: reads((_mount, call) => listNamespaces(call)),
     },
   }),
   definePath<ConfigMount>()(openFields, {
@@ -97,6 +90,25 @@ export const openNamespacePaths = [
     },
   }),
 ];
+
+/** Encodes each namespace separately: encoding the whole list would block the thread. */
+async function listNamespaces(call: Call): Promise<Response> {
+  const names = await listDefinitions(call.cachedStorage, call.fields.application ?? "");
+  const others = call.subRequests();
+  const described: RawJson[] = [];
+  const pause = timeSlices();
+  let length = 0;
+  for (const name of names) {
+    await pause();
+    if (!others.mayRepeatAt(namespacePathOf(call, name))) continue;
+    const bytes = encodeJson(await namespaceOf(call, name));
+    length += bytes.length;
+    if (length > MAX_LIST_MIB * 2 ** 20)
+      throwInvalid(`the namespaces exceed ${MAX_LIST_MIB} MiB: read them individually`);
+    described.push(new RawJson(bytes));
+  }
+  return plain(described);
+}
 
 async function createNamespace(mount: ConfigMount, call: WriteCall<typeof newFields>): Promise<Response> {
   const { application = "", name = "", format = "properties" } = call.fields;
