@@ -1,6 +1,7 @@
 // sys/policies/acl and the older sys/policy.
 
-import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { encodeJson } from "#lib/base/json/json-text.ts";
+import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { filterInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
@@ -251,10 +252,12 @@ class PolicyHandlers {
       await pause();
       const record = this.#policies.current(call.request.namespace, name);
       if (!record || call.acl?.denies?.(ROUTE.stem + name)) continue;
-      length += record.text.length;
+      // Encoding all texts in one turn would block the thread.
+      const policy = new RawJson(encodeJson(record.text));
+      length += policy.bytes.length;
       if (length > MAX_DETAILED_MIB * 2 ** 20)
         throwInvalid(`the policies exceed ${MAX_DETAILED_MIB} MiB: list a prefix, or read them individually`);
-      info[name] = policyResponse(record, "policy");
+      info[name] = { ...policyResponse(record, "policy"), policy };
     }
     return { data: { keys, key_info: info } };
   }

@@ -236,20 +236,23 @@ describe("lists", () => {
     const { policy: defaultText, ...rest } = (await read(harness, "policies/acl/default")) ?? {};
     const data = await list(harness, "policies/detailed/acl");
     assert.deepEqual(data?.keys, ["default", "team/b", "root"]);
-    assert.deepEqual(
-      { ...(data?.key_info as object) },
-      {
-        default: { ...rest, policy: defaultText },
-        "team/b": await read(harness, "policies/acl/team/b"),
-        root: await read(harness, "policies/acl/root"),
-      },
-    );
+    assert.deepEqual(JSON.parse(JSON.stringify(data?.key_info)), {
+      default: { ...rest, policy: defaultText },
+      "team/b": await read(harness, "policies/acl/team/b"),
+      root: await read(harness, "policies/acl/root"),
+    });
     assert.deepEqual((await list(harness, "policies/detailed/acl/team"))?.keys, ["team/b"]);
   });
 
   test("in detail are limited in size", async () => {
     const harness = new PolicyHarness();
     for (let at = 0; at < 70; at++) harness.put(`p${at}`, "#".repeat(500_000));
+    await assert.rejects(list(harness, "policies/detailed/acl"), /the policies exceed 32 MiB/);
+  });
+
+  test("in detail count the size of the encoded text", async () => {
+    const harness = new PolicyHarness();
+    for (let at = 0; at < 24; at++) harness.put(`p${at}`, `#${"密".repeat(500_000)}`);
     await assert.rejects(list(harness, "policies/detailed/acl"), /the policies exceed 32 MiB/);
   });
 
