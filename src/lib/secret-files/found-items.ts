@@ -142,8 +142,13 @@ function shownTitle(title: string, data: FoundSecret["data"]): string {
   const shown = withoutCredentials(PLAIN_ORIGIN.test(rest) ? title : scheme + hostOf(rest));
   // Safari's titles repeat the username.
   const secrets = [username, number].map(textOf).filter(looksSecret);
-  const isRevealing = secrets.some((secret) => containsText(shown, secret));
+  const isRevealing = secrets.some((secret) => containsText(ungrouped(shown), ungrouped(secret)));
   return isRevealing || revealsPassword(shown, textOf(password)) ? "" : shown;
+}
+
+/** Card numbers are written with and without separators. */
+function ungrouped(text: string): string {
+  return text.replace(/[ -]/g, "");
 }
 
 /** @returns "" if the username is no safe name */
