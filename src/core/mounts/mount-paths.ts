@@ -23,7 +23,7 @@ import { requireAllowedManagedKeys } from "./managed-key-rules.ts";
 import { eventOfMount, mountInfo, shownPath } from "./mount-info.ts";
 import { mountPath, requireFreeName } from "./mount-names.ts";
 import type { MountRemoval } from "./mount-removal.ts";
-import { newSettings, withListingTime } from "./mount-settings.ts";
+import { newSettings, requireSettingsSize, withListingTime } from "./mount-settings.ts";
 import type { MountUpgrade } from "./mount-upgrade.ts";
 import type { Mounts } from "./mounts.ts";
 import { requireBuiltinVersion } from "./plugins/catalog-paths.ts";
@@ -145,6 +145,7 @@ async function enable(options: MountPathOptions, kind: Kind, call: EnableCall): 
     : requestedType(kind, fields);
   if (!plugin) requireBuiltIn(options, kind, { type, fields });
   const config = withListingTime(newSettings(fields.config ?? {}), transaction.nowMs);
+  requireSettingsSize({ description: fields.description ?? "", options: given ?? {}, config });
   requireAllowedManagedKeys(call, config);
   const problem =
     (plugin ? undefined : mounts.optionsProblem(kind, type, given ?? {})) ?? mounts.ttlsProblem(config);

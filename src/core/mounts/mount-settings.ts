@@ -10,6 +10,7 @@ import {
   allowedManagedKeys,
   DEFAULT_MOUNT_CONFIG,
   type MountConfig,
+  type MountEntry,
   type UserLockoutConfig,
 } from "../state/mount-entry.ts";
 
@@ -187,4 +188,18 @@ function count(settings: JsonObject, name: string): number | undefined {
   if (!Number.isSafeInteger(number) || number < 0 || value === "")
     throwInvalid(`${name}: expected an integer`);
   return number;
+}
+
+/** `sys/mounts` returns the settings of all mounts in one response. */
+const MAX_SETTINGS_LENGTH = 16_384;
+
+type Settings = Pick<MountEntry, "description" | "options" | "config">;
+
+/** A mount that was imported or created without the limit is exempt, so that it can still be tuned. */
+export function requireSettingsSize(settings: Settings, before?: Settings): void {
+  const lengthOf = ({ description, options, config }: Settings): number =>
+    JSON.stringify([description, options, config]).length;
+  if (before && lengthOf(before) > MAX_SETTINGS_LENGTH) return;
+  if (lengthOf(settings) > MAX_SETTINGS_LENGTH)
+    throwInvalid(`a mount's description, options and config cannot exceed ${MAX_SETTINGS_LENGTH} characters`);
 }

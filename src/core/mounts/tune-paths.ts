@@ -16,7 +16,7 @@ import type { MountedPlugin } from "../state/mounted-plugin.ts";
 import { requireManagedKeysAt } from "./managed-key-rules.ts";
 import { eventOfMount, shownPath, tuneInfo } from "./mount-info.ts";
 import { pathAndAbove } from "./mount-names.ts";
-import { listWarnings, withListingTime, withSettings } from "./mount-settings.ts";
+import { listWarnings, requireSettingsSize, withListingTime, withSettings } from "./mount-settings.ts";
 import type { MountUpgrade } from "./mount-upgrade.ts";
 import type { Mounts } from "./mounts.ts";
 import { requireBuiltinVersion } from "./plugins/catalog-paths.ts";
@@ -109,6 +109,7 @@ export function writeTuning(
     ...(entry.plugin &&
       plugins && { plugin: tunedPlugin({ ...entry, plugin: entry.plugin }, settings, plugins) }),
   };
+  requireSettingsSize(changed, entry);
   const { transaction, request } = call;
   const warning = entry.plugin
     ? undefined

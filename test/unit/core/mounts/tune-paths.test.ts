@@ -109,3 +109,16 @@ test("a list element with a comma causes a warning when tuning and enabling", as
   ])
     assert.match(`${body.warnings}`, /^audit_non_hmac_request_keys: an element contains a comma[^:]*$/);
 });
+
+const LARGE = "x".repeat(16_384);
+
+for (const [path, body] of [
+  ["sys/mounts/other", { type: "kv", description: LARGE }],
+  ["sys/auth/other", { type: "userpass", config: { allowed_response_headers: [LARGE] } }],
+  ["sys/mounts/kv/tune", { description: LARGE }],
+  ["sys/mounts/kv/tune", { audit_non_hmac_request_keys: [LARGE] }],
+] as const)
+  test(`${path} limits the size of ${Object.keys(body).at(-1)}`, async () => {
+    const { core } = await mountsCore();
+    assert.match((await core.post(path, body)).errors.join(), /cannot exceed 16384 characters/);
+  });
