@@ -1,8 +1,10 @@
 // Identifies a client by its certificate. The listener has verified key possession, issuer and validity.
+
 import type { Connection } from "#lib/base/connection.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { attributesIn, valuesOf } from "#lib/crypto/x509/name.ts";
 import { trustedChains } from "#lib/crypto/x509/trusted-chain.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import {
   listAuthorities,
@@ -37,7 +39,9 @@ export async function importedClientOf(
 ): Promise<RoleName | undefined> {
   // Log time may lag the wall clock that the certificate was issued by.
   const validMs = Math.min(Math.max(nowMs, client.notBeforeMs), client.notAfterMs);
+  const pause = timeSlices();
   for (const name of await listAuthorities(cachedStorage)) {
+    await pause();
     const authority = readAuthority(cachedStorage, name);
     const issuer = authority?.clients && readCertificate(authority.certificate);
     if (!issuer || !authority.clients) continue;

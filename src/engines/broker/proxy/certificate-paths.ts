@@ -1,6 +1,8 @@
 // Certificates that a proxy presents for service hosts, and the CA that applications trust.
+
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type AuthorityFiles, createCa, issueCertificate } from "#lib/crypto/own-authority.ts";
+import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -56,11 +58,11 @@ export const certificatePaths = [
 async function makeCertificate(_mount: BrokerMount, call: WriteCall<typeof fields>): Promise<Response> {
   const { cachedStorage } = call;
   const host = (call.fields.host ?? "").toLowerCase();
-  const isKnown = (await services.list(cachedStorage)).some((name) => {
+  const matching = await filterInSlices(await services.list(cachedStorage), (name) => {
     const { hosts = [] } = services.find(cachedStorage, name) ?? {};
     return isHostOf({ hosts: hosts.map((one) => one.replace(/:\d+$/, "")) }, host);
   });
-  if (!isKnown) throwInvalid("host does not match any service");
+  if (matching.length === 0) throwInvalid("host does not match any service");
   const authority = await authorityOf(cachedStorage);
   const { certificatePem, keyPem } = await certificateFor(authority, host);
   return {

@@ -1,7 +1,9 @@
 // The client certificates that a mount has issued, by serial number. A certificate that has no record, or
 // whose record has no role, is rejected.
+
 import { sameBytes } from "#lib/base/bytes.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { MountViews, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import type { RoleName } from "./role.ts";
@@ -50,7 +52,7 @@ export async function listCredentials(
   { scope, role }: { readonly scope: string; readonly role?: string },
 ): Promise<string[]> {
   const all = await cachedStorage.list(FOLDER);
-  return all.filter((serial) => {
+  return await filterInSlices(all, (serial) => {
     const credential = readCredential(cachedStorage, serial);
     return credential?.scope === scope && (role === undefined || credential.role === role);
   });

@@ -1,9 +1,11 @@
 // External account bindings (RFC 8555 §7.3.4): operator-issued keys with which clients register.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { isJwsAuthenticated, type Jwk, plainJwk, thumbprintOf } from "#lib/crypto/jws.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -41,11 +43,11 @@ const listPath = definePath<PkiMount>()(listFields, {
   operations: {
     list: reads(async (_mount, { storage, fields }) => {
       const keys = await storage.list(FOLDER, fields);
-      const infos = keys.flatMap((id) => {
+      const infos = await mapInSlices(keys, (id) => {
         const binding = storage.read(bindingRecord, FOLDER + id);
         return binding ? [[id, described(binding)]] : [];
       });
-      return { data: { keys, key_info: Object.fromEntries(infos) } };
+      return { data: { keys, key_info: Object.fromEntries(infos.flat()) } };
     }),
   },
 });

@@ -1,7 +1,9 @@
 // Orders and authorizations (RFC 8555 §7.1), stored under their account so no other account can find them.
+
 import type { Extension } from "#lib/crypto/x509/certificate.ts";
 import { subjectNamesOf } from "#lib/crypto/x509/general-names.ts";
 import { addressText } from "#lib/crypto/x509/ip-address.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { serialKey } from "../certificates/stored-certificates.ts";
@@ -101,7 +103,9 @@ export async function hasProven(
 ): Promise<boolean> {
   const left = new Set(names);
   const ids = left.size === 0 ? [] : await storage.list(`${AUTHORIZATIONS}${accountId}/`);
+  const pause = timeSlices();
   for (const id of ids) {
+    await pause();
     const authorization = findAuthorization(storage, accountId, id);
     if (authorization?.status !== "valid" || authorization.expiresMs < nowMs) continue;
     const { identifier, isWildcard } = authorization;

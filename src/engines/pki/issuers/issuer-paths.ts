@@ -3,7 +3,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
-import { mapInSlices } from "#sdk/framework/time-slices.ts";
+import { filterInSlices, mapInSlices } from "#sdk/framework/time-slices.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { boolean, ignored, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -251,7 +251,7 @@ const SHOWN_ROLES = 5;
 async function stranded(call: IssuerWrite, references: readonly string[]): Promise<string[]> {
   const { cachedStorage, request } = call;
   const names = await storedRoles.list(cachedStorage);
-  const users = names.filter((name) =>
+  const users = await filterInSlices(names, (name) =>
     references.includes(storedRoles.find(cachedStorage, name)?.issuer_ref || "default"),
   );
   if (users.length === 0) return [];
