@@ -27,7 +27,7 @@ const MAX_DEVICES = 16;
 
 const DEVICE_FIELDS = {
   path: text("Path of the device."),
-  type: text('Type of the device: "file" or "stdout".'),
+  type: text('Type of the device: "file", "socket", "syslog" or "stdout".'),
   description: text("Description of the device."),
   options: textMap("Options for this device type."),
   local: boolean("Accepted for compatibility: all nodes of a cluster have the same devices."),

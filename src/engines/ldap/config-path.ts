@@ -30,7 +30,7 @@ const MAX_LENGTH = 1024;
 const fields = {
   ...DIRECTORY_FIELDS,
   userattr: text(
-    'Attribute with an account\'s name. Default: "cn", "userPrincipalName" or "racfid", by schema.',
+    'Attribute with an account\'s name, such as "uid". Default: "cn", "userPrincipalName" or "racfid", by schema.',
   ),
   schema: text('Directory schema: "openldap" (default), "ad" or "racf".'),
   credential_type: text('RACF credential type: "password" (default) or "phrase".'),

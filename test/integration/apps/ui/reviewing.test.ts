@@ -145,6 +145,20 @@ for (const [name, own, ofGroup, result] of [
     await shown(result);
   });
 
+test("the access check of a disabled entity's user says that it is disabled", { skip }, async () => {
+  const { entity_id } = (await put("auth/staff/login/ada", { password: "correct-horse" })).json.auth;
+  await put(`identity/entity/id/${entity_id}`, { disabled: true });
+  await checkRole("auth/staff/users/ada");
+  await shown("Disabled: logins and tokens are denied.");
+});
+
+test("access for an LDAP user says that their groups can deny it", { skip }, async () => {
+  await put("sys/auth/directory", { type: "ldap" });
+  await put("auth/directory/users/kim", { policies: "staff", groups: "guests" });
+  await checkRole("auth/directory/users/kim");
+  await shown("such as those of LDAP groups, can still deny this");
+});
+
 test("the access check of a role says that it omits the entity's policies", { skip }, async () => {
   await put("sys/auth/machines", { type: "approle" });
   await put("auth/machines/role/ci", { token_policies: "default" });

@@ -103,6 +103,54 @@ test("LDAP is tested with a login and with a role, and neither leaves a credenti
   (await root.get("/v1/sys/leases/lookup/ldap/creds/app?list=true")).expect(404);
 });
 
+test("the LDAP secrets engine accepts any user attribute", { skip }, async () => {
+  await put("sys/mounts/directory", { type: "ldap" });
+  await put("directory/config", { ...ADMIN, url: "ldap://127.0.0.1:1" });
+  await openMount("secrets/directory/config");
+  await press("Change");
+  await fill(page(), { userattr: "uid" });
+  await press("Save");
+  await shown("Saved.");
+  assert.equal((await read("directory/config")).userattr, "uid");
+});
+
+for (const [folder, fields] of [
+  ["static-role", { username: "ann", rotation_period: "1h" }],
+  ["library", { service_account_names: "ann" }],
+] as const)
+  test(`a new ${folder} asks before it rotates a password`, { skip: skip || slapdMissing() }, async () => {
+    await using slapd = await Slapd.start(ANN);
+    const mount = folder.replace("-", "");
+    await put(`sys/mounts/${mount}`, { type: "ldap" });
+    await put(`${mount}/config`, { ...ADMIN, url: slapd.url, userdn: "dc=example,dc=org", userattr: "uid" });
+    await openMount(`secrets/${mount}/${folder}/app`);
+    await fill(page(), fields);
+    await press("Save");
+    await shown("Rotate the password of ann?", page().getByRole("dialog"));
+    (await root.get(`/v1/${mount}/${folder}/app`)).expect(404);
+    await agree("Rotate now");
+    await page().getByRole("button", { name: "Change", exact: true }).waitFor();
+    await page()
+      .getByRole("heading", { name: `${folder}/app` })
+      .waitFor({ state: "detached" });
+  });
+
+test("a database test's result disappears when the settings change", {
+  skip: skip || postgresqlMissing(),
+}, async () => {
+  await using server = await Postgresql.start();
+  await put("sys/mounts/unverified", { type: "database" });
+  await put("unverified/config/main", { ...server.config, verify_connection: false });
+  await openMount("secrets/unverified/config/main");
+  await press("Test");
+  await shown("The login works.");
+  await press("Change");
+  await fill(page(), { username: "nobody" });
+  await press("Save");
+  await shown("Saved.");
+  assert.equal(await page().getByText("The login works.").count(), 0);
+});
+
 test("an OIDC default role is set without the client secret, and tested at the provider", {
   skip,
 }, async () => {

@@ -10,7 +10,7 @@ import {
   type Typed,
   typedOf,
 } from "#apps/ui/screens/api/field-values.ts";
-import type { ApiField } from "#apps/ui/screens/api/open-api.ts";
+import { type ApiField, pathsIn } from "#apps/ui/screens/api/open-api.ts";
 
 function field(name: string, type: string, more: Partial<ApiField> = {}): ApiField {
   const plain = { description: "", isDuration: false, isSensitive: false, options: [], byDefault: undefined };
@@ -73,3 +73,15 @@ test("a field that both users changed is not saved", () => {
   const input = form(ROLE, { policies: ["admin"] }, { policies: "admin\napp" });
   assert.throws(() => rebased(input, { policies: [] }), { field: "policies", reason: "changedMeanwhile" });
 });
+
+for (const [description, options] of [
+  ['"http" (default) or "https".', ["http", "https"]],
+  ['Consistency level, such as "ONE"; default "QUORUM".', []],
+  ['Label selector: {"matchLabels": {"team": "web"}}', []],
+  ['"auto" (default), "hash", or a number of bytes.', []],
+] as const)
+  test(`a field that is described as ${description} has ${options.length} choices`, () => {
+    const schema = { properties: { name: { type: "string", description } } };
+    const [path] = pathsIn({ paths: { "/a": { post: { requestBody: { content: { json: { schema } } } } } } });
+    assert.deepEqual(path?.fields[0]?.options, options);
+  });

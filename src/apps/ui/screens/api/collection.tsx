@@ -32,6 +32,7 @@ export interface CollectionProps {
   title?: string;
   icon?: IconName;
   empty?: string;
+  hidesEmpty?: boolean;
   /** Number of items that are shown at first. */
   most?: number;
   /** Label of the button for creating an item; without it there is no button. */
@@ -60,6 +61,7 @@ export function Collection(props: CollectionProps) {
     return { ...described, name: described?.name || name, to: addressOfName(name) };
   });
   const isWritable = item?.write !== undefined && newText !== undefined;
+  if (props.hidesEmpty && !isWritable && items.length === 0) return null;
   const adding = isWritable && !isNew && (
     <AddButton at={mount + knownPart(item.template, values)} text={newText} onClick={() => setNew(true)} />
   );

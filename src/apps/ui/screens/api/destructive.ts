@@ -1,4 +1,5 @@
 // Recognizes writes that destroy something and reads that create something: their methods do not say so.
+import { linesOf, type Sent } from "./field-values.ts";
 import type { ApiPath } from "./open-api.ts";
 
 const VERBS =
@@ -15,6 +16,17 @@ export function namesDestruction(text: string): boolean {
 /** Other paths that can be read store settings, and their forms list the changes instead. */
 export function isDestructive({ template, write = "", read }: ApiPath): boolean {
   return WITH_STATUS.test(template) || (read === undefined && namesDestruction(`${template} ${write}`));
+}
+
+/** Existing accounts that lose their password when a static role or a library takes them over. */
+export function rotatedAccounts(type: string, { template }: ApiPath, input: Sent): readonly string[] {
+  const { typed, before, stored } = input;
+  if (type !== "database" && type !== "ldap") return [];
+  if (template.startsWith("static-role"))
+    return stored || typed.skip_import_rotation === "true" ? [] : linesOf(typed.username ?? "");
+  if (template !== "library/{name}") return [];
+  const known = linesOf(before.service_account_names ?? "");
+  return linesOf(typed.service_account_names ?? "").filter((name) => !known.includes(name));
 }
 
 /** Matches templates, not paths: a role may be named "backup". */

@@ -51,6 +51,7 @@ function formOfList({ name, description }: ApiField): string {
 }
 
 function listFor(field: string, mount: string, type: string): string | undefined {
+  if (type === "database" && field === "plugin_name") return "sys/plugins/catalog/database";
   const list = LISTS[`${type} ${field}`];
   return POLICIES.test(field) ? POLICY_NAMES : list && mount + list;
 }
@@ -94,13 +95,12 @@ function FieldInput({ mount, type: engine, field, value, error, onValue }: Field
       />
     );
   }
-  const listed = name === "template" && names ? ["", ...names] : names;
+  const listed = names && [...(name === "template" ? [""] : options), ...names];
   const values = listed?.includes(value) ? listed : options;
   if (type === "string" && values.length > 1) {
     const known = [...new Set([value, ...values])];
     const choices = known.map((one) => ({ value: one, text: databaseKind(one)?.name ?? (one || t.asItIs) }));
-    const hint =
-      values === options && values.length > FEW ? undefined : description.replace(NOT_FOR_CHOICES, "");
+    const hint = options.length > FEW ? undefined : description.replace(NOT_FOR_CHOICES, "");
     return <Choice {...shared} value={value} options={choices} onValue={onValue} hint={hint} />;
   }
   return <TextInput {...{ type: engine, field, value, error, onValue, names }} />;

@@ -57,7 +57,7 @@ function fieldsOf(operation: JsonObject): readonly ApiField[] {
       description,
       isDuration: field.format === "seconds",
       isSensitive: objectOf(field["x-vault-displayAttrs"]).sensitive === true,
-      options: optionsOf(description),
+      options: field.type === "string" && OPEN_ENDED.test(description) ? [] : optionsOf(description),
       byDefault: field.default,
       hasKeepFlag: `${name}_set` in all,
     };
@@ -65,6 +65,9 @@ function fieldsOf(operation: JsonObject): readonly ApiField[] {
   const flags = fields.filter(({ hasKeepFlag }) => hasKeepFlag).map(({ name }) => `${name}_set`);
   return fields.filter(({ name, description }) => !IDLE.test(description) && !flags.includes(name));
 }
+
+/** The quoted words are examples, so a choice among them would exclude valid values. */
+const OPEN_ENDED = /such as|\{"|, or a number/;
 
 /** Finds the values in `"a" or "b"`, and in `a (default), b or c`. */
 function optionsOf(description: string): readonly string[] {

@@ -71,6 +71,8 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
           type={type}
           folder={address ?? path.template.replace(/\/?\{.*$/, "")}
           item={item}
+          // An LDAP role's path can also be a folder of roles.
+          hidesEmpty={stored.value !== undefined}
           newText={item?.template.startsWith(`${path.template}/{`) ? t.create : undefined}
           values={values}
           base={base}

@@ -14,10 +14,11 @@ import { agoText, fill, momentText, t } from "../../texts/texts.ts";
 import { LeaseLink } from "../api/response-view.tsx";
 import { ValuesView } from "../api/values-view.tsx";
 import type { PartProps } from "./part-props.ts";
+import { useResult } from "./setup-test.tsx";
 
 /** The server logs in before it stores the settings, so storing them unchanged tests the connection. */
 export function DatabaseTest({ mount, name }: PartProps) {
-  const [isFine, setFine] = useState(false);
+  const [isFine, setFine] = useResult<boolean>();
   const { isBusy, error, run } = useAction();
   const test = (): Promise<void> =>
     run(async () => {

@@ -31,7 +31,7 @@ export function SetupTest({ mount, base }: { mount: Mount; base: string }) {
 }
 
 /** A result is about the settings that were saved when the test ran. */
-function useResult<T>() {
+export function useResult<T>() {
   const [result, setResult] = useState<T | undefined>(undefined);
   useChanges(useRef(() => setResult(undefined)).current);
   return [result, setResult] as const;

@@ -160,6 +160,7 @@ function AccessResultView({
       {login && <p>{`${t.nameThere}: ${login}`}</p>}
       {isAll && <p>{t.allAllowed}</p>}
       {!may && unknown.length > 0 && <p>{fill(t.mayGiveMore, { logins: unknown.join(", ") })}</p>}
+      {may && unknown.some((one) => !login || one === login) && <p>{t.mayDenyMore}</p>}
       {omitsEntity && <p>{t.entityNotChecked}</p>}
       <ul class="rows">
         {reason.map((rule) => (

@@ -79,6 +79,7 @@ async function policiesOfUser(name: string): Promise<readonly string[]> {
 
 /** Adds the policies of a login to those of the entity. */
 async function subjectOfEntity({ id, aliases }: Identity): Promise<Subject> {
+  if ((await dataAt(`identity/entity/id/${id}`)).disabled) throw new Error(t.entityIsDisabled);
   const given = await Promise.all(
     aliases.map(async (alias) => {
       const user = userPathOf(alias);
@@ -103,7 +104,11 @@ async function subjectOfRole(path: string): Promise<Subject> {
     const alias = entity.aliases.find((one) => userPathOf(one) === path);
     if (alias) return subjectOfEntity({ ...entity, aliases: [alias] });
   }
-  return { path: "capabilities", logins: [{ policies: policiesIn(data) }], omitsEntity: true };
+  await loadMounts();
+  const type = mounts.value?.find((one) => path.startsWith(one.path))?.type ?? "";
+  // A login combines the policies of a user and of their groups or teams.
+  const unknown = usersFolderOf(type) && foldersOf(type).length > 1 ? [path] : [];
+  return { path: "capabilities", logins: [{ policies: policiesIn(data) }], unknown, omitsEntity: true };
 }
 
 function subjectOfTokenRole(path: string, data: JsonObject): Subject {
