@@ -187,9 +187,14 @@ export class Attempt {
     return this.operation === "delete" || freesSpace || this.#givesToken;
   }
 
+  /** Whether a log entry was applied since this attempt began. */
+  get isOutdated(): boolean {
+    return this.#dependencies.appliedIndex() !== this.#startedAt;
+  }
+
   /** Whether the reads may span states: there were several, and a log entry was applied meanwhile. */
   get mayBeInconsistent(): boolean {
-    return this.transaction.reads > 1 && this.#dependencies.appliedIndex() !== this.#startedAt;
+    return this.transaction.reads > 1 && this.isOutdated;
   }
 
   /** Authorizes the request and runs the handler. @throws VaultError */
@@ -434,8 +439,7 @@ export class Attempt {
   #addPreconditions(result: CoreResponse): void {
     if (!this.transaction.hasWrites) return;
     // Revoked paths and ancestors are not preconditions, because every write would pay for them.
-    if (this.#routed.principal && this.#dependencies.appliedIndex() !== this.#startedAt)
-      this.authorizeAgain();
+    if (this.#routed.principal && this.isOutdated) this.authorizeAgain();
     requireAuthority(this.transaction, this.#routed, result);
   }
 

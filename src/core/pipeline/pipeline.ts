@@ -1,7 +1,7 @@
 // The Pipeline serves requests, and each request thread has one. `handle` resolves the namespace, routes the
 // request and applies rate limits. `#handleLater` then takes these steps, as it does for sub-requests:
 // 1. Identify the caller, consume a use of a limited-use token, and authorize the first attempt (attempt.ts).
-// 2. Audit the request.
+// 2. Audit the request. If the state changed meanwhile, a read starts a new attempt.
 // 3. Run the handler, which only buffers writes, and commit them. A conflict starts a new attempt. So do
 //    reads that may be inconsistent: that attempt reads from a storage snapshot.
 // 4. If the handler returned an effect, make the external call and commit its outcome (effects/effects.ts).
@@ -25,6 +25,7 @@ import {
   type StartedEffect,
 } from "../model/core-response.ts";
 import type { Dispatcher, Requester, RequestRestrictions } from "../model/dispatcher.ts";
+import { withPoliciesLoaded } from "../model/policies-loading.ts";
 import type { Principal } from "../model/principal.ts";
 import type { Route } from "../model/route.ts";
 import type { RequestMeter } from "../model/services.ts";
@@ -228,13 +229,15 @@ export class Pipeline {
     let trail = this.#trailOf(pending);
     let result: CoreResponse | undefined;
     try {
-      const attempt =
+      let attempt =
         decided ??
         (await this.#authorizeRequest(pending).finally(() => {
           // The first audit device may have been enabled while the request waited.
           if (!this.#dependencies.isSealed()) trail ??= this.#trailOf(pending);
         }));
       await trail?.request(attempt.operation);
+      // No commit checks a read, which must not return what was written after its caller lost access.
+      if (trail && attempt.onlyReads && attempt.isOutdated) attempt = await onCurrentState(attempt);
       result = await this.#perform(attempt);
       await this.#recordResponse(pending, result, trail);
       this.#noteLogin(result, pending.request);
@@ -419,6 +422,13 @@ export class Pipeline {
     await attempt.respond();
     if (attempt.transaction.hasWrites) proposer.warmUp(attempt.transaction);
   }
+}
+
+/** @throws VaultError if the caller may no longer make the request */
+async function onCurrentState(outdated: Attempt): Promise<Attempt> {
+  const attempt = await withPoliciesLoaded(() => outdated.retry());
+  attempt.authorizeRequest(await attempt.exists());
+  return attempt;
 }
 
 async function withHeaders(
