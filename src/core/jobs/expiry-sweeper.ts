@@ -4,6 +4,7 @@
 import { VaultError } from "#lib/base/vault-error.ts";
 import { EXPIRY_PREFIX } from "#storage/key-areas.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
+import { REJECTIONS } from "../model/external-work.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { type Expiring, type ExpiryHandler, expiryHorizon, parseExpiryKey } from "../state/expiry.ts";
 import { PeriodicLeaderTask } from "../state/leader-task.ts";
@@ -102,7 +103,7 @@ export class ExpirySweeper extends PeriodicLeaderTask {
       return Math.max(1, result);
     } catch (error) {
       // This node is sealed or no longer leads: the next sweep, here or on the new leader, handles the rest.
-      if (error instanceof VaultError) throw error;
+      if (error instanceof VaultError && !REJECTIONS.has(error.code)) throw error;
       if (due.length === 1) this.#skip(due[0] as Expiring, error);
       else for (const one of due) await this.#expireSome(handler, [one]);
       return due.length;

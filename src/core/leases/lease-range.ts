@@ -71,6 +71,7 @@ export class LeaseRangeRevocation implements JobKind<LeaseRange> {
       const entry = findLease(transaction, namespace, id);
       if (!entry || entry.issuedAtMs > askedAtMs) continue;
       await this.#revoker.revoke(transaction, { namespace, id, entry }, { isForced });
+      if (transaction.isStepFull) return { after: id, isLast: false };
     }
     return { after: keys.at(-1)?.slice(area.length) ?? range.after, isLast: keys.length < limit };
   }

@@ -3,6 +3,7 @@
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { StoredSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import { bumpWorkGeneration, type ExternalCallRunner, type FindMountOf } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -10,7 +11,7 @@ import { viewsOfMount } from "../state/mount-view.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { changeLease, removeLease, type StoredLease } from "./lease-records.ts";
 
-/** Maximum number of leases per transaction. */
+/** Maximum number of leases per transaction. Callers stop earlier once the step is full. */
 export const MAX_REVOKED = 100;
 const RARELY_MS = 24 * 3_600_000;
 
@@ -41,6 +42,8 @@ export class LeaseRevoker {
     { isForced = false }: RevokeOptions = {},
   ): Promise<void> {
     const { entry } = lease;
+    // A lease that could be stored must be revocable, together with the others of its step.
+    transaction.extraBytes = MAX_EXTRA_BYTES;
     if (!entry.server) return this.#revokeStored(transaction, lease, isForced);
     if (isForced && this.#options.externalCalls.holdReason() !== undefined)
       return this.#discard(transaction, lease);

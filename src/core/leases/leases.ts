@@ -188,12 +188,15 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
     if (!transaction.has(generationKey)) return true;
     const limit = transaction.isRetry ? Math.ceil(MAX_REVOKED / 10) : MAX_REVOKED;
     const inRoot = await transaction.keys(`${generationKey}/`, limit);
-    for (const key of inRoot)
+    for (const key of inRoot) {
+      if (transaction.isStepFull) return false;
       await this.#revokeIndexed(transaction, key, ROOT_NAMESPACE, key.slice(generationKey.length + 1));
+    }
     if (inRoot.length === limit) return false;
     const folder = leasesElsewhereKey(name);
     const elsewhere = await transaction.keys(folder, limit);
     for (const key of elsewhere) {
+      if (transaction.isStepFull) return false;
       const [namespace = "", ...id] = key.slice(folder.length).split("/");
       await this.#revokeIndexed(transaction, key, namespace, id.join("/"));
     }
@@ -211,7 +214,8 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
 
   /** Revokes expired leases. A renewed lease has a later key in the index. */
   async expire(transaction: Transaction, due: readonly Expiring[]): Promise<number> {
-    for (const { key, namespace, id } of due) {
+    for (const [count, { key, namespace, id }] of due.entries()) {
+      if (transaction.isStepFull) return count;
       const entry = findLease(transaction, namespace, id);
       const lease = entry && { namespace, id, entry };
       if (!lease || (expiryOf(entry) ?? Number.POSITIVE_INFINITY) > transaction.nowMs)

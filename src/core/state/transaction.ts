@@ -67,6 +67,7 @@ export class Transaction {
   #events: EventRecord[] | undefined;
   #hasEventGap = false;
   #reads = 0;
+  #writtenBytes = 0;
   /** The record that was read last, because an existence check and its handler read the same one. */
   #lastKey: string | undefined;
   #lastValue: Uint8Array | undefined;
@@ -98,9 +99,7 @@ export class Transaction {
 
   /** Whether a step that rewrites records of any size should leave the rest to the next one. */
   get isStepFull(): boolean {
-    let bytes = 0;
-    for (const [key, value] of this.#writes ?? []) bytes += key.length + (value?.length ?? 0);
-    return bytes >= STEP_BYTES;
+    return this.#writtenBytes >= STEP_BYTES;
   }
 
   get readKeys(): string[] {
@@ -175,6 +174,8 @@ export class Transaction {
   /** `undefined` deletes. */
   put(key: string, value: Uint8Array | undefined): void {
     this.#writes ??= new Map();
+    if (!this.#writes.has(key)) this.#writtenBytes += key.length;
+    this.#writtenBytes += (value?.length ?? 0) - (this.#writes.get(key)?.length ?? 0);
     this.#writes.set(key, value);
     this.#touched?.delete(key);
   }

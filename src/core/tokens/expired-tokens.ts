@@ -29,7 +29,7 @@ export class ExpiredTokens implements ExpiryHandler {
     const budget = new RevocationBudget(transaction);
     let count = 0;
     for (const one of due) {
-      if (budget.tokens <= 0) break;
+      if (budget.isUsedUp) break;
       await this.#end(transaction, one, budget);
       count++;
     }

@@ -128,7 +128,7 @@ export class TokenRevocationBelow implements JobKind<RevocationBelowState> {
     const budget = new RevocationBudget(transaction);
     let { after } = state;
     for (const key of keys) {
-      if (budget.tokens <= 0) return { ...state, after };
+      if (budget.isUsedUp) return { ...state, after };
       after = key;
       if (!isAffected(transaction.peek(tokenRecord, key), state)) continue;
       const entry = records.byName(transaction, key.slice(area.length));

@@ -20,7 +20,10 @@ export class TokenOrphaning {
     const root = this.#records.byName(transaction, position.root);
     if (root?.accessor !== position.accessor) return undefined;
     const children = await this.#records.childrenOf(transaction, root, { limit: budget.tokens });
-    for (const child of children) this.#orphan(transaction, root, child);
+    for (const child of children) {
+      if (transaction.isStepFull) return position;
+      this.#orphan(transaction, root, child);
+    }
     const isLast = children.length < budget.tokens;
     return isLast && (await this.#removal.remove(transaction, root, budget)) ? undefined : position;
   }

@@ -18,9 +18,16 @@ const CUBBYHOLE_PAGE = 200;
 export class RevocationBudget {
   tokens: number;
   cubbyholeBytes = MAX_CUBBYHOLE_BYTES;
+  readonly #transaction: Pick<Transaction, "isStepFull">;
 
-  constructor({ isRetry }: Pick<Transaction, "isRetry">) {
-    this.tokens = isRetry ? MAX_TOKENS_OF_RETRY : MAX_TOKENS;
+  constructor(transaction: Pick<Transaction, "isRetry" | "isStepFull">) {
+    this.#transaction = transaction;
+    this.tokens = transaction.isRetry ? MAX_TOKENS_OF_RETRY : MAX_TOKENS;
+  }
+
+  /** Also by size: a token can have large metadata, or many leases. */
+  get isUsedUp(): boolean {
+    return this.tokens <= 0 || this.#transaction.isStepFull;
   }
 }
 

@@ -1,6 +1,7 @@
 // Revokes tokens. A token without children is removed in one proposal. Any other is first disabled, so that
 // it cannot be used or create children; a durable job then removes its descendants in bounded steps.
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import type { MountDependents } from "../model/lease.ts";
 import type { JobService } from "../model/services.ts";
 import { type JobEntry, type JobKind, JobPostponed } from "../state/job-record.ts";
@@ -65,7 +66,7 @@ async function revokeSome(
 ) {
   const budget = new RevocationBudget(transaction);
   for (const entry of entries) {
-    if (budget.tokens <= 0) return;
+    if (budget.isUsedUp) return;
     await revocation.begin(transaction, entry, { mode: "tree", budget });
   }
 }
@@ -102,6 +103,8 @@ export class TokenRevocation implements JobKind<RevocationState> {
     entry: TokenEntry,
     { mode, budget = new RevocationBudget(transaction) }: RevocationOptions,
   ): Promise<string | undefined> {
+    // A token that could be stored must be revocable, together with the others of its step.
+    transaction.extraBytes = MAX_EXTRA_BYTES;
     budget.tokens--;
     if (await this.#isRemovedAtOnce(transaction, entry, budget)) return undefined;
     const { name: root, accessor } = entry;
@@ -117,6 +120,7 @@ export class TokenRevocation implements JobKind<RevocationState> {
     { state }: JobEntry<RevocationState>,
     transaction: Transaction,
   ): Promise<RevocationState | undefined> {
+    transaction.extraBytes = MAX_EXTRA_BYTES;
     const { mode, ...position } = state;
     const remover = mode === "tree" ? this.#options.tree : this.#options.orphaning;
     const rest = await remover.removeSome(transaction, position);

@@ -59,7 +59,7 @@ export class TokenTree {
 
   #enterNext(walk: Walk): Frame | undefined {
     const { next, position, budget } = walk;
-    if (next === undefined || budget.tokens <= 0) return undefined;
+    if (next === undefined || budget.isUsedUp) return undefined;
     walk.next = undefined;
     const below = next === position.root ? undefined : this.#read(walk, next);
     if (below?.revoking) return this.#enter(walk, below);
@@ -94,7 +94,7 @@ export class TokenTree {
   /** @returns false when that needs another transaction */
   #descend(walk: Walk, parent: TokenEntry, child: string): boolean {
     const { transaction, budget, position, removed } = walk;
-    if (budget.tokens <= 0) return false;
+    if (budget.isUsedUp) return false;
     const entry = this.#read(walk, child);
     const isChild = entry?.parent === parent.name && child !== position.root;
     // A child that does not exist, has another parent or is the root itself is an error in the index.
