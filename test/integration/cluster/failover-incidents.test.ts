@@ -202,3 +202,30 @@ test("the documented token cancels and promotes, unless a policy denies the path
   for (const rejected of [plain, denied]) (await promoteWith(rejected)).expect(403);
   (await promoteWith(token)).expect(200);
 });
+
+test("a lost write's name is shown only if a list that exists shows it", async (t) => {
+  const { geneva, zurich, ...sites } = await twoSites(t);
+  await writeUntilTaken(geneva, "/v1/sys/namespaces/team", {});
+  await writeUntilTaken(geneva, "/v1/team/sys/mounts/v2", { type: "kv-v2" });
+  await writeUntilTaken(geneva, "/v1/sys/mounts/transit", { type: "transit" });
+  await writeUntilTaken(geneva, "/v1/transit/keys/hidden", {});
+  const policy = `path "sys/site/missing-writes" { capabilities = ["read", "sudo"] }
+    path "*" { capabilities = ["list"] }
+    path "transit/keys/" { capabilities = ["deny"] }
+    path "team/v2/metadata/hr/*" { capabilities = ["deny"] }`;
+  await writeUntilTaken(geneva, "/v1/sys/policies/acl/lists", { policy });
+  const { auth } = (await geneva.put("/v1/auth/token/create", { policies: ["lists"] })).expect(200).json;
+  await sites.partition();
+  await writeUntilTaken(geneva, "/v1/team/v2/data/hr/hidden", { data: { a: 1 } });
+  await writeUntilTaken(geneva, "/v1/transit/keys/hidden/rotate", {});
+  await writeUntilTaken(geneva, "/v1/team/v2/data/shop/shown", { data: { a: 1 } });
+  await writeUntilTaken(geneva, "/v1/kv/shown", { a: 1 });
+  await sites.failOver();
+  sites.heal();
+  await sites.follows();
+  const { writes } = await lostAt(sites.cluster.node(0).as(auth.client_token));
+  assert.deepEqual(
+    writes.map(({ path }) => path),
+    ["…", "…", "team/v2/data/shop/shown", "kv/shown"],
+  );
+});

@@ -242,6 +242,7 @@ function nodePaths(options: AssembleOptions, tokens: Tokens): AnyPath<unknown>[]
     ...failoverPaths({
       failover: options.failover,
       withoutSecrets,
+      placeOf: (request, path) => placeBelow(thread.cache, request, path),
       requireKeys: (keys) => quorum.requireKeys({ keys }),
       wallMs: () => node.wallMs(),
     }),

@@ -9,6 +9,8 @@ export interface Viewer {
   readonly acl: Pick<Acl, "allows" | "capabilities" | "listRule"> | undefined;
   /** Masks tokens and cubbyhole names in a path that is relative to its namespace. */
   readonly withoutSecrets: (path: string) => string;
+  /** The path whose list shows the names in a folder, if there is one. */
+  readonly listPathOf: (folder: string, operation: "list" | "scan") => string | undefined;
 }
 
 const HIDDEN = "…";
@@ -67,8 +69,11 @@ function maskedPath({ path = "", namespace = "", operation }: MissingWrite, view
 }
 
 function maySee(viewer: Viewer, path: string): boolean {
-  const folder = parentOf(path);
-  return hasAccess(viewer, path) || listsAll(viewer, "list", folder) || listsAll(viewer, "scan", folder);
+  const isShownBy = (operation: "list" | "scan"): boolean => {
+    const list = viewer.listPathOf(parentOf(path), operation);
+    return list !== undefined && listsAll(viewer, operation, list);
+  };
+  return hasAccess(viewer, path) || isShownBy("list") || isShownBy("scan");
 }
 
 function listsAll({ acl }: Viewer, operation: "list" | "scan", path: string, needsSudo = false): boolean {

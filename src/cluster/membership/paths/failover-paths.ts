@@ -1,14 +1,17 @@
 // DR failover: sys/site/take-over, and Vault Enterprise's path for it. The node that receives the request
 // serves it, since there is no leader.
+import type { NamespaceRef } from "#core/model/services.ts";
 import { type SystemReadCall, systemPath, systemReads } from "#core/model/system-path.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { nameList, wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { boolean, secretText } from "#sdk/logical/fields/scalars.ts";
+import { isKvType } from "#sdk/logical/kv-type.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
+import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { Failover } from "../lineage/failover.ts";
-import { missingWritesBody } from "../lineage/missing-writes-view.ts";
+import { missingWritesBody, type Viewer } from "../lineage/missing-writes-view.ts";
 import { type NodeState, recentFailoverAtMs, type SiteNode } from "../lineage/plan-failover.ts";
 
 export interface FailoverPathOptions {
@@ -17,6 +20,8 @@ export interface FailoverPathOptions {
   readonly requireKeys: (keys: readonly string[]) => Promise<void>;
   /** Masks tokens and cubbyhole names in a path. */
   readonly withoutSecrets: (path: string) => string;
+  /** Resolves the namespace of a path. */
+  readonly placeOf: (request: Request, path: string) => Required<NamespaceRef> & { readonly path: string };
   readonly wallMs: () => number;
 }
 
@@ -86,7 +91,7 @@ export function failoverPaths(options: FailoverPathOptions): AnyPath<unknown>[] 
   ];
 }
 
-function missingWritesPath({ failover, withoutSecrets }: FailoverPathOptions): AnyPath<unknown> {
+function missingWritesPath({ failover, withoutSecrets, placeOf }: FailoverPathOptions): AnyPath<unknown> {
   return systemPath({
     pattern: "site/missing-writes",
     access: "sudo",
@@ -94,11 +99,26 @@ function missingWritesPath({ failover, withoutSecrets }: FailoverPathOptions): A
     withoutLeader: "always",
     summary: "Writes of this node that were lost in a DR failover.",
     operations: {
-      read: systemReads(async ({ acl }) => ({
-        data: missingWritesBody(await failover.missingWrites(), { acl, withoutSecrets }),
-      })),
+      read: systemReads(async (call) => {
+        const viewer = { acl: call.acl, withoutSecrets, listPathOf: listPaths(call, placeOf) };
+        return { data: missingWritesBody(await failover.missingWrites(), viewer) };
+      }),
     },
   });
+}
+
+/** A wildcard rule also matches folders that cannot be listed, such as `data/` in KV v2. */
+function listPaths(call: SystemReadCall, placeOf: FailoverPathOptions["placeOf"]): Viewer["listPathOf"] {
+  return (folder, operation) => {
+    const place = placeOf(call.request, folder);
+    const route = call.findRoute(place.path, place);
+    if (!route) return undefined;
+    const { type, options, path } = route.mount.entry;
+    if (!isKvType(type) || options?.version !== "2")
+      return route.match?.path.operations[operation] ? folder : undefined;
+    const [, ...below] = route.relative.split("/");
+    return below.length > 0 ? `${place.namespacePath}${path}metadata/${below.join("/")}` : undefined;
+  };
 }
 
 async function execute(

@@ -24,8 +24,8 @@ function shownTo(acl: Acl, note: RequestNote) {
     head: { atMs: 0, isComplete: true },
     writes: [{ ...note, atMs: 0, isCommitted: true }],
   };
-  return JSON.parse(JSON.stringify(missingWritesBody([list], { acl, withoutSecrets }))).take_overs[0]
-    .writes[0];
+  const viewer = { acl, withoutSecrets, listPathOf: (folder: string) => folder };
+  return JSON.parse(JSON.stringify(missingWritesBody([list], viewer))).take_overs[0].writes[0];
 }
 
 test("cubbyhole names and tokens in paths are masked for every caller, in every namespace", () => {
