@@ -16,6 +16,9 @@ export class BrokerRejection extends Error {
   }
 }
 
+/** The request was checked against outdated settings. The next session has the current ones. */
+export class ServiceChanged extends BrokerRejection {}
+
 /** @returns `undefined` for an internal error */
 export function rejectionOf(error: unknown): BrokerRejection | undefined {
   if (error instanceof BrokerRejection) return error;

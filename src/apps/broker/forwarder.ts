@@ -9,7 +9,7 @@ import { hasBody } from "#lib/http/read-body.ts";
 import { leaveUnread } from "#lib/http/streamed-body.ts";
 import { tunnel, UPGRADE_HEADERS } from "#lib/http/tunnel.ts";
 import type { TakeChannel } from "#lib/http/upgrade.ts";
-import { BrokerRejection, rejectionOf, rejectionResponse } from "./broker-rejection.ts";
+import { BrokerRejection, rejectionOf, rejectionResponse, ServiceChanged } from "./broker-rejection.ts";
 import { type RangedResponse, sendWithWiderRange, withoutRange } from "./byte-ranges.ts";
 import type { BrokerCluster, Program, Use } from "./cluster/broker-cluster.ts";
 import { requirePlainMessages } from "./content-encoding.ts";
@@ -116,9 +116,10 @@ export class Forwarder {
       if (incoming.headers.expect !== undefined) outgoing.writeContinue();
     };
     try {
-      const judged = await this.#judge(incoming, { program, destination });
       const sending = { source: incoming, destination, signal: leaving.signal, onAdmitted };
-      const { cleaner, ...ranged } = await this.#send(judged, sending);
+      const { cleaner, ...ranged } = await withCurrentServices(async () =>
+        this.#send(await this.#judge(incoming, { program, destination }), sending),
+      );
       leaveUnread(incoming, outgoing);
       await passBack(ranged, outgoing, cleaner, leaving.signal);
     } catch (error) {
@@ -146,12 +147,14 @@ export class Forwarder {
     const leaving = new AbortController();
     incoming.socket.once("close", () => leaving.abort());
     try {
-      const judged = await this.#judge(incoming, { program, destination });
-      // Compressed messages could not be redacted.
-      const { "sec-websocket-extensions": _, ...headers } = withoutRange(judged.head).headers;
-      const head = { ...judged.head, headers: { ...headers, ...Object.fromEntries(UPGRADE_HEADERS) } };
       const sending = { source: incoming, destination, signal: leaving.signal, onAdmitted: () => undefined };
-      const { response, cleaner } = await this.#send({ ...judged, head }, sending);
+      const { response, cleaner } = await withCurrentServices(async () => {
+        const judged = await this.#judge(incoming, { program, destination });
+        // Compressed messages could not be redacted.
+        const { "sec-websocket-extensions": _, ...headers } = withoutRange(judged.head).headers;
+        const head = { ...judged.head, headers: { ...headers, ...Object.fromEntries(UPGRADE_HEADERS) } };
+        return this.#send({ ...judged, head }, sending);
+      });
       if (response.channel === undefined) return await rejectedUpgrade(response, cleaner, leaving.signal);
       const between = cleaner.isIdle ? [] : [webSocketCleaner(cleaner)];
       return tunnel(response.channel, { headers: cleanHeaders(response.headers, cleaner) }, ...between);
@@ -247,6 +250,19 @@ export class Forwarder {
     if (rejection) this.#options.logger.info("rejected", { host, method, reason: rejection.message });
     else this.#options.logger.error("request failed", { host, method, reason: String(error) });
     return rejectionResponse(rejection, headers);
+  }
+}
+
+const MAX_ATTEMPTS = 3;
+
+/** Repeating is safe: without a credential, nothing was sent and no body was consumed. */
+async function withCurrentServices(checkAndSend: () => Promise<Received>): Promise<Received> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await checkAndSend();
+    } catch (error) {
+      if (!(error instanceof ServiceChanged) || attempt === MAX_ATTEMPTS) throw error;
+    }
   }
 }
 

@@ -28,6 +28,8 @@ export interface Service extends RequestRules {
   readonly placeholder: string;
   /** Private networks that the hosts may lead to. */
   readonly allowedAddresses: readonly string[];
+  /** Lets the cluster detect that this copy is outdated. Version 0.1.0 sends none. */
+  readonly digest?: string;
 }
 
 export interface Session {
@@ -61,6 +63,7 @@ export interface BrokerCluster {
    * Authorizes and audits one request, after approval if required.
    * @param signal cancels the wait. @param onWait is called repeatedly during the wait, and may throw to stop
    * it
+   * @throws ServiceChanged
    */
   credential(use: Use, signal: AbortSignal, onWait?: OnWait): Promise<Credential>;
   /** Has a certificate for the host that clients trust. */

@@ -21,6 +21,10 @@ export class ShortMemory<T> {
     this.#nowMs = nowMs;
   }
 
+  delete(key: string): void {
+    this.#kept.delete(key);
+  }
+
   /** @returns also whether it was a cache hit. Failures are not cached */
   async get(key: string, ask: () => Promise<TimedValue<T>>): Promise<{ value: T; isRemembered: boolean }> {
     const known = this.#kept.get(key);

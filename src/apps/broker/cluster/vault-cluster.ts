@@ -6,7 +6,7 @@ import { isJsonObject, type JsonObject, numberOf, textOf, textsOf } from "#lib/c
 import { ApiError, reasonInOneLine } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
-import { BrokerRejection } from "../broker-rejection.ts";
+import { BrokerRejection, ServiceChanged } from "../broker-rejection.ts";
 import type {
   BrokerCluster,
   Credential,
@@ -33,6 +33,9 @@ const APPROVAL_MS = 120_000;
 const APPROVAL_POLL_MS = 1000;
 const OUTCOME_UNKNOWN = 409;
 const WAITS_FOR_APPROVAL = /\bwaits for approval\b/;
+const SERVICE_CHANGED = /\bthe service has changed\b/;
+
+const keyOf = ({ address, token }: Program): string => `${address} ${token}`;
 
 export class VaultCluster implements BrokerCluster {
   readonly #options: VaultClusterOptions;
@@ -45,7 +48,7 @@ export class VaultCluster implements BrokerCluster {
   }
 
   async session({ token, address }: Program): Promise<Session> {
-    const { value } = await this.#sessions.get(`${address} ${token}`, async () => {
+    const { value } = await this.#sessions.get(keyOf({ token, address }), async () => {
       const data = await this.#ask("session", { token, address });
       const services = isJsonObject(data.services) ? Object.entries(data.services) : [];
       const read = services.flatMap(([name, service]) =>
@@ -57,7 +60,7 @@ export class VaultCluster implements BrokerCluster {
   }
 
   lastKnownSession(program: Program): Promise<Session> {
-    return this.#lastSessions.get(`${program.address} ${program.token}`, this.session(program));
+    return this.#lastSessions.get(keyOf(program), this.session(program));
   }
 
   /** Polls while the request waits for approval. */
@@ -68,6 +71,10 @@ export class VaultCluster implements BrokerCluster {
       try {
         return await this.#fetch(use);
       } catch (error) {
+        if (error instanceof BrokerRejection && SERVICE_CHANGED.test(error.message)) {
+          this.#sessions.delete(keyOf(use.program));
+          throw new ServiceChanged(error.status, error.message);
+        }
         const isWaiting = error instanceof BrokerRejection && WAITS_FOR_APPROVAL.test(error.message);
         if (!isWaiting || performance.now() > deadlineMs) throw error;
         onWait?.(error);
@@ -91,7 +98,8 @@ export class VaultCluster implements BrokerCluster {
   }
 
   async #fetch({ program, service, host, method, path, hasOverride }: Use): Promise<Credential> {
-    const use = { host, method, path, ...(hasOverride && { has_override: true }) };
+    const { digest } = service;
+    const use = { host, method, path, ...(hasOverride && { has_override: true }), ...(digest && { digest }) };
     const data = await this.#ask(`fetch/${service.name}`, { ...program, ...use });
     if (service.place !== "aws") return textOf(data.credential);
     return {
@@ -150,5 +158,6 @@ export function readService(name: string, data: JsonObject): Service {
     username: textOf(data.username),
     placeholder: textOf(data.placeholder),
     allowedAddresses: textsOf(data.allowed_addresses),
+    digest: textOf(data.digest),
   };
 }

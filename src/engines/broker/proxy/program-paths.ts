@@ -8,7 +8,7 @@ import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { EntitlingUpdate, SubRequests } from "#sdk/logical/sub-requests.ts";
 import type { BrokerMount } from "../broker-mount.ts";
-import { describeService, requireService, type Service } from "../services/service.ts";
+import { describeService, digestOf, type Service, services } from "../services/service.ts";
 import { type Credential, credentialIn, isStored, requireFields } from "../use/credential.ts";
 import { leasedCredential } from "../use/leased-credential.ts";
 import { usableServices, usePathOf } from "../use/usable.ts";
@@ -23,8 +23,12 @@ const fetchFields = {
   ...sessionFields,
   ...useFields,
   has_override: boolean("The request has a header or query parameter that may override its method or path."),
+  digest: text("Digest of the service as the proxy has cached it. An outdated one is rejected."),
 };
 type Call = ReadCall<typeof fetchFields>;
+
+/** Proxies recognize this text. */
+const SERVICE_CHANGED = "the service has changed: retry the request";
 
 export const programPaths = [
   definePath<BrokerMount>()(sessionFields, {
@@ -42,30 +46,34 @@ export const programPaths = [
 async function describeSession(mount: BrokerMount, call: ReadCall<typeof sessionFields>): Promise<Response> {
   const program = await programIn(call);
   const { accessor, name } = programOf(program.caller);
-  const services = await usableServices(mount, call.cachedStorage, program);
+  const usable = await usableServices(mount, call.cachedStorage, program);
   return {
     data: {
       accessor,
       display_name: name,
       ttl: rememberedSeconds(program.caller, call.nowMs),
-      services: Object.fromEntries(services.map(([one, service]) => [one, describeService(service)])),
+      services: Object.fromEntries(usable.map(([one, service]) => [one, describeService(service)])),
     },
   };
 }
 
 /** One read and no writes, so it is never retried: each use of the application's token counts. */
 async function fetchCredential(mount: BrokerMount, call: Call): Promise<Response> {
-  const { name = "", host = "", method = "", path = "" } = call.fields;
+  const { name = "", host = "", method = "", path = "", digest: cached } = call.fields;
   const program = await programIn(call);
+  const service = services.find(call.cachedStorage, name);
+  // Checked first, so that the proxy's retry costs no token use or one-time approval.
+  if (service && cached && cached !== digestOf(service)) throw rejection(SERVICE_CHANGED);
   if (call.fields.has_override) requireUnrestricted(program, usePathOf(mount, name), host);
   const use = { path: usePathOf(mount, name), parameters: new Map(Object.entries({ host, method, path })) };
   const result = await program.update(use.path, use.parameters).catch((error) => {
     throw aboutProgram(error);
   });
-  const { approval, ttl } = result?.data ?? {};
+  const { approval, ttl, digest } = result?.data ?? {};
   if (approval !== undefined)
     throw rejection(`the request waits for approval ${approval}: an approver must allow it`);
-  const service = requireService(call.cachedStorage, name);
+  // Otherwise one version's rules could release another version's credential.
+  if (!service || digest !== digestOf(service)) throw rejection(SERVICE_CHANGED);
   const lent = await asDelegator(program, service, use);
   if (isStored(lent, service)) {
     const fields = fieldsIn(lent, service.source, await lent.read(service.source));

@@ -1,7 +1,9 @@
 // A brokered service: its allowed hosts, how the credential is injected, and its source.
+import { encodeHex } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { pathProblem } from "#lib/base/request-pattern.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import type { Delegator } from "#sdk/logical/delegator.ts";
@@ -137,13 +139,24 @@ export function requireService(cachedStorage: ReadStorageView, name: string): Se
   return service;
 }
 
+/** Keyed by the cached record. */
+const digests = new WeakMap<Service, string>();
+
+/** Tells whether two steps of a request used the same settings, source and author. */
+export function digestOf(service: Service): string {
+  const digest = digests.get(service) ?? encodeHex(sha256(JSON.stringify(service)));
+  digests.set(service, digest);
+  return digest;
+}
+
 /** The proxy's view, with defaults applied. Omits the credential and its source. */
 export function describeService(service: Service): JsonObject {
   const { source, source_field, template, ...shown } = serviceSettings.describe(service);
   const { place, placeName, placeFormat } = service;
   const name = placeName || (place === "header" ? "Authorization" : "");
   const scheme = name === "Authorization" ? "Bearer " : "";
-  return { ...shown, place_name: name, place_format: placeFormat || scheme + CREDENTIAL };
+  const format = placeFormat || scheme + CREDENTIAL;
+  return { ...shown, place_name: name, place_format: format, digest: digestOf(service) };
 }
 
 function requirePathRule(rule: string): string {

@@ -8,7 +8,7 @@ import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts"
 import type { Response } from "#sdk/logical/response.ts";
 import { approvalStatus } from "../approvals/approval-status.ts";
 import type { BrokerMount } from "../broker-mount.ts";
-import { requireService } from "../services/service.ts";
+import { digestOf, requireService } from "../services/service.ts";
 import { usableServices } from "./usable.ts";
 import { programOf, rememberedSeconds, requireAllowedUse } from "./use.ts";
 import { listUses, noteUse } from "./used.ts";
@@ -84,5 +84,7 @@ async function decideUse(mount: BrokerMount, call: WriteCall<typeof useFields>):
   if (typeof approval === "object") return { data: { approval: approval.asked } };
   noteUse(storage, program, use);
   const isOnce = approval === "allowed once" || caller?.hasCountedUses;
-  return { data: { ttl: isOnce || !caller ? 0 : rememberedSeconds(caller, nowMs) } };
+  const ttl = isOnce || !caller ? 0 : rememberedSeconds(caller, nowMs);
+  // For proxy/fetch, which must know which settings allowed the request.
+  return { data: { ttl, ...(call.request.parentId !== undefined && { digest: digestOf(wanted) }) } };
 }

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { connect, constants } from "node:http2";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
+import { ServiceChanged } from "#apps/broker/broker-rejection.ts";
 import { type Api, BrokerLab } from "#test/broker/broker-lab.ts";
 import { PLACEHOLDER, SECRET } from "#test/broker/fake-broker-cluster.ts";
 
@@ -116,4 +117,32 @@ test("a response with a compressing transfer coding is not passed on", async () 
     void outgoing.setHeader("transfer-encoding", "gzip, chunked").end(gzipSync(SECRET));
   await using lab = await BrokerLab.start({ api });
   assert.equal((await lab.request()).status, 502);
+});
+
+const changed = () => Promise.reject(new ServiceChanged(403, "the service has changed"));
+
+test("a request is checked again if its service has changed", async (t) => {
+  await using lab = await BrokerLab.start({ api: () => assert.fail("it was sent") });
+  const { programs } = lab.cluster;
+  t.mock.method(
+    lab.cluster,
+    "credential",
+    () => {
+      for (const [token, services] of programs)
+        programs.set(
+          token,
+          services.map((service) => ({ ...service, methods: ["GET"] })),
+        );
+      return changed();
+    },
+    { times: 1 },
+  );
+  const headers = { authorization: `Bearer ${PLACEHOLDER}`, "x-http-method-override": "DELETE" };
+  assert.match((await lab.request({ headers })).text, /restricts methods or paths/);
+});
+
+test("a service that keeps changing rejects the request", async (t) => {
+  await using lab = await BrokerLab.start({ api: () => assert.fail("it was sent") });
+  t.mock.method(lab.cluster, "credential", changed);
+  assert.match((await lab.request()).text, /the service has changed/);
 });

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ServiceChanged } from "#apps/broker/broker-rejection.ts";
 import type { Use } from "#apps/broker/cluster/broker-cluster.ts";
 import { VaultCluster } from "#apps/broker/cluster/vault-cluster.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
@@ -62,4 +63,22 @@ test("a program that has left waits for nobody", async () => {
   const waiting = lab.cluster.credential(aUse("/keys", ["GET /keys"]), AbortSignal.abort());
   await assert.rejects(waiting, /waits for approval 17/);
   assert.equal(lab.asked().length, 1);
+});
+
+test("the session is loaded again after the cluster reports a changed service", async () => {
+  let digest = "old";
+  await using lab = await aCluster(({ url, body }) => {
+    if (url.endsWith("/session")) return { json: { data: { ttl: 10, services: { github: { digest } } } } };
+    return JSON.parse(body).digest === digest
+      ? { json: { data: { credential: SECRET } } }
+      : { status: 403, json: { errors: ["the service has changed: retry the request"] } };
+  });
+  const use = async (): Promise<Use> => {
+    const [service = assert.fail("no service")] = (await lab.cluster.session(program)).services;
+    return { ...aUse("/user"), service };
+  };
+  const outdated = await use();
+  digest = "new";
+  await assert.rejects(lab.cluster.credential(outdated, signal), ServiceChanged);
+  assert.equal(await lab.cluster.credential(await use(), signal), SECRET);
 });

@@ -1,6 +1,7 @@
 // Programs use secrets that they never see: what each token gets, and what it does not.
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
+import { SubRequestDispatcher } from "#core/pipeline/sub-requests.ts";
 import { aBroker, done, KEY } from "./broker-stage.ts";
 
 test("the proxy gets the credential for a program that may use the service, and the program only a placeholder", async () => {
@@ -220,4 +221,54 @@ test("the total size of a token's services is limited, and other tokens keep wor
   });
   assert.deepEqual(Object.keys(selected.data?.services ?? {}), ["github"]);
   assert.deepEqual(Object.keys((await done(core.get("broker/usable", program))).data.services), ["github"]);
+});
+
+const CHANGED = ["the service has changed: retry the request"];
+
+/** Points the service at another host and credential, just before or after a use is authorized. */
+async function changedDuringFetch(t: TestContext, when: "before" | "after") {
+  const { core, fetch } = await aBroker();
+  await done(core.post("secret/data/other", { data: { token: "other-credential" } }));
+  const change = async () => {
+    await done(
+      core.post("broker/services/github", { hosts: "other.example.com", source: "secret/data/other" }),
+    );
+    // The next request refreshes the thread's cache.
+    await done(core.get("broker/services/github"));
+  };
+  const { update } = SubRequestDispatcher.prototype;
+  t.mock.method(
+    SubRequestDispatcher.prototype,
+    "update",
+    async function (this: SubRequestDispatcher, ...parameters: Parameters<typeof update>) {
+      if (when === "before") await change();
+      const response = await update.apply(this, parameters);
+      if (when === "after") await change();
+      return response;
+    },
+    { times: 1 },
+  );
+  return fetch;
+}
+
+test("a service's former host does not get its new credential", async (t) => {
+  const fetch = await changedDuringFetch(t, "after");
+  assert.equal((await fetch()).data.credential, KEY);
+});
+
+test("a service's new host does not get its former credential", async (t) => {
+  const fetch = await changedDuringFetch(t, "before");
+  assert.deepEqual((await fetch({ host: "other.example.com" })).errors, CHANGED);
+});
+
+test("a proxy with outdated settings gets no credential, and consumes no token use", async () => {
+  const { core, proxy, token } = await aBroker();
+  const program = { token: await token("program", { num_uses: 2 }), address: "127.0.0.1" };
+  const session = async () => (await done(core.post("broker/proxy/session", program, proxy))).data;
+  const use = { ...program, host: "api.github.com", method: "GET", path: "/user" };
+  const fetch = (digest: string) => core.post("broker/proxy/fetch/github", { ...use, digest }, proxy);
+  const { digest } = (await session()).services.github;
+  await done(core.post("broker/services/github", { place: "basic" }));
+  for (let count = 0; count < 2; count++) assert.deepEqual((await fetch(digest)).errors, CHANGED);
+  assert.equal((await fetch((await session()).services.github.digest)).data.credential, KEY);
 });
