@@ -60,10 +60,14 @@ function found(status: CheckStatus, name: string, message: string, advice: strin
 }
 
 function ofNode(node: string, report: NodeReport, nowMs: number, repair: string): readonly Check[] {
-  const { records, damaged, isWhole, freeBytes, bytes, failingSeals, certificateEnds } = report;
+  const { records, restartObstacle, damaged, isWhole, freeBytes, bytes, failingSeals, certificateEnds } =
+    report;
   const checks: Check[] = [];
   if (damaged.length > 0) checks.push(found("fail", node, `damaged records: ${damaged.join(", ")}`, repair));
-  else if (records === 0) checks.push(found("fail", node, "a table of its data is corrupt", repair));
+  else if (restartObstacle !== undefined) {
+    const message = `${restartObstacle} is missing or corrupt, so the node cannot restart`;
+    checks.push(found("fail", node, message, `Save a snapshot before the node stops. ${repair}`));
+  } else if (records === 0) checks.push(found("fail", node, "a table of its data is corrupt", repair));
   else if (!isWhole) checks.push(found("fail", node, "records are missing, or outdated", repair));
   const neededBytes = Math.max(MIN_FREE_BYTES, SPACE_FACTOR * bytes);
   if (freeBytes < neededBytes) {

@@ -4,8 +4,10 @@ import { clusterKey } from "#storage/key-areas.ts";
 import type { ComparedAccounts } from "../state/compared-accounts.ts";
 
 export interface NodeReport {
-  /** 0: a table is corrupt, so no record was read. */
+  /** 0: a file is damaged, so no record was read. */
   readonly records: number;
+  /** A missing or corrupt file that prevents a restart, relative to the data directory. */
+  readonly restartObstacle?: string;
   /** The stored size of all records. */
   readonly bytes: number;
   /** The first few keys of records that do not decrypt. */

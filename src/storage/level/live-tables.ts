@@ -16,9 +16,11 @@ const NEW_FILE = 7;
 
 interface LiveTables {
   readonly numbers: ReadonlySet<number>;
-  /** The manifest's last edit is whole. LevelDB ignores a truncated one, and then shows an older state. */
-  readonly isComplete: boolean;
+  readonly manifest: ManifestCondition;
 }
+
+/** LevelDB ignores a truncated last edit, and then shows an older state. It may also still be writing it. */
+type ManifestCondition = "complete" | "truncated" | "corrupt";
 
 /** For a damaged manifest, which LevelDB does not open, returns the tables before the damage. */
 export function liveTables(manifest: Uint8Array): LiveTables {
@@ -26,11 +28,10 @@ export function liveTables(manifest: Uint8Array): LiveTables {
   const edits = editsOf(manifest);
   let next = edits.next();
   for (; !next.done; next = edits.next()) applyEdit(numbers, new VarintReader(next.value));
-  return { numbers, isComplete: next.value };
+  return { numbers, manifest: next.value };
 }
 
-/** @returns whether nothing follows the last edit */
-function* editsOf(manifest: Uint8Array): Generator<Uint8Array, boolean> {
+function* editsOf(manifest: Uint8Array): Generator<Uint8Array, ManifestCondition> {
   let edit: Uint8Array[] = [];
   let at = 0;
   while (at + HEADER_BYTES <= manifest.length) {
@@ -40,7 +41,9 @@ function* editsOf(manifest: Uint8Array): Generator<Uint8Array, boolean> {
       continue;
     }
     const end = at + HEADER_BYTES + ((manifest[at + 4] ?? 0) | ((manifest[at + 5] ?? 0) << 8));
-    if (end > manifest.length || !hasChecksum(manifest, at, [at + 6, end])) return false;
+    if (end - at > left) return "corrupt";
+    if (end > manifest.length) return "truncated";
+    if (!hasChecksum(manifest, at, [at + 6, end])) return "corrupt";
     edit.push(manifest.subarray(at + HEADER_BYTES, end));
     const kind = manifest[at + 6];
     at = end;
@@ -48,7 +51,7 @@ function* editsOf(manifest: Uint8Array): Generator<Uint8Array, boolean> {
     yield concatBytes(...edit);
     edit = [];
   }
-  return at === manifest.length && edit.length === 0;
+  return at === manifest.length && edit.length === 0 ? "complete" : "truncated";
 }
 
 function applyEdit(live: Set<number>, edit: VarintReader): void {

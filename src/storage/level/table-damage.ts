@@ -1,6 +1,6 @@
 // Verifies the checksums of all tables in a LevelDB directory. LevelDB's binding does not offer this, and a
 // damaged block makes LevelDB return wrong records or crash the process.
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { type Disk, DiskError, type DiskFile } from "../disk/disk.ts";
@@ -71,16 +71,27 @@ export function findTableDamage(disk: Disk, directory: string): string | undefin
   return undefined;
 }
 
+interface Tables {
+  readonly paths: readonly string[];
+  readonly isComplete: boolean;
+  /** The manifest or the file that names it, if it is missing or corrupt. */
+  readonly damagedFile: string | undefined;
+}
+
 /** Skips missing files, which LevelDB reports by name. */
-function tablesOf(disk: Disk, directory: string): { paths: readonly string[]; isComplete: boolean } {
+function tablesOf(disk: Disk, directory: string): Tables {
   const read = fileReader();
   const current = join(directory, "CURRENT");
-  if (!disk.exists(current)) return { paths: [], isComplete: true };
+  if (!disk.exists(current)) return { paths: [], isComplete: true, damagedFile: current };
   const manifest = join(directory, utf8Text(contentOf(disk, current, read)).trim());
-  if (!disk.exists(manifest)) return { paths: [], isComplete: false };
-  const { numbers, isComplete } = liveTables(contentOf(disk, manifest, read));
+  if (!disk.exists(manifest)) return { paths: [], isComplete: false, damagedFile: manifest };
+  const { numbers, manifest: condition } = liveTables(contentOf(disk, manifest, read));
   const paths = [...numbers].map((number) => join(directory, `${String(number).padStart(6, "0")}.ldb`));
-  return { paths, isComplete };
+  return {
+    paths,
+    isComplete: condition === "complete",
+    damagedFile: condition === "corrupt" ? manifest : undefined,
+  };
 }
 
 /** About 4 GB of state. Each table stays open until it is checked. */
@@ -136,21 +147,41 @@ export class TableCheck {
 }
 
 /**
- * Call before reading the whole state of a running node, which a corrupt block would crash.
- * @param pause awaited between two tables @returns false also if the tables cannot be checked
+ * Call before reading the whole state of a running node, which a corrupt block would crash. Opens one table
+ * at a time, so that it works for a state of any size.
+ * @param pause awaited between two tables
  */
 export async function hasCorruptTable(
   dataDirectory: string,
   pause: () => Promise<unknown> = nextTurn,
 ): Promise<boolean> {
-  const check = TableCheck.begin(new NodeDisk(), stateDirectory(dataDirectory));
-  if (!check) return false;
-  try {
-    for (; ; await pause()) {
-      const isIntact = check.step();
-      if (isIntact !== undefined) return !isIntact;
+  const disk = new NodeDisk();
+  const read = fileReader();
+  for (const path of tablesOf(disk, stateDirectory(dataDirectory)).paths) {
+    try {
+      if (damagedBlock(contentOf(disk, path, read)) !== undefined) return true;
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      // Other errors are not corruption: a compaction may have deleted the table, for example.
+      if (error.errno === "EIO") return true;
     }
-  } finally {
-    check.close();
+    await pause();
   }
+  return false;
+}
+
+/**
+ * Returns the name of a missing or corrupt file that prevents a running node from restarting. LevelDB does
+ * not notice: it reads the manifest only once, and keeps tables open.
+ */
+export function findRestartObstacle(dataDirectory: string, disk: Disk = new NodeDisk()): string | undefined {
+  const directory = stateDirectory(dataDirectory);
+  const find = (): string | undefined => {
+    const { paths, damagedFile } = tablesOf(disk, directory);
+    return damagedFile ?? paths.find((path) => !disk.exists(path));
+  };
+  const path = find();
+  // A compaction deletes a table only after the manifest drops it. A restore deletes the whole directory.
+  const isConfirmed = path !== undefined && path === find() && directory === stateDirectory(dataDirectory);
+  return isConfirmed ? relative(dataDirectory, path) : undefined;
 }

@@ -1,6 +1,6 @@
 // LevelDB aborts the process when it reads a zeroed block, so checks and snapshots must find the block first.
 import assert from "node:assert/strict";
-import { closeSync, openSync, readdirSync, readFileSync, writeSync } from "node:fs";
+import { closeSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { stateDirectory } from "#storage/disk/state-directory.ts";
@@ -38,4 +38,18 @@ test("an integrity check reports a corrupt table", async () => {
 
 test("a snapshot of a corrupt table fails with the reason", async () => {
   assert.match((await client.get(SNAPSHOT)).expect(500).json.errors[0], /this node's data is damaged/);
+});
+
+test("a node with a corrupt table rejects a restore", async () => {
+  const response = await client.send({ method: "POST", path: SNAPSHOT, body });
+  assert.match(response.expect(400).json.errors[0], /this node's data is damaged/);
+});
+
+test("an integrity check names a file that prevents a restart", async () => {
+  rmSync(join(directory, "CURRENT"));
+  (await client.put("/v1/sys/verification", {})).expect(200);
+  await until("the finding", async () => {
+    const { data } = await client.get("/v1/sys/verification");
+    return JSON.stringify(data).includes("CURRENT is missing or corrupt, so the node cannot restart");
+  });
 });

@@ -7,7 +7,6 @@ import { ArchiveStaging } from "#backup/archive-staging.ts";
 import { SnapshotService } from "#backup/snapshot-service.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
-import { TableCheck } from "#storage/level/table-damage.ts";
 import { REPLACED_ID_KEY } from "#storage/snapshot/restore-progress.ts";
 import { inChunks } from "#test/snapshot-archive.ts";
 import { archive as validArchive } from "#test/snapshot-schedules.ts";
@@ -100,11 +99,6 @@ for (const hasOwnKey of [true, false])
     const expected = hasOwnKey ? [{ key: REPLACED_ID_KEY, value: utf8("data") }] : [];
     assert.deepEqual(putInPlace.mock.calls[0]?.arguments[2], expected);
   });
-
-test("a node with a corrupt table rejects a restore", async (t) => {
-  t.mock.method(TableCheck, "begin", () => ({ step: () => false, close: () => {} }));
-  await assert.rejects(aService({}).restore(inChunks(validArchive), FORCED), /this node's data is damaged/);
-});
 
 test("downloads that stall give up their slots", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });

@@ -18,7 +18,7 @@ import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
 import type { PageSize } from "#storage/level/level-ranges.ts";
 import { isCorruption } from "#storage/level/record-snapshot.ts";
-import { hasCorruptTable } from "#storage/level/table-damage.ts";
+import { findRestartObstacle, hasCorruptTable } from "#storage/level/table-damage.ts";
 import { APPLIED_STATE_KEY, decodeAppliedState } from "#storage/state/applied-state.ts";
 import type { StateMark } from "#storage/state/state-marks.ts";
 import type { WriteAsNode } from "../listener-certificates/issue-certificate.ts";
@@ -45,7 +45,8 @@ export interface NodeVerificationOptions {
   readonly checkSnapshots: () => Promise<NodeReport["snapshotProblems"]>;
 }
 
-type CheckedState = ReturnType<StateCheck["conclude"]> & { readonly mark?: StateMark };
+type CheckedState = ReturnType<StateCheck["conclude"]> &
+  Pick<NodeReport, "restartObstacle"> & { readonly mark?: StateMark };
 
 /** The report on a state that cannot be read safely. */
 const CORRUPT: CheckedState = { records: 0, bytes: 0, damaged: [], isWhole: false };
@@ -142,7 +143,7 @@ export class NodeVerification {
     const marks = await peers.consensus.call("stateMarks");
     const { backends } = await node.sealCondition();
     // These checks read records too.
-    const isReadable = found !== CORRUPT;
+    const isReadable = state.records > 0;
     return {
       ...state,
       stateHashes: hashesOf(mark ? [...marks, mark] : marks),
@@ -171,6 +172,8 @@ export class NodeVerification {
       await thread.pause(PAUSE_FACTOR * (thread.monotonicMs() - startedMs), signal);
       startedMs = thread.monotonicMs();
     };
+    const restartObstacle = findRestartObstacle(data.dataDirectory);
+    if (restartObstacle !== undefined) return { ...CORRUPT, restartObstacle };
     if (await hasCorruptTable(data.dataDirectory, pause)) return CORRUPT;
     if (signal.aborted) return undefined;
     const check = new StateCheck(thread.barrier);
