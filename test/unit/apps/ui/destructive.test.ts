@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { isDestructive, isStored } from "#apps/ui/screens/api/destructive.ts";
+import { isDestructive, isStored, rotatedAccounts } from "#apps/ui/screens/api/destructive.ts";
 import { pathsIn } from "#apps/ui/screens/api/open-api.ts";
 import { openApiOf } from "#core/help/open-api.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -94,4 +94,15 @@ test("each screen that deletes, revokes or rotates has a question", () => {
     return unasked.length > 0 && !text.includes("question=") && !(file in EXCEPTIONS);
   });
   assert.deepEqual(silent, []);
+});
+
+test("a new static role asks first in every engine", () => {
+  const input = { fields: [], typed: { username: "robot" }, before: {} };
+  const asking = ENGINES.flatMap(({ type, paths }) =>
+    pathsIn(openApiOf([{ base: "/", parameters: [], paths: paths as AnyPath<unknown>[] }]))
+      .filter(({ template }) => /^static-roles?\/\{name\}$/.test(template))
+      .map((path) => [type, rotatedAccounts(type, path, input)] as const),
+  );
+  assert.ok(asking.length >= 4);
+  for (const [type, names] of asking) assert.deepEqual(names, ["robot"], type);
 });

@@ -18,10 +18,13 @@ export function isDestructive({ template, write = "", read }: ApiPath): boolean 
   return WITH_STATUS.test(template) || (read === undefined && namesDestruction(`${template} ${write}`));
 }
 
-/** Existing accounts that lose their password when a static role or a library takes them over. */
+/** Engines whose static roles rotate access keys. */
+export const WITH_ACCESS_KEYS = ["aws", "alicloud"];
+
+/** Existing accounts that lose a password or access key when a static role or a library takes them over. */
 export function rotatedAccounts(type: string, { template }: ApiPath, input: Sent): readonly string[] {
   const { typed, before, stored } = input;
-  if (type !== "database" && type !== "ldap") return [];
+  if (!["database", "ldap", ...WITH_ACCESS_KEYS].includes(type)) return [];
   if (template.startsWith("static-role"))
     return stored || typed.skip_import_rotation === "true" ? [] : linesOf(typed.username ?? "");
   if (template !== "library/{name}") return [];

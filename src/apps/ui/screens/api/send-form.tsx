@@ -17,7 +17,7 @@ import { labelFor, labelOf } from "../../texts/api-name.tsx";
 import { fill, t } from "../../texts/texts.ts";
 import { fitsInPath } from "../identity/names.ts";
 import { withApiSource } from "../mounts/broker-source.tsx";
-import { isDestructive, isStored, rotatedAccounts } from "./destructive.ts";
+import { isDestructive, isStored, rotatedAccounts, WITH_ACCESS_KEYS } from "./destructive.ts";
 import { firstConnection, following } from "./field-follow.ts";
 import { firstOf, groupsOf } from "./field-groups.ts";
 import { FieldGroups } from "./field-input.tsx";
@@ -192,7 +192,8 @@ async function confirmLoss(
     if (names !== "" && !(await confirmed(fill(question, { names }), action))) return false;
   }
   const name = rotatedAccounts(type, path, input).join(", ");
-  if (name !== "") return confirmed(fill(t.rotateQuestion, { name }), t.rotateNow);
+  const rotation = WITH_ACCESS_KEYS.includes(type) ? t.rotateAccessKeyQuestion : t.rotateQuestion;
+  if (name !== "") return confirmed(fill(rotation, { name }), t.rotateNow);
   if (!isDestructive(path)) return true;
   const targets = changesOf(type, input).map(({ label, from, to }) =>
     from === undefined ? label : `${label}: ${to}`,
