@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { axeFindings } from "#test/browser/axe.ts";
 import { withoutBrowser } from "#test/browser/browser.ts";
-import { handsOn } from "#test/browser/hands.ts";
+import { handsOn, labelled } from "#test/browser/hands.ts";
 import { openNamespace } from "#test/browser/server-with-page.ts";
 
 const skip = withoutBrowser;
@@ -147,6 +147,34 @@ test("the requester sees the grant on Home", { skip }, async () => {
   await put(`identity/access/request/${id}`, { decision: "grant" });
   await open("");
   await shown(/^Granted until/, panel("Your access requests"));
+});
+
+async function visitWith(name: string, policy: string, screen: string) {
+  await put(`sys/policies/acl/${name}`, { policy });
+  const { auth } = (await put("auth/token/create", { policies: [name] })).json;
+  await page().goto(at(screen));
+  await logIn(page(), auth.client_token);
+}
+
+test("a role that cannot be read issues a certificate", { skip }, async () => {
+  await put("pki/root/generate/internal", { common_name: "ca", key_type: "ec", ttl: "48h" });
+  await put("pki/roles/web", { allow_any_name: true, key_type: "ec", ttl: "1h" });
+  await visitWith("issuer", 'path "pki/issue/web" { capabilities = ["update"] }', "secrets/pki/roles/web");
+  await fill(page(), { common_name: "web.example" });
+  const issued = page().waitForResponse(/pki\/issue\/web$/);
+  await press("Issue");
+  assert.equal((await issued).status(), 200);
+});
+
+test("a role that cannot be written has no settings form", { skip }, async () => {
+  assert.equal(await panel("Settings").count(), 0);
+});
+
+test("an SSH role that cannot be read offers the action that the policy allows", { skip }, async () => {
+  await put("sys/mounts/ssh", { type: "ssh" });
+  await put("ssh/roles/ops", { key_type: "otp", default_user: "ops", cidr_list: "192.0.2.0/24" });
+  await visitWith("ops", 'path "ssh/creds/ops" { capabilities = ["update"] }', "secrets/ssh/roles/ops");
+  await labelled(page(), "ip").waitFor();
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
-import { unless } from "../../api/read.ts";
+import { hasStatus, unless } from "../../api/read.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
@@ -57,14 +57,15 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
     );
   }, [mount, address]);
   useChanges(stored.reload);
-  if (stored.isLoading && (readsAtOnce || isConfig) && !stored.value) return <Waiting />;
+  const mayExist = isFoundOrDenied(stored);
+  if (stored.isLoading && (readsAtOnce || isConfig) && !mayExist) return <Waiting />;
   return (
     <>
       <Failure error={stored.error} />
       {readsAtOnce && !stored.value && !stored.error && /\}$/.test(path.template) && (
         <Notice kind="plain">{fill(t.notThere, { name: address ?? "" })}</Notice>
       )}
-      {(!readsAtOnce || stored.value) && children}
+      {(!readsAtOnce || mayExist) && children}
       {path.list !== undefined && (
         <Collection
           mount={mount}
@@ -81,7 +82,7 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
       {path.read !== undefined && !readsAtOnce && path.list === undefined && !children && address && (
         <ReadButton path={mount + address} />
       )}
-      <Stored {...{ mount, type, path, paths, values, stored }} />
+      <OfferedSettings {...{ mount, type, path, paths, values, stored }} />
       {(stored.value || path.read === undefined) && next}
       {address !== undefined && <Related paths={paths} found={found} base={base} />}
       {path.delete !== undefined && stored.value && (
@@ -94,10 +95,26 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
   );
 }
 
+/** A role or key may be usable without being readable. */
+function isFoundOrDenied({ value, error }: Loaded<unknown>): boolean {
+  return value !== undefined || hasStatus(error, 403);
+}
+
 interface StoredProps extends Pick<PathPageProps, "mount" | "type" | "paths"> {
   path: ApiPath;
   values: Readonly<Record<string, string>>;
   stored: Loaded<ApiResponse | undefined>;
+}
+
+/** Settings that cannot be read get a form only if they can be written. */
+function OfferedSettings(props: StoredProps) {
+  const { mount, path, values, stored } = props;
+  if (!hasStatus(stored.error, 403)) return <Stored {...props} />;
+  return (
+    <May to={["write"]} at={mount + knownPart(path.template, values)}>
+      <Stored {...props} />
+    </May>
+  );
 }
 
 /** The stored settings, or the form for creating them. */

@@ -90,18 +90,22 @@ export function MfaMethods() {
               <strong class="code">{name}</strong>
               <span class="grow">{idsOf(objectOf(info)).map(nameOf).join(", ")}</span>
               <span class="muted">{titlesOf(methods, objectOf(info)).join(", ")}</span>
-              <IconButton icon="trash" label={`${t.delete}: ${name}`} onClick={() => remove(name)} />
+              <May to={["delete"]} at={`${RULES}/${name}`}>
+                <IconButton icon="trash" label={`${t.delete}: ${name}`} onClick={() => remove(name)} />
+              </May>
             </li>
           ))}
         </ul>
       )}
-      <NewRule
-        logins={logins.map(({ accessor }) => accessor)}
-        groups={(groups ?? []).map(({ id }) => id)}
-        methods={methods}
-        nameOf={nameOf}
-        onDone={rules.reload}
-      />
+      <May to={["write"]} at={`${RULES}/`}>
+        <NewRule
+          logins={logins.map(({ accessor }) => accessor)}
+          groups={(groups ?? []).map(({ id }) => id)}
+          methods={methods}
+          nameOf={nameOf}
+          onDone={rules.reload}
+        />
+      </May>
       <p class="muted">
         {t.phoneServices}
         {Object.entries(SERVICES).map(([type, name]) => (

@@ -7,6 +7,7 @@ import { dataAt } from "../../api/read.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
+import { May } from "../../parts/may.tsx";
 import { Failure, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { announceChange, useAction, useLoaded } from "../../state/use-loaded.ts";
@@ -78,7 +79,9 @@ export function StaticAccount({ mount, name }: PartProps) {
         {...(role.value && { hint: role.value })}
         action={t.showPassword}
       >
-        <Button disabled={isBusy} text={t.rotateNow} onClick={rotate} />
+        <May to={["write"]} at={`${mount}rotate-role/${name}`}>
+          <Button disabled={isBusy} text={t.rotateNow} onClick={rotate} />
+        </May>
       </ReadPanel>
       <Failure error={error} />
     </>

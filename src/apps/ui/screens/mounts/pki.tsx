@@ -9,6 +9,7 @@ import { confirmed } from "../../parts/confirm.tsx";
 import { CopyButton } from "../../parts/copy.tsx";
 import { download } from "../../parts/download.ts";
 import { Switch } from "../../parts/field.tsx";
+import { May } from "../../parts/may.tsx";
 import { NameList } from "../../parts/name-list.tsx";
 import { Failure, LoadingOrFailure, Notice } from "../../parts/notice.tsx";
 import { ShownOnceSecret } from "../../parts/one-time-secret.tsx";
@@ -130,7 +131,9 @@ export function CertificateScreen({ mount, name: serial }: PartProps) {
             />
           )}
           {found.value && revokedAt === "" && (
-            <Button class="danger" disabled={isBusy} text={t.revoke} onClick={revoke} />
+            <May to={["write"]} at={`${mount}revoke`}>
+              <Button class="danger" disabled={isBusy} text={t.revoke} onClick={revoke} />
+            </May>
           )}
         </div>
       </div>

@@ -6,6 +6,7 @@ import { ActionButton } from "../../parts/action-button.tsx";
 import { IconButton } from "../../parts/button.tsx";
 import { CopyButton } from "../../parts/copy.tsx";
 import { download } from "../../parts/download.ts";
+import { useMay } from "../../parts/may.tsx";
 import { LoadingOrFailure, Notice, Waiting } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { useLoaded } from "../../state/use-loaded.ts";
@@ -16,12 +17,12 @@ import type { MountPageProps, PartProps } from "./part-props.ts";
 export function SshLogin({ mount, name }: PartProps) {
   const path = `${mount}roles/${name}`;
   const role = useLoaded(() => dataAt(path), [path]);
-  // A role may be usable without being readable: its screen then shows the server's error.
-  if (!role.value) return role.error ? null : <Waiting />;
-  const action =
-    role.value.key_type === "otp"
-      ? { template: "creds/{role}", title: t.newSshPassword, action: t.make }
-      : { template: "sign/{role}", title: t.signSshKey, action: t.sign, show: SignedKey };
+  const mayGetPassword = useMay(["write"], `${mount}creds/${name}`);
+  if ((!role.value && !role.error) || mayGetPassword === undefined) return <Waiting />;
+  // If the role is not readable, the user's permissions suggest its type.
+  const action = (role.value ? role.value.key_type === "otp" : mayGetPassword)
+    ? { template: "creds/{role}", title: t.newSshPassword, action: t.make }
+    : { template: "sign/{role}", title: t.signSshKey, action: t.sign, show: SignedKey };
   return <ActionForm mount={mount} type="ssh" values={{ role: name }} {...action} />;
 }
 

@@ -8,6 +8,7 @@ import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Check, Field, Switch } from "../../parts/field.tsx";
 import { Masked } from "../../parts/masked.tsx";
+import { May } from "../../parts/may.tsx";
 import { Failure, Notice, Waiting } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { SubmitForm } from "../../parts/submit-form.tsx";
@@ -39,7 +40,9 @@ export function KeyPart({ mount, name }: PartProps) {
             <h2>{fill(t.version, { version })}</h2>
             {made !== "" && <p class="muted">{fill(t.keyMade, { ago: agoText(made) })}</p>}
           </div>
-          <Button disabled={isBusy} text={t.rotateKey} onClick={rotate} />
+          <May to={["write"]} at={`${path}/rotate`}>
+            <Button disabled={isBusy} text={t.rotateKey} onClick={rotate} />
+          </May>
         </div>
         <Failure error={error} />
       </section>
