@@ -111,4 +111,26 @@ test("denying does not revoke a grant that the card does not show", { skip }, as
   await shown("for today", other);
 });
 
+async function requestOf(name: string, wish: object): Promise<string> {
+  const requester = root.with({ token: await person(name, "own") });
+  return (await requester.put("/v1/identity/access/own", { reason: "audit", ...wish })).expect(200).data.id;
+}
+
+test("an approver finds an active grant, and revokes it", { skip }, async () => {
+  const path = `/v1/identity/access/request/${await requestOf("hal", { paths: ["secret/data/hr"] })}`;
+  (await root.put(path, { decision: "grant" })).expect(200);
+  await page().goto(at("access/requests/"));
+  await logIn(page(), await person("lena", "lead"));
+  await panel("Granted").getByRole("link", { name: /hal/ }).click();
+  await press("Revoke");
+  await press("Revoke", page().getByRole("dialog"));
+  await shown(/^Revoked$/);
+});
+
+test("a request to delete metadata does not read like a soft delete", { skip }, async () => {
+  const id = await requestOf("ivy", { paths: ["secret/metadata/hr"], capabilities: ["delete"] });
+  await open(`access/requests/${id}`);
+  await shown("ivy asks to delete secret/metadata/hr for 8 h");
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

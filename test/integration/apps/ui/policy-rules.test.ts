@@ -84,6 +84,22 @@ test("an approver sees the values of a request as they were sent", { skip }, asy
   await shown('"cas": 2000000000');
 });
 
+test("an approver sees the invisible characters of a request", { skip }, async () => {
+  const { requester, approver } = await controlled("reversed", "update");
+  const requesting = root.with({ token: requester.client_token });
+  const held = await requesting.put("/v1/secret/data/reversed", { note: "a\u202ebc" });
+  await visit(`access/requests/control-group/${held.json.wrap_info.accessor}`, approver.client_token);
+  await shown("a<U+202E>bc");
+});
+
+test("the values of a held KV v1 write are masked", { skip }, async () => {
+  await put("sys/mounts/pins", { type: "kv" });
+  const { requester } = await controlled("masked", "update", "pins/masked");
+  const held = await root.with({ token: requester.client_token }).put("/v1/pins/masked", { pin: "4711" });
+  await visit(`access/requests/control-group/${held.json.wrap_info.accessor}`, requester.client_token);
+  await panel("Control group").locator(".mask").waitFor();
+});
+
 test("a controlled secret opens after one approval", { skip }, async () => {
   const { requester, approveAll } = await controlled("vaulted", "read");
   await visit("secrets/secret/vaulted", requester.client_token);

@@ -37,10 +37,12 @@ export function accessText(capabilities: readonly string[]): string {
 }
 
 /** As the rest of the UI shows them: without `data/` or `metadata/` of KV version 2. */
-export function pathsText({ paths }: JsonObject): string {
+export function pathsText({ paths, capabilities }: JsonObject): string {
+  // Deleting metadata destroys all versions, so it must not look like a soft delete.
+  const omitted = textsOf(capabilities).includes("delete") ? /^data\// : /^(meta)?data\//;
   const shown = textsOf(paths).map((path) => {
     const [mount, rest = ""] = findMount(mounts.value ?? [], path) ?? [];
-    return mount?.version === 2 ? mount.path + rest.replace(/^(meta)?data\//, "") : path;
+    return mount?.version === 2 ? mount.path + rest.replace(omitted, "") : path;
   });
   return [...new Set(shown)].join(", ");
 }
@@ -91,16 +93,25 @@ export async function heldItems(flag: "is_own" | "can_approve"): Promise<readonl
 
 /** Other users' requests that this user may decide. */
 export async function waitingRequests(): Promise<readonly NamedItem[]> {
-  return (await Promise.all([heldItems("can_approve"), openAccessRequests()])).flat();
+  return (await Promise.all([heldItems("can_approve"), othersRequests(true)])).flat();
 }
 
-async function openAccessRequests(): Promise<readonly NamedItem[]> {
+/** Other users' temporary grants, which this user may revoke. */
+export function activeGrants(): Promise<readonly NamedItem[]> {
+  return othersRequests(false);
+}
+
+export function isRevocable({ state, expire_time: end }: JsonObject): boolean {
+  return (state === "granted" || state === "stopped") && end !== null;
+}
+
+async function othersRequests(isOpen: boolean): Promise<readonly NamedItem[]> {
   if (!(await isAllowed(`${ALL_REQUESTS}/`, ["write"]))) return [];
-  const query = { open: "true" };
+  const query = { open: String(isOpen) };
   const data = await orEmpty(sendIfAllowed({ method: "LIST", path: ALL_REQUESTS, query, isQuiet: true }));
   return Object.values(objectOf(data.key_info))
     .map(objectOf)
-    .filter(({ entity_id: id }) => id !== session.value?.entityId)
+    .filter((one) => one.entity_id !== session.value?.entityId && (isOpen || isRevocable(one)))
     .map((one) => ({
       name: textOf(one.entity_name),
       more: `${accessText(textsOf(one.capabilities))}: ${pathsText(one)}`,

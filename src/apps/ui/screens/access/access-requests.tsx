@@ -17,7 +17,7 @@ import { useStore } from "../../state/store.ts";
 import { useEvery } from "../../state/use-every.ts";
 import { useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
-import { ALL_REQUESTS, heldItems, ownItem, waitingRequests } from "./access-request.ts";
+import { ALL_REQUESTS, activeGrants, heldItems, ownItem, waitingRequests } from "./access-request.ts";
 import { RequestCard } from "./request-card.tsx";
 
 const HeldCard = laterScreen("HeldCard");
@@ -30,6 +30,7 @@ export function AccessRequests({ segments: [first = "", id = ""] }: { segments: 
 
 function Lists() {
   const { value: waiting = [], error, reload } = useLoaded(waitingRequests, []);
+  const { value: grants = [], error: grantsError } = useLoaded(activeGrants, []);
   const own = useLoaded(loadOwnRequests, []);
   const held = useLoaded(() => heldItems("is_own"), []).value ?? [];
   const items = [...held, ...useStore(ownRequests).map(ownItem)];
@@ -37,8 +38,9 @@ function Lists() {
   return (
     <>
       <Head title={t.accessRequests} text={t.accessRequestsHint} above={[[t.access, "access/"]]} />
-      <Failure error={error ?? own.error} />
+      <Failure error={error ?? grantsError ?? own.error} />
       {waiting.length > 0 && <ListGroup title={t.accessWaits} items={waiting} icon="key" empty="" />}
+      {grants.length > 0 && <ListGroup title={t.accessGranted} items={grants} icon="key" empty="" />}
       {!own.isLoading && <ListGroup title={t.accessOwn} items={items} icon="key" empty={t.accessNone} />}
     </>
   );

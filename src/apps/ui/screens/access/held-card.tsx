@@ -1,25 +1,36 @@
 // One request that awaits a control group: what it does, who has approved it, and the approval.
 import { useState } from "preact/hooks";
 import { type ApiResponse, ownHeld, runHeld, send } from "../../api/client.ts";
-import { type JsonObject, listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
+import { type JsonObject, listOf, objectOf, parseJson, textOf, textsOf } from "../../api/json.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { NamedSecret } from "../../parts/masked.tsx";
 import { LoadingOrFailure, Notice } from "../../parts/notice.tsx";
+import { findMount } from "../../state/find-mount.ts";
+import { knownMounts } from "../../state/mounts.ts";
 import { announceChange, useLoaded } from "../../state/use-loaded.ts";
 import { fill, momentText, t } from "../../texts/texts.ts";
 import { LeaseLink } from "../api/response-view.tsx";
 import { ValuesView } from "../api/values-view.tsx";
+import { isKv } from "../secrets/kv.ts";
 import { HELD_REQUESTS, heldItem } from "./access-request.ts";
 import { ABOVE, Facts } from "./request-card.tsx";
 
 export function HeldCard({ accessor }: { accessor: string }) {
   const body = { accessor };
-  const load = () => send({ method: "POST", path: HELD_REQUESTS, body, isQuiet: true, isRepeatable: true });
+  const load = () =>
+    Promise.all([
+      send({ method: "POST", path: HELD_REQUESTS, body, isQuiet: true, isRepeatable: true }),
+      knownMounts().catch(() => []),
+    ]);
   const { value, error, reload } = useLoaded(load, [accessor]);
   const [result, setResult] = useState<ApiResponse>();
   if (!value) return <LoadingOrFailure error={error} />;
-  const request = value.data;
+  const [{ data }, mounts] = value;
+  const request = withVisibleControls(data);
+  const [mount] = findMount(mounts, textOf(data.request_path)) ?? [];
+  // In KV v1, every parameter of a write is a secret value.
+  const areSecret = mount !== undefined && isKv(mount) && mount.version !== 2;
   const { name, more } = heldItem(accessor, request);
   const own = ownHeld().find((one) => one.accessor === accessor);
   // An empty value may clear a setting, so the approver must see it.
@@ -44,7 +55,9 @@ export function HeldCard({ accessor }: { accessor: string }) {
         <h2 class="value">{more}</h2>
         {request.request_query !== undefined && <p class="code value">?{textOf(request.request_query)}</p>}
         <Facts facts={factsOf(request)} />
-        {sent.length > 0 && <ValuesView data={Object.fromEntries(sent)} isPlain isLiteral />}
+        {sent.length > 0 && (
+          <ValuesView data={Object.fromEntries(sent)} areSecret={areSecret} isPlain isLiteral />
+        )}
         {own && <NamedSecret name={t.token} value={own.token} />}
         {request.can_approve === true && <ActionButton class="primary" text={t.allow} act={approve} />}
         {request.approved === true && own && <ActionButton class="primary" text={t.run} act={run} />}
@@ -52,6 +65,13 @@ export function HeldCard({ accessor }: { accessor: string }) {
       </section>
     </>
   );
+}
+
+/** Invisible characters, such as a right-to-left override, would change what the approver reads. */
+function withVisibleControls(request: JsonObject): JsonObject {
+  const code = (character: string): string =>
+    `<U+${character.codePointAt(0)?.toString(16).toUpperCase().padStart(4, "0")}>`;
+  return objectOf(parseJson(JSON.stringify(request).replace(/\p{Cf}/gu, code)));
 }
 
 function Result({ response, isRead }: { response: ApiResponse; isRead: boolean }) {

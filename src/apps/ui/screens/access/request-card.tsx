@@ -14,7 +14,7 @@ import { knownMounts } from "../../state/mounts.ts";
 import { announceChange, useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, lengthText, momentText, t } from "../../texts/texts.ts";
 import { listIdentities, nameIn } from "../identity/names.ts";
-import { accessText, LENGTHS, pathsText, stateOf } from "./access-request.ts";
+import { accessText, isRevocable, LENGTHS, pathsText, stateOf } from "./access-request.ts";
 
 export const ABOVE = [
   [t.access, "access/"],
@@ -33,7 +33,7 @@ export function RequestCard({ path, isOwn = false }: { path: string; isOwn?: boo
   };
   const { state } = value;
   const name = textOf(value.entity_name);
-  const hasGrant = (state === "granted" || state === "stopped") && value.expire_time !== null;
+  const hasGrant = isRevocable(value);
   const decide = async (body: JsonObject): Promise<void> => {
     // If another approver decided in the meantime, show that instead of overriding it.
     if ((await load()).state !== state) reload();
