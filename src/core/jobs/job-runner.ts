@@ -1,6 +1,7 @@
 // Runs recorded jobs step by step on one thread of the leader. Each step is a proposal that commits only
 // while the job's record is unchanged, so two runners cannot both advance a job, and a former leader cannot
-// advance any. A failed job is retried later without blocking the others.
+// advance any. Jobs take turns, because one may wait for another. A failed job is retried later without
+// blocking the others.
 import type { CoreThread } from "../state/core-thread.ts";
 import { JOB_PREFIX, type JobKind, JobPostponed, jobRecord } from "../state/job-record.ts";
 import { LeaderTask } from "../state/leader-task.ts";
@@ -11,7 +12,7 @@ const CHECK_INTERVAL_MS = 20;
 /** Jobs are also listed at this interval, in case a notification was missed. */
 const FALLBACK_CHECK_MS = 5000;
 const MAX_RUNNING = 8;
-const MAX_LISTED = 1000;
+const PAGE = 1000;
 const FIRST_DELAY_MS = 100;
 /** A job that keeps failing is unlikely to succeed soon, and each attempt may call an external system. */
 const MAX_DELAY_MS = 3_600_000;
@@ -34,6 +35,7 @@ export class JobRunner extends LeaderTask {
   readonly #running = new Map<string, Promise<void>>();
   readonly #failed = new Map<string, FailedJob>();
   #hasNewJobs = true;
+  #lastStarted: string | undefined;
 
   constructor(options: JobRunnerOptions) {
     super((signal) => this.#watch(signal));
@@ -68,27 +70,53 @@ export class JobRunner extends LeaderTask {
     if (this.#hasNewJobs || signal.aborted) return;
     const { pause, cache, monotonicMs } = this.#options;
     const nowMs = monotonicMs();
-    const untilMs = Math.min(...this.#failed.values().map((job) => job.untilMs), nowMs + FALLBACK_CHECK_MS);
+    const untilMs = this.#failed
+      .values()
+      .reduce((earliestMs, job) => Math.min(earliestMs, job.untilMs), nowMs + FALLBACK_CHECK_MS);
     await cache.changedWithin(Math.max(0, untilMs - nowMs), pause, signal);
   }
 
   async #startJobs(signal: AbortSignal): Promise<void> {
-    const { store, monotonicMs } = this.#options;
-    const keys = await store.keys({ prefix: JOB_PREFIX, limit: MAX_LISTED });
-    const listed = new Set(keys);
-    for (const key of this.#failed.keys()) if (!listed.has(key)) this.#failed.delete(key);
-    for (const key of keys) {
-      if (signal.aborted) return;
-      if (this.#running.has(key)) continue;
-      if (monotonicMs() < (this.#failed.get(key)?.untilMs ?? 0)) continue;
-      if (this.#running.size >= MAX_RUNNING) {
-        this.#hasNewJobs = true;
-        return;
+    const { monotonicMs } = this.#options;
+    const gone = new Set(this.#failed.keys());
+    for await (const keys of this.#inTurn()) {
+      for (const key of keys) {
+        if (signal.aborted) return;
+        gone.delete(key);
+        if (this.#running.has(key)) continue;
+        if (monotonicMs() < (this.#failed.get(key)?.untilMs ?? 0)) continue;
+        if (this.#running.size >= MAX_RUNNING) {
+          this.#hasNewJobs = true;
+          return;
+        }
+        this.#lastStarted = key;
+        this.#running.set(
+          key,
+          this.#work(key, signal).finally(() => this.#running.delete(key)),
+        );
       }
-      this.#running.set(
-        key,
-        this.#work(key, signal).finally(() => this.#running.delete(key)),
-      );
+    }
+    for (const key of gone) this.#failed.delete(key);
+  }
+
+  /** The keys of all jobs, beginning after the one that started last, and wrapping around to it. */
+  async *#inTurn(): AsyncIterable<readonly string[]> {
+    const last = this.#lastStarted;
+    yield* this.#pages(last);
+    if (last === undefined) return;
+    for await (const keys of this.#pages(undefined)) {
+      const rest = keys.filter((key) => key <= last);
+      yield rest;
+      if (rest.length < keys.length) return;
+    }
+  }
+
+  async *#pages(from: string | undefined): AsyncIterable<readonly string[]> {
+    for (let after = from; ; ) {
+      const keys = await this.#options.store.keys({ prefix: JOB_PREFIX, limit: PAGE, after });
+      yield keys;
+      if (keys.length < PAGE) return;
+      after = keys.at(-1);
     }
   }
 

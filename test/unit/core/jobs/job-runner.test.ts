@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { JobRunner } from "#core/jobs/job-runner.ts";
 import { Jobs } from "#core/jobs/jobs.ts";
-import { type JobKind, jobKey, jobRecord } from "#core/state/job-record.ts";
+import { type JobKind, JobPostponed, jobKey, jobRecord } from "#core/state/job-record.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
@@ -147,6 +147,24 @@ test("more jobs than run at once all come to their end", async () => {
   runner.start();
   await core.until(() => core.store.allKeys("job/").length === 0, "all are done");
   await runner.stop();
+});
+
+test("a job runs even if thousands of earlier jobs wait for it", async () => {
+  const core = await aCore();
+  const waiting = countdown("waiting", () => {
+    throw new JobPostponed("the last job is not done");
+  });
+  const runner = runnerOf(core, [waiting as JobKind, countdown("count") as JobKind]);
+  const begun = core.thread.transactor.run((transaction) => {
+    for (let at = 0; at < 2500; at++)
+      jobsOf(core).begin(transaction, { id: `a-${at}`, kind: "waiting", state: { left: 1 } });
+  });
+  await core.node.turns.during(begun);
+  await begin(core, "z", "count", 1);
+  runner.start();
+  const isDone = await core.node.turns.during(jobsOf(core).finished("z", 10_000));
+  await core.node.turns.during(runner.stop());
+  assert.equal(isDone, true);
 });
 
 test("two runners never both advance a job", async () => {
