@@ -1,6 +1,7 @@
 // Checks that the plugin user exists and cannot read the configuration files.
 import { dirname } from "node:path";
 import { utf8Text } from "#lib/base/bytes.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import type { PluginOptions } from "../plugins.ts";
 import type { FileProblems } from "./check-files.ts";
 import type { FileAccess } from "./file-access.ts";
@@ -26,7 +27,7 @@ export function checkPlugins(
   const open = sources.filter((source) => isOpenToAll(source, files));
   if (open.length > 0) {
     const who = "all users of this machine, including plugins, can read the configuration";
-    verdicts.warn("plugin_directory", `is set, but ${who}: run chmod o-rwx ${open.join(" ")}`);
+    verdicts.warn("plugin_directory", `is set, but ${who}: run ${commandLine("chmod o-rwx", {}, ...open)}`);
   }
 }
 

@@ -78,7 +78,7 @@ async function importMount(
   if (present?.isClosing || present?.isMoving) return busyMount(options, old, present);
   const presentData = present && (["replace", "keep"] as const).find((one) => choice[one].includes(path));
   if (present && !presentData && !hasBase(options, present)) {
-    const keeping = choice.only.length === 0 ? `-keep=${path}` : "omit it from -only";
+    const keeping = choice.only.length === 0 ? `-keep=${shellWord(path)}` : "omit it from -only";
     const advice = adviceFor(core, path, `, or ${keeping} to keep that data`);
     report.obstacle(`${core.namespacePath}${path} was imported before and cannot be merged: ${advice}`);
     return { old, entry: present, presentData: "keep" };
@@ -117,7 +117,7 @@ function busyMount(
 /** `replace` and `keep` name only mounts of the root namespace. */
 function adviceFor({ namespacePath }: StagedCore, path: string, alternative = ""): string {
   return namespacePath === ""
-    ? `add -replace=${path} to replace all of its data in this cluster${alternative}`
+    ? `add -replace=${shellWord(path)} to replace all of its data in this cluster${alternative}`
     : "disable the mount in this cluster, which deletes its data, then import without -since";
 }
 

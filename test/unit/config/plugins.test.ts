@@ -59,3 +59,15 @@ test("a configuration that every user can read is worth a warning: plugins could
   assert.match(warnings(0o644), /plugin_directory: is set, but all users .* run chmod o-rwx \/etc\/a.hcl/);
   assert.doesNotMatch(warnings(0o640), /plugin_directory/);
 });
+
+test("the suggested chmod command quotes the configuration's path", () => {
+  const { warnings } = load(
+    {
+      "/": { kind: "directory", mode: 0o755 },
+      "/etc": { kind: "directory", mode: 0o755 },
+      "/etc/a b;c.hcl": { content: WITH_PLUGINS, mode: 0o644 },
+    },
+    { paths: ["/etc/a b;c.hcl"] },
+  );
+  assert.match(lines(warnings).join(), /chmod o-rwx '\/etc\/a b;c.hcl'/);
+});
