@@ -148,7 +148,7 @@ function shownTitle(title: string, data: FoundSecret["data"]): string {
 
 /** Card numbers are written with and without separators. */
 function ungrouped(text: string): string {
-  return text.replace(/[ -]/g, "");
+  return text.replace(/[\s.\p{Pd}]/gu, "");
 }
 
 /** @returns "" if the username is no safe name */

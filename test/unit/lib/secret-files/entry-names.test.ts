@@ -130,3 +130,9 @@ test("a card is not named after its number in another grouping", async () => {
   const { secrets } = await read("a.json", JSON.stringify({ encrypted: false, folders: [], items }));
   assert.equal(secrets[0]?.path, "secret");
 });
+
+test("a card is not named after its number grouped with dots", async () => {
+  const items = [{ name: "Visa 4111.1111.1111.1111", card: { number: "4111111111111111" } }];
+  const { secrets } = await read("a.json", JSON.stringify({ encrypted: false, folders: [], items }));
+  assert.equal(secrets[0]?.path, "secret");
+});

@@ -26,6 +26,7 @@ import { findSecret, mountFlag, type SecretPath } from "./secret-path.ts";
 
 /** Advice for faults whose message is not enough. */
 const ADVICE: Partial<Record<Fault, string>> = {
+  "no text": "save the file as UTF-8",
   "KeePass database": "export its entries as XML, or from KeePassXC as CSV",
   "needs quotes":
     "put the whole value in quotes (single quotes in .env and YAML, double quotes in CSV, where a quote inside the value is doubled)",
