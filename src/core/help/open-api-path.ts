@@ -1,11 +1,12 @@
 // sys/internal/specs/openapi: all paths that the caller may reach, as one document for API explorers and
 // client generators.
-import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
+import { MemberEncoder } from "#sdk/framework/encoded-members.ts";
 import { boolean } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { OpenMount } from "../model/route.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
-import { openApiOf, type PathGroup, pathParameter } from "./open-api.ts";
+import { openApiOf, type PathGroup, pathItemsOf, pathParameter } from "./open-api.ts";
 
 const FIELDS = { generic_mount_paths: boolean("Use a parameter for the mount path.") };
 
@@ -17,7 +18,11 @@ export function openApiPaths(
     const mounts = await mountsFor(call);
     const isGeneric = call.fields.generic_mount_paths === true;
     const groups = await Promise.all(mounts.map((mount) => describedGroup(mount, isGeneric)));
-    return { data: openApiOf(groups, call.request.redaction?.version), bare: true };
+    const paths: Record<string, RawJson> = {};
+    const encoder = new MemberEncoder("descriptions of API paths");
+    for (const group of groups)
+      for (const [path, item] of pathItemsOf(group)) paths[path] = await encoder.encode(item);
+    return { data: openApiOf(groups, call.request.redaction?.version, paths), bare: true };
   });
   return [
     systemPath(FIELDS, {

@@ -26,23 +26,30 @@ export interface PathGroup {
   readonly document?: JsonObject;
 }
 
-/** @param hidesVersion a setting of the listener that received the request */
-export function openApiOf(groups: readonly PathGroup[], hidesVersion = false): JsonObject {
-  const described = groups.flatMap(({ base, parameters, paths, document }) =>
-    document
-      ? Object.entries((document.paths ?? {}) as JsonObject).map(
-          ([path, item]) =>
-            [base + path.replace(/^\//, ""), withParameters(item as JsonObject, parameters)] as const,
-        )
-      : paths.map((path) => [base + templateOf(path.pattern), pathItem(path, parameters)] as const),
-  );
+export function pathItemsOf({ base, parameters, paths, document }: PathGroup): [string, JsonObject][] {
+  if (!document) return paths.map((path) => [base + templateOf(path.pattern), pathItem(path, parameters)]);
+  return Object.entries((document.paths ?? {}) as JsonObject).map(([path, item]) => [
+    base + path.replace(/^\//, ""),
+    withParameters(item as JsonObject, parameters),
+  ]);
+}
+
+/**
+ * @param hidesVersion a setting of the listener that received the request
+ * @param paths the path items of `groups`, if the caller has already built them
+ */
+export function openApiOf(
+  groups: readonly PathGroup[],
+  hidesVersion = false,
+  paths: JsonObject = Object.fromEntries(groups.flatMap(pathItemsOf)),
+): JsonObject {
   const schemas = groups.map(
     ({ document }) => ((document?.components as JsonObject)?.schemas ?? {}) as JsonObject,
   );
   return {
     openapi: "3.0.2",
     info: hidesVersion ? { ...INFO, version: "" } : INFO,
-    paths: Object.fromEntries(described),
+    paths,
     components: { schemas: Object.assign({}, ...schemas) },
   };
 }

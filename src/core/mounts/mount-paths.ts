@@ -1,10 +1,11 @@
 // sys/mounts and sys/auth: the same handlers for secrets engines and auth methods. Terraform recognizes a
 // missing mount by Vault's error text.
 
-import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { RawJson } from "#lib/base/json/raw-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { MemberEncoder } from "#sdk/framework/encoded-members.ts";
 import { object, textMap } from "#sdk/logical/fields/collections.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -113,9 +114,10 @@ async function listing(
   kind: Kind,
   call: { transaction: SystemWriteCall["transaction"]; request: { namespace: string } },
 ): Promise<Response> {
-  const data: Record<string, JsonObject> = {};
+  const data: Record<string, RawJson> = {};
+  const encoder = new MemberEncoder("mounts");
   for (const entry of await mounts.list(call.transaction, call.request.namespace, kind)) {
-    data[shownPath(entry)] = mountInfo(entry, mounts.isMountable(kind, entry.type));
+    data[shownPath(entry)] = await encoder.encode(mountInfo(entry, mounts.isMountable(kind, entry.type)));
   }
   return { data };
 }

@@ -1,6 +1,7 @@
 // The mount table: enables, tunes, moves and finds mounts. A mount is stored by path and its data by UUID, so
 // a move changes one record. A generation key for each parent path prevents overlapping mounts.
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import type { EngineCatalog } from "../model/engine-catalog.ts";
@@ -101,9 +102,8 @@ export class Mounts {
 
   async #below(transaction: Transaction, prefix: string): Promise<MountEntry[]> {
     const keys = await transaction.keys(prefix, MAX_MOUNTS);
-    return keys
-      .map((key) => this.#options.cache.read(mountRecord, key).value)
-      .filter((entry) => entry !== undefined);
+    const entries = await mapInSlices(keys, (key) => this.#options.cache.read(mountRecord, key).value);
+    return entries.filter((entry) => entry !== undefined);
   }
 
   async add(transaction: Transaction, namespace: string, requested: NewMount): Promise<MountEntry> {

@@ -1,10 +1,11 @@
 // sys/internal/ui/mounts: the mounts that the caller may reach, and the preflight request of `vault kv`
 // commands and templates. Needs no token, but the response depends on it.
 
-import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { RawJson } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { MemberEncoder } from "#sdk/framework/encoded-members.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -67,15 +68,17 @@ export function uiMountsPaths(mounts: Mounts, needs: UiMountDependencies): AnyPa
 }
 
 async function visible(mounts: Mounts, call: SystemReadCall): Promise<Response> {
-  const shown = { auth: {} as Record<string, JsonObject>, secret: {} as Record<string, JsonObject> };
+  const shown = { auth: {} as Record<string, RawJson>, secret: {} as Record<string, RawJson> };
   // The web UI preselects the first login tab, which a newly listed method must not take over.
   const listedAt = ({ entry }: ShownMount): number => (entry.kind === "auth" && entry.config.listedAtMs) || 0;
   const all = (await shownMounts(mounts, call)).sort((a, b) => listedAt(a) - listedAt(b));
+  const encoder = new MemberEncoder("mounts");
   for (const { entry, isReachable } of all) {
     const { kind, type } = entry;
-    shown[kind][shownPath(entry)] = isReachable
+    const info = isReachable
       ? mountInfo(entry, mounts.isMountable(kind, type), mounts.setTtlsOf(entry))
       : publicInfo(entry);
+    shown[kind][shownPath(entry)] = await encoder.encode(info);
   }
   return { data: shown };
 }

@@ -62,6 +62,7 @@ import { wrappingPaths } from "#core/wrapping/wrapping-paths.ts";
 import { KNOWS_V0_2 } from "#lib/base/feature-levels.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { ENGINES } from "../engines/engine-list.ts";
@@ -158,10 +159,7 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
         return { place, entry: router.findMount(place.namespace, place.path)?.entry };
       },
     }),
-    ...openApiPaths(async (call) => {
-      const shown = await shownMounts(mounts, call);
-      return shown.flatMap(({ entry }) => router.findMount(call.request.namespace, entry.path) ?? []);
-    }),
+    ...openApiPathsOf(parts),
     ...namespacePaths({
       cache: thread.cache,
       mounts,
@@ -195,6 +193,16 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
     ...holderPaths(policies, new AccessLookup(parts)),
     activityPath(activitySources(options, parts)),
   ];
+}
+
+function openApiPathsOf({ mounts, router }: SystemPathServices): AnyPath<unknown>[] {
+  return openApiPaths(async (call) => {
+    const shown = await shownMounts(mounts, call);
+    const open = await mapInSlices(shown, ({ entry }) =>
+      router.findMount(call.request.namespace, entry.path),
+    );
+    return open.filter((mount) => mount !== undefined);
+  });
 }
 
 /** For the verification of the cluster. */

@@ -4,6 +4,7 @@ import { commandLine } from "#lib/base/shell-word.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
+import { MemberEncoder } from "#sdk/framework/encoded-members.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath, ListedItem } from "#sdk/logical/path.ts";
@@ -154,7 +155,8 @@ async function list(
   const { namespacePath = "" } = request;
   const folder = namespaceKey(namespacePath);
   const keys: string[] = [];
-  const info: Record<string, JsonObject> = Object.create(null);
+  const info: Record<string, RawJson> = Object.create(null);
+  const encoder = new MemberEncoder("namespaces");
   // Keys are sorted, so a namespace's descendants follow it directly.
   let locked: string | undefined;
   for await (const page of transaction.allKeys(folder)) {
@@ -165,7 +167,7 @@ async function list(
       if (!found) continue;
       keys.push(name);
       if (locked !== undefined && name.startsWith(locked)) continue;
-      info[name] = describe(found);
+      info[name] = await encoder.encode(describe(found));
       if (found.unlockKeyHash !== undefined) locked = name;
     }
   }
