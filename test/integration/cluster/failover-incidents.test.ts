@@ -229,3 +229,26 @@ test("a lost write's name is shown only if a list that exists shows it", async (
     ["…", "…", "team/v2/data/shop/shown", "kv/shown"],
   );
 });
+
+test("a lost write's name is hidden if its path needs sudo or is denied in its stored spelling", async (t) => {
+  const { geneva, zurich, ...sites } = await twoSites(t);
+  await writeUntilTaken(geneva, "/v1/sys/auth/userpass", { type: "userpass" });
+  const policy = `path "sys/site/missing-writes" { capabilities = ["read", "sudo"] }
+    path "sys/config/*" { capabilities = ["read", "list"] }
+    path "auth/userpass/users/*" { capabilities = ["read"] }
+    path "auth/userpass/users/hidden" { capabilities = ["deny"] }`;
+  await writeUntilTaken(geneva, "/v1/sys/policies/acl/reads", { policy });
+  const { auth } = (await geneva.put("/v1/auth/token/create", { policies: ["reads"] })).expect(200).json;
+  await sites.partition();
+  await writeUntilTaken(geneva, "/v1/sys/config/ui/headers/X-Hidden", { values: ["a"] });
+  for (const name of ["HIDDEN", "SHOWN"])
+    await writeUntilTaken(geneva, `/v1/auth/userpass/users/${name}`, { password: "long-enough" });
+  await sites.failOver();
+  sites.heal();
+  await sites.follows();
+  const { writes } = await lostAt(sites.cluster.node(0).as(auth.client_token));
+  assert.deepEqual(
+    writes.map(({ path }) => path),
+    ["…", "…", "auth/userpass/users/SHOWN"],
+  );
+});

@@ -2,7 +2,7 @@
 import type { Acl } from "#core/model/acl.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import type { Capability } from "#sdk/logical/operation.ts";
+import type { Capability, Operation } from "#sdk/logical/operation.ts";
 import type { MissingWrite, MissingWrites } from "./missing-writes.ts";
 
 export interface Viewer {
@@ -11,12 +11,14 @@ export interface Viewer {
   readonly withoutSecrets: (path: string) => string;
   /** The path whose list shows the names in a folder, if there is one. */
   readonly listPathOf: (folder: string, operation: "list" | "scan") => string | undefined;
+  /** The decision for the direct request, which also covers `sudo` and the stored spelling of a name. */
+  readonly isAuthorized: (operation: Operation, path: string) => boolean;
 }
 
 const HIDDEN = "…";
 const ACCESSOR_PATHS = ["auth/token/lookup-accessor", "auth/token/revoke-accessor"];
-/** A rule with only these may hide names with a list filter, so matching a path does not reveal it. */
-const NO_ACCESS: readonly Capability[] = ["deny", "list", "scan", "subscribe", "sudo"];
+/** Not `list` or `scan`: a list filter may hide names, so matching a path does not reveal it. */
+const ACCESS = ["create", "read", "update", "delete", "patch", "recover"] as const satisfies Capability[];
 
 export function missingWritesBody(lists: readonly MissingWrites[], viewer: Viewer): JsonObject {
   return {
@@ -71,7 +73,7 @@ function maskedPath({ path = "", namespace = "", operation }: MissingWrite, view
 function maySee(viewer: Viewer, path: string): boolean {
   const isShownBy = (operation: "list" | "scan"): boolean => {
     const list = viewer.listPathOf(parentOf(path), operation);
-    return list !== undefined && listsAll(viewer, operation, list);
+    return list !== undefined && listsAll(viewer, operation, list) && viewer.isAuthorized(operation, list);
   };
   return hasAccess(viewer, path) || isShownBy("list") || isShownBy("scan");
 }
@@ -83,8 +85,10 @@ function listsAll({ acl }: Viewer, operation: "list" | "scan", path: string, nee
   return acl?.allows(question) === true && !acl.listRule?.(question)?.filters.length;
 }
 
-function hasAccess({ acl }: Viewer, path: string): boolean {
-  return acl?.capabilities(path).some((capability) => !NO_ACCESS.includes(capability)) === true;
+/** A capability is required too, since anybody may send a login. */
+function hasAccess({ acl, isAuthorized }: Viewer, path: string): boolean {
+  const held = acl?.capabilities(path) ?? [];
+  return held.includes("root") || ACCESS.some((one) => held.includes(one) && isAuthorized(one, path));
 }
 
 function parentOf(path: string): string {

@@ -7,6 +7,7 @@ import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { nameList, wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { boolean, secretText } from "#sdk/logical/fields/scalars.ts";
 import { isKvType } from "#sdk/logical/kv-type.ts";
+import { isListOperation } from "#sdk/logical/operation.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -100,11 +101,28 @@ function missingWritesPath({ failover, withoutSecrets, placeOf }: FailoverPathOp
     summary: "Writes of this node that were lost in a DR failover.",
     operations: {
       read: systemReads(async (call) => {
-        const viewer = { acl: call.acl, withoutSecrets, listPathOf: listPaths(call, placeOf) };
+        const viewer = {
+          acl: call.acl,
+          withoutSecrets,
+          listPathOf: listPaths(call, placeOf),
+          isAuthorized: directRequests(call, placeOf),
+        };
         return { data: missingWritesBody(await failover.missingWrites(), viewer) };
       }),
     },
   });
+}
+
+function directRequests(
+  call: SystemReadCall,
+  placeOf: FailoverPathOptions["placeOf"],
+): Viewer["isAuthorized"] {
+  const { requests } = call;
+  return (operation, fullPath) => {
+    const { path, ...namespace } = placeOf(call.request, fullPath);
+    const target = { operation, path, namespace, isApprovalAssumed: true } as const;
+    return isListOperation(operation) ? requests.listed(target) !== undefined : requests.check(target);
+  };
 }
 
 /** A wildcard rule also matches folders that cannot be listed, such as `data/` in KV v2. */

@@ -24,7 +24,7 @@ function shownTo(acl: Acl, note: RequestNote) {
     head: { atMs: 0, isComplete: true },
     writes: [{ ...note, atMs: 0, isCommitted: true }],
   };
-  const viewer = { acl, withoutSecrets, listPathOf: (folder: string) => folder };
+  const viewer = { acl, withoutSecrets, listPathOf: (folder: string) => folder, isAuthorized: () => true };
   return JSON.parse(JSON.stringify(missingWritesBody([list], viewer))).take_overs[0].writes[0];
 }
 
