@@ -72,7 +72,7 @@ function handlerOf(core: TestCore, test: TestRequest): () => Transaction {
       views: viewsOfMount(transaction, { namespace: "root", uuid: mount.entry.uuid }, thread.cache),
       credentials: thread.effectServices.effects.credentials(transaction, "root", mount),
       warnings: [],
-      attempt: { identifyAgain: () => undefined, authorizeAgain: () => {} },
+      attempt: { isOutdated: false, identifyAgain: () => undefined, authorizeAgain: () => {} },
     };
     const call = new HandlerCall(parts, request.operation, fields, undefined);
     operation.run(mount.instance, call);

@@ -48,6 +48,8 @@ export interface Requester {
    * Derives the principal from the current state, for a retry. @throws VaultError if it is no longer valid
    */
   identifyAgain(): Principal | undefined;
+  /** Whether the state may have changed since `principal` was derived. Absent: it was derived just now. */
+  isOutdated?(): boolean;
 }
 
 export interface Dispatcher {

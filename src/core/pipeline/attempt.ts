@@ -187,14 +187,18 @@ export class Attempt {
     return this.operation === "delete" || freesSpace || this.#givesToken;
   }
 
-  /** Whether a log entry was applied since this attempt began. */
+  /** Whether the state may have changed since the caller was identified, here or by the parent request. */
   get isOutdated(): boolean {
+    return this.#hasStateChanged || (!this.#previous && this.#routed.requester?.isOutdated?.() === true);
+  }
+
+  get #hasStateChanged(): boolean {
     return this.#dependencies.appliedIndex() !== this.#startedAt;
   }
 
   /** Whether the reads may span states: there were several, and a log entry was applied meanwhile. */
   get mayBeInconsistent(): boolean {
-    return this.transaction.reads > 1 && this.isOutdated;
+    return this.transaction.reads > 1 && this.#hasStateChanged;
   }
 
   /** Authorizes the request and runs the handler. @throws VaultError */

@@ -37,7 +37,7 @@ export interface HandlerCallParts {
   readonly credentials: Credentials;
   /** Absent: a dry run. */
   readonly dispatcher: Dispatcher | undefined;
-  readonly attempt: Pick<Requester, "identifyAgain"> & Pick<SystemAccess, "authorizeAgain">;
+  readonly attempt: Pick<Requester, "identifyAgain"> & ParentRequest["attempt"];
   readonly snapshot: DataSource | undefined;
   readonly warnings: string[];
 }
@@ -180,7 +180,7 @@ function requesterOf({ principal, attempt }: HandlerCallParts): Requester | unde
   return principal && { principal, identifyAgain: () => attempt.identifyAgain() };
 }
 
-function parentOf({ dispatcher, request, snapshot }: HandlerCallParts): ParentRequest {
+function parentOf({ dispatcher, request, snapshot, attempt }: HandlerCallParts): ParentRequest {
   if (!dispatcher) throw new VaultError("not_executed", "a dry run makes no sub-requests");
-  return { dispatcher, request, snapshot };
+  return { dispatcher, request, snapshot, attempt };
 }

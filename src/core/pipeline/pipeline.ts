@@ -1,7 +1,7 @@
 // The Pipeline serves requests, and each request thread has one. `handle` resolves the namespace, routes the
 // request and applies rate limits. `#handleLater` then takes these steps, as it does for sub-requests:
 // 1. Identify the caller, consume a use of a limited-use token, and authorize the first attempt (attempt.ts).
-// 2. Audit the request. If the state changed meanwhile, a read starts a new attempt.
+// 2. Audit the request. If the state changed since step 1, a read starts a new attempt.
 // 3. Run the handler, which only buffers writes, and commit them. A conflict starts a new attempt. So do
 //    reads that may be inconsistent: that attempt reads from a storage snapshot.
 // 4. If the handler returned an effect, make the external call and commit its outcome (effects/effects.ts).
@@ -237,7 +237,7 @@ export class Pipeline {
         }));
       await trail?.request(attempt.operation);
       // No commit checks a read, which must not return what was written after its caller lost access.
-      if (trail && attempt.onlyReads && attempt.isOutdated) attempt = await onCurrentState(attempt);
+      if (attempt.onlyReads && attempt.isOutdated) attempt = await onCurrentState(attempt);
       result = await this.#perform(attempt);
       await this.#recordResponse(pending, result, trail);
       this.#noteLogin(result, pending.request);

@@ -55,6 +55,8 @@ export async function routeOfRecovery(
   const requester = principal && {
     principal,
     identifyAgain: () => dispatcher.identifyAgain(principal, request),
+    // Opening the snapshot and reading the source take time.
+    isOutdated: () => true,
   };
   const path: AnyPath<unknown> = {
     pattern: route.match.path.pattern,

@@ -34,6 +34,7 @@ export interface ParentRequest {
   readonly request: Request;
   /** The loaded snapshot that it reads. Undefined: live data. */
   readonly snapshot: DataSource | undefined;
+  readonly attempt: { readonly isOutdated: boolean; authorizeAgain(): void };
 }
 
 /** A path that is read may itself read other paths. */
@@ -49,7 +50,7 @@ export class SubRequestDispatcher implements Requests, SubRequests {
 
   private constructor(parent: ParentRequest, requester: Requester, bearer?: Presented) {
     this.#parent = parent;
-    this.#requester = requester;
+    this.#requester = { ...requester, isOutdated: () => parent.attempt.isOutdated };
     this.#principal = requester.principal;
     this.#bearer = bearer;
   }
@@ -77,7 +78,11 @@ export class SubRequestDispatcher implements Requests, SubRequests {
     const connection = { remoteAddress: client.address, remotePort: 0 };
     const bearer = { token: client.token, connection, ...(namespacePath !== undefined && { namespacePath }) };
     const principal = await withPoliciesLoaded(() => dispatcher.identify(bearer));
-    const identifyAgain = (): Principal => dispatcher.identifyAgain(principal, bearer);
+    const identifyAgain = (): Principal => {
+      // The result goes to the parent's caller, not to the bearer.
+      parent.attempt.authorizeAgain();
+      return dispatcher.identifyAgain(principal, bearer);
+    };
     return new SubRequestDispatcher(parent, { principal, identifyAgain }, bearer);
   }
 
@@ -96,6 +101,7 @@ export class SubRequestDispatcher implements Requests, SubRequests {
 
   dispatch(target: Target): Promise<CoreResponse> {
     return this.#parent.dispatcher.dispatch(this.#request(target), {
+      ...this.#requester,
       principal: placed(this.#principal, target),
       identifyAgain: () => placed(this.#identifyAgain(), target),
     });

@@ -75,11 +75,20 @@ async function fetchCredential(mount: BrokerMount, call: Call): Promise<Response
   // Otherwise one version's rules could release another version's credential.
   if (!service || digest !== digestOf(service)) throw rejection(SERVICE_CHANGED);
   const lent = await asDelegator(program, service, use);
-  if (isStored(lent, service)) {
-    const fields = fieldsIn(lent, service.source, await lent.read(service.source));
-    return { data: { ...credentialIn(requireFields(fields), service), ttl } };
-  }
-  return { data: { ...(await issuedCredential(program, service, { mount, call, use })), ttl } };
+  const credential = isStored(lent, service)
+    ? await storedCredential(lent, service)
+    : await issuedCredential(program, service, { mount, call, use });
+  // The source may by now hold a credential for other hosts. A second read of `call` would cause a retry.
+  await mount.commitPart(({ cachedStorage }) => {
+    const current = services.find(cachedStorage, name);
+    if (!current || digestOf(current) !== digest) throw rejection(SERVICE_CHANGED);
+  });
+  return { data: { ...credential, ttl } };
+}
+
+async function storedCredential(lent: SubRequests, service: Service): Promise<Credential> {
+  const response = await lent.read(service.source).catch(throwLostAccess);
+  return credentialIn(requireFields(fieldsIn(lent, service.source, response)), service);
 }
 
 /** A method override can turn a request into any other, so the application's policies must allow them all. */
@@ -98,15 +107,15 @@ async function issuedCredential(
   // Counting the use changed the token that the credential's lease will belong to.
   const paths = await asDelegator(hasCountedUses ? await programIn(call) : program, service, use);
   const key = `${accessor}/${call.fields.name}`;
-  try {
-    return await leasedCredential({ mount, request: call.request, paths, key }, service);
-  } catch (error) {
-    if (!(error instanceof VaultError) || error.code !== "permission_denied") throw error;
-    throw rejection(
-      "the application or the author of the service lost access during the request",
-      error.cause,
-    );
-  }
+  return await leasedCredential({ mount, request: call.request, paths, key }, service).catch(throwLostAccess);
+}
+
+function throwLostAccess(error: unknown): never {
+  if (!(error instanceof VaultError) || error.code !== "permission_denied") throw error;
+  throw rejection(
+    "the proxy, the application or the author of the service lost access during the request",
+    error.cause,
+  );
 }
 
 /** @throws VaultError permission_denied */

@@ -229,13 +229,17 @@ const CHANGED = ["the service has changed: retry the request"];
 async function changedDuringFetch(t: TestContext, when: "before" | "after") {
   const { core, fetch } = await aBroker();
   await done(core.post("secret/data/other", { data: { token: "other-credential" } }));
-  const change = async () => {
+  aroundUse(t, when, async () => {
     await done(
       core.post("broker/services/github", { hosts: "other.example.com", source: "secret/data/other" }),
     );
     // The next request refreshes the thread's cache.
     await done(core.get("broker/services/github"));
-  };
+  });
+  return fetch;
+}
+
+function aroundUse(t: TestContext, when: "before" | "after", change: () => Promise<void>): void {
   const { update } = SubRequestDispatcher.prototype;
   t.mock.method(
     SubRequestDispatcher.prototype,
@@ -248,13 +252,34 @@ async function changedDuringFetch(t: TestContext, when: "before" | "after") {
     },
     { times: 1 },
   );
-  return fetch;
 }
 
 test("a service's former host does not get its new credential", async (t) => {
   const fetch = await changedDuringFetch(t, "after");
-  assert.equal((await fetch()).data.credential, KEY);
+  assert.deepEqual((await fetch()).errors, CHANGED);
 });
+
+test("a service's former host does not get a credential that was then written to the same source", async (t) => {
+  const { core, fetch } = await aBroker();
+  aroundUse(t, "after", async () => {
+    await done(core.post("broker/services/github", { hosts: "other.example.com" }));
+    await done(core.post("secret/data/github", { data: { token: "other-credential" } }));
+  });
+  assert.deepEqual((await fetch()).errors, CHANGED);
+});
+
+for (const [name, party] of [
+  ["proxy", "proxy"],
+  ["application", "program"],
+] as const)
+  test(`a revoked ${name} does not get a credential that was written afterward`, async (t) => {
+    const { core, fetch, ...tokens } = await aBroker();
+    aroundUse(t, "after", async () => {
+      await done(core.post("auth/token/revoke", { token: tokens[party] }));
+      await done(core.post("secret/data/github", { data: { token: "other-credential" } }));
+    });
+    assert.match(String((await fetch()).errors), /lost access during the request/);
+  });
 
 test("a service's new host does not get its former credential", async (t) => {
   const fetch = await changedDuringFetch(t, "before");
