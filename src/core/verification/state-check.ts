@@ -3,9 +3,10 @@ import type { Barrier } from "#core/barrier/barrier.ts";
 import { KEYRING_KEY } from "#core/barrier/keyring.ts";
 import { DamagedRecordError } from "#core/barrier/sealed-record.ts";
 import { isOutsideKeyring, type KeyArea } from "#storage/key-areas.ts";
+import type { KvReader } from "#storage/kv-store.ts";
 import type { RawRecord } from "#storage/state/applied-state.ts";
 import { SetHash } from "#storage/state/set-hash.ts";
-import { decodeStored, verifiedElement } from "#storage/state/stored-value.ts";
+import { decodeStored, storedVersion, verifiedElement } from "#storage/state/stored-value.ts";
 import type { NodeReport } from "./verification-record.ts";
 
 /** Enough keys to show what is affected. */
@@ -19,13 +20,16 @@ const MEMBER_SEALS = "member-seal/" satisfies `${KeyArea}/`;
 
 export class StateCheck {
   readonly #barrier: Pick<Barrier, "decrypt">;
+  readonly #store: Pick<KvReader, "get">;
   readonly #hash = new SetHash();
   readonly #damaged: string[] = [];
   #records = 0;
   #bytes = 0;
 
-  constructor(barrier: Pick<Barrier, "decrypt">) {
+  /** @param store the current state, whose keys the barrier holds */
+  constructor(barrier: Pick<Barrier, "decrypt">, store: Pick<KvReader, "get">) {
     this.#barrier = barrier;
+    this.#store = store;
   }
 
   /** @throws VaultError sealed */
@@ -53,8 +57,9 @@ export class StateCheck {
       this.#barrier.decrypt(key, decodeStored(bytes).value).fill(0);
       return true;
     } catch (error) {
-      if (error instanceof DamagedRecordError) return false;
-      throw error;
+      if (!(error instanceof DamagedRecordError)) throw error;
+      // The root key may have changed since the state was frozen, and the barrier does not keep the old one.
+      return key === KEYRING_KEY && this.#store.get(key)?.version !== storedVersion(bytes);
     }
   }
 }

@@ -74,7 +74,7 @@ async function openRootKey(store: LevelStore, sealOf: DrillOptions["sealOf"]): P
 async function readAll(store: LevelStore, rootKey: Secret): Promise<ReturnType<StateCheck["conclude"]>> {
   const { barrier, keys } = privateBarrier(rootKey, readKeyringBytes(store, rootKey), store);
   try {
-    const check = new StateCheck(barrier);
+    const check = new StateCheck(barrier, store);
     for await (const page of store.rawPages("")) check.take(page);
     return check.conclude();
   } finally {

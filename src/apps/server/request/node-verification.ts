@@ -176,7 +176,7 @@ export class NodeVerification {
     if (restartObstacle !== undefined) return { ...CORRUPT, restartObstacle };
     if (await hasCorruptTable(data.dataDirectory, pause)) return CORRUPT;
     if (signal.aborted) return undefined;
-    const check = new StateCheck(thread.barrier);
+    const check = new StateCheck(thread.barrier, thread.store);
     await using state = peers.freeze();
     for await (const page of state.pages(PAGES)) {
       startedMs = thread.monotonicMs();

@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { FAILOVER_KEYS_KEY } from "#cluster/membership/lineage/failover-signature.ts";
 import { memberKey } from "#cluster/membership/member.ts";
+import { KEYRING_KEY } from "#core/barrier/keyring.ts";
+import { sealRecord } from "#core/barrier/sealed-record.ts";
 import { SITE_ROOT_KEYS } from "#core/sealing/site-root-key.ts";
 import { StateCheck } from "#core/verification/state-check.ts";
 import { utf8 } from "#lib/base/bytes.ts";
@@ -28,7 +30,7 @@ const HASH = new SetHash();
 for (const [key, bytes] of RECORDS) HASH.add(elementOf(key, 1, bytes.subarray(24)));
 
 function found(records: readonly RawRecord[]) {
-  const check = new StateCheck(barrier);
+  const check = new StateCheck(barrier, { get: () => undefined });
   check.take([["!state", utf8("the state machine's own")], ...records]);
   const { records: count, damaged, isWhole } = check.conclude(HASH.encode());
   return { count, damaged, isWhole };
@@ -60,4 +62,20 @@ test("a record that was moved to another key is named, although its own hash is 
 test("the records of DR sites that the keyring does not encrypt are not damaged", () => {
   const records = [`${SITE_ROOT_KEYS}zurich`, FAILOVER_KEYS_KEY].map((key) => stored(key, utf8("not ours")));
   assert.deepEqual(found(records).damaged, []);
+});
+
+/** Checks version 1 of a keyring that the current root key does not decrypt. */
+function damagedKeyring(currentVersion: number): readonly string[] {
+  const value = sealRecord({ term: 0, key: new Uint8Array(32).fill(7) }, KEYRING_KEY, utf8("keys"));
+  const check = new StateCheck(barrier, { get: () => ({ version: currentVersion, value }) });
+  check.take([stored(KEYRING_KEY, value)]);
+  return check.conclude().damaged;
+}
+
+test("a keyring that a root key rotation replaces during the check is not damaged", () => {
+  assert.deepEqual(damagedKeyring(2), []);
+});
+
+test("a current keyring that does not decrypt is named", () => {
+  assert.deepEqual(damagedKeyring(1), [KEYRING_KEY]);
 });
