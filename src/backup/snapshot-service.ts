@@ -66,13 +66,13 @@ export class SnapshotService implements SnapshotPort {
         throw new VaultError("internal", message);
       }
       await this.#waitForTicket(ticket);
+      const seal = this.#sealUnderCurrentRootKey();
       const state = await ArchiveSource.open({
         ...thread,
         ticket,
         allowsDamage,
         freeze: () => peers.freeze(),
       });
-      const seal = (sums: string): string => thread.barrier.withRootKey((key) => sealSums(key, sums));
       const archive = writeArchive({ state, createdMs: thread.clock.wallMs(), seal });
       archive.once("close", () => this.#saves--);
       // The response has begun, so the client sees only an aborted download.
@@ -86,6 +86,17 @@ export class SnapshotService implements SnapshotPort {
       this.#saves--;
       throw error;
     }
+  }
+
+  /**
+   * If the root key changes while the archive is written, its seal stays empty. The archive needs the old
+   * keys, so a seal by the new one would let a restore without `force` lock the cluster.
+   */
+  #sealUnderCurrentRootKey(): (sums: string) => string {
+    const { barrier } = this.#options.thread;
+    const fingerprint = barrier.withRootKey((key) => sealSums(key, ""));
+    return (sums) =>
+      barrier.withRootKey((key) => (isSealOfSums(key, "", fingerprint) ? sealSums(key, sums) : ""));
   }
 
   /** A standby applies the ticket a moment after the leader. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { tmpdir } from "node:os";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { ArchiveSource } from "#backup/archive-source.ts";
 import { ArchiveStaging } from "#backup/archive-staging.ts";
@@ -8,7 +8,7 @@ import { SnapshotService } from "#backup/snapshot-service.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { REPLACED_ID_KEY } from "#storage/snapshot/restore-progress.ts";
-import { inChunks } from "#test/snapshot-archive.ts";
+import { inChunks, storedRecord } from "#test/snapshot-archive.ts";
 import { archive as validArchive } from "#test/snapshot-schedules.ts";
 
 const barrier = { isSealed: false, withRootKey: () => false };
@@ -109,6 +109,7 @@ test("downloads that stall give up their slots", async (t) => {
     return { id: "a", index: 1, term: 1, logTimeMs: 0, pages, [Symbol.asyncDispose]: async () => open-- };
   });
   const snapshots = aService({
+    barrier,
     cache: { refresh: () => {}, read: () => ({ value: { number: 1 } }) },
     clock: { monotonicMs: () => 0, wallMs: () => 0 },
   });
@@ -120,4 +121,45 @@ test("downloads that stall give up their slots", async (t) => {
     await nextTurn();
   }
   await (await snapshots.save(1)).cancel();
+});
+
+/** Restores without `force` a snapshot whose state was frozen just before `change`. */
+async function saveAndRestore(t: TestContext, change: (rootKey: Uint8Array) => unknown): Promise<void> {
+  const rootKey = new Uint8Array(32);
+  const done = async () => {};
+  t.mock.method(ArchiveStaging, "begin", async () => ({
+    add: done,
+    flush: done,
+    putInPlace: done,
+    discard: done,
+  }));
+  t.mock.method(ArchiveSource, "open", async () => {
+    change(rootKey);
+    return {
+      id: "a",
+      index: 1,
+      term: 1,
+      logTimeMs: 0,
+      pages: () => [[storedRecord("logical/root/a", utf8("a"))]],
+      [Symbol.asyncDispose]: done,
+    };
+  });
+  const snapshots = aService({
+    barrier: { isSealed: true, withRootKey: (use: (key: Uint8Array) => unknown) => use(rootKey) },
+    cache: { refresh: () => {}, read: () => ({ value: { number: 1 } }) },
+    clock: { monotonicMs: () => 0, wallMs: () => 0 },
+    logger: { warn: () => {} },
+  });
+  await snapshots.restore(await snapshots.save(1), { ...FORCED, isForced: false });
+}
+
+test("a snapshot under the current root key is restored without force", async (t) => {
+  await saveAndRestore(t, () => {});
+});
+
+test("a snapshot during which the root key changed needs force", async (t) => {
+  await assert.rejects(
+    saveAndRestore(t, (rootKey) => rootKey.fill(1)),
+    /force/,
+  );
 });
