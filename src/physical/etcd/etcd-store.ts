@@ -18,6 +18,8 @@ const OUTDATED_TOKEN = "revision of auth store is old";
 /** Then writes fail until the alarm is disarmed (https://etcd.io/docs/v3.6/op-guide/maintenance). */
 const FULL = "database space exceeded";
 const MAKE_ROOM = "compact and defragment it, then run: etcdctl alarm disarm";
+/** The JSON gateway of early 3.4 releases limits a response to 4 MiB. */
+const TOO_LARGE = "received message larger than max";
 const SIGNS = { full: new RegExp(FULL), rejecting: /permission denied|authentication|auth token|user name/ };
 const JSON_HEADERS = [["Content-Type", "application/json"]] as const;
 
@@ -60,7 +62,19 @@ export class EtcdStore implements SharedStore {
     return kvs?.[0] && valueIn(kvs[0]);
   }
 
-  async list({ after, before }: StoreRange, limit: number): Promise<readonly StoreRecord[]> {
+  async list(range: StoreRange, limit: number): Promise<readonly StoreRecord[]> {
+    try {
+      return await this.#range(range, limit);
+    } catch (error) {
+      if (limit <= 1 || !String(error).includes(TOO_LARGE)) throw error;
+    }
+    const half = Math.ceil(limit / 2);
+    const first = await this.list(range, half);
+    const last = first[half - 1];
+    return last ? [...first, ...(await this.list({ ...range, after: last.key }, limit - half))] : first;
+  }
+
+  async #range({ after, before }: StoreRange, limit: number): Promise<readonly StoreRecord[]> {
     const { kvs = [] } = await this.#request("kv/range", {
       key: this.#keyAfter(after),
       range_end: this.#key(before),

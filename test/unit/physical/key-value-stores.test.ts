@@ -3,8 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
+import { utf8 } from "#lib/base/bytes.ts";
 import { ConsulStore } from "#physical/consul/consul-store.ts";
 import { EtcdStore } from "#physical/etcd/etcd-store.ts";
+import { HttpAccess } from "#physical/http-access.ts";
 import { ObjectStore } from "#physical/objects/object-store.ts";
 import { S3Bucket } from "#physical/objects/s3-bucket.ts";
 import { cloudContext } from "#test/cloud-context.ts";
@@ -30,6 +32,28 @@ runStoreContract({
       const store = await etcdStore("/several/", [gone, server().address]);
       assert.equal(await store.create("log/01", new Uint8Array([1])), true);
       await store.close();
+    });
+
+    test("a list that exceeds the gateway's response limit is read in parts", async (t) => {
+      const store = await etcdStore("/large/", [server().address]);
+      t.after(() => store.close());
+      const keys = Array.from({ length: 9 }, (_, at) => `log/0${at}`);
+      for (const key of keys) await store.put(key, new Uint8Array(1000));
+      const { send } = HttpAccess.prototype;
+      const body = utf8(
+        '{"code":8,"message":"grpc: received message larger than max (5000000 vs. 4194304)"}',
+      );
+      t.mock.method(
+        HttpAccess.prototype,
+        "send",
+        async function (this: HttpAccess, ...call: Parameters<typeof send>) {
+          const response = await send.apply(this, call);
+          return response.body.length > 4000 ? { ...response, status: 429, body } : response;
+        },
+      );
+      const listed = async (limit: number) =>
+        (await store.list({ after: "log/", before: "log/~" }, limit)).map(({ key }) => key);
+      assert.deepEqual([await listed(64), await listed(7)], [keys, keys.slice(0, 7)]);
     });
   },
 });
