@@ -27,6 +27,8 @@ export function liveTables(manifest: Uint8Array): LiveTables {
   const numbers = new Set<number>();
   const edits = editsOf(manifest);
   let next = edits.next();
+  // LevelDB uses a manifest only after its first edits are durable.
+  if (next.done) return { numbers, manifest: "corrupt" };
   for (; !next.done; next = edits.next()) applyEdit(numbers, new VarintReader(next.value));
   return { numbers, manifest: next.value };
 }

@@ -2,7 +2,6 @@
 // damaged block makes LevelDB return wrong records or crash the process.
 import { join, relative } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { utf8Text } from "#lib/base/bytes.ts";
 import { type Disk, DiskError, type DiskFile } from "../disk/disk.ts";
 import { NodeDisk } from "../disk/node-disk.ts";
 import { stateDirectory } from "../disk/state-directory.ts";
@@ -83,7 +82,10 @@ function tablesOf(disk: Disk, directory: string): Tables {
   const read = fileReader();
   const current = join(directory, "CURRENT");
   if (!disk.exists(current)) return { paths: [], isComplete: true, damagedFile: current };
-  const manifest = join(directory, utf8Text(contentOf(disk, current, read)).trim());
+  // A corrupt file may not be valid UTF-8.
+  const name = new TextDecoder().decode(contentOf(disk, current, read)).trim();
+  if (!/^MANIFEST-\d+$/.test(name)) return { paths: [], isComplete: false, damagedFile: current };
+  const manifest = join(directory, name);
   if (!disk.exists(manifest)) return { paths: [], isComplete: false, damagedFile: manifest };
   const { numbers, manifest: condition } = liveTables(contentOf(disk, manifest, read));
   const paths = [...numbers].map((number) => join(directory, `${String(number).padStart(6, "0")}.ldb`));

@@ -40,6 +40,18 @@ test("a corrupt manifest prevents a restart", async (t) => {
   assert.equal(findRestartObstacle(data), manifest);
 });
 
+test("an empty manifest prevents a restart", async (t) => {
+  const { data, manifest } = await aState(t);
+  writeFileSync(join(data, manifest), "");
+  assert.equal(findRestartObstacle(data), manifest);
+});
+
+test("an empty CURRENT file prevents a restart", async (t) => {
+  const { data } = await aState(t);
+  writeFileSync(join(data, "state", "CURRENT"), "");
+  assert.equal(findRestartObstacle(data), join("state", "CURRENT"));
+});
+
 test("an edit that is still being appended to the manifest is not damage", async (t) => {
   const { data, manifest } = await aState(t);
   appendFileSync(join(data, manifest), Uint8Array.of(1, 2, 3, 4, 50, 0, 1, 9));
