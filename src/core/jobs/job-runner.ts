@@ -1,7 +1,8 @@
 // Runs recorded jobs step by step on one thread of the leader. Each step is a proposal that commits only
 // while the job's record is unchanged, so two runners cannot both advance a job, and a former leader cannot
-// advance any. Jobs take turns, because one may wait for another. A failed job is retried later without
-// blocking the others.
+// advance any. Jobs whose IDs begin with the same word share a queue, so that deleting many namespaces does
+// not delay a token's revocation. Within a queue, jobs take turns, because one may wait for another. A failed
+// job is retried later without blocking the others.
 import type { CoreThread } from "../state/core-thread.ts";
 import { JOB_PREFIX, type JobKind, JobPostponed, jobRecord } from "../state/job-record.ts";
 import { LeaderTask } from "../state/leader-task.ts";
@@ -11,7 +12,10 @@ import type { Transaction } from "../state/transaction.ts";
 const CHECK_INTERVAL_MS = 20;
 /** Jobs are also listed at this interval, in case a notification was missed. */
 const FALLBACK_CHECK_MS = 5000;
+/** Per queue. */
 const MAX_RUNNING = 8;
+/** Sorts after every character of an ID. */
+const LAST_CHARACTER = "\u{10ffff}";
 const PAGE = 1000;
 const FIRST_DELAY_MS = 100;
 /** A job that keeps failing is unlikely to succeed soon, and each attempt may call an external system. */
@@ -29,13 +33,21 @@ interface FailedJob {
   untilMs: number;
 }
 
+interface Queue {
+  /** Of its jobs' keys. */
+  readonly prefix: string;
+  running: number;
+  lastStarted?: string;
+}
+
 export class JobRunner extends LeaderTask {
   readonly #options: JobRunnerOptions;
   readonly #kinds: ReadonlyMap<string, JobKind>;
   readonly #running = new Map<string, Promise<void>>();
   readonly #failed = new Map<string, FailedJob>();
+  /** By prefix. */
+  readonly #queues = new Map<string, Queue>();
   #hasNewJobs = true;
-  #lastStarted: string | undefined;
 
   constructor(options: JobRunnerOptions) {
     super((signal) => this.#watch(signal));
@@ -77,43 +89,62 @@ export class JobRunner extends LeaderTask {
   }
 
   async #startJobs(signal: AbortSignal): Promise<void> {
-    const { monotonicMs } = this.#options;
-    const gone = new Set(this.#failed.keys());
-    for await (const keys of this.#inTurn()) {
-      for (const key of keys) {
-        if (signal.aborted) return;
-        gone.delete(key);
-        if (this.#running.has(key)) continue;
-        if (monotonicMs() < (this.#failed.get(key)?.untilMs ?? 0)) continue;
-        if (this.#running.size >= MAX_RUNNING) {
-          this.#hasNewJobs = true;
-          return;
-        }
-        this.#lastStarted = key;
-        this.#running.set(
-          key,
-          this.#work(key, signal).finally(() => this.#running.delete(key)),
-        );
-      }
+    const unseen = new Set(this.#failed.keys());
+    let isComplete = true;
+    for await (const queue of this.#queuesWithJobs()) {
+      if (!(await this.#startQueue(queue, unseen, signal))) isComplete = false;
     }
-    for (const key of gone) this.#failed.delete(key);
+    if (isComplete) for (const key of unseen) this.#failed.delete(key);
+    else this.#hasNewJobs = true;
   }
 
-  /** The keys of all jobs, beginning after the one that started last, and wrapping around to it. */
-  async *#inTurn(): AsyncIterable<readonly string[]> {
-    const last = this.#lastStarted;
-    yield* this.#pages(last);
+  async *#queuesWithJobs(): AsyncIterable<Queue> {
+    for (let after: string | undefined; ; ) {
+      const [key] = await this.#options.store.keys({ prefix: JOB_PREFIX, limit: 1, after });
+      if (key === undefined) return;
+      const prefix = JOB_PREFIX + key.slice(JOB_PREFIX.length).split(/[-_]/, 1)[0];
+      const queue = this.#queues.get(prefix) ?? { prefix, running: 0 };
+      this.#queues.set(prefix, queue);
+      yield queue;
+      after = prefix + LAST_CHARACTER;
+    }
+  }
+
+  /** @param unseen the keys that are listed are removed from it @returns whether all keys were listed */
+  async #startQueue(queue: Queue, unseen: Set<string>, signal: AbortSignal): Promise<boolean> {
+    if (queue.running >= MAX_RUNNING) return false;
+    for await (const keys of this.#inTurn(queue)) {
+      for (const key of keys) {
+        if (signal.aborted || queue.running >= MAX_RUNNING) return false;
+        unseen.delete(key);
+        if (this.#running.has(key)) continue;
+        if (this.#options.monotonicMs() < (this.#failed.get(key)?.untilMs ?? 0)) continue;
+        queue.lastStarted = key;
+        queue.running++;
+        const work = this.#work(key, signal).finally(() => {
+          queue.running--;
+          this.#running.delete(key);
+        });
+        this.#running.set(key, work);
+      }
+    }
+    return true;
+  }
+
+  /** The keys of a queue's jobs, beginning after the one that started last, and wrapping around to it. */
+  async *#inTurn({ prefix, lastStarted: last }: Queue): AsyncIterable<readonly string[]> {
+    yield* this.#pages(prefix, last);
     if (last === undefined) return;
-    for await (const keys of this.#pages(undefined)) {
+    for await (const keys of this.#pages(prefix, undefined)) {
       const rest = keys.filter((key) => key <= last);
       yield rest;
       if (rest.length < keys.length) return;
     }
   }
 
-  async *#pages(from: string | undefined): AsyncIterable<readonly string[]> {
+  async *#pages(prefix: string, from: string | undefined): AsyncIterable<readonly string[]> {
     for (let after = from; ; ) {
-      const keys = await this.#options.store.keys({ prefix: JOB_PREFIX, limit: PAGE, after });
+      const keys = await this.#options.store.keys({ prefix, limit: PAGE, after });
       yield keys;
       if (keys.length < PAGE) return;
       after = keys.at(-1);

@@ -160,9 +160,23 @@ test("a job runs even if thousands of earlier jobs wait for it", async () => {
       jobsOf(core).begin(transaction, { id: `a-${at}`, kind: "waiting", state: { left: 1 } });
   });
   await core.node.turns.during(begun);
-  await begin(core, "z", "count", 1);
+  await begin(core, "a-z", "count", 1);
   runner.start();
-  const isDone = await core.node.turns.during(jobsOf(core).finished("z", 10_000));
+  const isDone = await core.node.turns.during(jobsOf(core).finished("a-z", 10_000));
+  await core.node.turns.during(runner.stop());
+  assert.equal(isDone, true);
+});
+
+test("a backlog of slow jobs does not delay a job of another queue", async () => {
+  const core = await aCore();
+  const gate = Promise.withResolvers<undefined>();
+  const slow: JobKind = { name: "slow", step: () => gate.promise };
+  const runner = runnerOf(core, [slow, countdown("count") as JobKind]);
+  for (let at = 0; at < 20; at++) await begin(core, `namespace-${at}`, "slow", 1);
+  await begin(core, "token-1", "count", 1);
+  runner.start();
+  const isDone = await core.node.turns.during(jobsOf(core).finished("token-1", 1000));
+  gate.resolve(undefined);
   await core.node.turns.during(runner.stop());
   assert.equal(isDone, true);
 });
