@@ -192,6 +192,11 @@ export class Attempt {
     return this.#hasStateChanged || (!this.#previous && this.#routed.requester?.isOutdated?.() === true);
   }
 
+  /** Whether `runSync` started the handler. Its result must then be awaited. */
+  get hasStarted(): boolean {
+    return this.#responding !== undefined;
+  }
+
   get #hasStateChanged(): boolean {
     return this.#dependencies.appliedIndex() !== this.#startedAt;
   }

@@ -237,7 +237,8 @@ export class Pipeline {
         }));
       await trail?.request(attempt.operation);
       // No commit checks a read, which must not return what was written after its caller lost access.
-      if (attempt.onlyReads && attempt.isOutdated) attempt = await onCurrentState(attempt);
+      if (attempt.onlyReads && !attempt.hasStarted && attempt.isOutdated)
+        attempt = await onCurrentState(attempt);
       result = await this.#perform(attempt);
       await this.#recordResponse(pending, result, trail);
       this.#noteLogin(result, pending.request);
