@@ -29,7 +29,7 @@ import {
 import { countUpTo, WildcardIndex } from "./wildcard-index.ts";
 import { bySpecificity, matchesAfterStem, type WildcardRule } from "./wildcard-rules.ts";
 
-/** Each pattern is parsed anew for each event. */
+/** Each pattern is parsed again for each event. */
 const STEPS_PER_EVENT_TYPE = 1024;
 
 export interface AclRules {
