@@ -5,7 +5,7 @@ import { send } from "../api/client.ts";
 import { textsOf } from "../api/json.ts";
 import { dataAt } from "../api/read.ts";
 import { loadMounts, type Mount, mounts } from "../state/mounts.ts";
-import { addressOf, go } from "../state/place.ts";
+import { useRedirect } from "../state/place.ts";
 import { useLoaded } from "../state/use-loaded.ts";
 import { descriptionOf } from "../texts/catalog.ts";
 import { t } from "../texts/texts.ts";
@@ -27,6 +27,7 @@ async function typesOf(kind: Mount["kind"]): Promise<readonly string[]> {
 }
 
 export function NewMount({ kind, first, onClose }: NewMountProps) {
+  const redirect = useRedirect();
   const types = useLoaded(() => typesOf(kind), [kind]);
   const isMounted = mounts.value?.some((one) => one.kind === kind && one.type === first.type);
   const [type, setType] = useState(isMounted ? "" : first.type);
@@ -58,7 +59,7 @@ export function NewMount({ kind, first, onClose }: NewMountProps) {
     await loadMounts();
     onClose();
     // Opens the new mount, whose screen shows the next steps.
-    go(addressOf(kind === "auth" ? `access/auth/${at}/` : `secrets/${at}/`));
+    redirect(kind === "auth" ? `access/auth/${at}/` : `secrets/${at}/`);
   };
   return (
     <Panel title={kind === "auth" ? t.newMethod : t.newEngine}>

@@ -12,7 +12,7 @@ import { Failure, LoadingOrFailure, Notice } from "../parts/notice.tsx";
 import { Panel } from "../parts/panel.tsx";
 import { editedFields } from "../parts/safe-write.ts";
 import { loadMounts, type Mount } from "../state/mounts.ts";
-import { addressOf, go } from "../state/place.ts";
+import { useRedirect } from "../state/place.ts";
 import { useAction, useLoaded } from "../state/use-loaded.ts";
 import { labelOf } from "../texts/api-name.tsx";
 import { fill, t } from "../texts/texts.ts";
@@ -57,6 +57,7 @@ interface MountSettingsProps {
 }
 
 export function MountSettings({ mount, to, onClose }: MountSettingsProps) {
+  const redirect = useRedirect();
   const [typed, setTyped] = useState<Partial<Tuning>>({});
   const [isSaved, setSaved] = useState(false);
   const { isBusy, error, run } = useAction();
@@ -82,7 +83,7 @@ export function MountSettings({ mount, to, onClose }: MountSettingsProps) {
       if (!(await confirmed(fill(t.disableQuestion, { path: mount.path }), t.disable, mount.path))) return;
       await send({ method: "DELETE", path: tunePath(mount) });
       await loadMounts();
-      go(addressOf(to));
+      redirect(to);
     });
   const hint = `${t.asDuration} ${t.emptyForDefault}`;
   return (

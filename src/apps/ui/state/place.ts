@@ -69,7 +69,18 @@ export function forgetScreen(): void {
   clearWarnings();
 }
 
-/** Opens the screen that shows the result of a change. Keeps the request and the server's warnings. */
+/**
+ * For opening the screen that shows the result of a request. The returned function does nothing if the user
+ * has left the screen in the meantime: a slow response must not replace the new screen and its unsaved input.
+ */
+export function useRedirect(): (path: string, how?: "replace") => void {
+  const { pathname } = window.location;
+  return (path, how) => {
+    if (window.location.pathname === pathname) go(addressOf(path), how);
+  };
+}
+
+/** Opens a screen. Keeps the request and the server's warnings. */
 export function go(address: string, how: "push" | "replace" = "push"): void {
   const before = step;
   if (how === "push") step++;

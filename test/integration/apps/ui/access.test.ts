@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { after, test } from "node:test";
+import type { Route } from "playwright-core";
 import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn, labelled } from "#test/browser/hands.ts";
 import { openNamespace } from "#test/browser/server-with-page.ts";
@@ -227,8 +228,29 @@ test("the form for a transit key creates an ML-DSA key", { skip }, async () => {
     .getByRole("combobox", { name: /^Parameter set/ })
     .selectOption("65");
   await press("Create");
-  const read = async () => (await root.get("/v1/signing/keys/release")).json.data;
-  assert.partialDeepStrictEqual(await until("the key exists", read), { type: "ml-dsa", parameter_set: "65" });
+  await heading("release");
+  const { data } = (await root.get("/v1/signing/keys/release")).json;
+  assert.partialDeepStrictEqual(data, { type: "ml-dsa", parameter_set: "65" });
+});
+
+test("a late response does not redirect a user who has left the screen", { skip }, async () => {
+  const sent = Promise.withResolvers<Route>();
+  await page().route("**/signing/keys/late", (route) =>
+    route.request().method() === "GET" ? route.continue() : sent.resolve(route),
+  );
+  await open("secrets/signing/");
+  await press("New key");
+  await fill(page().locator("form"), { name: "late" });
+  await press("Create");
+  const creation = await sent.promise;
+  await open("access/identity/group/name/");
+  await heading("Groups");
+  await creation.continue();
+  await (await creation.request().response())?.finished();
+  // One more round trip, so that the page has handled the response.
+  await page().evaluate('fetch("/v1/sys/health").then((response) => response.text())');
+  assert.equal(await page().evaluate("location.pathname"), "/ui/access/identity/group/name/");
+  await page().unroute("**/signing/keys/late");
 });
 
 test("what is gone says so, and shows the way back", { skip }, async () => {

@@ -11,7 +11,7 @@ import { type NamedItem, NameList } from "../../parts/name-list.tsx";
 import { LoadingOrFailure } from "../../parts/notice.tsx";
 import { Group } from "../../parts/panel.tsx";
 import { sendIfAllowed } from "../../state/capabilities.ts";
-import { addressOf, go } from "../../state/place.ts";
+import { useRedirect } from "../../state/place.ts";
 import { useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { filled, knownPart } from "./match.ts";
@@ -44,6 +44,7 @@ export interface CollectionProps {
 }
 
 export function Collection(props: CollectionProps) {
+  const redirect = useRedirect();
   const { mount, folder, item, base, values = {}, title = folder, newText, showNew: New, most } = props;
   const [isNew, setNew] = useState(false);
   const path = mount + folder;
@@ -78,7 +79,7 @@ export function Collection(props: CollectionProps) {
           title={newText}
           action={t.create}
           show={New && ((response) => <New response={response} />)}
-          onSent={(_, address) => (New ? reload() : go(addressOf(base + address)))}
+          onSent={(_, address) => (New ? reload() : redirect(base + address))}
           onCancel={() => setNew(false)}
         />
       )}

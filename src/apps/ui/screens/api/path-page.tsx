@@ -12,7 +12,7 @@ import { May } from "../../parts/may.tsx";
 import { Failure, Notice, Waiting } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { sendIfAllowed } from "../../state/capabilities.ts";
-import { addressOf, go } from "../../state/place.ts";
+import { useRedirect } from "../../state/place.ts";
 import { announceChange, type Loaded, useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { isKv } from "../secrets/kv.ts";
@@ -209,10 +209,11 @@ function ReadButton({ path }: { path: string }) {
 }
 
 function DeleteButton({ path, to }: { path: string; to: string }) {
+  const redirect = useRedirect();
   const remove = async (): Promise<void> => {
     if (!(await confirmed(fill(t.deleteQuestion, { path }), t.delete))) return;
     await send({ method: "DELETE", path });
-    go(addressOf(to));
+    redirect(to);
   };
   return (
     <May to={["delete"]} at={path}>

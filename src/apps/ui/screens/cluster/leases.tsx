@@ -13,7 +13,7 @@ import { NAME_COLUMN, type PickItem, PickList, TIME_COLUMNS } from "../../parts/
 import { isAllowed, sendIfAllowed } from "../../state/capabilities.ts";
 import { knownMounts } from "../../state/mounts.ts";
 import { namespace } from "../../state/namespace.ts";
-import { addressOf, go } from "../../state/place.ts";
+import { useRedirect } from "../../state/place.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { type PartOfList, usePages } from "../../state/use-pages.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -150,6 +150,7 @@ function Folders({ path, items }: { path: string; items: readonly PickItem[] }) 
 }
 
 function Lease({ id }: { id: string }) {
+  const redirect = useRedirect();
   const found = useLoaded(() => look(id), [id]);
   const { isBusy, error, run } = useAction();
   const renew = (): Promise<void> =>
@@ -163,7 +164,7 @@ function Lease({ id }: { id: string }) {
       if (!(await confirmed(fill(t.revokeLeaseQuestion, { id }), t.revoke))) return;
       const command = `vault lease revoke ${shellWord(id)}`;
       await send({ method: "POST", path: "sys/leases/revoke", body: { lease_id: id }, command });
-      go(addressOf(`cluster/leases/${id.slice(0, id.lastIndexOf("/") + 1)}`));
+      redirect(`cluster/leases/${id.slice(0, id.lastIndexOf("/") + 1)}`);
     });
   const data = found.value?.data;
   const isOver = hasStatus(found.error, 400);

@@ -11,7 +11,7 @@ import { Panel } from "../../parts/panel.tsx";
 import { mayCreate } from "../../parts/safe-write.ts";
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import { useKnownNames } from "../../state/known-names.ts";
-import { addressOf, go } from "../../state/place.ts";
+import { useRedirect } from "../../state/place.ts";
 import { useUnsaved } from "../../state/unsaved.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
@@ -66,6 +66,7 @@ const NOTHING: Wanted = {
 };
 
 function NewApplication({ onClose }: { onClose(): void }) {
+  const redirect = useRedirect();
   const [wanted, setWanted] = useState(NOTHING);
   const [addresses, setAddresses] = useState("");
   const keys = useKnownNames(`${OIDC}key`) ?? [];
@@ -82,7 +83,7 @@ function NewApplication({ onClose }: { onClose(): void }) {
     const redirectUris = linesOf(addresses).map((one) => one.trim());
     await createApplication({ ...wanted, name, redirectUris, groups, people });
     onClose();
-    go(addressOf(SCREEN + name));
+    redirect(SCREEN + name);
   };
   return (
     <Panel title={t.newApplication}>

@@ -7,7 +7,7 @@ import { confirmed } from "../../parts/confirm.tsx";
 import { May } from "../../parts/may.tsx";
 import { Failure, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
-import { addressOf, go } from "../../state/place.ts";
+import { useRedirect } from "../../state/place.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { ActivityOf } from "../activity/activity-list.tsx";
@@ -25,6 +25,7 @@ export interface IdentityScreenProps {
 }
 
 export function EntityScreen({ path, data, onChange }: IdentityScreenProps) {
+  const reopen = useReopen(path, onChange);
   const groups = useIdentities("group");
   const [isMerging, setMerging] = useState(false);
   const { error, run } = useAction();
@@ -66,7 +67,7 @@ export function EntityScreen({ path, data, onChange }: IdentityScreenProps) {
         most={Number.POSITIVE_INFINITY}
         onChange={onChange}
       />
-      <IdentitySettings kind="entity" data={data} onChange={(to) => reopen(path, to, onChange)} />
+      <IdentitySettings kind="entity" data={data} onChange={reopen} />
       <Members
         title={t.inGroups}
         empty={t.inNoGroup}
@@ -90,9 +91,12 @@ export function EntityScreen({ path, data, onChange }: IdentityScreenProps) {
 }
 
 /** Uses the ID, since the name may just have been changed. */
-export function reopen(path: string, id: string, reload: () => void): void {
-  if (path.endsWith(id)) reload();
-  else go(addressOf(`access/${path.split("/").slice(0, 2).join("/")}/id/${id}`), "replace");
+export function useReopen(path: string, reload: () => void): (id: string) => void {
+  const redirect = useRedirect();
+  return (id) => {
+    if (path.endsWith(id)) reload();
+    else redirect(`access/${path.split("/").slice(0, 2).join("/")}/id/${id}`, "replace");
+  };
 }
 
 interface MergeProps {

@@ -4,12 +4,13 @@ import { isObject, type JsonObject, textOf, textsOf } from "../../api/json.ts";
 import { Notice } from "../../parts/notice.tsx";
 import { t } from "../../texts/texts.ts";
 import { Aliases } from "./aliases.tsx";
-import { type IdentityScreenProps, reopen } from "./entity-screen.tsx";
+import { type IdentityScreenProps, useReopen } from "./entity-screen.tsx";
 import { IdentityHead, IdentitySettings } from "./identity-settings.tsx";
 import { changeMembers, type MemberField, Members } from "./members.tsx";
 import { aliasOf, useIdentities } from "./names.ts";
 
 export function GroupScreen({ path, data, onChange }: IdentityScreenProps) {
+  const reopen = useReopen(path, onChange);
   const groups = useIdentities("group");
   const [id, name] = [textOf(data.id), textOf(data.name)];
   const isExternal = data.type === "external";
@@ -30,7 +31,7 @@ export function GroupScreen({ path, data, onChange }: IdentityScreenProps) {
         />
       )}
       <GroupMembers id={id} data={data} isExternal={isExternal} onChange={onChange} />
-      <IdentitySettings kind="group" data={data} onChange={(to) => reopen(path, to, onChange)} />
+      <IdentitySettings kind="group" data={data} onChange={reopen} />
       {parents.length > 0 && (
         <Members title={t.inGroups} empty="" kind="group" ids={parents} all={groups.value} at={at} />
       )}

@@ -12,7 +12,7 @@ import { Menu } from "../../parts/menu.tsx";
 import { Failure } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { PolicyLinks } from "../../parts/policy-links.tsx";
-import { addressOf, go } from "../../state/place.ts";
+import { useRedirect } from "../../state/place.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { agoText, fill, momentText, t } from "../../texts/texts.ts";
 import { ValuesView } from "../api/values-view.tsx";
@@ -35,6 +35,7 @@ interface IdentityHeadProps {
 }
 
 export function IdentityHead({ kind, id, name, text, children }: IdentityHeadProps) {
+  const redirect = useRedirect();
   const { error, run } = useAction();
   const { title, question } = WORDS[kind];
   const list = `access/identity/${kind}/name/`;
@@ -43,7 +44,7 @@ export function IdentityHead({ kind, id, name, text, children }: IdentityHeadPro
     run(async () => {
       if (!(await confirmed(fill(question, { name }), t.delete))) return;
       await send({ method: "DELETE", path });
-      go(addressOf(list));
+      redirect(list);
     });
   const above = [[t.access, "access/"] as const, [title, list] as const];
   return (

@@ -6,7 +6,7 @@ import { Head } from "../../parts/crumbs.tsx";
 import { AddButton } from "../../parts/may.tsx";
 import { NameList } from "../../parts/name-list.tsx";
 import { LoadingOrFailure } from "../../parts/notice.tsx";
-import { addressOf, go } from "../../state/place.ts";
+import { useRedirect } from "../../state/place.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { ApiScreen } from "../api/api-screen.tsx";
@@ -55,6 +55,7 @@ const WORDS = {
 } as const;
 
 function IdentityList({ kind }: { kind: Kind }) {
+  const redirect = useRedirect();
   const { value, error } = useIdentities(kind, false);
   const [isNew, setNew] = useState(false);
   const words = WORDS[kind];
@@ -75,7 +76,7 @@ function IdentityList({ kind }: { kind: Kind }) {
           hidden={["id", "member_entity_ids", "member_group_ids", "cas"]}
           title={words.add}
           action={t.create}
-          onSent={(_, address) => go(addressOf(`access/identity/${address}`))}
+          onSent={(_, address) => redirect(`access/identity/${address}`)}
           onCancel={() => setNew(false)}
         />
       )}

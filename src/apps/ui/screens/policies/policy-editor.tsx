@@ -11,7 +11,7 @@ import { May } from "../../parts/may.tsx";
 import { Notice } from "../../parts/notice.tsx";
 import { existsError } from "../../parts/safe-write.ts";
 import { knownMounts } from "../../state/mounts.ts";
-import { addressOf, go } from "../../state/place.ts";
+import { useRedirect } from "../../state/place.ts";
 import { useUnsaved } from "../../state/unsaved.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -27,6 +27,7 @@ interface PolicyEditorProps {
 }
 
 export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorProps) {
+  const redirect = useRedirect();
   const [newName, setName] = useState(name);
   const [text, setText] = useState(stored.text ?? "");
   const [isSaved, setSaved] = useState(false);
@@ -54,7 +55,7 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
       setSaved(true);
       setKept(text);
       onSaved?.();
-      if (name === "") go(addressOf(`policies/${newName}`));
+      if (name === "") redirect(`policies/${newName}`);
     });
   const remove = (): Promise<void> =>
     run(async () => {
@@ -64,7 +65,7 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
         path: `sys/policies/acl/${name}`,
         command: `vault policy delete ${shellWord(name)}`,
       });
-      go(addressOf("policies/"));
+      redirect("policies/");
     });
   return (
     <section class="panel" aria-label={t.policyText}>

@@ -15,7 +15,7 @@ import { Pin } from "../../parts/pin.tsx";
 import { ProgressBar } from "../../parts/progress-bar.tsx";
 import type { Mount } from "../../state/mounts.ts";
 import { namesFromPolicies } from "../../state/names-from-policies.ts";
-import { addressOf, go } from "../../state/place.ts";
+import { useRedirect } from "../../state/place.ts";
 import { useKept } from "../../state/screen-memory.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { useMedia } from "../../state/use-media.ts";
@@ -213,6 +213,7 @@ function FolderMenu({
   onSettings,
   onChange,
 }: FolderMenuProps) {
+  const redirect = useRedirect();
   const { error, run } = useAction();
   const { progress, error: failure, transfer, cancel } = useTransfer();
   const save = (): Promise<void> =>
@@ -229,7 +230,7 @@ function FolderMenu({
       if (!(await confirmed(question, t.removeForGood, folder))) return;
       await transfer(async (options) => {
         await removeAll(mount, names, options);
-        go(addressOf(`secrets/${mount.path}${folder.replace(/[^/]+\/$/, "")}`));
+        redirect(`secrets/${mount.path}${folder.replace(/[^/]+\/$/, "")}`);
       });
       onChange();
     });

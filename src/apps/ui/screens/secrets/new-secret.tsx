@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { Choice, Field, optionsOf } from "../../parts/field.tsx";
 import { confirmUnread } from "../../parts/safe-write.ts";
 import type { Mount } from "../../state/mounts.ts";
-import { addressOf, go } from "../../state/place.ts";
+import { useRedirect } from "../../state/place.ts";
 import { t } from "../../texts/texts.ts";
 import { Editor } from "./editor.tsx";
 import { createSecret } from "./kv.ts";
@@ -16,6 +16,7 @@ interface NewSecretProps {
 }
 
 export function NewSecret({ mounts, folder, onClose }: NewSecretProps) {
+  const redirect = useRedirect();
   const [typed, setTyped] = useState("");
   const [at, setAt] = useState(mounts[0]?.path ?? "");
   // A path that begins with a mount is complete, as users copy it from elsewhere.
@@ -33,8 +34,7 @@ export function NewSecret({ mounts, folder, onClose }: NewSecretProps) {
           const name = inMount(pathOfTyped(typed));
           if (name === "" || name.endsWith("/")) throw new Error(t.nameMissing);
           const path = mount.path + name;
-          if (await createSecret(mount, name, data, () => confirmUnread(path)))
-            go(addressOf(`secrets/${path}`));
+          if (await createSecret(mount, name, data, () => confirmUnread(path))) redirect(`secrets/${path}`);
         }}
       >
         {mounts.length > 1 && (

@@ -20,7 +20,7 @@ import { ACTIVITY } from "../../state/activity.ts";
 import { recordVisit } from "../../state/bookmarks.ts";
 import { loadCapabilities } from "../../state/capabilities.ts";
 import type { Mount } from "../../state/mounts.ts";
-import { addressOf, go, place } from "../../state/place.ts";
+import { place, useRedirect } from "../../state/place.ts";
 import { useStore } from "../../state/store.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -43,12 +43,13 @@ interface SecretProps {
 }
 
 function useSecret({ mount, path }: SecretProps) {
+  const redirect = useRedirect();
   /** 0 for the newest one. */
   const version = numberOf(useStore(place).query.get("version"));
   const secret = useLoaded(() => readSecret(mount, path, version), [mount.path, path, version]);
   const { value: metadata, ...described } = useLoaded(() => readMetadata(mount, path), [mount.path, path]);
   const reload = (): void => {
-    if (version !== 0) go(addressOf(`secrets/${mount.path}${path}`), "replace");
+    if (version !== 0) redirect(`secrets/${mount.path}${path}`, "replace");
     secret.reload();
     described.reload();
   };
@@ -81,13 +82,13 @@ function useVisit({ mount, path }: SecretProps, isThere: boolean, isMissing: boo
 
 /** Opens a folder whose URL lacks the trailing slash. */
 function useFolderRedirect({ mount, path }: SecretProps, isMissing: boolean): void {
+  const redirect = useRedirect();
   useEffect(() => {
     if (!isMissing) return undefined;
     const ended = new AbortController();
     const look = async (): Promise<void> => {
       const { items } = await listPage(mount, `${path}/`, { signal: ended.signal });
-      if (items.length > 0 && !ended.signal.aborted)
-        go(addressOf(`secrets/${mount.path}${path}/`), "replace");
+      if (items.length > 0 && !ended.signal.aborted) redirect(`secrets/${mount.path}${path}/`, "replace");
     };
     // Without permission to list, the screen reports only that the secret does not exist.
     look().catch(() => {});
@@ -248,6 +249,7 @@ interface SecretMenuProps {
 }
 
 function SecretMenu({ mount, path, data, onTransfer }: SecretMenuProps) {
+  const redirect = useRedirect();
   const { error, run } = useAction();
   const [isCopied, copyNow] = useCopied();
   const name = path.split("/").at(-1) ?? path;
@@ -255,7 +257,7 @@ function SecretMenu({ mount, path, data, onTransfer }: SecretMenuProps) {
     run(async () => {
       if (!(await confirmed(fill(t.removeQuestion, { path: mount.path + path }), t.removeForGood))) return;
       await removeSecret(mount, path);
-      go(addressOf(`secrets/${mount.path}${path.slice(0, path.lastIndexOf("/") + 1)}`));
+      redirect(`secrets/${mount.path}${path.slice(0, path.lastIndexOf("/") + 1)}`);
     });
   return (
     <>

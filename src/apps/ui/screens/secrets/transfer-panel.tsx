@@ -7,7 +7,7 @@ import { Panel } from "../../parts/panel.tsx";
 import { ProgressBar } from "../../parts/progress-bar.tsx";
 import { SubmitRow } from "../../parts/submit-form.tsx";
 import { type Mount, mounts } from "../../state/mounts.ts";
-import { addressOf, go } from "../../state/place.ts";
+import { useRedirect } from "../../state/place.ts";
 import { useTransfer } from "../../state/use-transfer.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { isKv } from "./kv.ts";
@@ -22,6 +22,7 @@ interface TransferPanelProps {
 }
 
 export function TransferPanel({ mount, path, onClose }: TransferPanelProps) {
+  const redirect = useRedirect();
   const [typed, setTyped] = useState(mount.path + path);
   const [withHistory, setHistory] = useState(false);
   const { progress, cancelled, isBusy, error, transfer: run, cancel } = useTransfer();
@@ -33,7 +34,7 @@ export function TransferPanel({ mount, path, onClose }: TransferPanelProps) {
       if (!(await transfer(asked, mounts.value ?? [], options))) return;
       options.signal.throwIfAborted();
       const isFolder = path === "" || path.endsWith("/");
-      go(addressOf(`secrets/${isFolder ? to.replace(/\/*$/, "/") : to}`));
+      redirect(`secrets/${isFolder ? to.replace(/\/*$/, "/") : to}`);
     });
   const folders = (mounts.value ?? []).filter(isKv).map((one) => one.path);
   return (
