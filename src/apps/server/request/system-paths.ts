@@ -104,7 +104,11 @@ export function systemPaths(options: AssembleOptions, parts: SystemPathServices)
     controlGroupSettingsPath,
     ...pluginCatalogPaths(ENGINES, parts.plugins),
     ...pinPaths(parts.plugins),
-    ...pluginReloadPaths({ mounts, start: (mount) => options.plugins.start(mount) }),
+    ...pluginReloadPaths({
+      mounts,
+      transactor: thread.transactor,
+      start: (mount) => options.plugins.start(mount),
+    }),
     ...pluginRuntimePaths(),
     ...inspectPaths(mounts, options.node.facts.isInspectable),
     lastUsesPath,

@@ -6,8 +6,11 @@ import { textList } from "#sdk/logical/fields/collections.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import { type SystemWriteCall, systemPath, systemWrites } from "../../model/system-path.ts";
 import { type MountEntry, pathFromRoot, storedAt } from "../../state/mount-entry.ts";
+import type { Transaction } from "../../state/transaction.ts";
+import type { Transactor } from "../../state/transactor.ts";
 import { mountPath } from "../mount-names.ts";
 import type { Mounts } from "../mounts.ts";
 
@@ -32,6 +35,7 @@ interface PluginName {
 
 interface ReloadOptions {
   readonly mounts: Mounts;
+  readonly transactor: Transactor;
   /** Waits until the mount's new plugin process runs. */
   start(mount: { readonly namespace: string; readonly accessor: string }): Promise<void>;
 }
@@ -106,45 +110,77 @@ async function mountsInOtherNamespaces(
   );
 }
 
-/** Rewrites the mount's record: every thread of every node reopens a mount whose record has a new version. */
+/** Mounts that do not fit the request's own commit follow in further ones, before the response is sent. */
 function reload(
-  { mounts, start }: ReloadOptions,
+  options: ReloadOptions,
   call: SystemWriteCall,
   { listed, scope = "" }: { readonly listed: readonly MountEntry[]; readonly scope: string | undefined },
 ): Response {
+  const { mounts, transactor } = options;
   const { transaction, request } = call;
   if (scope !== "" && scope !== "global") throwInvalid("reload scope must be omitted or 'global'");
-  // Writing back a listed entry could undo a disable, move or tune that committed during the listing.
-  const entries = listed.flatMap((entry) => {
-    const { namespace, uuid } = storedAt(entry);
-    const current = mounts.forChange(transaction, namespace, entry.path);
-    if (current?.uuid === uuid) return current;
-    return mounts.byAccessor(transaction, namespace, entry.accessor) ?? [];
-  });
-  for (const entry of entries) {
-    const { plugin } = entry;
-    const renewed = plugin ? { ...entry, plugin: { ...plugin, reloadId: request.id } } : entry;
-    mounts.change(transaction, storedAt(entry).namespace, renewed);
-  }
   const response = { data: { reload_id: request.id }, ...(scope === "global" && { status: 202 }) };
-  const external = entries
+  const first = rewriteStep(mounts, transaction, listed, request.id);
+  if (first.rewritten.length === 0) return { ...response, warnings: ["no plugins were reloaded"] };
+  if (first.remaining.length === 0 && !first.rewritten.some(({ plugin }) => plugin)) return response;
+  call.afterCommit(async () => {
+    const warnings = await startPlugins(options, call, first.rewritten);
+    for (let { remaining } = first; remaining.length > 0; ) {
+      const { result } = await transactor.run((next) => {
+        call.authorizeAgain();
+        return rewriteStep(mounts, next, remaining, request.id);
+      }, transaction.note?.origin);
+      warnings.push(...(await startPlugins(options, call, result.rewritten)));
+      remaining = result.remaining;
+    }
+    return { ...response, warnings: [...new Set(warnings)] };
+  });
+  return response;
+}
+
+/** Every thread of every node reopens a mount whose record has a new version. */
+function rewriteStep(
+  mounts: Mounts,
+  transaction: Transaction,
+  listed: readonly MountEntry[],
+  reloadId: string,
+): { rewritten: MountEntry[]; remaining: readonly MountEntry[] } {
+  transaction.extraBytes = MAX_EXTRA_BYTES;
+  const rewritten: MountEntry[] = [];
+  for (const [index, outdated] of listed.entries()) {
+    if (transaction.isStepFull) return { rewritten, remaining: listed.slice(index) };
+    // Writing back a listed entry could undo a disable, move or tune that committed since the listing.
+    const { namespace, uuid } = storedAt(outdated);
+    const atPath = mounts.forChange(transaction, namespace, outdated.path);
+    const entry =
+      atPath?.uuid === uuid ? atPath : mounts.byAccessor(transaction, namespace, outdated.accessor);
+    if (!entry) continue;
+    const { plugin } = entry;
+    mounts.change(transaction, namespace, plugin ? { ...entry, plugin: { ...plugin, reloadId } } : entry);
+    rewritten.push(entry);
+  }
+  return { rewritten, remaining: [] };
+}
+
+/** A new binary's access rules apply only once it has reported them. @returns a warning for each failure */
+async function startPlugins(
+  { start }: ReloadOptions,
+  call: SystemWriteCall,
+  entries: readonly MountEntry[],
+): Promise<string[]> {
+  const failures = entries
     .filter(({ plugin }) => plugin)
-    .map((entry) => ({ entry, shownPath: visiblePath(call, entry) }));
-  // The new binary's access rules apply only once it has reported them.
-  if (external.length > 0)
-    call.afterCommit(async () => {
-      const failures = external.map(({ entry, shownPath }) =>
-        start({ namespace: storedAt(entry).namespace, accessor: entry.accessor }).then(
-          () => [],
-          (error: Error) =>
-            shownPath === undefined
-              ? "the plugin of a mount is not running: see the server log"
-              : `the plugin of ${shownPath} is not running: ${error.message}`,
-        ),
+    .map((entry) => {
+      const shownPath = visiblePath(call, entry);
+      return start({ namespace: storedAt(entry).namespace, accessor: entry.accessor }).then(
+        () => [],
+        (error: Error) =>
+          shownPath === undefined
+            ? "the plugin of a mount is not running: see the server log"
+            : `the plugin of ${shownPath} is not running: ${error.message}`,
       );
-      return { ...response, warnings: [...new Set((await Promise.all(failures)).flat())] };
     });
-  return entries.length === 0 ? { ...response, warnings: ["no plugins were reloaded"] } : response;
+  return (await Promise.all(failures)).flat();
 }
 
 /** @returns the mount's path from the request's namespace, if the caller may know it */

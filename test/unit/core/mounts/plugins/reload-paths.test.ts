@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { pluginReloadPaths } from "#core/mounts/plugins/reload-paths.ts";
-import type { MountEntry } from "#core/state/mount-entry.ts";
+import { type MountEntry, mountKey, mountRecord } from "#core/state/mount-entry.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
@@ -20,7 +20,7 @@ function counting(type: string, kind: "secret" | "auth") {
   return defineEngine<number>({ type, kind, paths: [path], open: () => ++opened });
 }
 
-async function aServer(): Promise<TestCore> {
+async function aServer(more: readonly string[] = []): Promise<TestCore> {
   const paths: AnyPath<unknown>[] = [];
   const system = { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined } as const;
   const core = await aCore({
@@ -29,9 +29,10 @@ async function aServer(): Promise<TestCore> {
       { path: "sys/", type: "system" },
       { path: "notes/", type: "notes" },
       { path: "auth/people/", type: "people" },
+      ...more.map((path) => ({ path, type: "notes" })),
     ],
   });
-  paths.push(...pluginReloadPaths({ mounts: core.thread.mounts, start: () => assert.fail("no plugin") }));
+  paths.push(...pluginReloadPaths({ ...core.thread, start: () => assert.fail("no plugin") }));
   return core;
 }
 
@@ -55,6 +56,18 @@ for (const [what, path, body, status] of [
     assert.equal(await opened(core, "notes"), 2);
   });
 }
+
+test("a reload of many mounts reaches each of them in several commits", async () => {
+  const paths = Array.from({ length: 600 }, (_, index) => `${"n".repeat(480)}${index}/`);
+  const core = await aServer(paths);
+  const { cache } = core.thread;
+  const versions = () => paths.map((path) => cache.read(mountRecord, mountKey(ROOT_NAMESPACE, path)).version);
+  const before = Math.max(...versions());
+  await core.post("sys/plugins/reload/secret/notes");
+  cache.refresh();
+  assert.equal(Math.min(...versions()), before + 1);
+  assert.ok(Math.max(...versions()) > before + 1);
+});
 
 test("what is not named is left alone", async () => {
   const core = await aServer();
