@@ -82,6 +82,11 @@ function readingsOf(path: string): readonly string[] {
   return [...new Set(DECODINGS.map((decode) => decode(path)))];
 }
 
+/** Resolved as a URL, as with `new URL(target, base)`, `//x/orders` is the path `/orders` on the host `x`. */
+function withAndWithoutHost(path: string): readonly string[] {
+  return path.startsWith("//") ? [path, path.replace(/^\/+[^/]*/, "") || "/"] : [path];
+}
+
 /**
  * The path to check against a service's rules. S3 keys may contain encoded backslashes and control
  * characters, which are harmless where no rule depends on the path.
@@ -114,7 +119,9 @@ export function allowsRequest({ methods, paths }: RequestRules, { method, path }
       return matchers.some((matches) => matches(parts));
     });
   };
-  return readingsOf(path).every((reading) => REWRITES.every((rewrite) => isAllowed(reading, rewrite)));
+  return readingsOf(path)
+    .flatMap(withAndWithoutHost)
+    .every((reading) => REWRITES.every((rewrite) => isAllowed(reading, rewrite)));
 }
 
 /** Ignores case, empty segments, and the trailing dots and spaces that Windows servers drop. */
@@ -137,7 +144,9 @@ function withoutFormats(path: string): readonly string[] {
 
 /** In lower case: every path that some server might route this one to. */
 function looseReadingsOf(path: string): readonly string[] {
-  const rewritten = readingsOf(path.toLowerCase()).flatMap((one) => REWRITES.map((rewrite) => rewrite(one)));
+  const rewritten = readingsOf(path.toLowerCase())
+    .flatMap(withAndWithoutHost)
+    .flatMap((one) => REWRITES.map((rewrite) => rewrite(one)));
   const loose = [...new Set(rewritten)].flatMap((reading) => [
     singleSlashes(reading.toLowerCase()),
     reading.toLowerCase().replace(/(?<=.)\/$/, ""),
@@ -149,13 +158,14 @@ function looseReadingsOf(path: string): readonly string[] {
 /** @param patterns of a policy's `allowed_parameters`: as sent, with `*` at either end */
 export function allowsEveryReading(patterns: readonly string[], path: string): boolean {
   if (pathProblem(path) !== undefined) return false;
-  const interpretations = DECODINGS.flatMap((decode) =>
-    REWRITES.map((rewrite) => (text: string) => singleSlashes(rewrite(decode(text)))),
-  );
-  return interpretations.every((interpret) => {
-    const reading = interpret(path);
-    return patterns.some((one) => matchesAtEnds(one, reading) || matchesAtEnds(interpret(one), reading));
-  });
+  const isAllowed = (decoded: string, decode: Rewrite): boolean =>
+    REWRITES.every((rewrite) => {
+      const reading = singleSlashes(rewrite(decoded));
+      return patterns.some(
+        (one) => matchesAtEnds(one, reading) || matchesAtEnds(singleSlashes(rewrite(decode(one))), reading),
+      );
+    });
+  return DECODINGS.every((decode) => withAndWithoutHost(decode(path)).every((one) => isAllowed(one, decode)));
 }
 
 /** @param patterns of a policy's `denied_parameters`: as sent or decoded, with `*` at either end */

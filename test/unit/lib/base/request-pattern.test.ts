@@ -1,6 +1,13 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
-import { allowsRequest, matchesHost, namesRequest, pathProblem } from "#lib/base/request-pattern.ts";
+import {
+  allowsEveryReading,
+  allowsRequest,
+  deniesSomeReading,
+  matchesHost,
+  namesRequest,
+  pathProblem,
+} from "#lib/base/request-pattern.ts";
 
 const asks = (method: string, path: string) => ({ method, path });
 
@@ -100,4 +107,19 @@ it("length and nested encoding of a path are limited", () => {
   assert.match(pathProblem(`/${"a".repeat(8192)}`) ?? "", /longer than 8192/);
   assert.match(pathProblem("/%2525252541") ?? "", /more than 4 times/);
   assert.equal(pathProblem("/%25252541"), undefined);
+});
+
+describe("a path whose first segment URL parsers take for a host", () => {
+  for (const path of ["//x/orders/7/refund", "///x:1/orders/7/refund;a", "/%2Fx/orders/7/refund"]) {
+    it(`${path} needs approval`, () => assert.ok(namesRequest(["/orders/*/refund"], asks("POST", path))));
+    it(`${path} matches a denied path`, () => assert.ok(deniesSomeReading(["/orders*"], path)));
+  }
+
+  it("must match a service's paths without that segment", () => {
+    assert.ok(!allowsRequest({ methods: [], paths: ["/*/a/*"] }, asks("GET", "//a/a/admin")));
+  });
+
+  it("must match a policy's paths without that segment", () => {
+    assert.ok(!allowsEveryReading(["*/public/*"], "//public/admin"));
+  });
 });
