@@ -30,7 +30,10 @@ export async function clientOf(
   return await importedClientOf(cachedStorage, client, intermediates, nowMs);
 }
 
-/** The role that an imported CA assigns to the certificate, even if it is revoked. */
+/**
+ * The role that the closest imported CA assigns to the certificate, even if it is revoked. Otherwise a client
+ * could select the scope of a parent CA by sending a longer chain.
+ */
 export async function importedClientOf(
   cachedStorage: ReadStorageView,
   client: Certificate,
@@ -40,17 +43,20 @@ export async function importedClientOf(
   // Log time may lag the wall clock that the certificate was issued by.
   const validMs = Math.min(Math.max(nowMs, client.notBeforeMs), client.notAfterMs);
   const pause = timeSlices();
+  let closest: RoleName | undefined;
+  let shortest = Number.POSITIVE_INFINITY;
   for (const name of await listAuthorities(cachedStorage)) {
     await pause();
     const authority = readAuthority(cachedStorage, name);
     const issuer = authority?.clients && readCertificate(authority.certificate);
     if (!issuer || !authority.clients) continue;
     const [chain] = trustedChains({ client, trusted: [issuer], intermediates, nowMs: validMs });
-    if (!chain) continue;
+    if (!chain || chain.length >= shortest) continue;
+    shortest = chain.length;
     const { scope, role } = authority.clients;
-    return { scope: nameFrom(scope, client), role: nameFrom(role, client) };
+    closest = { scope: nameFrom(scope, client), role: nameFrom(role, client) };
   }
-  return undefined;
+  return closest;
 }
 
 const ATTRIBUTES = {

@@ -27,6 +27,7 @@ export interface Client {
   readonly core: TestCore;
   /** DER. */
   readonly certificate: Uint8Array;
+  readonly intermediates?: readonly Uint8Array[];
 }
 
 export async function aKmipCore(): Promise<TestCore> {
@@ -59,11 +60,19 @@ export function derOf(pem: string): Uint8Array {
 }
 
 /** @returns the response */
-export async function send({ core, certificate }: Client, message: Uint8Array): Promise<Uint8Array> {
+export async function send(
+  { core, certificate, intermediates = [] }: Client,
+  message: Uint8Array,
+): Promise<Uint8Array> {
   const path = "kmip/message/7/any";
   const parameters = { message: encodeBase64(message) };
   const isRead = onlyReads(readRequest(message).operations);
-  const common = { path, certificates: [certificate], token: null, isFromNode: true } as const;
+  const common = {
+    path,
+    certificates: [certificate, ...intermediates],
+    token: null,
+    isFromNode: true,
+  } as const;
   const result = await core.request(
     isRead
       ? { ...common, method: "GET", query: parameters }

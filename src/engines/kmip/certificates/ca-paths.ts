@@ -1,13 +1,19 @@
 // <mount>/ca: the server's CA certificates, and generated or imported named CAs.
+
+import { sameBytes } from "#lib/base/bytes.ts";
+import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import { readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
+import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { KmipMount } from "../kmip-mount.ts";
 import { readListeners } from "../listeners/listener-records.ts";
 import {
+  type Authority,
   deleteAuthority,
   listAuthorities,
   type NameSource,
@@ -80,7 +86,9 @@ function showAuthority(
   if (!authority) return undefined;
   const { certificate, clients } = authority;
   const scope = clients && describe("scope", clients.scope);
-  return { data: { ca_pem: certificate, ...scope, ...(clients && describe("role", clients.role)) } };
+  return {
+    data: { ca_pem: withoutKeys(certificate), ...scope, ...(clients && describe("role", clients.role)) },
+  };
 }
 
 function describe(what: "scope" | "role", source: NameSource): Record<string, string> {
@@ -111,17 +119,49 @@ async function generate(
   return { data: { ca_pem: authority.certificate } };
 }
 
-function importAuthority(
+async function importAuthority(
   _mount: KmipMount,
   { cachedStorage, fields: sent }: WriteCall<typeof importFields>,
-): undefined {
-  const { name = "", ca_pem: certificate = "" } = sent;
+): Promise<undefined> {
+  const { name = "", ca_pem: pem = "" } = sent;
   const before = readAuthority(cachedStorage, name);
   if (before && !before.clients) requireFree(before);
-  if (!readCertificate(certificate)) throwInvalid("ca_pem must be one PEM-encoded certificate");
+  const parsed = readCertificate(pem) ?? throwInvalid("ca_pem must be one PEM-encoded certificate");
   const scope = sourceOf("scope", sent.scope_name, sent.scope_field);
   const role = sourceOf("role", sent.role_name, sent.role_field);
-  writeAuthority(cachedStorage, name, { certificate, key: "", clients: { scope, role } });
+  const clients = { scope, role };
+  // Existing copies of a CA can only be updated one at a time.
+  if (!isSameCa(before, parsed)) await requireOneMapping(cachedStorage, parsed, clients);
+  writeAuthority(cachedStorage, name, { certificate: withoutKeys(pem), key: "", clients });
+}
+
+/** Devices often keep their certificate and private key in one file. */
+function withoutKeys(pem: string): string {
+  const blocks = pemBlocks(pem);
+  const kept = blocks.filter(({ label }) => label.endsWith("CERTIFICATE"));
+  return kept.length === blocks.length ? pem : kept.map(({ label, der }) => pemOf(label, der)).join("\n");
+}
+
+/** A renewed CA certificate has the same clients. */
+function isSameCa(authority: Authority | undefined, { subject, publicKey }: Certificate): boolean {
+  const known = authority?.clients && readCertificate(authority.certificate);
+  return known !== undefined && sameBytes(known.subject, subject) && sameBytes(known.publicKey, publicKey);
+}
+
+/** A client's role does not depend on its listener, so one of two mappings would be ignored. */
+async function requireOneMapping(
+  cachedStorage: ReadStorageView,
+  certificate: Certificate,
+  clients: Authority["clients"],
+): Promise<void> {
+  const conflicts = await filterInSlices(await listAuthorities(cachedStorage), (name) => {
+    const other = readAuthority(cachedStorage, name);
+    return isSameCa(other, certificate) && JSON.stringify(other?.clients) !== JSON.stringify(clients);
+  });
+  if (conflicts.length > 0)
+    throwInvalid(
+      "this CA is already imported with another scope or role: use scope_field or role_field to separate its clients",
+    );
 }
 
 function requireFree(before: object | undefined): void {

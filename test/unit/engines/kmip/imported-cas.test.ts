@@ -1,0 +1,42 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { TestAuthority } from "#test/certificates/test-authority.ts";
+import type { TestCore } from "#test/core-harness/test-core.ts";
+import { aKey, aKmipCore, ask, done, id } from "#test/kmip/kmip-stage.ts";
+
+const root = await TestAuthority.root();
+
+const importCa = (core: TestCore, name: string, pem: string, scope = "storage") =>
+  core.post(`kmip/ca/${name}/import`, { ca_pem: pem, scope_name: scope, role_name: "array" });
+
+test("a client of an imported intermediate CA cannot reach the scope of the imported root", async () => {
+  const core = await aKmipCore();
+  const team = await root.intermediate("CN=team");
+  await done(core.post("kmip/scope/team"));
+  await done(core.post("kmip/scope/team/role/array", { operation_all: true }));
+  await done(importCa(core, "a", root.own.pem));
+  await done(importCa(core, "b", team.own.pem, "team"));
+  const key = await aKey({ core, certificate: (await root.issue()).der });
+  const client = { core, certificate: (await team.issue()).der, intermediates: [team.own.der] };
+  await ask(client, "query", []);
+  await assert.rejects(ask(client, "get", [id(key)]));
+});
+
+test("a CA cannot be imported again for another scope", async () => {
+  const core = await aKmipCore();
+  await done(importCa(core, "b", root.own.pem));
+  const { errors } = await importCa(core, "a", root.own.pem, "team");
+  assert.match(errors.join(), /already imported/);
+});
+
+test("two copies of a CA can move to another scope", async () => {
+  const core = await aKmipCore();
+  for (const scope of ["storage", "team"])
+    for (const name of ["a", "b"]) await done(importCa(core, name, root.own.pem, scope));
+});
+
+test("a private key in ca_pem is not returned", async () => {
+  const core = await aKmipCore();
+  await done(importCa(core, "a", root.own.keyPem + root.own.pem));
+  assert.equal((await done(core.get("kmip/ca/a"))).ca_pem, root.own.pem.trim());
+});
