@@ -1,4 +1,5 @@
 // A KMIP listener: mutual TLS and one message at a time. It does not interpret messages.
+import type { Socket } from "node:net";
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from "node:tls";
 import type { Connection } from "#lib/base/connection.ts";
 import { peerOf } from "#lib/http/client-connection.ts";
@@ -42,6 +43,8 @@ export class KmipListener {
   readonly #server: Server;
   /** Whether each is busy with a message. */
   readonly #open = new Map<TLSSocket, boolean>();
+  /** TCP connections, including those that have not completed a handshake. */
+  readonly #accepted = new Set<Socket>();
 
   constructor(options: KmipListenerOptions) {
     this.#options = options;
@@ -55,12 +58,20 @@ export class KmipListener {
       keepAlive: true,
     });
     this.#server.maxConnections = this.#limits.connections;
+    this.#server.on("connection", (socket: Socket) => {
+      this.#accepted.add(socket);
+      socket.once("close", () => this.#accepted.delete(socket));
+    });
     this.#server.on("secureConnection", (socket) => {
       // A handshake may complete after the listener has closed.
       if (this.#server.listening) void this.#serve(socket);
       else socket.destroy();
     });
-    this.#server.on("tlsClientError", (error, socket) => options.rejected(reasonOf(error), peerOf(socket)));
+    this.#server.on("tlsClientError", (error, socket) => {
+      if (this.#server.listening) options.rejected(reasonOf(error), peerOf(socket));
+      // Node only reports a handshake timeout, and leaves the connection open.
+      socket.destroy();
+    });
   }
 
   /** Nodes on one machine share the port. @returns the port. @throws the system's error if in use */
@@ -76,8 +87,10 @@ export class KmipListener {
     const deadline = setTimeout(() => {
       for (const socket of this.#open.keys()) socket.destroy();
     }, deadlineMs);
-    await closed;
+    await Promise.all(this.#open.keys().map((socket) => new Promise((done) => socket.once("close", done))));
     clearTimeout(deadline);
+    for (const socket of this.#accepted) socket.destroy();
+    await closed;
   }
 
   async #serve(socket: TLSSocket): Promise<void> {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { connect } from "node:net";
 import { type TestContext, test } from "node:test";
 import type { ConnectionOptions } from "node:tls";
 import { writeRequest } from "#integrations/kmip/message/messages.ts";
@@ -117,4 +118,18 @@ test("a listener that closes answers what it was asked, and takes nothing more",
   free.resolve();
   assert.deepEqual(new Uint8Array(await response), QUERY);
   await closed;
+});
+
+test("a connection without a handshake is closed after the timeout", { timeout: 10_000 }, async (t) => {
+  const { to } = await start(t, { handshakeMs: 20 });
+  await once(connect({ host: "127.0.0.1", port: Number(to.port), signal: t.signal }), "close");
+});
+
+test("a connection without a handshake does not delay closing", { timeout: 10_000 }, async (t) => {
+  const { to, listener } = await start(t, { handshakeMs: 60_000 });
+  await once(connect({ host: "127.0.0.1", port: Number(to.port), signal: t.signal }), "connect");
+  // Connections are accepted in order, so the listener now has the silent one.
+  using later = await KmipConnection.open(to);
+  await later.ask(QUERY);
+  await listener.close(60_000);
 });
