@@ -73,7 +73,7 @@ export function peerOf(socket: Socket | TLSSocket): Connection {
   const { address: remoteAddress, port: remotePort } = clientOf(socket);
   const address = { remoteAddress: plainAddress(remoteAddress), remotePort };
   if (!certificate) return address;
-  const clientIntermediates = issuersOf(certificate);
+  const clientIntermediates = intermediatesOf(socket as TLSSocket, certificate);
   return {
     ...address,
     clientCertificate: certificate.raw,
@@ -83,6 +83,34 @@ export function peerOf(socket: Socket | TLSSocket): Connection {
 
 const MAX_INTERMEDIATES = 8;
 type PeerCertificate = NonNullable<ReturnType<TLSSocket["getPeerX509Certificate"]>>;
+
+/** Intermediate CAs by the fingerprint of the client's certificate, least recently used first. */
+const sentChains = new Map<string, readonly Uint8Array[]>();
+const MAX_CHAINS_BYTES = 8 * 1024 * 1024;
+let chainsBytes = 0;
+
+/**
+ * A session ticket holds the client's certificate, but not the rest of its chain. Only the thread that issued
+ * a ticket can resume its session, so that thread remembers the chain.
+ */
+function intermediatesOf(socket: TLSSocket, certificate: PeerCertificate): readonly Uint8Array[] {
+  const key = certificate.fingerprint256;
+  const chain = socket.isSessionReused() ? (sentChains.get(key) ?? []) : issuersOf(certificate);
+  if (chain.length === 0) return chain;
+  forgetChain(key);
+  sentChains.set(key, chain);
+  for (const der of chain) chainsBytes += der.length;
+  for (const oldest of sentChains.keys()) {
+    if (chainsBytes <= MAX_CHAINS_BYTES) break;
+    forgetChain(oldest);
+  }
+  return chain;
+}
+
+function forgetChain(key: string): void {
+  for (const der of sentChains.get(key) ?? []) chainsBytes -= der.length;
+  sentChains.delete(key);
+}
 
 /** The CA certificates that the client sent with its own. */
 function issuersOf(certificate: PeerCertificate): Uint8Array[] {

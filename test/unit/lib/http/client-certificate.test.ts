@@ -1,13 +1,16 @@
 // The certificate that a client presents, by either protocol: Go's clients speak HTTP/2.
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
+import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { connect, createSecureServer, type Http2ServerRequest } from "node:http2";
 import { request } from "node:https";
 import type { AddressInfo } from "node:net";
 import { test } from "node:test";
+import { connect as connectTls, createServer } from "node:tls";
 import { makeSelfSignedCertificate } from "#lib/crypto/self-signed-certificate.ts";
-import { Connections } from "#lib/http/client-connection.ts";
+import { Connections, peerOf } from "#lib/http/client-connection.ts";
+import { TestAuthority } from "#test/certificates/test-authority.ts";
 
 test("a client's certificate is seen over HTTP/1.1 and HTTP/2", async () => {
   const { certificatePem: cert, keyPem: key } = await makeSelfSignedCertificate({
@@ -49,3 +52,24 @@ test("a client's certificate is seen over HTTP/1.1 and HTTP/2", async () => {
     [true, true],
   );
 });
+
+for (const maxVersion of ["TLSv1.2", "TLSv1.3"] as const)
+  test(`a resumed ${maxVersion} session keeps the client's intermediate CAs`, async () => {
+    const issuer = await (await TestAuthority.root()).intermediate("CN=issuer");
+    const { pem, keyPem: key } = await issuer.issue();
+    const options = { cert: `${pem}\n${issuer.own.pem}`, key, maxVersion, rejectUnauthorized: false };
+    const seen: unknown[] = [];
+    await using server = createServer({ ...options, requestCert: true }, (socket) => {
+      seen.push([socket.isSessionReused(), peerOf(socket).clientIntermediates?.length]);
+      socket.end("done");
+    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const to = { ...options, host: "127.0.0.1", port: (server.address() as AddressInfo).port };
+    const first = connectTls(to).resume();
+    const [[session]] = await Promise.all([once(first, "session"), once(first, "close")]);
+    await once(connectTls({ ...to, session }).resume(), "close");
+    assert.deepEqual(seen, [
+      [false, 1],
+      [true, 1],
+    ]);
+  });
