@@ -1,4 +1,5 @@
 // Parses JSON within the limits, and without ever quoting it in an error.
+import { closingQuote } from "#lib/base/json/raw-json.ts";
 import { isRecord, type Json } from "./json-parts.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
 import { UnreadableFile } from "./secret-file.ts";
@@ -47,10 +48,4 @@ function unescapedKey(quoted: string): string {
     // Parsing the whole file reports the line.
     return quoted;
   }
-}
-
-function closingQuote(text: string, open: number): number {
-  let at = open + 1;
-  while (at < text.length && text[at] !== '"') at += text[at] === "\\" ? 2 : 1;
-  return at;
 }

@@ -3,6 +3,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { isMembers, mergePatch } from "#lib/base/json/merge-patch.ts";
 import { type JsonObject, type JsonValue, parseKeepingNumbers, RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import { integer } from "#sdk/logical/fields/scalars.ts";
@@ -23,7 +24,7 @@ type PatchCall = Omit<WriteCall, "fields"> & {
 };
 
 /** Creates a version by JSON merge patch. The only write that parses the value; numbers keep all digits. */
-function patchData(path: string, call: PatchCall): Response | undefined {
+async function patchData(path: string, call: PatchCall): Promise<Response | undefined> {
   const { data } = call.fields;
   if (!data) throwInvalid("no data provided");
   const { storage, nowMs } = call;
@@ -32,8 +33,13 @@ function patchData(path: string, call: PatchCall): Response | undefined {
   if (!key || !info) return nothingToPatch();
   requireWritable(call, key);
   if (isGone(info, nowMs)) return { status: 404, data: describeVersion(key, key.currentVersion, info) };
+  const pause = timeSlices();
   const before = parseKeepingNumbers(versionBytes(storage, key, key.currentVersion));
-  const merged = mergePatch(before ?? {}, parseKeepingNumbers(data.bytes) ?? {});
+  await pause();
+  const patch = parseKeepingNumbers(data.bytes);
+  await pause();
+  const merged = mergePatch(before ?? {}, patch ?? {});
+  await pause();
   return writeNewest(call, { type: "kv-v2/data-patch", path, key, value: utf8(JSON.stringify(merged)) });
 }
 

@@ -41,9 +41,9 @@ interface SecretCall extends Pick<ReadCall, "cachedStorage" | "request"> {
 }
 
 /** Wraps a handler that needs a secret's path, and handles requests without one. */
-export function forSecret<Call extends SecretCall>(
-  handle: (path: string, call: Call, mount: KvMount) => Response | undefined,
-): (mount: KvMount, call: Call) => Response | undefined {
+export function forSecret<Call extends SecretCall, Result>(
+  handle: (path: string, call: Call, mount: KvMount) => Result,
+): (mount: KvMount, call: Call) => Result | Response | undefined {
   return (mount, call) => {
     mount.requireReady(call.cachedStorage);
     const path = pathOf(call);

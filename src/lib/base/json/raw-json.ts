@@ -25,18 +25,59 @@ export class RawJson {
   }
 
   toJSON(): unknown {
-    return JSON.parse(decoder.decode(this.bytes), keepNumberText);
+    return parseKeepingNumbers(this.bytes);
   }
 }
 
 // JSON.rawJSON keeps a number's own digits through parse and stringify.
 const rawJson = (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON;
 
-function keepNumberText(_name: string, value: unknown, context?: { source?: string }): unknown {
-  return typeof value === "number" && context?.source !== undefined ? rawJson(context.source) : value;
+/**
+ * Parses JSON so that `JSON.stringify` writes every number with its original digits. A reviver would block the
+ * thread several times as long, so numbers are parsed as indexes into a table of their texts.
+ */
+export function parseKeepingNumbers(bytes: Uint8Array): unknown {
+  const text = decoder.decode(bytes);
+  const indexes = new Map<string, number>();
+  const parts: (string | number)[] = [];
+  let copied = 0;
+  for (let at = 0; at < text.length; at++) {
+    const letter = text.charAt(at);
+    if (letter === '"') at = closingQuote(text, at);
+    else if (letter === "-" || (letter >= "0" && letter <= "9")) {
+      NUMBER.lastIndex = at;
+      NUMBER.test(text);
+      const number = text.slice(at, NUMBER.lastIndex);
+      const index = indexes.get(number) ?? indexes.size;
+      indexes.set(number, index);
+      parts.push(text.slice(copied, at), index);
+      copied = NUMBER.lastIndex;
+      at = copied - 1;
+    }
+  }
+  const parsed: unknown = JSON.parse(parts.join("") + text.slice(copied));
+  return indexes.size === 0
+    ? parsed
+    : withNumbers(
+        parsed,
+        [...indexes.keys()].map((one) => rawJson(one)),
+      );
 }
 
-/** Parses JSON so that `JSON.stringify` writes every number with its original digits. */
-export function parseKeepingNumbers(bytes: Uint8Array): unknown {
-  return JSON.parse(decoder.decode(bytes), keepNumberText);
+/** `rawJson` checks the syntax. */
+const NUMBER = /[-+.\deE]+/y;
+
+export function closingQuote(text: string, open: number): number {
+  let at = open + 1;
+  while (at < text.length && text[at] !== '"') at += text[at] === "\\" ? 2 : 1;
+  return at;
+}
+
+function withNumbers(value: unknown, numbers: readonly unknown[]): unknown {
+  if (typeof value === "number") return numbers[value];
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map((item) => withNumbers(item, numbers));
+  const members = value as Record<string, unknown>;
+  for (const name of Object.keys(members)) members[name] = withNumbers(members[name], numbers);
+  return members;
 }

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { utf8 } from "#lib/base/bytes.ts";
 import { mergePatch } from "#lib/base/json/merge-patch.ts";
 import { parseKeepingNumbers } from "#lib/base/json/raw-json.ts";
+import { processorMs } from "#test/check-time.ts";
 
 function merged(target: string, patch: string): string {
   return JSON.stringify(mergePatch(parseKeepingNumbers(utf8(target)), parseKeepingNumbers(utf8(patch))));
@@ -43,4 +44,20 @@ test("numbers keep their digits on both sides", () => {
 test("a member called __proto__ is a member", () => {
   assert.equal(merged('{"a":1}', '{"__proto__":{"b":2}}'), '{"a":1,"__proto__":{"b":2}}');
   assert.equal(({} as { b?: number }).b, undefined);
+});
+
+test("digits in strings and a member named __proto__ are unchanged", () => {
+  const text = String.raw`{"a\"1":"2\\","__proto__":-1.50E+3,"b":[0,-0,1.0,true,"-7",{"c":1.0}]}`;
+  assert.equal(merged(text, "{}"), text);
+});
+
+test("invalid numbers are rejected", () => {
+  for (const text of ["[01]", "[-]", "[1.]", "[.5]", "[+1]", "[1 2]"])
+    assert.throws(() => parseKeepingNumbers(utf8(text)), SyntaxError, text);
+});
+
+test("parsing a secret with 1 MB of numbers blocks for less than 250 ms", () => {
+  const bytes = utf8(JSON.stringify(Array(50).fill(Array(9999).fill(0))));
+  const tookMs = Math.min(...[1, 2, 3].map(() => processorMs(() => parseKeepingNumbers(bytes))));
+  assert.ok(tookMs < 250, `${tookMs} ms`);
 });
