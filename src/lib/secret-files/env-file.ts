@@ -122,7 +122,7 @@ function isCutByComment(value: string, comment: string): boolean {
 
 /** Whether an unquoted value has quotes that only some readers know, or is a wrapped key. */
 function isUnclear(value: string, nextLine: string): boolean {
-  if (/^(?:`|\$'|<<-?["']?[A-Z]+["']?$)/.test(value)) return true;
+  if (/^(?:`|\$'|<<-?["']?(?:[A-Z]+|eo[ft])["']?$)/.test(value)) return true;
   return isWrapped(value.slice(-40), nextLine.trim());
 }
 
@@ -170,7 +170,9 @@ function pemAt(text: string, start: number): Value | undefined {
   let end = start;
   do {
     const last = text.indexOf("-----END ", end);
-    if (last < 0) return { text: undefined, end: text.length };
+    // Without its last line, a block would include every variable up to the end of the next block.
+    const isUnterminated = last < 0 || text.lastIndexOf("-----BEGIN ", last) > end + 1;
+    if (isUnterminated) return { text: undefined, end: last < 0 ? text.length : endOfLine(text, last) };
     end = endOfLine(text, last);
   } while (text.startsWith("\n-----BEGIN ", end));
   return { text: text.slice(start, end).trimEnd(), end };

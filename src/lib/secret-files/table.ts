@@ -65,9 +65,14 @@ function rejectContinuations(rows: readonly Row[], width: number, { shortRows }:
 
 function inferredFirstColumn({ header, rows }: Table): FirstColumn | undefined {
   const inferred = header ? firstColumnOf(header) : "names";
-  return inferred === "names" && rows.some(({ cells }) => mayHoldCredential(cells[0] ?? ""))
-    ? undefined
-    : inferred;
+  const mayBeSecret = ({ cells: [first = ""] }: Row): boolean =>
+    mayHoldCredential(first) || (!header && looksRandom(first));
+  return inferred === "names" && rows.some(mayBeSecret) ? undefined : inferred;
+}
+
+/** Unlike a name such as `AWS_S3_SECRET_ACCESS_KEY`, a key has several digits in one long word. */
+function looksRandom(text: string): boolean {
+  return text.split(/[\W_]+/).some((word) => word.length >= 20 && word.replace(/\D+/g, "").length >= 3);
 }
 
 function addLogins(found: FoundItems, { header = [], rows }: Table): void {

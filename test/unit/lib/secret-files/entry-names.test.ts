@@ -136,3 +136,7 @@ test("a card is not named after its number grouped with dots", async () => {
   const { secrets } = await read("a.json", JSON.stringify({ encrypted: false, folders: [], items }));
   assert.equal(secrets[0]?.path, "secret");
 });
+
+test("API keys in the first column of a table without a header are not taken for names", async () => {
+  await assert.rejects(read("a.csv", "key_51Made4up0Made4up0Made,2024-01-01"), { option: "firstColumn" });
+});

@@ -56,3 +56,9 @@ test("a comment after an unquoted value is reported", () => {
   assert.deepEqual(values, { A: "Made", B: "b", C: "", D: '{"d":1}' });
   assert.deepEqual(commented, [1, 4]);
 });
+
+for (const text of [
+  "A=-----BEGIN X-----\nab\nB=-----BEGIN X-----\ncd\n-----END X-----",
+  "A = <<eot\nb=c\neot",
+])
+  test(`${JSON.stringify(text)} needs quotes`, () => assert.deepEqual(scanEnv(text).unclear, [1]));
