@@ -1,5 +1,6 @@
 // The running agent: a server session, the templates that use it, and the `exec` child process. If the login
 // settings have not changed, a reload replaces only the templates.
+import { isUtf8 } from "node:buffer";
 import type { Logger } from "#lib/base/logger.ts";
 import { lacksField, MISSING_FIELD, TemplateFile } from "./files/template-file.ts";
 import { Listeners } from "./listener/listeners.ts";
@@ -199,6 +200,8 @@ export class Agent {
     const value = new TextDecoder().decode(output);
     const isNew = this.#environment.get(name) !== value;
     if (isNew && lacksField(output)) this.#logger.warn(`the variable ${name} ${MISSING_FIELD}`);
+    if (isNew && !isUtf8(output))
+      this.#logger.warn(`the variable ${name} is not valid UTF-8, so bytes were replaced: pass it as base64`);
     this.#environment.set(name, value);
     this.#runProgram();
   }

@@ -1,6 +1,7 @@
 // A workload's login. Its token is renewed while in use, and replaced by a new login before it expires.
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
+import { isTemporary } from "#lib/base/temporary-status.ts";
 import type { AuthInfo, Envelope } from "./envelope.ts";
 import { isCapped, RENEWAL_FRACTION } from "./renewal.ts";
 import { ApiError } from "./response.ts";
@@ -55,7 +56,7 @@ export class LoginSession {
     try {
       await client.read("auth/token/lookup-self");
     } catch (error) {
-      if (error instanceof ApiError && error.status < 500) return undefined;
+      if (error instanceof ApiError && !isTemporary(error.status)) return undefined;
     }
     this.#current = {
       ...facts,
@@ -112,7 +113,7 @@ export class LoginSession {
       const auth = (await client.post("auth/token/renew-self", {}))?.auth;
       return auth && !isCapped(auth.leaseDurationSeconds, lifeSeconds) ? auth : undefined;
     } catch (error) {
-      if (error instanceof ApiError && error.status < 500) return undefined;
+      if (error instanceof ApiError && !isTemporary(error.status)) return undefined;
       throw error;
     }
   }

@@ -1,5 +1,7 @@
 // Secrets that a workload reads repeatedly. Dynamic secrets and certificates are cached and renewed, so that
 // each read does not create another. Static secrets are read each time.
+
+import { isTemporary } from "#lib/base/temporary-status.ts";
 import type { Envelope } from "./envelope.ts";
 import { type JsonObject, numberOf } from "./json-text.ts";
 import type { LoginSession } from "./login-session.ts";
@@ -98,7 +100,7 @@ export class SecretCache {
       if (renewed === undefined || isCapped(renewed.leaseDurationSeconds, lifeSeconds)) return undefined;
       return { ...cached, dueAtMs: Date.now() + renewed.leaseDurationSeconds * 1000 * this.#renewalFraction };
     } catch (error) {
-      if (error instanceof ApiError && error.status < 500) return undefined;
+      if (error instanceof ApiError && !isTemporary(error.status)) return undefined;
       throw error;
     }
   }
@@ -126,6 +128,8 @@ function dueAtMs(
     return auth.leaseDurationSeconds > 0
       ? nowMs + auth.leaseDurationSeconds * 1000 * renewalFraction
       : undefined;
+  // Only KV v1 reports a duration without a lease. It may store a certificate, which can change at any time.
+  if (leaseDurationSeconds > 0) return undefined;
   // Certificates contain their expiration.
   const endMs = "certificate" in data ? (numberOf(data.expiration) ?? 0) * 1000 : 0;
   return endMs > nowMs ? nowMs + (endMs - nowMs) * renewalFraction : undefined;

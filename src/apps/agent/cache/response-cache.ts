@@ -3,6 +3,7 @@
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
+import { isTemporary } from "#lib/base/temporary-status.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { isCapped, namespaceInPath, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
 import { ApiError } from "#lib/client/response.ts";
@@ -193,7 +194,7 @@ export class ResponseCache implements Disposable {
       cached.isRenewable = !isCapped(lifeMs, cached.lifeMs);
       this.#plan(cached, lifeMs);
     } catch (error) {
-      const isRejected = error instanceof ApiError && error.status < 500;
+      const isRejected = error instanceof ApiError && !isTemporary(error.status);
       const { path } = cached.request;
       this.#options.logger.debug(`could not renew a cached ${cached.grant.kind}`, {
         path,

@@ -1,5 +1,6 @@
 // Leases and tokens in responses: which secrets depend on them, their lifetime, and their renewal.
 import type { Logger } from "#lib/base/logger.ts";
+import { isTemporary } from "#lib/base/temporary-status.ts";
 import { isCapped, namespaceInPath } from "#lib/client/renewal.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
@@ -37,7 +38,7 @@ export async function renewedLease(
     return { ...response, secret: { ...response.secret, leaseDurationSeconds, isRenewable } };
   } catch (error) {
     // The lease can be renewed until it expires, and new credentials would restart applications.
-    if (!(error instanceof ApiError) || error.status >= 500) throw error;
+    if (!(error instanceof ApiError) || isTemporary(error.status)) throw error;
     logger.warn(`could not renew a lease, so the secret is read again: ${(error as Error).message}`);
     return undefined;
   }

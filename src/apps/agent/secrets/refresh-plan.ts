@@ -32,6 +32,7 @@ export function refreshPlan(
   if (secret.leaseId !== "" && secret.isRenewable && lifeMs > 0) {
     return { action: "renew the lease", afterMs: lifeMs * RENEWAL_FRACTION };
   }
+  if (response.kind === "secret" && response.isStatic) return plain;
   const rotationMs = untilRotationMs(secret);
   if (rotationMs !== undefined) return { action: "read again", afterMs: rotationMs };
   const endingMs = secret.leaseId === "" ? untilEndMs(secret, nowMs) : lifeMs;
@@ -48,17 +49,18 @@ export function untilDueMs(
   return notBeforeMs + (notAfterMs - notBeforeMs) * (rules.leaseThreshold - SPREAD * random) - nowMs;
 }
 
-/** Certificates contain their expiry, tokens have their own TTL. 0 if it does not expire. */
+/** For tokens, AppRole secret IDs and certificates. Not positive if it has expired, or never does. */
 function untilEndMs({ data, auth }: VaultSecret, nowMs: number): number {
   if (auth !== undefined) return auth.leaseDurationSeconds * 1000;
+  if (data?.entries.has("secret_id")) return numberAt(data, "secret_id_ttl") * 1000;
   const endSeconds =
     data instanceof Dict && data.entries.has("certificate") ? numberAt(data, "expiration") : 0;
-  return endSeconds === 0 ? 0 : Math.max(endSeconds * 1000 - nowMs, 1);
+  return endSeconds === 0 ? 0 : endSeconds * 1000 - nowMs;
 }
 
 /** Passwords that the server rotates (static database roles) come with the time until the next rotation. */
 function untilRotationMs({ data }: VaultSecret): number | undefined {
   const rotates = data?.entries.has("rotation_period") || data?.entries.has("rotation_schedule");
   if (data === undefined || !rotates || !data.entries.has("ttl")) return undefined;
-  return (numberAt(data, "ttl") + 1) * 1000;
+  return (Math.max(numberAt(data, "ttl"), 0) + 1) * 1000;
 }

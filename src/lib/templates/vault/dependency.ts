@@ -50,6 +50,8 @@ export type VaultResponse =
       /** Undefined if the response to a write was empty. */
       secret: VaultSecret | undefined;
       isKv2: boolean;
+      /** From a KV mount, so its fields say nothing about its lifetime. */
+      isStatic?: boolean;
     }
   /** `folder` is the path from which the listed entries are read. */
   | { kind: "names"; names: readonly string[]; folder: string }

@@ -3,7 +3,9 @@ import { posix } from "node:path";
 import { allPages } from "#lib/base/list-pages.ts";
 import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
+import { isTemporary } from "#lib/base/temporary-status.ts";
 import { compareTexts } from "../values/order.ts";
+import type { Dict } from "../values/value.ts";
 import {
   nameOfDependency,
   type VaultDependency,
@@ -36,10 +38,11 @@ export class VaultFetchError extends Error {
 interface Mount {
   /** With a trailing slash; empty if unknown. */
   path: string;
+  isStatic: boolean;
   isKv2: boolean;
 }
 
-const UNKNOWN: Mount = { path: "", isKv2: false };
+const UNKNOWN: Mount = { path: "", isStatic: false, isKv2: false };
 /** Far more mounts than templates use in practice. */
 const MAX_MOUNTS = 1000;
 
@@ -70,12 +73,14 @@ export class VaultFetcher {
   }
 
   async #read(dependency: VaultDependency & { kind: "read" }): Promise<VaultResponse> {
-    const { path: mount, isKv2 } = await this.#mountOf(dependency.path);
+    const { path: mount, isKv2, isStatic } = await this.#mountOf(dependency.path);
     const path = isKv2 ? secretPath(dependency.path, mount) : dependency.path;
     const secret = await this.#request(dependency, { method: "GET", path: escaped(path, dependency.query) });
     const isThere = secret !== undefined && !this.#isDeleted(secret);
+    if (!isThere && isStatic && !isKv2 && (await this.#isKv2Now(dependency.path)))
+      return this.#read(dependency);
     if (isThere || dependency.mayBeAbsent)
-      return { kind: "secret", secret: isThere ? secret : undefined, isKv2 };
+      return { kind: "secret", secret: isThere ? secret : undefined, isKv2, isStatic };
     this.#mounts.delete(mount);
     throw new VaultFetchError(`${nameOfDependency(dependency)}: no secret exists at ${path}`, 404);
   }
@@ -99,6 +104,8 @@ export class VaultFetcher {
       return this.#request(dependency, { method: "GET", path: escaped(path, query) });
     });
     const names = pages.flatMap(({ data }) => (data ? textsAt(data, "keys") : []));
+    if (names.length === 0 && !isKv2 && (await this.#isKv2Now(dependency.path)))
+      return this.#list(dependency);
     const folder = isKv2 ? folderPath(path, mount) : `${path}/`;
     // By bytes, as Go sorts.
     return { kind: "names", names: names.sort((a, b) => compareTexts(bytesOf(a), bytesOf(b))), folder };
@@ -138,7 +145,7 @@ export class VaultFetcher {
     // A 404 is a valid response to a read, but for a write it means that nothing was written.
     const hasResponse = isSuccess || (status === 404 && (data !== undefined || request.method === "GET"));
     if (!hasResponse) {
-      const errors = parsed ? textsAt(parsed, "errors").map(onOneLine) : [];
+      const errors = reasonsIn(parsed);
       const isRejected = status === 403 && !errors.some((error) => error.includes(INVALID_TOKEN));
       const remedy = isRejected ? this.#missingCapability(dependency, request) : "";
       throw new VaultFetchError(
@@ -192,6 +199,12 @@ export class VaultFetcher {
     }
   }
 
+  /** After an upgrade to version 2, the paths of version 1 look empty. */
+  async #isKv2Now(path: string): Promise<boolean> {
+    await this.#lookUp(path);
+    return this.#knownMountOf(path)?.isKv2 ?? false;
+  }
+
   #knownMountOf(path: string): Mount | undefined {
     for (const [prefix, mount] of this.#mounts) if (`${path}/`.startsWith(prefix)) return mount;
     return undefined;
@@ -202,17 +215,28 @@ export class VaultFetcher {
       method: "GET",
       path: `sys/internal/ui/mounts/${escaped(path)}`,
     });
+    // Guessing version 1 would render the folders of a version 2 mount as empty.
+    if (isTemporary(status)) {
+      const reason =
+        reasonsIn(body.length === 0 ? undefined : parseBody(body)).join("; ") || "no reason given";
+      throw new VaultFetchError(`cannot look up the mount of ${path}: ${reason} (status ${status})`, status);
+    }
     const response = status === 200 ? parseBody(body) : undefined;
     const data = response && dictAt(response, "data");
     if (data === undefined) return UNKNOWN;
     const options = dictAt(data, "options");
     const isKv2 =
       member(data, "type") === "kv" && options !== undefined && textAt(options, "version") === "2";
-    const mount = { path: textAt(data, "path"), isKv2 };
+    const isStatic = ["kv", "generic"].includes(textAt(data, "type"));
+    const mount = { path: textAt(data, "path"), isStatic, isKv2 };
     if (this.#mounts.size >= MAX_MOUNTS) this.#mounts.clear();
     if (mount.path !== "") this.#mounts.set(mount.path, mount);
     return mount;
   }
+}
+
+function reasonsIn(body: Dict | undefined): string[] {
+  return body ? textsAt(body, "errors").map(onOneLine) : [];
 }
 
 /** Vault formats errors as `1 error occurred:` and a line for each. */

@@ -40,3 +40,20 @@ test("a password that the server rotates is read again right after that", () => 
   const rotated = respond('{"password": "…", "rotation_period": 86400, "ttl": 59}');
   assert.deepEqual(refreshPlan(rotated, RULES, NOW), { action: "read again", afterMs: 60_000 });
 });
+
+test("an AppRole secret ID is replaced before it expires", () => {
+  assert.equal(refreshPlan(respond('{"secret_id": "…", "secret_id_ttl": 60}'), RULES, NOW).afterMs, 54_000);
+});
+
+test("an expired certificate is not requested in a loop", () => {
+  assert.equal(refreshPlan(respond('{"certificate": "…", "expiration": 5}'), RULES, NOW).afterMs, 300_000);
+});
+
+test("a password whose rotation is overdue is not read in a loop", () => {
+  assert.equal(refreshPlan(respond('{"rotation_period": 60, "ttl": -9}'), RULES, NOW).afterMs, 1000);
+});
+
+test("the fields of a KV secret do not change its interval", () => {
+  for (const data of ['{"certificate": "…", "expiration": 9000}', '{"rotation_period": "90d", "ttl": "1h"}'])
+    assert.equal(refreshPlan({ ...respond(data), isStatic: true }, RULES, NOW).afterMs, 300_000);
+});

@@ -105,3 +105,33 @@ test("a template's list has the pages that a policy's pagination_limit cut off",
   const response = await fetcherWithLog().fetcher.fetch({ kind: "list", path: "paged" });
   assert.deepEqual(response.kind === "names" && response.names, ["a&b", "c"]);
 });
+
+describe("a KV mount of unknown or outdated version", () => {
+  const LIST: VaultDependency = { kind: "list", path: "kv/app" };
+
+  function fetcherOf(mount: { status: number; version: string }): VaultFetcher {
+    const send = async ({ path }: VaultRequest) => {
+      const { status, version } = mount;
+      const json = (data: object) => Buffer.from(JSON.stringify({ data }));
+      if (path.startsWith("sys/"))
+        return { status, body: json({ path: "kv/", type: "kv", options: { version } }) };
+      const exists = /^kv\/(meta)?data\//.test(path) === (version === "2");
+      return exists ? { status: 200, body: json({ keys: ["a"] }) } : { status: 404, body: Buffer.alloc(0) };
+    };
+    return new VaultFetcher(send, () => 0);
+  }
+
+  for (const status of [429, 503])
+    test(`is not listed as empty after a lookup fails with ${status}`, async () => {
+      await assert.rejects(fetcherOf({ status, version: "2" }).fetch(LIST), { status });
+    });
+
+  for (const dependency of [LIST, { ...read("kv/app/a"), mayBeAbsent: true }])
+    test(`a ${dependency.kind} finds its secrets after an upgrade to version 2`, async () => {
+      const mount = { status: 200, version: "1" };
+      const fetcher = fetcherOf(mount);
+      await fetcher.fetch(dependency);
+      mount.version = "2";
+      assert.deepEqual(await fetcher.fetch(dependency), await fetcherOf(mount).fetch(dependency));
+    });
+});
