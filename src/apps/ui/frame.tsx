@@ -113,7 +113,7 @@ export function Frame() {
       </main>
       <SessionOver />
       <RejectionDialog />
-      <Confirmation />
+      <Confirmation isLocked={isOver} />
     </div>
   );
 }
@@ -161,7 +161,14 @@ function SessionOver() {
   const person = useStore(session);
   const isOver = person?.isOver === true;
   return (
-    <dialog ref={useDialog(isOver)} aria-labelledby="over-title" onCancel={(event) => event.preventDefault()}>
+    <dialog
+      ref={useDialog(isOver)}
+      class="session-over"
+      aria-labelledby="over-title"
+      onCancel={(event) => event.preventDefault()}
+      // Browsers do not let a page prevent a repeated Escape.
+      onClose={(event) => isOver && event.currentTarget.showModal()}
+    >
       {isOver && (
         <>
           <h2 id="over-title">{person.isLocked ? t.pageLocked : t.sessionOver}</h2>

@@ -54,12 +54,12 @@ export function useDialog(isOpen: boolean) {
   return dialog;
 }
 
-/** Rendered only once. */
-export function Confirmation() {
+/** Rendered only once. Locking cancels an open question; a later one waits for the login. */
+export function Confirmation({ isLocked = false }: { isLocked?: boolean }) {
   const asked = useStore(question);
   return (
     <dialog
-      ref={useDialog(asked !== undefined)}
+      ref={useDialog(asked !== undefined && !isLocked)}
       aria-labelledby="question"
       onClose={(event) => {
         // Browsers report a close with a delay, when the next dialog may already be open.

@@ -4,6 +4,7 @@ import { useId, useState } from "preact/hooks";
 import { fill, t } from "../texts/texts.ts";
 import { Hints, Label, type Labeled } from "./field.tsx";
 import { Icon } from "./icon.tsx";
+import { withPastedLines } from "./pasted-lines.ts";
 
 interface NamesFieldProps extends Labeled {
   names: readonly string[];
@@ -28,11 +29,7 @@ export function NamesField(props: NamesFieldProps) {
   // Groups can be named after a DN, and entities "Doe, Jane".
   const separator = props.keepsCommas || (textOf && hasComma(byText.keys())) ? /\n/ : /[,\n]/;
   const add = (text: string): void => {
-    const more = text
-      .split(separator)
-      .map((part) => part.trim())
-      .filter(Boolean)
-      .map((part) => byText.get(part) ?? part);
+    const more = partsOf(text, separator).map((part) => byText.get(part) ?? part);
     if (more.length > 0) onNames([...new Set([...names, ...more])]);
     setTyped("");
   };
@@ -74,6 +71,10 @@ export function NamesField(props: NamesFieldProps) {
             if (separator.test(value) || (isChosen(event) && byText.has(value))) add(value);
             else setTyped(value);
           }}
+          onPaste={(event) => {
+            const lines = withPastedLines(event, typed);
+            if (lines) add(lines);
+          }}
           onKeyDown={onKeyDown}
           onBlur={() => add(typed)}
         />
@@ -90,6 +91,10 @@ export function NamesField(props: NamesFieldProps) {
       <Hints id={`${id}-hint`} hint={hint} error={error} />
     </div>
   );
+}
+
+function partsOf(text: string, separator: RegExp): readonly string[] {
+  return text.split(separator).flatMap((part) => part.trim() || []);
 }
 
 function hasComma(texts: Iterable<string>): boolean {

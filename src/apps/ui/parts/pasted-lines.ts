@@ -1,8 +1,7 @@
 /**
  * Single-line fields remove line breaks, which would damage a key, a certificate or a policy.
  *
- * @returns the whole value with the pasted text if that has several lines; the field must then become a text
- * area
+ * @returns the whole value with the pasted text if that has several lines
  */
 export function withPastedLines(event: ClipboardEvent, value: string): string | undefined {
   const field = event.target;

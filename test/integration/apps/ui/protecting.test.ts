@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { Page, Route } from "playwright-core";
 import { withoutBrowser } from "#test/browser/browser.ts";
-import { handsOn } from "#test/browser/hands.ts";
+import { handsOn, labelled } from "#test/browser/hands.ts";
 import { openNamespace } from "#test/browser/server-with-page.ts";
 import type { HttpResponse } from "#test/http-client/http-response.ts";
 
@@ -45,6 +45,19 @@ test("the page locks when nobody is there, covers what it showed, and keeps what
   assert.equal(await page().getByText("first", { exact: true }).isVisible(), false);
   await logIn(page(), "root");
   await shown("first");
+});
+
+test("locking cancels an open confirmation", { skip }, async () => {
+  await press("Destroy: Version 1");
+  await page().getByRole("dialog").waitFor();
+  await page().clock.fastForward("16:00");
+  await page().getByRole("heading", { name: "Locked after inactivity" }).waitFor();
+  await page().locator("#question").waitFor({ state: "detached" });
+});
+
+test("Escape does not dismiss the lock", { skip }, async () => {
+  for (let presses = 0; presses < 4; presses++) await page().keyboard.press("Escape");
+  await logIn(page(), "root");
 });
 
 test("deleting a version asks first, so that a second click deletes no other", { skip }, async () => {
@@ -147,6 +160,22 @@ test("menus are walked through by the arrow keys, and Escape leads back", { skip
   await page().keyboard.press("/");
   await page().keyboard.press("Escape");
   assert.equal(await page().evaluate("document.activeElement.ariaLabel"), "More actions");
+});
+
+test("lines that are pasted into a list become separate names", { skip }, async () => {
+  await put("auth/token/roles/ci", {});
+  await open("access/auth/token/roles/ci");
+  await page().getByRole("heading", { level: 1, name: "ci" }).waitFor();
+  await press("Change");
+  await labelled(page(), "disallowed_policies").focus();
+  await page().evaluate(`{
+    const clipboardData = new DataTransfer();
+    clipboardData.setData("text", "admin\\r\\nops");
+    document.activeElement.dispatchEvent(new ClipboardEvent("paste", { clipboardData, cancelable: true }));
+  }`);
+  await press("Save");
+  await shown("Saved.");
+  assert.deepEqual((await data("auth/token/roles/ci")).disallowed_policies, ["admin", "ops"]);
 });
 
 test("whoever logs in where somebody else was finds nothing of hers", { skip }, async () => {
