@@ -6,7 +6,8 @@ import { t } from "../texts/texts.ts";
 import { Notice, Waiting } from "./notice.tsx";
 import { ReloadButton } from "./reload-button.tsx";
 
-export interface Screens extends Record<"Audit" | "IdentityScreen" | "Leases" | "Namespaces", Screen> {
+export interface Screens
+  extends Record<"Audit" | "Clients" | "IdentityScreen" | "Leases" | "Namespaces", Screen> {
   readonly HeldCard: FunctionComponent<{ accessor: string }>;
   readonly Settings: FunctionComponent<{ mount: string; base: string }>;
 }

@@ -21,7 +21,6 @@ import { ApiScreen } from "../api/api-screen.tsx";
 import { checkNode, type NodeState, nodeState } from "../start/node-state.ts";
 import { SealedOthers } from "../start/sealed-others.tsx";
 import { Charts } from "./chart.tsx";
-import { Clients } from "./clients.tsx";
 import { Expiring } from "./expiring.tsx";
 import { Failover } from "./failover.tsx";
 import { NodeTable } from "./node-table.tsx";
@@ -149,7 +148,7 @@ export const OF_CLUSTER: readonly Destination[] = [
     hint: "clientsHint",
     needs: { at: "sys/internal/counters/activity", to: ["read"] },
     isOfRoot: true,
-    Screen: Clients,
+    Screen: laterScreen("Clients"),
   },
   { text: "allSettings", icon: "tools", to: "cluster/sys/", hint: "allSettingsHint", Screen: AllSettings },
   {
