@@ -74,7 +74,8 @@ const CAPABILITIES = {
 };
 
 /** The capability that is missing, as in a policy, so that the user can request it. */
-export function capabilityOf({ method, isCreation }: RepeatableRequest): string {
+export function capabilityOf({ method, query, isCreation }: RepeatableRequest): string {
+  if (query?.recover_snapshot_id) return "recover";
   return isCreation ? "create" : CAPABILITIES[method];
 }
 

@@ -21,11 +21,13 @@ async function load(): Promise<void> {
 }
 
 const ABBREVIATIONS =
-  /\b(acme|aia|api|arn|aws|ca|cas|cel|cidr|cn|crl|csr|dns?|ec2|gc[es]|iam|id|ip|jwks|jwt|kms|ldap|mfa|ocsp|oidc?|otp|pem|pss|s3|san|sts|tls|ttl|ur[il])(s?)\b/g;
+  /\b(acme|aia|api|arn|aws|ca|cel|cidr|cn|crl|csr|dns?|ec2|gc[es]|iam|id|ip|jwks|jwt|kms|ldap|mfa|ocsp|oidc?|otp|pem|pss|s3|san|sts|tls|ttl|ur[il])(s?)\b/g;
 
 /** Converts "lease_id" to "Lease ID". */
 function inWords(name: string): string {
   const words = name
+    // Check-and-set, not the plural of CA.
+    .replace(/^(metadata_)?cas(?![a-z])/, "$1CAS")
     .replaceAll("_", " ")
     .replace(ABBREVIATIONS, (_, letters: string, plural: string) => letters.toUpperCase() + plural);
   return words.charAt(0).toUpperCase() + words.slice(1);

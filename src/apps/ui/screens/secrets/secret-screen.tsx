@@ -205,6 +205,11 @@ export function SecretScreen({ mount, path }: SecretProps) {
       ) : (
         secret.value && <SecretValues secret={secret.value} />
       )}
+      {metadata?.versions[0]?.isDestroyed && (
+        <p>
+          <LookInSnapshot path={mount.path + path} />
+        </p>
+      )}
       {metadata && (
         <>
           <Versions
