@@ -2,8 +2,9 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
-import { isObject, type JsonObject } from "../../api/json.ts";
+import { isObject, type JsonObject, textsOf } from "../../api/json.ts";
 import { unless } from "../../api/read.ts";
+import { session } from "../../api/session.ts";
 import { type Change, Changes } from "../../parts/changes.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
@@ -11,6 +12,7 @@ import { Failure, messageOf, Notice } from "../../parts/notice.tsx";
 import { mayCreate } from "../../parts/safe-write.ts";
 import { usePlannedRequest } from "../../parts/shell.tsx";
 import { SubmitRow } from "../../parts/submit-form.tsx";
+import { addShownOnce } from "../../state/shown-once.ts";
 import { useUnsaved } from "../../state/unsaved.ts";
 import { announceChange, useAction } from "../../state/use-loaded.ts";
 import { labelFor, labelOf } from "../../texts/api-name.tsx";
@@ -124,6 +126,7 @@ export function SendForm(props: SendFormProps) {
       // Writing settings is idempotent. Other actions may create something each time.
       const isRepeatable = wrapTtl === undefined && (stored !== undefined || props.makesNew === true);
       const given = await send({ ...request(), body, isRepeatable });
+      if (isStored(path) && !props.show) keepOneTimeSecrets(mount + address, given);
       setResponse(given);
       markSent();
       onSent?.(given, address);
@@ -160,6 +163,16 @@ export function SendForm(props: SendFormProps) {
   );
 }
 
+/** The stored settings replace the form and its response, but a read does not return these fields. */
+function keepOneTimeSecrets(path: string, { data }: ApiResponse): void {
+  const owner = session.value?.identity ?? "";
+  for (const [field, given] of Object.entries(data)) {
+    const value = textsOf([given].flat()).join("\n");
+    if (value && (/^(secret|otp|keys_base64)$/.test(field) || value.startsWith("otpauth:")))
+      addShownOnce({ name: `${path} (${field})`, value, file: `${field}.txt`, owner });
+  }
+}
+
 function wrongField(error: unknown, fields: readonly ApiField[]) {
   if (error === undefined) return undefined;
   if (error instanceof InputError)
@@ -191,6 +204,9 @@ async function confirmLoss(
     const names = secrets.map(({ name }) => labelOf({ name, type })).join(", ");
     if (names !== "" && !(await confirmed(fill(question, { names }), action))) return false;
   }
+  // A TOTP key cannot be edited: every write replaces its secret.
+  if (type === "totp" && input.stored)
+    return confirmed(fill(t.replaceAppQuestion, { name: mount + address }), t.replaceValue);
   const name = rotatedAccounts(type, path, input).join(", ");
   const rotation = WITH_ACCESS_KEYS.includes(type) ? t.rotateAccessKeyQuestion : t.rotateQuestion;
   if (name !== "") return confirmed(fill(rotation, { name }), t.rotateNow);

@@ -11,7 +11,12 @@ import { labelOf } from "../../texts/api-name.tsx";
 import { agoText, fill, lengthText, momentText, sizeText, t } from "../../texts/texts.ts";
 import type { ApiField } from "./open-api.ts";
 
-const SECRET = /(password|passphrase|secret|private|token$|plaintext|credential|_key$|^key$|^otp$|^code$)/i;
+const SECRET =
+  /(password|passphrase|secret|private|token$|plaintext|credential|_key$|jwt$|^(key|otp|code|barcode|backup|bindpass)$)/i;
+const SECRET_TEXT = /PRIVATE KEY-----|^otpauth:/;
+/** Exported keys and key shares. Lists of names and of key versions are also called `keys`. */
+const KEYS = /^(recovery_)?keys(_base64)?$/;
+const ENCODED = /^[\w+/=]{24,}$/;
 /** Names that look secret, but are not. */
 const OPEN = /(public|_type|_policies|accessor|secret_id_(ttl|num_uses|bound_cidrs)|local_secret)/i;
 const LENGTH = /(^|_)(ttl|period|lease|duration|timeout)$/;
@@ -23,6 +28,8 @@ const TIME = /^\d{4}-\d\d-\d\dT\d\d:/;
 
 /** Whether the value, or part of it, may be secret. A secret's data can have any key names. */
 function isSecret(name: string, value: unknown): boolean {
+  if (SECRET_TEXT.test(textOf(value))) return true;
+  if (KEYS.test(name) && Object.values(value ?? {}).some((one) => ENCODED.test(textOf(one)))) return true;
   if (Array.isArray(value)) return value.some((one) => isObject(one) && isSecret("", one));
   if (isObject(value)) return name === "data" || Object.entries(value).some(([of, one]) => isSecret(of, one));
   return typeof value === "string" && value !== "" && SECRET.test(name) && !OPEN.test(name);

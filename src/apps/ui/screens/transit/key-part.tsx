@@ -90,7 +90,7 @@ interface ByHandProps {
 function TryKey({ mount, name, operations }: ByHandProps) {
   const [operation, setOperation] = useState<KeyOperation>(operations[0] ?? "hmac");
   const [text, setText] = useState("");
-  const [signature, setSignature] = useState("");
+  const [proof, setProof] = useState<Proof>({ field: "signature", value: "" });
   const [isEncoded, setEncoded] = useState(false);
   const [result, setResult] = useState<string | undefined>(undefined);
   const [action, sent, got] = OPERATIONS[operation];
@@ -98,10 +98,7 @@ function TryKey({ mount, name, operations }: ByHandProps) {
   const submit = async (): Promise<void> => {
     setResult(undefined);
     const value = takesCipher ? text.trim() : isEncoded ? text.trim() : toBase64(text);
-    const extra =
-      operation === "verify"
-        ? { [signature.includes(":hmac:") ? "hmac" : "signature"]: signature.trim() }
-        : {};
+    const extra = operation === "verify" ? { [proof.field]: proof.value.trim() } : {};
     const path = `${mount}${operation}/${name}`;
     const { data } = await send({ method: "POST", path, body: { [sent]: value, ...extra } });
     const response = textOf(data[got]);
@@ -118,7 +115,8 @@ function TryKey({ mount, name, operations }: ByHandProps) {
           // Uses the result as the next input. A plaintext stays hidden.
           if (takesCipher !== (OPERATIONS[to][1] === "ciphertext"))
             setText(operation === "encrypt" ? (result ?? "") : "");
-          if (to === "verify" && (operation === "sign" || operation === "hmac")) setSignature(result ?? "");
+          if (to === "verify" && (operation === "sign" || operation === "hmac"))
+            setProof({ field: got, value: result ?? "" });
           setResult(undefined);
         }}
       />
@@ -132,20 +130,37 @@ function TryKey({ mount, name, operations }: ByHandProps) {
           required
           isCode
         />
-        {operation === "verify" && (
-          <Field
-            label={t.signature}
-            apiName="signature"
-            value={signature}
-            onValue={setSignature}
-            required
-            isCode
-          />
-        )}
+        {operation === "verify" && <ProofFields proof={proof} onProof={setProof} />}
         {operation !== "rewrap" && <Check label={t.isBase64} isOn={isEncoded} onChange={setEncoded} />}
       </SubmitForm>
       {result !== undefined && <Result operation={operation} text={result} />}
     </Panel>
+  );
+}
+
+/** Signatures and HMACs have the same format, so the value does not tell its API field. */
+interface Proof {
+  readonly field: string;
+  readonly value: string;
+}
+
+function ProofFields({ proof: { field, value }, onProof }: { proof: Proof; onProof(proof: Proof): void }) {
+  return (
+    <>
+      <Field
+        label={t.signature}
+        apiName={field}
+        value={value}
+        onValue={(to) => onProof({ field, value: to })}
+        required
+        isCode
+      />
+      <Check
+        label={t.hmac}
+        isOn={field === "hmac"}
+        onChange={(isOn) => onProof({ field: isOn ? "hmac" : "signature", value })}
+      />
+    </>
   );
 }
 

@@ -1,0 +1,67 @@
+// The web UI neither loses nor exposes keys.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { withoutBrowser } from "#test/browser/browser.ts";
+import { handsOn, labelled } from "#test/browser/hands.ts";
+import { openNamespace } from "#test/browser/server-with-page.ts";
+
+const skip = withoutBrowser;
+const served = await openNamespace("keys");
+after(() => served[Symbol.asyncDispose]());
+const { at, page, root } = served;
+const { agree, downloadedBy, fill, logIn, open, panel, press, shown } = handsOn(page);
+
+const put = async (path: string, data: object) => (await root.put(`/v1/${path}`, data)).expect(200, 204);
+const unstored = (name: string) =>
+  downloadedBy(() => press(`Download as a file: ${name}`, panel("Not stored yet")));
+
+before(async () => {
+  if (skip) return;
+  for (const type of ["totp", "transit", "config"]) await put(`sys/mounts/${type}`, { type });
+  await put("transit/keys/pen", { type: "ed25519", exportable: true, allow_plaintext_backup: true });
+  await page().goto(at("tools/"));
+  await logIn(page(), "root");
+});
+
+for (const [path, field] of [
+  ["export/signing-key/pen", "keys"],
+  ["backup/pen", "backup"],
+])
+  test(`transit/${path} is masked`, { skip }, async () => {
+    await open(`secrets/transit/${path}`);
+    await press("Read");
+    await shown(new RegExp(`^${field}$`), panel("Response"));
+    assert.doesNotMatch(await panel("Response").innerText(), /[\w+/]{40}/);
+  });
+
+test("a key verifies its own HMAC", { skip }, async () => {
+  await open("secrets/transit/keys/pen");
+  await press("HMAC");
+  await fill(page(), { input: "a contract" });
+  await press("HMAC", page().locator("form"));
+  await shown(/^vault:v1:/);
+  await press("Verify");
+  await press("Verify", page().locator("form"));
+  const verdict = page().getByText(/^(Not v|V)alid$/);
+  assert.equal(await verdict.innerText(), "Valid");
+});
+
+test("a secret that is returned once outlives the form that created it", { skip }, async () => {
+  await put("config/apps/shop", {});
+  await open("secrets/config/access-keys/shop/web");
+  await press("Save");
+  await page().getByRole("button", { name: "Change" }).waitFor();
+  assert.match(await unstored("config/access-keys/shop/web (secret)"), /^[\da-f-]{36}\n$/);
+});
+
+test("replacing a TOTP key asks first, and shows the new key", { skip }, async () => {
+  await put("totp/keys/bank", { generate: true, issuer: "Bank", account_name: "shop" });
+  await open("secrets/totp/keys/bank");
+  await panel("Code").waitFor();
+  await press("Change");
+  await labelled(page(), "generate").check();
+  await press("Save");
+  await shown("totp/keys/bank already has a key.", page().getByRole("dialog"));
+  await agree("Replace");
+  assert.match(await unstored("totp/keys/bank (url)"), /^otpauth:.*secret=/);
+});
