@@ -4,10 +4,20 @@ import "./page.tsx";
 import type { Screens } from "./parts/later-screen.tsx";
 import { HeldCard } from "./screens/access/held-card.tsx";
 import { Namespaces } from "./screens/access/namespaces.tsx";
+import { ActivityScreen } from "./screens/activity/activity-screen.tsx";
 import { Audit } from "./screens/cluster/audit.tsx";
 import { Clients } from "./screens/cluster/clients.tsx";
 import { Leases } from "./screens/cluster/leases.tsx";
 import { IdentityScreen } from "./screens/identity/identity.tsx";
 import { Settings } from "./screens/settings/settings.tsx";
 
-export const SCREENS: Screens = { Audit, Clients, HeldCard, IdentityScreen, Leases, Namespaces, Settings };
+export const SCREENS: Screens = {
+  ActivityScreen,
+  Audit,
+  Clients,
+  HeldCard,
+  IdentityScreen,
+  Leases,
+  Namespaces,
+  Settings,
+};

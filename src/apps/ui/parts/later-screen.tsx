@@ -7,7 +7,10 @@ import { Notice, Waiting } from "./notice.tsx";
 import { ReloadButton } from "./reload-button.tsx";
 
 export interface Screens
-  extends Record<"Audit" | "Clients" | "IdentityScreen" | "Leases" | "Namespaces", Screen> {
+  extends Record<
+    "ActivityScreen" | "Audit" | "Clients" | "IdentityScreen" | "Leases" | "Namespaces",
+    Screen
+  > {
   readonly HeldCard: FunctionComponent<{ accessor: string }>;
   readonly Settings: FunctionComponent<{ mount: string; base: string }>;
 }

@@ -16,7 +16,6 @@ import { type Destination, type Right, screenIn } from "../../state/destination.
 import { useStore } from "../../state/store.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
-import { ActivityScreen } from "../activity/activity-screen.tsx";
 import { ApiScreen } from "../api/api-screen.tsx";
 import { checkNode, type NodeState, nodeState } from "../start/node-state.ts";
 import { SealedOthers } from "../start/sealed-others.tsx";
@@ -110,7 +109,7 @@ export const OF_CLUSTER: readonly Destination[] = [
     to: "cluster/activity/",
     hint: "activityHint",
     needs: { at: ACTIVITY, to: SEES_ACTIVITY },
-    Screen: ActivityScreen,
+    Screen: laterScreen("ActivityScreen"),
   },
   { text: "refusedLately", icon: "eye", to: "", needs: { at: ACTIVITY, to: SEES_ACTIVITY } },
   { text: "newRights", icon: "eye", to: "", needs: { at: ACTIVITY, to: SEES_ACTIVITY } },
