@@ -2,7 +2,7 @@
 import { VaultError } from "#lib/base/vault-error.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import type { Request } from "#sdk/logical/request.ts";
-import { nowOrAfterLoading } from "../model/policies-loading.ts";
+import { nowOrAfterLoading, withPoliciesLoaded } from "../model/policies-loading.ts";
 import type { Principal } from "../model/principal.ts";
 import type { Route } from "../model/route.ts";
 import { identifiesCaller } from "../model/tokenless-access.ts";
@@ -55,6 +55,23 @@ export async function callerIfValid(
     if (error instanceof VaultError) return undefined;
     throw error;
   }
+}
+
+/**
+ * A token's uses are committed in sequence, so the wait for one can be long. Updates `routed.route`.
+ * @throws VaultError
+ */
+export function identifyAfterUse(
+  dependencies: Dependencies,
+  routed: Routed,
+  charged: Principal,
+): Promise<Principal> {
+  const { cache, tokens, logTimeMs } = dependencies;
+  return withPoliciesLoaded(() => {
+    cache.refresh();
+    routed.route = currentRoute(dependencies, routed.request);
+    return tokens.refresh(charged, routed.request, logTimeMs());
+  });
 }
 
 function identifyAfterLoading(dependencies: Dependencies, routed: Routed): Principal {

@@ -36,7 +36,7 @@ import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { Proposer, Try } from "../state/proposer.ts";
 import { Attempt, type AttemptDependencies } from "./attempt.ts";
 import { AuditTrail } from "./audit-trail.ts";
-import { type CallerRecorders, callerIfValid, identifyCaller } from "./identify-caller.ts";
+import { type CallerRecorders, callerIfValid, identifyAfterUse, identifyCaller } from "./identify-caller.ts";
 import { routeOfRecovery } from "./recover.ts";
 import { isLocked, type PlacingDependencies, resolveNamespace, withOwnToken } from "./resolve-namespace.ts";
 import { tokenAgain } from "./routed-request.ts";
@@ -54,7 +54,7 @@ interface PipelineDependencies extends AttemptDependencies, PlacingDependencies,
 
 interface PendingRequest {
   readonly request: Request;
-  /** Replaced after a wait for the caller's policies, and once a loaded snapshot is open. */
+  /** Replaced after a wait for the caller's policies or token use, and once a loaded snapshot is open. */
   route: Route | undefined;
   principal: Principal | undefined;
   /** A use of the token has been committed for this request. */
@@ -226,7 +226,8 @@ export class Pipeline {
   /** @param decided the first attempt, if it is already authorized */
   async #handleLater(pending: PendingRequest, decided?: Attempt): Promise<CoreResponse> {
     const { tokens } = this.#dependencies;
-    let trail = this.#trailOf(pending);
+    // Work that started unaudited must be awaited at once: an unhandled rejection stops the node.
+    let trail = decided?.hasStarted || pending.checked ? undefined : this.#trailOf(pending);
     let result: CoreResponse | undefined;
     try {
       let attempt =
@@ -279,8 +280,10 @@ export class Pipeline {
     const principal = typeof found === "function" ? await found() : found;
     const { request, route } = pending;
     if (principal && principal.entry.usesLeft !== 0 && accessOf(route, request) !== "none") {
-      pending.principal = await tokens.spendUse(principal);
+      const charged = await tokens.spendUse(principal);
+      pending.principal = charged;
       pending.isCharged = true;
+      pending.principal = await identifyAfterUse(this.#dependencies, pending, charged);
     } else pending.principal ??= principal;
     if (concernsSnapshot(request))
       pending.route = await (request.operation === "recover" ? routeOfRecovery : routeInSnapshot)(
