@@ -15,6 +15,7 @@ const SNAPSHOT = "/v1/sys/storage/raft/snapshot";
 const SEAL = { hcl: `seal "static" {\n current_key_id = "k"\n current_key = "${"ab".repeat(32)}"\n}` };
 
 interface LostWrite {
+  readonly accessor: string;
   readonly operation: string;
   readonly path: string;
   readonly targets: readonly { readonly type: string; readonly id: string }[];
@@ -230,12 +231,16 @@ test("a lost write's name is shown only if a list that exists shows it", async (
   );
 });
 
-test("a lost write's name is hidden if its path needs sudo or is denied in its stored spelling", async (t) => {
+test("a lost write hides what needs sudo, or is denied in its stored spelling or by a parameter rule", async (t) => {
   const { geneva, zurich, ...sites } = await twoSites(t);
   await writeUntilTaken(geneva, "/v1/sys/auth/userpass", { type: "userpass" });
   const policy = `path "sys/site/missing-writes" { capabilities = ["read", "sudo"] }
     path "sys/config/*" { capabilities = ["read", "list"] }
     path "auth/userpass/users/*" { capabilities = ["read"] }
+    path "auth/token/lookup-accessor" {
+      capabilities = ["update"]
+      allowed_parameters = { accessor = ["another"] }
+    }
     path "auth/userpass/users/hidden" { capabilities = ["deny"] }`;
   await writeUntilTaken(geneva, "/v1/sys/policies/acl/reads", { policy });
   const { auth } = (await geneva.put("/v1/auth/token/create", { policies: ["reads"] })).expect(200).json;
@@ -248,7 +253,7 @@ test("a lost write's name is hidden if its path needs sudo or is denied in its s
   await sites.follows();
   const { writes } = await lostAt(sites.cluster.node(0).as(auth.client_token));
   assert.deepEqual(
-    writes.map(({ path }) => path),
-    ["…", "…", "auth/userpass/users/SHOWN"],
+    writes.map(({ path, accessor }) => `${path} by ${accessor}`),
+    ["… by …", "… by …", "auth/userpass/users/SHOWN by …"],
   );
 });

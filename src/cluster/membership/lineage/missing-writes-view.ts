@@ -12,7 +12,11 @@ export interface Viewer {
   /** The path whose list shows the names in a folder, if there is one. */
   readonly listPathOf: (folder: string, operation: "list" | "scan") => string | undefined;
   /** The decision for the direct request, which also covers `sudo` and the stored spelling of a name. */
-  readonly isAuthorized: (operation: Operation, path: string) => boolean;
+  readonly isAuthorized: (
+    operation: Operation,
+    path: string,
+    parameters?: ReadonlyMap<string, string>,
+  ) => boolean;
 }
 
 const HIDDEN = "…";
@@ -39,25 +43,26 @@ export function missingWritesBody(lists: readonly MissingWrites[], viewer: Viewe
 function writeBody(write: MissingWrite, viewer: Viewer): JsonObject {
   const { atMs, path = "", accessor = "", operation = "", namespace = "", targets = [], isCommitted } = write;
   const seesPath = path === "" || maySee(viewer, path);
-  const seesAccessors =
-    ACCESSOR_PATHS.some((one) => hasAccess(viewer, namespace + one)) ||
+  const seesAccessor = (id: string): boolean =>
+    ACCESSOR_PATHS.some((one) => maySend(viewer, namespace + one, "accessor", id)) ||
     listsAll(viewer, "list", `${namespace}auth/token/accessors/`, true);
+  const seesCaller = seesAccessor(accessor);
   const shown = targets.map(({ type, id, role }) => {
     const seesLease = (): boolean =>
-      hasAccess(viewer, `${namespace}sys/leases/revoke`) ||
+      maySend(viewer, `${namespace}sys/leases/revoke`, "lease_id", id) ||
       maySee(viewer, namespace + parentOf(id).slice(0, -1));
     // Permission to list a path's parent reveals the path, but not what was sent to it.
     const seesOther = (): boolean => hasAccess(viewer, type === "storage_key" ? path + id : path);
     const isVisible =
-      type === "token_accessor" ? seesAccessors : type === "lease_id" ? seesLease() : seesOther();
+      type === "token_accessor" ? seesAccessor(id) : type === "lease_id" ? seesLease() : seesOther();
     return isVisible ? { type, id, ...(role && { role }) } : { type, id: HIDDEN };
   });
   return {
     time: formatRfc3339(atMs),
     operation,
     path: seesPath ? maskedPath(write, viewer) : HIDDEN,
-    namespace: seesPath || seesAccessors ? namespace : "",
-    accessor: seesAccessors || accessor === "" ? accessor : HIDDEN,
+    namespace: seesPath || seesCaller ? namespace : "",
+    accessor: seesCaller || accessor === "" ? accessor : HIDDEN,
     targets: shown,
     perhaps_never_answered: !isCommitted,
   };
@@ -89,6 +94,13 @@ function listsAll({ acl }: Viewer, operation: "list" | "scan", path: string, nee
 function hasAccess({ acl, isAuthorized }: Viewer, path: string): boolean {
   const held = acl?.capabilities(path) ?? [];
   return held.includes("root") || ACCESS.some((one) => held.includes(one) && isAuthorized(one, path));
+}
+
+/** A policy can restrict the parameter, so each value needs its own check. */
+function maySend({ acl, isAuthorized }: Viewer, path: string, parameter: string, value: string): boolean {
+  const held = acl?.capabilities(path) ?? [];
+  if (held.includes("root")) return true;
+  return held.includes("update") && isAuthorized("update", path, new Map([[parameter, value]]));
 }
 
 function parentOf(path: string): string {

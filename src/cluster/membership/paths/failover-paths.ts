@@ -118,9 +118,15 @@ function directRequests(
   placeOf: FailoverPathOptions["placeOf"],
 ): Viewer["isAuthorized"] {
   const { requests } = call;
-  return (operation, fullPath) => {
+  return (operation, fullPath, parameters) => {
     const { path, ...namespace } = placeOf(call.request, fullPath);
-    const target = { operation, path, namespace, isApprovalAssumed: true } as const;
+    const target = {
+      operation,
+      path,
+      namespace,
+      isApprovalAssumed: true,
+      ...(parameters && { parameters }),
+    } as const;
     return isListOperation(operation) ? requests.listed(target) !== undefined : requests.check(target);
   };
 }

@@ -102,3 +102,9 @@ for (const [name, capabilities, setting, accessor] of [
     const acl = aclOf(rule("auth/token/accessors/", capabilities, setting));
     assert.equal(shownTo(acl, SALARIES).accessor, accessor);
   });
+
+test("read on the paths that look up or revoke shows no accessor or lease ID, since they need update", () => {
+  const targets = [{ type: "lease_id", id: "db/creds/app/1" }];
+  const write = shown({ ...SALARIES, targets }, { "auth/*": ["read"], "sys/*": ["read"] });
+  assert.deepEqual([write.accessor, write.targets[0].id], ["…", "…"]);
+});
