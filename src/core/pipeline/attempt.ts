@@ -26,7 +26,7 @@ import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { KvReader, KvStore } from "#storage/kv-store.ts";
 import type { ListRule } from "../model/acl.ts";
-import { actingPrincipal, listRuleOf } from "../model/authorize.ts";
+import { actingPrincipal, authorize, listRuleOf } from "../model/authorize.ts";
 import type { CommitOutcome, CoreResponse, GrantedLease } from "../model/core-response.ts";
 import { withoutDeniedDetails } from "../model/denied-details.ts";
 import { checkNoEscalation } from "../model/given-policies.ts";
@@ -155,10 +155,12 @@ export class Attempt {
     return new Attempt(this.#dependencies, routedAgain(this.#dependencies, this.#routed), previous);
   }
 
-  /** The principal that the handler would get on the current state. @throws VaultError as `retry` */
+  /** The principal that the handler would get on the current state. @throws VaultError if it would not run */
   identifyAgain(): Principal | undefined {
     const { request, route, principal } = routedAgain(this.#dependencies, this.#routed);
-    return actingPrincipal({ request, route, principal, operation: this.operation });
+    const check = { request, route, principal, operation: this.operation };
+    authorize(check);
+    return actingPrincipal(check);
   }
 
   authorizeAgain(): void {

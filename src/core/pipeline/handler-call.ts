@@ -37,7 +37,7 @@ export interface HandlerCallParts {
   readonly credentials: Credentials;
   /** Absent: a dry run. */
   readonly dispatcher: Dispatcher | undefined;
-  readonly attempt: Pick<Requester, "identifyAgain"> & ParentRequest["attempt"];
+  readonly attempt: ParentRequest["attempt"];
   readonly snapshot: DataSource | undefined;
   readonly warnings: string[];
 }

@@ -34,7 +34,10 @@ export interface ParentRequest {
   readonly request: Request;
   /** The loaded snapshot that it reads. Undefined: live data. */
   readonly snapshot: DataSource | undefined;
-  readonly attempt: { readonly isOutdated: boolean; authorizeAgain(): void };
+  readonly attempt: Pick<Requester, "identifyAgain"> & {
+    readonly isOutdated: boolean;
+    authorizeAgain(): void;
+  };
 }
 
 /** A path that is read may itself read other paths. */
@@ -68,10 +71,15 @@ export class SubRequestDispatcher implements Requests, SubRequests {
   ): Promise<SubRequestDispatcher> {
     const { dispatcher, request } = requireLive(parent);
     if (!("token" in client)) {
-      const identify = (): Principal => dispatcher.identifyCredential(client, request);
       return new SubRequestDispatcher(parent, {
-        principal: await withPoliciesLoaded(identify),
-        identifyAgain: identify,
+        principal: await withPoliciesLoaded(() => dispatcher.identifyCredential(client, request)),
+        identifyAgain() {
+          // A disabled mount keeps its credentials until they are deleted in the background.
+          parent.attempt.identifyAgain();
+          const current = client.current();
+          if (!current) throw permissionDenied("the client's credential was revoked");
+          return dispatcher.identifyCredential(current, request);
+        },
       });
     }
     const { namespacePath } = request;
@@ -193,6 +201,13 @@ export class SubRequestDispatcher implements Requests, SubRequests {
 
   may(operation: Target["operation"], path: string, parameters?: ReadonlyMap<string, Parameter>): boolean {
     return this.check({ operation, path, ...(parameters && { parameters }) });
+  }
+
+  requireStillReadable(path: string): void {
+    if (!this.#parent.attempt.isOutdated) return;
+    this.#parent.attempt.authorizeAgain();
+    if (!this.#isAuthorized(this.#request({ operation: "read", path }), this.#identifyAgain()))
+      throw deniedByPolicy(`no read on ${path}`);
   }
 
   mayShare(path: string): boolean {

@@ -273,7 +273,10 @@ export class TokenIdentifier {
 }
 
 /** A temporary token entry for a caller who has no token. It is valid for one request. */
-function credentialEntry({ name, policies }: ClientCredential, nowMs: number): Omit<TokenEntry, "namespace"> {
+function credentialEntry(
+  { name, policies }: Omit<ClientCredential, "current">,
+  nowMs: number,
+): Omit<TokenEntry, "namespace"> {
   return {
     name: "",
     accessor: "",

@@ -12,6 +12,8 @@ export interface ClientCredential {
   readonly name: string;
   /** The client's only permissions. */
   readonly policies: readonly string[];
+  /** Looks the credential up again, after a wait. `undefined`: it is no longer valid. */
+  current(): ClientCredential | undefined;
 }
 
 /** The bearer of a token that the caller forwards, as a proxy does for its clients. */
@@ -55,6 +57,8 @@ export interface SubRequests {
   mayRepeatAt(path: string, changed?: Readonly<Record<string, Parameter | undefined>>): boolean;
   /** Runs this request under that name. The response is not wrapped yet. @throws VaultError */
   repeatAt(path: string): Promise<Response | undefined>;
+  /** Authorizes a read on the current state, for a result that no sub-request returned. @throws VaultError */
+  requireStillReadable(path: string): void;
   /** Whether the caller's own policies allow a plain read there. Granted access cannot be passed on. */
   mayShare(path: string): boolean;
   /**

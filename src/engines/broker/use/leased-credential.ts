@@ -49,7 +49,11 @@ export async function leasedCredential(borrower: Borrower, service: Service): Pr
     const found = await claim(borrower, service, ended);
     if (!found) return make(borrower, service);
     const { made } = found;
-    if (made && (await paths.holds(made.leaseId))) return made.credential;
+    if (made && (await paths.holds(made.leaseId))) {
+      // Another request may have created it after this one lost access.
+      paths.requireStillReadable(service.source);
+      return made.credential;
+    }
     ended = made?.leaseId;
     if (!made) await mount.pause(WAIT_MS);
     requireAwaited(request);

@@ -22,15 +22,17 @@ async function credentialOf(
 ): Promise<ClientCredential | undefined> {
   const signed = signedRequest(request, { folder: `/v1/${namespacePath}${path}apollo`, wallMs: wallMs() });
   const names = signed ? await accessKeysOf(application).list(cachedStorage) : [];
-  let found: ClientCredential | undefined;
-  for (const name of names) {
+  const ofKey = (name: string): ClientCredential | undefined => {
     const key = accessKeysOf(application).find(cachedStorage, name);
-    if (key && !key.isDisabled && signed?.isSignedWith(key.secret))
-      found = { name: `apollo-${application}-${name}`, policies: key.policies };
-  }
-  const { anonymousPolicies: policies = [] } = applications.find(cachedStorage, application) ?? {};
+    if (!key || key.isDisabled || !signed?.isSignedWith(key.secret)) return undefined;
+    return { name: `apollo-${application}-${name}`, policies: key.policies, current: () => ofKey(name) };
+  };
+  const anonymous = (): ClientCredential | undefined => {
+    const { anonymousPolicies: policies = [] } = applications.find(cachedStorage, application) ?? {};
+    return policies.length > 0 ? { name: `apollo-${application}`, policies, current: anonymous } : undefined;
+  };
   // A client could omit an invalid signature, so it still gets anonymous access.
-  return found ?? (policies.length > 0 ? { name: `apollo-${application}`, policies } : undefined);
+  return names.map(ofKey).findLast((credential) => credential !== undefined) ?? anonymous();
 }
 
 /** Serves an Apollo client. Errors use a status that clients do not retry. */

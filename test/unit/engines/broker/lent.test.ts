@@ -1,6 +1,7 @@
 // Credentials that are made for a program, and end with it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { SubRequestDispatcher } from "#core/pipeline/sub-requests.ts";
 import { writePolicy } from "#core/policies/policy-store.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { aBroker, done, path, type Stage } from "./broker-stage.ts";
@@ -135,3 +136,20 @@ for (const [what, change] of Object.entries(REVOKING))
   test(`a credential is denied if ${what} while it is created`, async () => {
     assert.equal((await fetchedDuring(change))[0], 403);
   });
+
+test("a revoked proxy does not get a credential that another proxy created afterward", async (t) => {
+  const { core, fetch, token, proxy, user } = await withAccounts();
+  const { onBehalfOf } = SubRequestDispatcher.prototype;
+  t.mock.method(
+    SubRequestDispatcher.prototype,
+    "onBehalfOf",
+    async function (this: SubRequestDispatcher, ...args: Parameters<typeof onBehalfOf>) {
+      await done(core.post("auth/token/revoke", { token: proxy }));
+      const use = { token: user, address: "127.0.0.1", host: HOST.host, method: "GET", path: "/" };
+      await done(core.post("broker/proxy/fetch/app", use, await token("proxy")));
+      return onBehalfOf.apply(this, args);
+    },
+    { times: 1 },
+  );
+  assert.match(String((await fetch({ ...HOST, token: user })).errors), /lost access during the request/);
+});

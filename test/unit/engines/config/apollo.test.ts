@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { test } from "node:test";
+import { SubRequestDispatcher } from "#core/pipeline/sub-requests.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { aShop, release, succeed } from "./config-stage.ts";
 
@@ -210,3 +211,32 @@ test("a poll watches a limited number of referenced secrets", async () => {
   const { errors } = await poll(core, Object.fromEntries(names.map((name) => [name, -1])));
   assert.deepEqual(errors, ["notifications: a poll can watch at most 50000 releases and referenced secrets"]);
 });
+
+const KEY_PATH = "config/access-keys/shop/web";
+
+for (const [name, change, status] of [
+  ["is deleted", (core) => core.delete(KEY_PATH), 401],
+  ["is disabled", (core) => core.post(KEY_PATH, { disabled: true }), 401],
+  ["loses access to the secret", (core) => core.post(KEY_PATH, { policies: ["shop-settings"] }), 401],
+  ["loses access to the settings", (core) => core.post(KEY_PATH, { policies: ["shop-secrets"] }), 401],
+  ["is saved unchanged", (core) => core.post(KEY_PATH, { disabled: false }), 200],
+] satisfies [string, (core: TestCore) => unknown, number][])
+  test(`a key that ${name} before the last attempt resolves a reference gets ${status}`, async (t) => {
+    const core = await aShopWithKey(["shop-settings", "shop-secrets"]);
+    await release(core, PLACE, { password: "${secret:secret/shop/db#password}" });
+    // After a write, the request and its sub-request for the settings each run a second time.
+    let attemptsLeft = 4;
+    const { read } = SubRequestDispatcher.prototype;
+    t.mock.method(
+      SubRequestDispatcher.prototype,
+      "read",
+      async function (this: SubRequestDispatcher, ...args: Parameters<typeof read>) {
+        if (args[0].startsWith("secret/")) {
+          if (--attemptsLeft === 0) await change(core);
+          await core.post("secret/data/shop/db", { data: { password: "new" } });
+        }
+        return read.apply(this, args);
+      },
+    );
+    assert.equal((await ask(core, `configs/${PLACE}`)).status, status);
+  });
