@@ -15,6 +15,8 @@ import type { ValueText } from "./value-text.ts";
 const POLICY_END = "\x7f";
 const POLICIES_END = "\x00";
 
+const NO_TOKEN = '""';
+
 /** The id for counting clients: the entity, or one id for all tokens with the same policies. */
 function clientId(token: TokenEntry): string {
   if (token.entityId !== "") return token.entityId;
@@ -70,7 +72,9 @@ export class AuthText {
     const { token, policies, remainingUses, request } = subject;
     if (!token) return undefined;
     const known = this.#known.get(token);
-    if (known?.policies === policies && known.remainingUses === remainingUses) return known;
+    const isCurrent = known?.policies === policies && known.remainingUses === remainingUses;
+    // A sub-request carries no token, so its text cannot be reused for a request that does.
+    if (isCurrent && (known.clientToken !== NO_TOKEN || !request.token)) return known;
     const made = this.#describe(token, subject, request.token);
     this.#known.set(token, made);
     return made;
@@ -118,7 +122,7 @@ export class AuthText {
 
   #describe(token: TokenEntry, subject: AuditSubject, secret: Secret | undefined): KnownToken {
     const { policies, remainingUses } = subject;
-    const clientToken = secret ? this.#rules.values.ofBytes(secret.reveal()) : '""';
+    const clientToken = secret ? this.#rules.values.ofBytes(secret.reveal()) : NO_TOKEN;
     const accessor = this.#accessor(token.accessor);
     const identityPolicies = policies.filter((name) => !token.policies.includes(name));
     const head = [

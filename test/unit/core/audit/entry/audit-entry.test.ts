@@ -235,3 +235,11 @@ test("an error response of another protocol, such as a rejected Apollo signature
     "internal",
   ]);
 });
+
+test("a direct request logs its token even if a sub-request of that token was logged first", () => {
+  const entry = entryOf();
+  const direct = aSubject();
+  entry.line("request", { ...direct, request: { ...direct.request, token: undefined } }, {}, TIME);
+  const { auth, request } = JSON.parse(entry.line("request", direct, {}, TIME));
+  assert.deepEqual([auth.client_token, request.client_token], [AUTH.client_token, AUTH.client_token]);
+});
