@@ -49,7 +49,13 @@ const NO_ERRORS = new TextEncoder().encode('{"errors":[]}\n');
 const BODILESS: ReadonlySet<number> = new Set([204, 205, 304]);
 const RETRY_SOON = { "Retry-After": "1" };
 /** Nothing was executed, so a retry may succeed. Clients retry when they see the header. */
-const UNEXECUTED: ReadonlySet<string> = new Set(["not_executed", "namespace_locked", "too_many_requests"]);
+const UNEXECUTED: ReadonlySet<ErrorCode> = new Set([
+  "not_executed",
+  "no_leader",
+  "standby",
+  "namespace_locked",
+  "too_many_requests",
+]);
 
 /** A local response, one relayed from the leader, or a redirect to the leader. */
 export type Outcome = CoreResponse | RelayedResponse | Redirection;

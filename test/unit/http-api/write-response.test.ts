@@ -32,6 +32,11 @@ test("clients are told to ask again where nothing came of it, and only there", (
   assert.deepEqual([asked("outcome_unknown"), asked("invalid_request")], [undefined, undefined]);
 });
 
+test("a 503 during a leader election has Retry-After", () => {
+  for (const code of ["no_leader", "standby"] as const)
+    assert.deepEqual(writeError(new VaultError(code, "no")).headers, { "Retry-After": "1" });
+});
+
 test("an answer whose status allows no body has none, whoever asked for that status", () => {
   const bodyOf = (status: number) =>
     writeOutcome({ operation: "read", response: { data: { a: 1 }, bare: true, status } } as never).body;
