@@ -1,10 +1,10 @@
 // Runs recorded jobs step by step on one thread of the leader. Each step is a proposal that commits only
 // while the job's record is unchanged, so two runners cannot both advance a job, and a former leader cannot
-// advance any. Jobs whose IDs begin with the same word share a queue, so that deleting many namespaces does
-// not delay a token's revocation. Within a queue, jobs take turns, because one may wait for another. A failed
-// job is retried later without blocking the others.
+// advance any. Each kind has a queue, so that a backlog of one kind does not delay another. Within a queue,
+// jobs take turns, because one may be long or wait for another. A failed job is retried later without
+// blocking the others.
 import type { CoreThread } from "../state/core-thread.ts";
-import { JOB_PREFIX, type JobKind, JobPostponed, jobRecord } from "../state/job-record.ts";
+import { JOB_PREFIX, type JobKind, JobPostponed, jobKey, jobRecord } from "../state/job-record.ts";
 import { LeaderTask } from "../state/leader-task.ts";
 import type { Transaction } from "../state/transaction.ts";
 
@@ -14,9 +14,11 @@ const CHECK_INTERVAL_MS = 20;
 const FALLBACK_CHECK_MS = 5000;
 /** Per queue. */
 const MAX_RUNNING = 8;
+/** In a full queue, a job gives up its slot after this time. */
+const TURN_MS = 1000;
 /** Sorts after every character of an ID. */
 const LAST_CHARACTER = "\u{10ffff}";
-const PAGE = 1000;
+const PAGE = 200;
 const FIRST_DELAY_MS = 100;
 /** A job that keeps failing is unlikely to succeed soon, and each attempt may call an external system. */
 const MAX_DELAY_MS = 3_600_000;
@@ -37,7 +39,16 @@ interface Queue {
   /** Of its jobs' keys. */
   readonly prefix: string;
   running: number;
+  /** As of the last check. Jobs may be waiting for a slot. */
+  isFull?: boolean;
   lastStarted?: string;
+}
+
+/** Since the job was recorded. */
+interface Progress {
+  readonly isDone: boolean;
+  readonly steps: number;
+  readonly ms: number;
 }
 
 export class JobRunner extends LeaderTask {
@@ -45,14 +56,17 @@ export class JobRunner extends LeaderTask {
   readonly #kinds: ReadonlyMap<string, JobKind>;
   readonly #running = new Map<string, Promise<void>>();
   readonly #failed = new Map<string, FailedJob>();
-  /** By prefix. */
-  readonly #queues = new Map<string, Queue>();
+  /** For jobs whose IDs begin with the name of their kind. Sorted, so the shortest matching prefix wins. */
+  readonly #kindQueues: readonly Queue[];
+  /** For the rest: jobs of engines, whose IDs begin with a mount accessor, and jobs of unknown kinds. */
+  readonly #defaultQueue: Queue = { prefix: JOB_PREFIX, running: 0 };
   #hasNewJobs = true;
 
   constructor(options: JobRunnerOptions) {
     super((signal) => this.#watch(signal));
     this.#options = options;
     this.#kinds = new Map(options.kinds.map((kind) => [kind.name, kind]));
+    this.#kindQueues = [...this.#kinds.keys()].sort().map((name) => ({ prefix: jobKey(name), running: 0 }));
     options.cache.onChange("job", () => {
       this.#hasNewJobs = true;
     });
@@ -91,37 +105,37 @@ export class JobRunner extends LeaderTask {
   async #startJobs(signal: AbortSignal): Promise<void> {
     const unseen = new Set(this.#failed.keys());
     let isComplete = true;
-    for await (const queue of this.#queuesWithJobs()) {
-      if (!(await this.#startQueue(queue, unseen, signal))) isComplete = false;
+    for (const queue of await this.#queuesWithJobs()) {
+      queue.isFull = !(await this.#startQueue(queue, unseen, signal));
+      if (queue.isFull) isComplete = false;
     }
     if (isComplete) for (const key of unseen) this.#failed.delete(key);
     else this.#hasNewJobs = true;
   }
 
-  async *#queuesWithJobs(): AsyncIterable<Queue> {
-    for (let after: string | undefined; ; ) {
-      const [key] = await this.#options.store.keys({ prefix: JOB_PREFIX, limit: 1, after });
-      if (key === undefined) return;
-      const prefix = JOB_PREFIX + key.slice(JOB_PREFIX.length).split(/[-_]/, 1)[0];
-      const queue = this.#queues.get(prefix) ?? { prefix, running: 0 };
-      this.#queues.set(prefix, queue);
-      yield queue;
-      after = prefix + LAST_CHARACTER;
-    }
+  async #queuesWithJobs(): Promise<Set<Queue>> {
+    const queues = new Set<Queue>();
+    for await (const keys of this.#pages(this.#defaultQueue, undefined))
+      for (const key of keys) queues.add(this.#queueOf(key));
+    return queues;
+  }
+
+  #queueOf(key: string): Queue {
+    return this.#kindQueues.find(({ prefix }) => key.startsWith(prefix)) ?? this.#defaultQueue;
   }
 
   /** @param unseen the keys that are listed are removed from it @returns whether all keys were listed */
   async #startQueue(queue: Queue, unseen: Set<string>, signal: AbortSignal): Promise<boolean> {
     if (queue.running >= MAX_RUNNING) return false;
     for await (const keys of this.#inTurn(queue)) {
-      for (const key of keys) {
+      for (const key of keys.filter((one) => this.#queueOf(one) === queue)) {
         if (signal.aborted || queue.running >= MAX_RUNNING) return false;
         unseen.delete(key);
         if (this.#running.has(key)) continue;
         if (this.#options.monotonicMs() < (this.#failed.get(key)?.untilMs ?? 0)) continue;
         queue.lastStarted = key;
         queue.running++;
-        const work = this.#work(key, signal).finally(() => {
+        const work = this.#work(key, queue, signal).finally(() => {
           queue.running--;
           this.#running.delete(key);
         });
@@ -131,63 +145,69 @@ export class JobRunner extends LeaderTask {
     return true;
   }
 
-  /** The keys of a queue's jobs, beginning after the one that started last, and wrapping around to it. */
-  async *#inTurn({ prefix, lastStarted: last }: Queue): AsyncIterable<readonly string[]> {
-    yield* this.#pages(prefix, last);
+  /** A queue's pages, beginning after the job that started last, and wrapping around to it. */
+  async *#inTurn(queue: Queue): AsyncIterable<readonly string[]> {
+    const last = queue.lastStarted;
+    yield* this.#pages(queue, last);
     if (last === undefined) return;
-    for await (const keys of this.#pages(prefix, undefined)) {
+    for await (const keys of this.#pages(queue, undefined)) {
       const rest = keys.filter((key) => key <= last);
       yield rest;
       if (rest.length < keys.length) return;
     }
   }
 
-  async *#pages(prefix: string, from: string | undefined): AsyncIterable<readonly string[]> {
+  /** Lists the keys of a queue, and at most one page of each other queue within its prefix. */
+  async *#pages(queue: Queue, from: string | undefined): AsyncIterable<readonly string[]> {
     for (let after = from; ; ) {
-      const keys = await this.#options.store.keys({ prefix, limit: PAGE, after });
+      const keys = await this.#options.store.keys({ prefix: queue.prefix, limit: PAGE, after });
       yield keys;
-      if (keys.length < PAGE) return;
-      after = keys.at(-1);
+      const last = keys[PAGE - 1];
+      if (last === undefined) return;
+      const owner = this.#queueOf(last);
+      after = owner === queue ? last : owner.prefix + LAST_CHARACTER;
     }
   }
 
-  async #work(key: string, signal: AbortSignal): Promise<void> {
-    const { monotonicMs, logger } = this.#options;
-    const name = key.slice(JOB_PREFIX.length);
+  async #work(key: string, queue: Queue, signal: AbortSignal): Promise<void> {
+    const { monotonicMs, logger, transactor } = this.#options;
+    const job = key.slice(JOB_PREFIX.length);
     const startedMs = monotonicMs();
     let loggedMs = startedMs;
     try {
-      for (let steps = 0; !signal.aborted; steps++) {
-        const isDone = await this.#step(key);
+      while (!signal.aborted) {
+        const { result } = await transactor.run((transaction) => this.#advance(key, transaction));
         this.#failed.delete(key);
+        if (!result) return;
+        const { isDone, steps, ms } = result;
         if (isDone) {
-          logger.info("job done", { job: name, steps: steps + 1, ms: Math.round(monotonicMs() - startedMs) });
+          logger.info("job done", { job, steps, ms });
+          return;
+        }
+        if (queue.isFull && monotonicMs() - startedMs >= TURN_MS) {
+          this.#hasNewJobs = true;
           return;
         }
         if (monotonicMs() - loggedMs < PROGRESS_EVERY_MS) continue;
         loggedMs = monotonicMs();
-        logger.info("job continues", { job: name, steps: steps + 1 });
+        logger.info("job continues", { job, steps });
       }
     } catch (error) {
       this.#postpone(key, error, signal);
     }
   }
 
-  /** @returns whether the job is done */
-  async #step(key: string): Promise<boolean> {
-    const { result } = await this.#options.transactor.run((transaction) => this.#advance(key, transaction));
-    return result;
-  }
-
-  async #advance(key: string, transaction: Transaction): Promise<boolean> {
+  /** @returns undefined if the job no longer exists */
+  async #advance(key: string, transaction: Transaction): Promise<Progress | undefined> {
     const job = transaction.read(jobRecord, key);
-    if (!job) return true;
+    if (!job) return undefined;
     const kind = this.#kinds.get(job.kind);
     if (!kind) throw new Error(`this version has no handler for jobs of kind "${job.kind}"`);
     const state = await kind.step(job, transaction);
+    const steps = job.steps + 1;
     if (state === undefined) transaction.delete(key);
-    else transaction.write(jobRecord, key, { ...job, state, steps: job.steps + 1 });
-    return state === undefined;
+    else transaction.write(jobRecord, key, { ...job, state, steps });
+    return { isDone: state === undefined, steps, ms: Math.round(transaction.nowMs - job.startedAtMs) };
   }
 
   #postpone(key: string, error: unknown, signal: AbortSignal): void {

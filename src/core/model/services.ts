@@ -107,7 +107,7 @@ export interface LoginOrigin {
 }
 
 export interface NewJob<S extends JsonObject = JsonObject> {
-  /** There is at most one job with the same id. */
+  /** Unique among jobs. Begin it with `kind`, so that the job runs in the queue of that kind. */
   id: string;
   /** The name of the JobKind that continues it. */
   kind: string;

@@ -167,18 +167,47 @@ test("a job runs even if thousands of earlier jobs wait for it", async () => {
   assert.equal(isDone, true);
 });
 
-test("a backlog of slow jobs does not delay a job of another queue", async () => {
+for (const [kind, id] of [
+  ["token-revocation", "token-revocation-1"],
+  ["mount-job", "transit_01234567-tidy"],
+] as const)
+  test(`a backlog of slow jobs does not delay a job of another kind: ${kind}`, async () => {
+    const core = await aCore();
+    const gate = Promise.withResolvers<undefined>();
+    const slow: JobKind = { name: "token-path-revocation", step: () => gate.promise };
+    const runner = runnerOf(core, [slow, countdown(kind) as JobKind]);
+    const begun = core.thread.transactor.run((transaction) => {
+      for (let at = 0; at < 500; at++)
+        jobsOf(core).begin(transaction, { id: `${slow.name}-${at}`, kind: slow.name, state: {} });
+    });
+    await core.node.turns.during(begun);
+    await begin(core, id, kind, 1);
+    runner.start();
+    const isDone = await core.node.turns.during(jobsOf(core).finished(id, 1000));
+    gate.resolve(undefined);
+    await core.node.turns.during(runner.stop());
+    assert.equal(isDone, true);
+  });
+
+test("long jobs take turns with a short job of the same kind, and then finish", async () => {
   const core = await aCore();
-  const gate = Promise.withResolvers<undefined>();
-  const slow: JobKind = { name: "slow", step: () => gate.promise };
-  const runner = runnerOf(core, [slow, countdown("count") as JobKind]);
-  for (let at = 0; at < 20; at++) await begin(core, `namespace-${at}`, "slow", 1);
-  await begin(core, "token-1", "count", 1);
+  const finished: number[] = [];
+  const slow: JobKind<Count> = {
+    name: "slow",
+    async step({ state: { left }, steps: done }) {
+      await core.clock.pause(500);
+      if (left > 1) return { left: left - 1 };
+      finished.push(done + 1);
+      return undefined;
+    },
+  };
+  const runner = runnerOf(core, [slow as JobKind]);
+  for (let at = 0; at < 8; at++) await begin(core, `slow-${at}`, "slow", 10);
+  await begin(core, "slow-short", "slow", 1);
   runner.start();
-  const isDone = await core.node.turns.during(jobsOf(core).finished("token-1", 1000));
-  gate.resolve(undefined);
+  await core.node.turns.during(jobsOf(core).finished("slow-short", 8000, { thenKind: "slow" }));
   await core.node.turns.during(runner.stop());
-  assert.equal(isDone, true);
+  assert.deepEqual(finished, [1, ...Array(8).fill(10)]);
 });
 
 test("two runners never both advance a job", async () => {
