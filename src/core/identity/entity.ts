@@ -25,7 +25,7 @@ export interface Entity {
   readonly id: string;
   readonly name: string;
   readonly metadata: Metadata | null;
-  /** Normalized; never `root`. */
+  /** Imported names keep Vault's spelling, so authorize with `unitedPolicies`. */
   readonly policies: readonly string[];
   readonly isDisabled: boolean;
   /** At most one for each mount. */

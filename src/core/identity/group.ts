@@ -1,7 +1,7 @@
 // A group of entities and groups. Operators set members of an internal group, logins of an external one.
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
-import { ROOT_POLICY } from "#sdk/logical/policy-names.ts";
+import { ROOT_POLICY, resolvePolicyName } from "#sdk/logical/policy-names.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { type Alias, type Entity, NAME_BYTES } from "./entity.ts";
@@ -12,7 +12,7 @@ export interface Group {
   readonly name: string;
   readonly type: "internal" | "external";
   readonly metadata: Metadata | null;
-  /** Normalized; never `root`. */
+  /** Imported names keep Vault's spelling, so authorize with `unitedPolicies`. */
   readonly policies: readonly string[];
   /** Groups whose members inherit this group's policies. */
   readonly memberGroupIds: readonly string[];
@@ -100,8 +100,8 @@ export function groupsHolding(direct: readonly Group[], read: (id: string) => Gr
   return inherited;
 }
 
-/** Policies of an entity and its groups, sorted. Never `root`, whatever an imported record says. */
+/** Policies of an entity and its groups, normalized and sorted. Never `root`, even if it was imported. */
 export function unitedPolicies(own: readonly string[], { direct, inherited }: GroupsOfEntity): string[] {
   const all = [...direct, ...inherited].flatMap(({ policies }) => policies);
-  return [...new Set([...own, ...all])].filter((name) => name !== ROOT_POLICY).sort();
+  return [...new Set([...own, ...all].map(resolvePolicyName))].filter((name) => name !== ROOT_POLICY).sort();
 }

@@ -39,6 +39,14 @@ export function normalizePolicyName(name: string): string {
   return trimmed.toLowerCase();
 }
 
+/**
+ * The policy that Vault finds under a name that it stored as entered. Unlike JavaScript, Go lowercases each
+ * character to one character, regardless of its position.
+ */
+export function resolvePolicyName(stored: string): string {
+  return stored.trim().replaceAll("Σ", "σ").replaceAll("İ", "i").toLowerCase();
+}
+
 /** Empty names are dropped. @throws VaultError invalid_request */
 export function normalizePolicyNames(names: readonly string[]): PolicyNames {
   if (names.length > MAX_NAMES) throwInvalid(`more than ${MAX_NAMES} policies`);

@@ -2,7 +2,7 @@
 import type { Entity } from "#core/identity/entity.ts";
 import type { Group } from "#core/identity/group.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
-import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
+import { DEFAULT_POLICY, resolvePolicyName } from "#sdk/logical/policy-names.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import { type VaultMount, vaultMounts } from "./imported-mounts.ts";
 import { POLICIES } from "./imported-settings.ts";
@@ -53,5 +53,5 @@ export class EntityPolicies {
 }
 
 export function assignedPolicies(holders: readonly (Entity | Group)[]): Set<string> {
-  return new Set(holders.flatMap(({ policies }) => policies.map((name) => name.toLowerCase())));
+  return new Set(holders.flatMap(({ policies }) => policies.map(resolvePolicyName)));
 }

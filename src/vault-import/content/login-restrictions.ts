@@ -1,5 +1,7 @@
 // An auth method that is imported alone has no policies, identities or MFA enforcements. The import stops if
 // these restrict its logins on the old server.
+
+import { resolvePolicyName } from "#sdk/logical/policy-names.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
 import type { StoredGroup } from "./deleted-identities.ts";
 import type { ImportPart } from "./import-part.ts";
@@ -55,7 +57,7 @@ export async function policiesOfMethods(
 }
 
 function addNames(found: Set<string>, names: readonly string[]): void {
-  for (const name of names) found.add(name.trim().toLowerCase());
+  for (const name of names) found.add(resolvePolicyName(name));
 }
 
 /** Policies of the groups with one of the entities or an alias on a chosen method, and of their ancestors. */

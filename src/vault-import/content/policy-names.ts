@@ -3,6 +3,7 @@
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
 import { storedNames } from "#core/policies/policy-store.ts";
+import { resolvePolicyName } from "#sdk/logical/policy-names.ts";
 import { timeMsOf } from "#sdk/vault-format/values.ts";
 import { jsonOf, type StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
@@ -85,7 +86,7 @@ async function namedAmong(
   const found = new Set<string>();
   if (wanted.size === 0) return found;
   for await (const policies of policyLists(options, copied))
-    for (const name of policies.map((one) => one.trim().toLowerCase())) if (wanted.has(name)) found.add(name);
+    for (const name of policies.map(resolvePolicyName)) if (wanted.has(name)) found.add(name);
   return found;
 }
 

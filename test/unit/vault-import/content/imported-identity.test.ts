@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { unitedPolicies } from "#core/identity/group.ts";
 import type { IdentityRecords } from "#core/identity/identity-records.ts";
 import { mergeEntities } from "#core/identity/merge-entities.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
@@ -105,3 +106,14 @@ for (const isDisabled of [true, false])
     );
     assert.equal(await read(({ entities }) => entities.byId("local")?.isDisabled), isDisabled);
   });
+
+test("an imported group's policies apply in any spelling that Vault resolves, except root", async () => {
+  const policies = ["Deny-Prod", " limits ", "İK", "ΟΡΟΣ", "ROOT"];
+  const read = await importAgain(() => {}, aGroup("team", { members: ["bob"], policies }));
+  const groups = await read((records) => records.groupsOf(records.entities.byId("bob") ?? assert.fail()));
+  assert.deepEqual(unitedPolicies([], groups), ["deny-prod", "ik", "limits", "οροσ"]);
+});
+
+test("an imported entity's policies apply in any case", () => {
+  assert.deepEqual(unitedPolicies(["Deny-Prod"], { direct: [], inherited: [] }), ["deny-prod"]);
+});
