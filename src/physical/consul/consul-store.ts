@@ -73,7 +73,7 @@ export class ConsulStore implements SharedStore {
   }
 
   async put(key: string, value: Uint8Array): Promise<void> {
-    await this.#put(key, value, "");
+    if (!(await this.#put(key, value, ""))) throw new Error("Consul did not confirm a write");
   }
 
   async remove({ after, before }: StoreRange): Promise<void> {
@@ -112,7 +112,9 @@ export class ConsulStore implements SharedStore {
 
   async #send(request: Omit<StoreRequest, "headers">): Promise<StoreResponse> {
     const response = await this.#access.send({ ...request, headers: this.#headers });
-    if (response.status === 200 || response.status === NOT_FOUND) return response;
+    // A proxy without a route also returns 404, but Consul's has no body and is only for reads.
+    const isMissing = response.status === NOT_FOUND && request.method === "GET" && response.body.length === 0;
+    if (response.status === 200 || isMissing) return response;
     throw new Error(`Consul: ${utf8Text(response.body).trim().slice(0, 200) || `status ${response.status}`}`);
   }
 }

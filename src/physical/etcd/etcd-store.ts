@@ -24,6 +24,7 @@ const SIGNS = { full: new RegExp(FULL), rejecting: /permission denied|authentica
 const JSON_HEADERS = [["Content-Type", "application/json"]] as const;
 
 interface EtcdResponse {
+  readonly header?: object;
   readonly kvs?: readonly { readonly key: string; readonly value?: string }[];
   readonly succeeded?: boolean;
   readonly token?: string;
@@ -153,14 +154,22 @@ export class EtcdStore implements SharedStore {
       headers,
       body: utf8(JSON.stringify(body)),
     });
-    try {
-      return JSON.parse(utf8Text(content)) as EtcdResponse;
-    } catch {
-      throw new Error(
-        `the response of etcd (status ${status}) is not JSON: is its gRPC gateway disabled, or is there a proxy in front of it?`,
-      );
-    }
+    return responseOf(status, content);
   }
+}
+
+/** etcd omits empty fields, so a proxy's JSON error would look like a successful write or a missing key. */
+function responseOf(status: number, content: Uint8Array): EtcdResponse {
+  let response: EtcdResponse | null;
+  try {
+    response = JSON.parse(utf8Text(content)) as EtcdResponse | null;
+  } catch {
+    throw new Error(
+      `the response of etcd (status ${status}) is not JSON: is its gRPC gateway disabled, or is there a proxy in front of it?`,
+    );
+  }
+  if (response && (response.code || (status === 200 && response.header))) return response;
+  throw new Error(`the response (status ${status}) is not from etcd: is there a proxy in front of it?`);
 }
 
 /** Whether the request was rejected only because of its token, and so not executed. */
