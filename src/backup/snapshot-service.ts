@@ -30,7 +30,7 @@ export interface SnapshotServiceOptions {
   readonly thread: CoreResources;
   readonly peers: { freeze(): RecordSnapshot };
   readonly verifier: Pick<MemberVerifier, "forgeries">;
-  readonly membership: Pick<MembershipOperations, "withoutImports">;
+  readonly membership: Pick<MembershipOperations, "withoutImports" | "withoutHolds">;
   readonly effectsOwner: () => EffectsOwner;
 }
 
@@ -129,21 +129,22 @@ export class SnapshotService implements SnapshotPort {
         "not restored: this node's data is damaged: replace the node, or restore to a new cluster",
       );
     const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes: data.maxEntryBytes });
-    let hasOwnKey: boolean;
+    const owner = this.#options.effectsOwner();
+    let id: string | undefined;
     try {
       const { sums, sealedSums = "", stateBytes } = await stage(archive, staging);
-      hasOwnKey = thread.barrier.withRootKey((key) => isSealOfSums(key, sums, sealedSums));
+      const hasOwnKey = thread.barrier.withRootKey((key) => isSealOfSums(key, sums, sealedSums));
       if (!isForced && !hasOwnKey) throw ofOtherKeys();
       await this.#requireRoom(stateBytes);
       await staging.flush();
       authorizeAgain();
+      id = hasOwnKey ? owner.originalDataId() : undefined;
+      if (id === undefined) requireHoldSupport(membership.withoutHolds());
     } catch (error) {
       await staging.discard();
       throw error instanceof ArchiveError ? rejectionOf(error) : error;
     }
-    const owner = this.#options.effectsOwner();
-    // Stored with the switch, because another leader may complete the restore.
-    const id = hasOwnKey ? owner.originalDataId() : undefined;
+    // The ID is stored with the switch, because another leader may complete the restore.
     await staging.putInPlace(
       "replaced",
       [],
@@ -174,6 +175,15 @@ export class SnapshotService implements SnapshotPort {
       `not restored: ${nameOfDisk(this.#options.data)} needs ${mib} MiB more free space`,
     );
   }
+}
+
+/** Any member may become the leader, and an outdated one would run a copy's snapshot schedules. */
+function requireHoldSupport(outdated: readonly string[]): void {
+  if (outdated.length === 0) return;
+  throw new VaultError(
+    "invalid_request",
+    `not restored: the snapshot may be from another cluster, and older members cannot put it on hold: upgrade ${outdated.join(", ")} first`,
+  );
 }
 
 /** A paused stream waits for its reader; a flowing one waits for the disk. */

@@ -2,7 +2,7 @@
 import type { Transaction } from "#core/state/transaction.ts";
 import type { WriteOrigin } from "#core/state/write-note.ts";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
-import { KNOWS_IMPORTS, KNOWS_LEASES, KNOWS_NAMESPACES } from "#lib/base/feature-levels.ts";
+import { KNOWS_IMPORTS, KNOWS_LEASES, KNOWS_NAMESPACES, KNOWS_V0_2 } from "#lib/base/feature-levels.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -60,6 +60,11 @@ export class MembershipOperations {
   /** Names of the members whose version would not serve namespaces, and leave them out of archives. */
   withoutNamespaces(): string[] {
     return this.below(KNOWS_NAMESPACES);
+  }
+
+  /** Names of the members whose version ignores the hold on a restored copy. */
+  withoutHolds(): string[] {
+    return this.below(KNOWS_V0_2);
   }
 
   get nodes(): ReadonlyMap<string, { readonly isSealed: boolean }> {

@@ -12,6 +12,7 @@ import { inChunks, storedRecord } from "#test/snapshot-archive.ts";
 import { archive as validArchive } from "#test/snapshot-schedules.ts";
 
 const barrier = { isSealed: false, withRootKey: () => false };
+const UPGRADED = { withoutImports: () => [], withoutHolds: () => [] };
 const FORCED = { isForced: true, authorizeAgain: () => {} };
 
 test("nothing is restored while a member could not apply it: it would end, or keep other data than the others", async () => {
@@ -22,7 +23,7 @@ test("nothing is restored while a member could not apply it: it would end, or ke
     effectsOwner: () => ({}) as never,
     peers: {} as never,
     verifier: { forgeries: 0 },
-    membership: { withoutImports: () => ["node2", "node3"] },
+    membership: { ...UPGRADED, withoutImports: () => ["node2", "node3"] },
   });
   const archive = (async function* () {
     yield await Promise.reject<Uint8Array>(new Error("the archive was read"));
@@ -44,7 +45,7 @@ test("a restore succeeds if the leader changes after the data was replaced", asy
     effectsOwner: () => ({ originalDataId: () => undefined }) as never,
     peers: {} as never,
     verifier: { forgeries: 0 },
-    membership: { withoutImports: () => [] },
+    membership: UPGRADED,
   });
   await snapshots.restore(inChunks(validArchive), FORCED);
   assert.deepEqual([putInPlace.mock.callCount(), run.mock.callCount()], [1, 1]);
@@ -65,7 +66,7 @@ test("a restore discards its data if the caller loses access while it is replica
     effectsOwner: () => ({}) as never,
     peers: {} as never,
     verifier: { forgeries: 0 },
-    membership: { withoutImports: () => [] },
+    membership: UPGRADED,
   });
   const authorizeAgain = (): never => {
     throw new VaultError("permission_denied", "permission denied");
@@ -82,7 +83,7 @@ function aService(thread: object): SnapshotService {
     effectsOwner: () => ({ originalDataId: () => "data" }) as never,
     peers: {} as never,
     verifier: { forgeries: 0 },
-    membership: { withoutImports: () => [] },
+    membership: UPGRADED,
   });
 }
 
@@ -98,6 +99,32 @@ for (const hasOwnKey of [true, false])
     await aService(thread).restore(inChunks(validArchive), FORCED);
     const expected = hasOwnKey ? [{ key: REPLACED_ID_KEY, value: utf8("data") }] : [];
     assert.deepEqual(putInPlace.mock.calls[0]?.arguments[2], expected);
+  });
+
+for (const [snapshot, hasOwnKey, dataId, outcome] of [
+  ["another cluster's snapshot", false, "data", "discarded"],
+  ["a snapshot with the root key of an earlier copy", true, undefined, "discarded"],
+  ["the cluster's own snapshot", true, "data", "restored"],
+] as const)
+  test(`while a member would ignore a hold, ${snapshot} is ${outcome}`, async (t) => {
+    const steps: string[] = [];
+    t.mock.method(ArchiveStaging, "begin", async () => ({
+      add: async () => {},
+      flush: async () => {},
+      putInPlace: async () => steps.push("restored"),
+      discard: async () => steps.push("discarded"),
+    }));
+    const thread = { barrier: { isSealed: true, withRootKey: () => hasOwnKey }, logger: { warn: () => {} } };
+    const restoring = new SnapshotService({
+      data: { dataDirectory: tmpdir() } as never,
+      thread: thread as never,
+      effectsOwner: () => ({ originalDataId: () => dataId }) as never,
+      peers: {} as never,
+      verifier: { forgeries: 0 },
+      membership: { ...UPGRADED, withoutHolds: () => ["node2"] },
+    }).restore(inChunks(validArchive), FORCED);
+    await (outcome === "restored" ? restoring : assert.rejects(restoring, /upgrade node2 first/));
+    assert.deepEqual(steps, [outcome]);
   });
 
 test("downloads that stall give up their slots", async (t) => {
