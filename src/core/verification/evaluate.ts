@@ -65,7 +65,7 @@ function ofNode(node: string, report: NodeReport, nowMs: number, repair: string)
   const checks: Check[] = [];
   if (damaged.length > 0) checks.push(found("fail", node, `damaged records: ${damaged.join(", ")}`, repair));
   else if (restartObstacle !== undefined) {
-    const message = `${restartObstacle} is missing or corrupt, so the node cannot restart`;
+    const message = `${restartObstacle} is missing or corrupt, so the node may not restart`;
     checks.push(found("fail", node, message, `Save a snapshot before the node stops. ${repair}`));
   } else if (records === 0) checks.push(found("fail", node, "a table of its data is corrupt", repair));
   else if (!isWhole) checks.push(found("fail", node, "records are missing, or outdated", repair));

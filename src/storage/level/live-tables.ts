@@ -10,12 +10,18 @@ const FULL = 1;
 const LAST = 4;
 
 const COMPARATOR = 1;
+const LOG_NUMBER = 2;
 const COMPACT_POINTER = 5;
 const DELETED_FILE = 6;
 const NEW_FILE = 7;
 
-interface LiveTables {
-  readonly numbers: ReadonlySet<number>;
+interface LiveFiles {
+  readonly numbers: Set<number>;
+  /** Number of the oldest log whose writes are not in a table yet. */
+  log?: number;
+}
+
+interface LiveTables extends LiveFiles {
   readonly manifest: ManifestCondition;
 }
 
@@ -24,13 +30,12 @@ type ManifestCondition = "complete" | "truncated" | "corrupt";
 
 /** For a damaged manifest, which LevelDB does not open, returns the tables before the damage. */
 export function liveTables(manifest: Uint8Array): LiveTables {
-  const numbers = new Set<number>();
+  const live: LiveFiles = { numbers: new Set() };
   const edits = editsOf(manifest);
   let next = edits.next();
-  // LevelDB uses a manifest only after its first edits are durable.
-  if (next.done) return { numbers, manifest: "corrupt" };
-  for (; !next.done; next = edits.next()) applyEdit(numbers, new VarintReader(next.value));
-  return { numbers, manifest: next.value };
+  for (; !next.done; next = edits.next()) applyEdit(live, new VarintReader(next.value));
+  // LevelDB uses a manifest only after the edit that names its log is durable.
+  return { ...live, manifest: live.log === undefined ? "corrupt" : next.value };
 }
 
 function* editsOf(manifest: Uint8Array): Generator<Uint8Array, ManifestCondition> {
@@ -56,7 +61,7 @@ function* editsOf(manifest: Uint8Array): Generator<Uint8Array, ManifestCondition
   return at === manifest.length && edit.length === 0 ? "complete" : "truncated";
 }
 
-function applyEdit(live: Set<number>, edit: VarintReader): void {
+function applyEdit(live: LiveFiles, edit: VarintReader): void {
   while (!edit.isAtEnd) {
     const field = edit.integer();
     if (field === COMPARATOR) {
@@ -64,11 +69,12 @@ function applyEdit(live: Set<number>, edit: VarintReader): void {
       continue;
     }
     // A level, a file's number or a sequence number.
-    edit.integer();
-    if (field === COMPACT_POINTER) edit.skipString();
-    else if (field === DELETED_FILE) live.delete(edit.integer());
+    const number = edit.integer();
+    if (field === LOG_NUMBER) live.log = number;
+    else if (field === COMPACT_POINTER) edit.skipString();
+    else if (field === DELETED_FILE) live.numbers.delete(edit.integer());
     else if (field === NEW_FILE) {
-      live.add(edit.integer());
+      live.numbers.add(edit.integer());
       edit.integer();
       edit.skipString();
       edit.skipString();

@@ -72,6 +72,8 @@ export function findTableDamage(disk: Disk, directory: string): string | undefin
 
 interface Tables {
   readonly paths: readonly string[];
+  /** A manifest that lost its last edits names a log or a table that LevelDB has deleted. */
+  readonly log?: string;
   readonly isComplete: boolean;
   /** The manifest or the file that names it, if it is missing or corrupt. */
   readonly damagedFile: string | undefined;
@@ -87,10 +89,11 @@ function tablesOf(disk: Disk, directory: string): Tables {
   if (!/^MANIFEST-\d+$/.test(name)) return { paths: [], isComplete: false, damagedFile: current };
   const manifest = join(directory, name);
   if (!disk.exists(manifest)) return { paths: [], isComplete: false, damagedFile: manifest };
-  const { numbers, manifest: condition } = liveTables(contentOf(disk, manifest, read));
-  const paths = [...numbers].map((number) => join(directory, `${String(number).padStart(6, "0")}.ldb`));
+  const { numbers, log = 0, manifest: condition } = liveTables(contentOf(disk, manifest, read));
+  const stemOf = (number: number): string => join(directory, String(number).padStart(6, "0"));
   return {
-    paths,
+    paths: [...numbers].map((number) => `${stemOf(number)}.ldb`),
+    log: `${stemOf(log)}.log`,
     isComplete: condition === "complete",
     damagedFile: condition === "corrupt" ? manifest : undefined,
   };
@@ -179,11 +182,11 @@ export async function hasCorruptTable(
 export function findRestartObstacle(dataDirectory: string, disk: Disk = new NodeDisk()): string | undefined {
   const directory = stateDirectory(dataDirectory);
   const find = (): string | undefined => {
-    const { paths, damagedFile } = tablesOf(disk, directory);
-    return damagedFile ?? paths.find((path) => !disk.exists(path));
+    const { paths, log = [], damagedFile } = tablesOf(disk, directory);
+    return damagedFile ?? paths.concat(log).find((path) => !disk.exists(path));
   };
   const path = find();
-  // A compaction deletes a table only after the manifest drops it. A restore deletes the whole directory.
+  // A compaction deletes a file only after the manifest drops it. A restore deletes the whole directory.
   const isConfirmed = path !== undefined && path === find() && directory === stateDirectory(dataDirectory);
   return isConfirmed ? relative(dataDirectory, path) : undefined;
 }

@@ -50,6 +50,6 @@ test("an integrity check names a file that prevents a restart", async () => {
   (await client.put("/v1/sys/verification", {})).expect(200);
   await until("the finding", async () => {
     const { data } = await client.get("/v1/sys/verification");
-    return JSON.stringify(data).includes("CURRENT is missing or corrupt, so the node cannot restart");
+    return JSON.stringify(data).includes("CURRENT is missing or corrupt, so the node may not restart");
   });
 });

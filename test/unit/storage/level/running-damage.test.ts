@@ -46,6 +46,15 @@ test("an empty manifest prevents a restart", async (t) => {
   assert.equal(findRestartObstacle(data), manifest);
 });
 
+test("a manifest that lost any number of its last bytes is damage", async (t) => {
+  const { data, manifest } = await aState(t);
+  const bytes = readFileSync(join(data, manifest));
+  for (let length = 1; length < bytes.length; length++) {
+    writeFileSync(join(data, manifest), bytes.subarray(0, length));
+    assert.ok(findRestartObstacle(data), `${length} of ${bytes.length} bytes`);
+  }
+});
+
 test("an empty CURRENT file prevents a restart", async (t) => {
   const { data } = await aState(t);
   writeFileSync(join(data, "state", "CURRENT"), "");
