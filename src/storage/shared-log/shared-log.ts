@@ -214,6 +214,11 @@ export class SharedLog implements OrderedLog {
     return this.#caughtUp.promise;
   }
 
+  /** @throws Error if the store fails before this node knows whether it contains a cluster */
+  requireReadable(): void {
+    if (this.entries.members.voters.length === 0) this.#access.health.requireWorking();
+  }
+
   start(): void {}
 
   /** Creates a cluster if the store has none, and leads it although the node is sealed. */

@@ -23,6 +23,8 @@ export interface StoreHealthOptions {
 export class StoreHealth {
   readonly #options: StoreHealthOptions;
   #fault: StoreFault | undefined;
+  /** Why the last request failed; `undefined`: it succeeded. */
+  #reason: string | undefined;
 
   constructor(options: StoreHealthOptions) {
     this.#options = options;
@@ -32,22 +34,30 @@ export class StoreHealth {
     const { type, faultOf, logger } = this.#options;
     const error = failure instanceof UncertainWriteError ? failure.cause : failure;
     const fault = faultOf(error);
+    this.#reason = reasonOf(error);
     if (fault === this.#fault) return;
     // A store that is full or rejects requests may also lose connections.
     if (fault === "unreachable" && this.#fault !== undefined) return;
     this.#set(fault);
-    logger.error(`storage ${type} ${ADVICE[fault]}`, { reason: reasonOf(error) });
+    logger.error(`storage ${type} ${ADVICE[fault]}`, { reason: this.#reason });
   }
 
   /** To be called after a successful read, which is possible from a full store too. */
   responded(): void {
+    this.#reason = undefined;
     if (this.#fault === "unreachable") this.written();
   }
 
   written(): void {
+    this.#reason = undefined;
     if (this.#fault === undefined) return;
     this.#set(undefined);
     this.#options.logger.info(`storage ${this.#options.type} is available again`);
+  }
+
+  /** @throws Error if the last request failed */
+  requireWorking(): void {
+    if (this.#reason !== undefined) throw new Error(`storage ${this.#options.type}: ${this.#reason}`);
   }
 
   #set(fault: StoreFault | undefined): void {

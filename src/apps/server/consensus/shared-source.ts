@@ -93,12 +93,16 @@ export class SharedSource implements LogSource {
     this.#log?.createCluster(ids);
   }
 
-  /** Settles when the node has the newest entries, or has waited long enough for them. */
+  /**
+   * Resolves when the node has the newest entries, or has waited long enough for them.
+   * @throws Error if the store fails and the node has no data, because it would report itself as uninitialized
+   */
   async ready(): Promise<void> {
     const late = new AbortController();
     const wait = delay(CATCH_UP_MS, undefined, { signal: late.signal }).catch(() => {});
     await Promise.race([this.#running.caughtUp, wait]);
     late.abort();
+    this.#running.requireReadable();
   }
 
   receive(from: number, batch: PeerBatch): void {

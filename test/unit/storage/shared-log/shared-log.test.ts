@@ -212,3 +212,14 @@ test("whatever happens to nodes and store: what was said to be committed is ther
   }
   for (const [what, count] of Object.entries(sums)) assert.ok(count > 20, `too few: ${what} (${count})`);
 });
+
+test("a node without data cannot start until it has read the log", async (t) => {
+  const cluster = new SimulatedCluster(1);
+  const { store, node } = await cluster.add();
+  const list = t.mock.method(store, "list", () => Promise.reject(new Error("timed out")));
+  await cluster.pass(300);
+  assert.throws(() => node.log.requireReadable(), /storage simulated: timed out/);
+  list.mock.restore();
+  await cluster.pass(300);
+  node.log.requireReadable();
+});
