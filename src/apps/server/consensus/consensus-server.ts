@@ -304,7 +304,7 @@ export class ConsensusServer {
       tables: this.#node ? undefined : state.tables,
       disk: diskView(this.#status, this.#options.data.dataDirectory),
       install: (staged) => state.install(staged),
-      restore: async (entry) => state.adopt(await this.#room.wait(() => this.#threads.restoreState(entry))),
+      restore: (entry) => state.restore(this.#room.wait(() => this.#threads.restoreState(entry))),
       work: () => this.#turn(),
       written: (tookMs) => this.#options.telemetry.meters.stateWritten(tookMs),
       fail: (error) => this.#options.fail(state.explain(error)),

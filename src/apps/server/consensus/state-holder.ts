@@ -8,7 +8,7 @@ import { NodeDisk } from "#storage/disk/node-disk.ts";
 import { adoptStateDirectory, removeOtherStates, stateDirectory } from "#storage/disk/state-directory.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { explainFailure, openChecked, StateMark } from "#storage/level/open-level.ts";
-import { TableCheck } from "#storage/level/table-damage.ts";
+import { findTableDamage, TableCheck } from "#storage/level/table-damage.ts";
 import { SPARE_NAMES } from "#storage/log/format/layout.ts";
 import type { StagedState } from "#storage/ordered-log.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
@@ -93,6 +93,16 @@ export class StateHolder {
 
   install(staged: StagedState): Promise<StateMachine> {
     return this.adopt((staged as SnapshotDirectory).directory);
+  }
+
+  /** Adopts the directory that another thread builds from this state. @throws StateDamageError */
+  async restore(building: Promise<string>): Promise<StateMachine> {
+    const directory = await building.catch((error: unknown) => {
+      // Errors lose their type between threads.
+      const damage = findTableDamage(DISK, this.directory);
+      throw damage === undefined ? error : new StateDamageError(damage);
+    });
+    return this.adopt(directory);
   }
 
   /** Makes the complete and durable content of `directory` the state in use. */

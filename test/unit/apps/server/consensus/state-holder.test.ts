@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -32,4 +32,16 @@ test("who has only a copy of the state is told to restart, not to copy a directo
     message,
     /a record is missing; restart this node, and it reads the state from the shared storage again$/,
   );
+});
+
+test("a restore that fails on a damaged table names the table", async (t) => {
+  const dataDirectory = mkdtempSync(join(tmpdir(), "coffer-state-holder-"));
+  t.after(() => rmSync(dataDirectory, { recursive: true }));
+  const holder = await StateHolder.open({ dataDirectory, isCopy: false, notifyThreads: async () => {} });
+  await holder.store.write([{ key: "a", value: new Uint8Array(200) }]);
+  await holder.store.flush();
+  await holder.close();
+  const table = readdirSync(holder.directory).find((name) => name.endsWith(".ldb")) ?? assert.fail();
+  writeFileSync(join(holder.directory, table), "damaged");
+  await assert.rejects(holder.restore(Promise.reject(new Error("a stack"))), /is damaged: .*\.ldb/);
 });
