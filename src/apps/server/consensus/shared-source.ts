@@ -95,7 +95,7 @@ export class SharedSource implements LogSource {
 
   /**
    * Resolves when the node has the newest entries, or has waited long enough for them.
-   * @throws Error if the store fails and the node has no data, because it would report itself as uninitialized
+   * @throws Error if the store fails and the node has no data: it would report itself as uninitialized
    */
   async ready(): Promise<void> {
     const late = new AbortController();

@@ -33,8 +33,8 @@ export class RawJson {
 const rawJson = (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON;
 
 /**
- * Parses JSON so that `JSON.stringify` writes every number with its original digits. A reviver would block the
- * thread several times as long, so numbers are parsed as indexes into a table of their texts.
+ * Parses JSON so that `JSON.stringify` writes every number with its original digits. A reviver would block
+ * the thread several times as long, so numbers are parsed as indexes into a table of their texts.
  */
 export function parseKeepingNumbers(bytes: Uint8Array): unknown {
   const text = decoder.decode(bytes);
