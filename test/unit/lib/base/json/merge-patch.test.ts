@@ -56,8 +56,12 @@ test("invalid numbers are rejected", () => {
     assert.throws(() => parseKeepingNumbers(utf8(text)), SyntaxError, text);
 });
 
-test("parsing a secret with 1 MB of numbers blocks for less than 250 ms", () => {
-  const bytes = utf8(JSON.stringify(Array(50).fill(Array(9999).fill(0))));
-  const tookMs = Math.min(...[1, 2, 3].map(() => processorMs(() => parseKeepingNumbers(bytes))));
-  assert.ok(tookMs < 250, `${tookMs} ms`);
+test("many numbers are parsed faster than with a reviver", () => {
+  const text = JSON.stringify(Array(10).fill(Array(9999).fill(0)));
+  const keepDigits = (_name: string, value: unknown, context?: { source?: string }) =>
+    typeof value === "number" ? Reflect.get(JSON, "rawJSON")(context?.source) : value;
+  const fastestMs = (parse: () => void) => Math.min(...[1, 2, 3, 4, 5].map(() => processorMs(parse)));
+  const ratio =
+    fastestMs(() => parseKeepingNumbers(utf8(text))) / fastestMs(() => JSON.parse(text, keepDigits));
+  assert.ok(ratio < 0.7, `ratio: ${ratio}`);
 });
