@@ -92,7 +92,7 @@ test("all secrets are searched for dates, with progress", { skip }, async () => 
   await page().unroute("**/v1/sys/internal/ui/secrets*");
 });
 
-test("who knows the commands of vault types them on any screen", { skip }, async () => {
+test("the command line runs vault commands on any screen", { skip }, async () => {
   await open("policies/");
   await page().getByText("Command line", { exact: true }).click();
   const line = page().getByRole("textbox", { name: "Command" });
@@ -104,7 +104,7 @@ test("who knows the commands of vault types them on any screen", { skip }, async
   await type("vault write secret/metadata/shop/till max_versions=3");
   await shown("Done.", log);
   await type("list secret/metadata/shop");
-  await shown("till", log);
+  await shown(/^till$/m, log);
   await type("read -field=pin secret/data/shop/bank");
   await shown("4711", log);
   await type("vault kv get -mount=secret shop/bank");
@@ -116,6 +116,18 @@ test("who knows the commands of vault types them on any screen", { skip }, async
   await page().keyboard.press("ArrowUp");
   assert.equal(await line.inputValue(), "help secret/data/shop/bank");
   assert.deepEqual(await axeFindings(page()), []);
+});
+
+test("the command line keeps what is typed while a command runs", { skip }, async () => {
+  const line = page().getByRole("textbox", { name: "Command" });
+  const isTyped = Promise.withResolvers<void>();
+  await page().route("**/v1/secret/metadata/dated*", (route) => isTyped.promise.then(() => route.continue()));
+  await line.fill("list secret/metadata/dated");
+  await page().keyboard.press("Enter");
+  await line.fill("read secret/");
+  isTyped.resolve();
+  await shown(/^kept$/m, page().getByRole("log"));
+  assert.equal(await line.inputValue(), "read secret/");
 });
 
 test("the API explorer hides the values of secrets at first, and loads the description of their mount only", {

@@ -83,7 +83,8 @@ function Lines() {
       const number = (done.value.at(-1)?.number ?? 0) + 1;
       const one = { number, command, response, isSecret: isSecret(mounts, request?.path ?? "") };
       done.set([...done.value, one].slice(-MAX_LINES));
-      setTyped("");
+      // The user may already be typing the next command.
+      setTyped((current) => (current === typed ? "" : current));
     });
   const onKeyDown = (event: TargetedKeyboardEvent<HTMLInputElement>): void => {
     const step = { ArrowUp: 1, ArrowDown: -1 }[event.key];
