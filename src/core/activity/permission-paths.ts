@@ -4,8 +4,11 @@ import type { Fields } from "#sdk/logical/fields/field.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { ActivityEvent } from "./activity-event.ts";
 
-/** Declared patterns by `sys`, `identity` or `auth/<type>`. */
+/** Declared patterns by `sys`, `identity`, `auth/<type>` or `secret/<type>`. */
 export type AccessPaths = Readonly<Record<string, readonly string[]>>;
+
+/** The secrets engines that have such paths. They are listed so that a search need not load every engine. */
+export const ENGINES_GRANTING_ACCESS: readonly string[] = ["broker", "config"];
 
 export function rightsPatterns(paths: readonly AnyPath<unknown>[]): readonly string[] {
   const grantsAccess = (fields: Fields) => Object.values(fields).some((field) => field.grantsAccess);
@@ -20,9 +23,10 @@ export function changesAccess(
   declared: AccessPaths = {},
 ): boolean {
   const [first = ""] = path.split("/", 1);
-  if (first !== "auth" && first !== "sys" && first !== "identity") return false;
-  const key = first === "auth" ? `auth/${mountType}` : first;
-  const rest = path.slice(first === "auth" ? mountPoint.length : first.length + 1).split("/");
+  const isCore = first === "sys" || first === "identity";
+  const key = isCore ? first : `${first === "auth" ? "auth" : "secret"}/${mountType}`;
+  if (key.startsWith("secret/") && !declared[key]) return false;
+  const rest = path.slice(isCore ? first.length + 1 : mountPoint.length).split("/");
   // A plugin declares nothing here. Listing too many changes is safer than hiding one.
   return declared[key]?.some((pattern) => matches(pattern.split("/"), rest)) ?? true;
 }

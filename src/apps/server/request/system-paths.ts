@@ -9,7 +9,11 @@ import { sitePaths } from "#cluster/membership/paths/site-paths.ts";
 import { withoutSecrets } from "#core/activity/activity-event.ts";
 import { type ActivityPathOptions, activityPath } from "#core/activity/activity-path.ts";
 import type { ActivityPlace } from "#core/activity/activity-query.ts";
-import { type AccessPaths, rightsPatterns } from "#core/activity/permission-paths.ts";
+import {
+  type AccessPaths,
+  ENGINES_GRANTING_ACCESS,
+  rightsPatterns,
+} from "#core/activity/permission-paths.ts";
 import { auditPaths } from "#core/audit/audit-paths.ts";
 import { configurationPaths } from "#core/configuration/configuration-paths.ts";
 import { controlGroupPaths, controlGroupSettingsPath } from "#core/control-groups/control-group-paths.ts";
@@ -318,5 +322,6 @@ function permissionPaths(mounts: SystemPathServices["mounts"]): AccessPaths {
     sys: of("secret", "system"),
     identity: of("secret", "identity"),
     ...Object.fromEntries(types.map((type) => [`auth/${type}`, of("auth", type)])),
+    ...Object.fromEntries(ENGINES_GRANTING_ACCESS.map((type) => [`secret/${type}`, of("secret", type)])),
   };
 }

@@ -4,9 +4,10 @@ import { test } from "node:test";
 import { approleEngine } from "#auth/approle/approle-engine.ts";
 import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
 import type { ActivityEvent } from "#core/activity/activity-event.ts";
-import { changesAccess, rightsPatterns } from "#core/activity/permission-paths.ts";
+import { changesAccess, ENGINES_GRANTING_ACCESS, rightsPatterns } from "#core/activity/permission-paths.ts";
 import { shownName } from "#core/identity/entity.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
+import { ENGINES } from "#test/all-engines.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 
 test("permission changes are the paths that are declared as such, or that have a field for policies", async () => {
@@ -51,6 +52,23 @@ test("permission changes are the paths that are declared as such, or that have a
     "kv/data/a",
   ];
   assert.deepEqual([...counted, ...others].filter(isCounted), counted);
+});
+
+const SECRETS_ENGINES = Object.fromEntries(
+  ENGINES.filter(({ kind }) => kind === "secret").map(({ type, paths }) => [type, rightsPatterns(paths)]),
+);
+
+test("the search knows every secrets engine that grants access", () => {
+  const granting = Object.keys(SECRETS_ENGINES).filter((type) => SECRETS_ENGINES[type]?.length);
+  assert.deepEqual(granting, ENGINES_GRANTING_ACCESS);
+});
+
+test("a secrets engine's paths that grant access are permission changes", () => {
+  const declared = { "secret/config": SECRETS_ENGINES.config ?? [] };
+  const isCounted = (path: string): boolean =>
+    changesAccess({ path, mountType: "config", mountPoint: "a/b/" } as ActivityEvent, declared);
+  const counted = ["a/b/apps/shop", "a/b/access-keys/shop/ci"];
+  assert.deepEqual([...counted, "a/b/data/shop/default/application"].filter(isCounted), counted);
 });
 
 test("the entity of an AppRole is shown by its role name, never by its role ID", async () => {
