@@ -47,6 +47,7 @@ import type {
   TokenService,
 } from "../model/services.ts";
 import { isCoreMount } from "../state/mount-entry.ts";
+import { UNLOCK_PATH } from "../state/namespace-record.ts";
 import type { StateCache } from "../state/state-cache.ts";
 import { Transaction } from "../state/transaction.ts";
 import type { ResponseWrapping } from "../wrapping/response-wrapping.ts";
@@ -81,6 +82,8 @@ export interface AttemptDependencies {
   /** Finds a path that each node serves locally. */
   findNodeRoute(path: string): Route | undefined;
   isSealed(): boolean;
+  /** For sub-requests, which may enter another namespace, and for requests that waited. @throws VaultError */
+  requireUnlocked?(namespacePath: string): void;
 }
 
 interface PreviousAttempt {
@@ -152,7 +155,16 @@ export class Attempt {
 
   #another(previous: PreviousAttempt): Attempt {
     this.#dependencies.cache.refresh();
+    this.#requireUnlocked(previous);
     return new Attempt(this.#dependencies, routedAgain(this.#dependencies, this.#routed), previous);
+  }
+
+  /** The outcome of an external call that started before the lock is still committed. @throws VaultError */
+  #requireUnlocked(previous: PreviousAttempt | undefined): void {
+    const { namespacePath, path } = this.request;
+    if (!namespacePath || path === UNLOCK_PATH || previous?.commitOutcome) return;
+    this.#dependencies.cache.refresh();
+    this.#dependencies.requireUnlocked?.(namespacePath);
   }
 
   /** The principal that the handler would get on the current state. @throws VaultError if it would not run */
@@ -450,7 +462,10 @@ export class Attempt {
   #addPreconditions(result: CoreResponse): void {
     if (!this.transaction.hasWrites) return;
     // Revoked paths and ancestors are not preconditions, because every write would pay for them.
-    if (this.#routed.principal && this.isOutdated) this.authorizeAgain();
+    if (this.isOutdated) {
+      this.#requireUnlocked(this.#previous);
+      if (this.#routed.principal) this.authorizeAgain();
+    }
     requireAuthority(this.transaction, this.#routed, result);
   }
 

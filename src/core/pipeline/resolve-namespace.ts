@@ -8,11 +8,12 @@ import type { AttemptDependencies } from "./attempt.ts";
 import { noHandler } from "./authorize-request.ts";
 
 export interface PlacingDependencies
-  extends Pick<AttemptDependencies, "tokens" | "logTimeMs" | "findRoute" | "findNodeRoute"> {
+  extends Pick<
+    AttemptDependencies,
+    "tokens" | "logTimeMs" | "findRoute" | "findNodeRoute" | "requireUnlocked"
+  > {
   /** The request relative to its namespace. `undefined`: there is no such namespace. */
   locate(request: Request): Request | undefined;
-  /** For sub-requests, which may enter another namespace. @throws VaultError */
-  requireUnlocked?(namespacePath: string): void;
 }
 
 const ABOUT_ITSELF: ReadonlySet<string> = new Set([

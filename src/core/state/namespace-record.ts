@@ -106,3 +106,6 @@ export function hashOfUnlockKey(key: string): string {
 export function namespaceKey(path: string): string {
   return clusterKey("namespace", path);
 }
+
+/** Unlocks the request's own namespace, so a lock does not block it. */
+export const UNLOCK_PATH = "sys/namespaces/api-lock/unlock";

@@ -25,7 +25,7 @@ import type { DataSource } from "#core/model/route.ts";
 import { MountMove } from "#core/mounts/mount-move.ts";
 import { MountRemoval } from "#core/mounts/mount-removal.ts";
 import { Mounts } from "#core/mounts/mounts.ts";
-import { inItsNamespace } from "#core/mounts/namespaces/locate.ts";
+import { inItsNamespace, requireUnlocked } from "#core/mounts/namespaces/locate.ts";
 import { NamespaceRemoval } from "#core/mounts/namespaces/namespace-removal.ts";
 import { LoginRenewals } from "#core/pipeline/login-renewals.ts";
 import { Pipeline } from "#core/pipeline/pipeline.ts";
@@ -305,6 +305,7 @@ export class TestThread {
       logTimeMs: () => clock.logTimeMs(),
       findRoute: (namespace, path) => this.router.find(namespace, path),
       locate: (request) => inItsNamespace(this.cache, request),
+      requireUnlocked: (namespacePath) => requireUnlocked(this.cache, namespacePath),
       audit: this.#options.audit,
       rateLimits: new RateLimits({
         store: disk.store,

@@ -6,6 +6,7 @@ import {
   namespaceKey,
   namespaceLocked,
   namespaceRecord,
+  UNLOCK_PATH,
 } from "../../state/namespace-record.ts";
 import type { StateCache } from "../../state/state-cache.ts";
 import { pathAndAbove } from "../mount-names.ts";
@@ -59,12 +60,9 @@ export function inItsNamespace(cache: StateCache, request: Request): Request | u
     return request;
   const place = locate(cache, request);
   if (!place) return undefined;
-  if (place.path !== UNLOCK) requireUnlocked(cache, place.namespacePath);
+  if (place.path !== UNLOCK_PATH) requireUnlocked(cache, place.namespacePath);
   return { ...request, ...place };
 }
-
-/** Unlocks the request's own namespace. */
-const UNLOCK = "sys/namespaces/api-lock/unlock";
 
 /** A lock also covers the namespaces below. @returns the path of the namespace whose lock covers `path` */
 export function findLock(cache: StateCache, path: string): string | undefined {
