@@ -166,7 +166,11 @@ function takeNames(
   return undefined;
 }
 
-/** The first possible key after child `name`: a folder's keys all begin with it. */
+/**
+ * The first possible key after child `name`. A path into a folder skips the whole folder: otherwise, whether
+ * the folder is listed would reveal the names in it to a client that chooses `after`.
+ */
 function behind(prefix: string, name: string): string {
-  return name.endsWith("/") ? `${prefix}${name.slice(0, -1)}0` : `${prefix}${name}\u0000`;
+  const slash = name.indexOf("/");
+  return slash < 0 ? `${prefix}${name}\u0000` : `${prefix}${name.slice(0, slash)}0`;
 }

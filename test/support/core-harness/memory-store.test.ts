@@ -39,7 +39,7 @@ test("the store in memory answers as LevelDB does", async () => {
         assert.deepEqual(await memory.keys(range), await level.keys(range), JSON.stringify(range));
         assert.deepEqual(plain(await memory.entries(range)), plain(await level.entries(range)));
       }
-      for (const after of [undefined, word(2).replaceAll("/", ""), child]) {
+      for (const after of [undefined, word(3), child]) {
         const range = after ? { prefix, limit, after } : { prefix, limit };
         assert.deepEqual(await memory.children(range), await level.children(range), JSON.stringify(range));
       }

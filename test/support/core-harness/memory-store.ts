@@ -146,7 +146,8 @@ export class MemoryStore implements KvStore, StateStore {
 }
 
 function behind(prefix: string, name: string): string {
-  return name.endsWith("/") ? `${prefix}${name.slice(0, -1)}0` : `${prefix}${name}\u0000`;
+  const slash = name.indexOf("/");
+  return slash < 0 ? `${prefix}${name}\u0000` : `${prefix}${name.slice(0, slash)}0`;
 }
 
 /** UTF-8 sorts by code points, JavaScript by UTF-16 units. */

@@ -60,6 +60,11 @@ test("a folder of hidden names looks like one that does not exist", async () => 
   assert.deepEqual([hidden.status, hidden.body], [404, absent.body]);
 });
 
+test("a page that starts inside a folder does not reveal the names in it", async () => {
+  const { list } = await withPolicies(FILTERED);
+  assert.deepEqual((await list({ after: "open/a" })).body, (await list({ after: "open/z" })).body);
+});
+
 test("pages are full even if more hidden names than one batch precede them", async () => {
   const hidden = Array.from({ length: 1100 }, (_, at) => `hidden-${at}`);
   const { list } = await withPolicies(FILTERED, [...hidden, ...NAMES]);

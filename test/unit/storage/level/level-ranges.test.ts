@@ -43,6 +43,11 @@ test("keys, entries and children below a prefix are all there", async () => {
   assert.deepEqual(await store.keys({ prefix: `p/${LAST}/`, limit: 10 }), [`p/${LAST}/below`]);
 });
 
+test("children after a path into a folder do not depend on the names in that folder", async () => {
+  const next = (after: string) => store.children({ prefix: "p/", after, limit: 1 });
+  assert.deepEqual([await next("a/a"), await next("a/a/"), await next("a/z")], [["a0"], ["a0"], ["a0"]]);
+});
+
 for (const [count, bytes] of [
   [0, 1],
   [1000, 1],
