@@ -13,6 +13,7 @@ import { plainText } from "../output/text.ts";
 const OWN = "identity/access/own";
 const ALL = "identity/access/request";
 const CONTROL_GROUP = "sys/control-group";
+const AUTHORIZE = `${CONTROL_GROUP}/authorize`;
 /** Unlike the ID of an access request, an accessor has no hyphen. */
 const ACCESSOR = /^[\da-z]{24}$/i;
 
@@ -66,9 +67,9 @@ const list = defineCommand({
     const { own, all } = call.flags;
     const query = own || all ? [] : [["open", "true"] as const];
     const held = (await heldRequests(call)).filter((one) => (own ? one.is_own : all || one.can_approve));
-    const response = await call.list(LIST_FAILURE, own ? OWN : ALL, query).catch((error: unknown) => {
+    const response = await call.list(LIST_FAILURE, own ? OWN : ALL, query).catch(async (error: unknown) => {
       // Members of a control group need no permission for access requests.
-      if (held.length === 0 || !isDenial(error)) throw error;
+      if (!isDenial(error) || (held.length === 0 && !(await mayApprove(call)))) throw error;
       return undefined;
     });
     const requests = [...rowsOf(response), ...held];
@@ -102,6 +103,13 @@ async function heldRequests(call: Call<FlagSet>): Promise<JsonObject[]> {
     state: one.approved ? "approved" : "open",
     reason: "control group",
   }));
+}
+
+async function mayApprove(call: Call<FlagSet>): Promise<boolean> {
+  const paths = [AUTHORIZE];
+  const response = await call.post(LIST_FAILURE, "sys/capabilities-self", { paths }).catch(() => undefined);
+  const capabilities = response?.data?.capabilities;
+  return Array.isArray(capabilities) && capabilities.includes("update");
 }
 
 function isDenial(error: unknown): boolean {
@@ -163,7 +171,7 @@ function decide(call: Call<FlagSet>, decision: string, settings: Settings): Prom
     throw new CliError("A control group request cannot be denied: let it expire, or revoke its accessor", 1);
   const flag = ["ttl", "policy", "group", "note"].find((name) => settings[name] !== undefined);
   if (flag !== undefined) throw new CliError(`-${flag} does not apply to a control group request`, 1);
-  return send(call, `${CONTROL_GROUP}/authorize`, "Error approving the request", { accessor: id });
+  return send(call, AUTHORIZE, "Error approving the request", { accessor: id });
 }
 
 async function send(call: Call<FlagSet>, path: string, failure: string, body: Settings): Promise<undefined> {

@@ -51,6 +51,20 @@ test("a command that a held request stops shows its wrapping token once", async 
   assert.deepEqual((stdout + stderr).match(/hvs\.held/g), ["hvs.held"]);
 });
 
+for (const [capability, message] of [
+  ["update", /No requests found/],
+  ["deny", /permission denied/],
+] as const)
+  test(`an empty access list with ${capability} on the authorize path prints ${message.source}`, async () => {
+    await using vault = await FakeVault.start(({ url }) => {
+      if (url.includes("capabilities-self")) return { json: { data: { capabilities: [capability] } } };
+      if (url.includes("control-group")) return { status: 404, json: { errors: [] } };
+      return { status: 403, json: { errors: ["permission denied"] } };
+    });
+    const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "t" };
+    assert.match((await runCommand("access list", { environment })).stderr, message);
+  });
+
 test("a secret that contains the warning is not a held request", async () => {
   const { stdout } = await run("read -field=text a/b", { data: { text: AWAITS_APPROVAL } });
   assert.equal(stdout, AWAITS_APPROVAL);
