@@ -150,7 +150,7 @@ const deny = defineCommand({
 const withdraw = defineCommand({
   summary: "Withdraw your own request or give up granted access",
   usage: "[options] ID",
-  description: "Denies a pending request. If temporary access was already granted, revokes it immediately.",
+  description: "Withdraws your pending access request. If it was already granted, revokes the access.",
   examples: [["Withdraw a request:", "access withdraw 3f9c1d20a7be4410-1"]],
   output: "plain",
   async run(call) {
