@@ -28,7 +28,10 @@ export const servicePaths = [
   namesPath<BrokerMount>({
     pattern: "templates",
     summary: "Built-in service templates.",
-    list: async () => Object.keys(TEMPLATES),
+    async list({ fields: { after = "", limit = 0 } }) {
+      const names = Object.keys(TEMPLATES).filter((name) => name > after);
+      return names.sort().slice(0, limit > 0 ? limit : undefined);
+    },
   }),
   namesPath<BrokerMount>({
     pattern: "services",

@@ -15,6 +15,13 @@ test("templates name the hosts to which the vendors' clients send the key", () =
     assert.ok(TEMPLATES[name]?.hosts.includes(host), host);
 });
 
+test("the list of templates honors after and limit", async () => {
+  const { core } = await aBroker();
+  const query = { after: "gemini", limit: "2" };
+  const page = await done(core.request({ method: "LIST", path: "broker/templates", query }));
+  assert.deepEqual(page.data.keys, ["github", "gitlab"]);
+});
+
 test("GitHub's archive host is not intercepted, since clients send no token to it", () => {
   assert.equal(TEMPLATES.github?.hosts.includes("codeload.github.com"), false);
 });
