@@ -22,6 +22,7 @@ export async function allPages<P extends Page>(
   fetchPage: (after: string | undefined) => Promise<P | undefined>,
 ): Promise<P[]> {
   const pages: P[] = [];
+  const seen = new Set<string>();
   for (let after: string | undefined; pages.length < MAX_PAGES; ) {
     const page = await fetchPage(after);
     if (!page) return pages;
@@ -29,7 +30,8 @@ export async function allPages<P extends Page>(
     // A wrapped response has no data.
     const next = page.data ? nextPageAfter(page.warnings) : undefined;
     if (next === undefined) return pages;
-    if (next === after) throw new Error("the server repeats a page of the list");
+    if (seen.has(next)) throw new Error("the server repeats a page of the list");
+    seen.add(next);
     after = next;
   }
   throw new Error(`the list has more than ${MAX_PAGES} pages`);

@@ -339,6 +339,15 @@ test("a list gets the pages that a policy's pagination_limit cut off", async () 
   );
 });
 
+test("a list fails if the server alternates between pages", async () => {
+  await using vault = await FakeVault.start(({ url }) => {
+    const keys = [url.includes("after=a") ? "b" : "a"];
+    return { json: { data: { keys }, warnings: [truncationWarning(keys)] } };
+  });
+  using client = clientOf(vault);
+  await assert.rejects(client.list("kv/"), /repeats a page/);
+});
+
 test("a list fails if the server repeats a page", async () => {
   const json = { data: { keys: ["a"] }, warnings: [truncationWarning(["a"])] };
   await using vault = await FakeVault.start(() => ({ json }));
