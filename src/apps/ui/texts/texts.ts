@@ -98,7 +98,8 @@ export const END_OF_DAY = "T23:59:59";
 export function whenText(rfc3339: string): string {
   const ms = Date.parse(rfc3339);
   const isDay = rfc3339.endsWith(END_OF_DAY) || Math.abs(ms - Date.now()) > TWO_DAYS_MS;
-  return isDay ? days().format(ms) : agoText(rfc3339);
+  // East of UTC, the last second of a UTC day is already the next day.
+  return isDay ? days().format(Date.parse(rfc3339.replace(/(T23:59:59)Z$/, "$1"))) : agoText(rfc3339);
 }
 
 /** Converts 3661 to "1 h 1 min 1 s". @param isShort omits the smaller units, for a countdown */

@@ -87,4 +87,16 @@ test("whoever looks after others sees who was refused and which requests wait, a
   await hers.close();
 });
 
+test("a date in expires_at is shown as that day east of UTC", { skip }, async () => {
+  await put("secret/data/dated", { data: { a: "1" } });
+  await put("secret/metadata/dated", { custom_metadata: { expires_at: "2020-01-05" } });
+  await using eastern = await place.anotherPage();
+  const devTools = await eastern.context().newCDPSession(eastern);
+  await devTools.send("Emulation.setTimezoneOverride", { timezoneId: "Asia/Tokyo" });
+  await eastern.goto(at(""));
+  await logIn(eastern, "root");
+  const date = panel("Overdue", eastern).getByRole("row", { name: "secret/dated" }).locator("time");
+  assert.equal(await date.innerText(), "Jan 5, 2020");
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
