@@ -50,7 +50,7 @@ test("opening a screen sends no request that is denied", { skip }, async () => {
     "policies/": /do not allow “list”/,
     "cluster/activity/": /do not allow “read”/,
     "cluster/leases/": /do not allow “list”/,
-    "cluster/ending/": /No certificate expires/,
+    "cluster/ending/": /No certificate expires.*only what you can read/,
     "secrets/secret/": /Your policies name these paths/,
     "secrets/secret/shop/staging/db": /^password$/,
     "": /^Pinned and recent$/,
