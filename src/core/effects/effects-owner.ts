@@ -88,8 +88,11 @@ export class EffectsOwner {
   noteRestore(transaction: Transaction): void {
     const replacedId = this.#options.replacedDataId();
     const isOwner = transaction.read(ownerRecord, OWNER_KEY)?.clusterId === this.#options.clusterId();
-    if (replacedId !== undefined && replacedId === transaction.read(clusterRecord, CLUSTER_KEY)?.id)
-      this.#noteOwnSnapshot(transaction);
+    const isSameData =
+      replacedId !== undefined && replacedId === transaction.read(clusterRecord, CLUSTER_KEY)?.id;
+    // A copy keeps the original's data ID and root key, so only its release tells its snapshots apart.
+    const isReleasedElsewhere = !isOwner && transaction.read(copyRecord, COPY_KEY)?.isReleased === true;
+    if (isSameData && !isReleasedElsewhere) this.#noteOwnSnapshot(transaction);
     else if (!isOwner || transaction.has(COPY_KEY))
       transaction.write(copyRecord, COPY_KEY, { isReleased: isOwner });
   }

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { credentialKey, credentialRecord } from "#core/effects/credential-entry.ts";
 import { EffectsOwner } from "#core/effects/effects-owner.ts";
 import { CLUSTER_KEY, clusterRecord } from "#core/state/cluster-record.ts";
+import type { Transaction } from "#core/state/transaction.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { accountsCore } from "#test/effects/accounts-core.ts";
 
@@ -56,6 +57,32 @@ for (const [replacedId, isHeld] of [
     cache.refresh();
     assert.equal(owner.copyReason() !== undefined, isHeld);
   });
+
+test("the original holds all effects when it restores the snapshot of a released copy", async () => {
+  const { thread, node } = await aCore();
+  const { cache, transactor } = thread;
+  const ownerIn = (cluster: string, replacedId: string) =>
+    new EffectsOwner({
+      cache,
+      clusterId: () => cluster,
+      oldestVersion: () => 0,
+      wasRestored: () => true,
+      isRestorePending: () => false,
+      replacedDataId: () => replacedId,
+    });
+  const [original, copy] = [ownerIn("production", "data"), ownerIn("staging", "other")];
+  const steps: ((now: Transaction) => void)[] = [
+    (now) => now.write(clusterRecord, CLUSTER_KEY, { name: "a", id: "data" }),
+    (now) => copy.noteRestore(now),
+    (now) => copy.claim(now),
+    (now) => original.noteRestore(now),
+  ];
+  for (const step of steps) {
+    await node.turns.during(transactor.run(step));
+    cache.refresh();
+  }
+  assert.notEqual(original.copyReason(), undefined);
+});
 
 test("a password that is first set right after a restore has its rotation times", async () => {
   const { core, server } = await accountsCore({ periodMs: 3_600_000 });
