@@ -52,7 +52,8 @@ export async function restoreMount(
           [{ key, version }],
         );
     const mount = { namespace, uuid: entry.uuid, accessor: entry.accessor, engine };
-    const aliases = entry.kind === "auth" ? recoverAliases(identity, reader, mount) : [];
+    const skipped = new Set<string>();
+    const aliases = entry.kind === "auth" ? recoverAliases(identity, reader, mount, skipped) : [];
     for (const steps of [recoverCredentials(reader, mount), aliases])
       for await (const step of steps)
         await transactor.run((transaction) => {
@@ -60,6 +61,11 @@ export async function restoreMount(
           transaction.extraBytes = MAX_EXTRA_BYTES;
           step(transaction);
         });
+    if (skipped.size > 0)
+      warnings.push(
+        `${skipped.size} alias(es) were not recovered, because their entities were merged: ` +
+          "those users log in as new entities, without the restrictions of the old ones",
+      );
     const path = `sys/${entry.kind === "auth" ? "" : "mounts/"}${entry.path.slice(0, -1)}`;
     const request = { path, namespacePath: entry.namespacePath ?? "", operation: "recover" } as const;
     const { result: renamed } = await transactor.run(

@@ -38,11 +38,13 @@ export function mountAliases(identity: Identity): MountDependents {
  * Yields steps, one transaction each, that copy a mount's aliases from a snapshot. Without them, users would
  * log in as new entities and escape the restrictions on their existing ones. Entities and groups are not
  * restored.
+ * @param skipped receives the IDs of merged entities whose alias does not fit: an entity has one per mount
  */
 export async function* recoverAliases(
   identity: Identity,
   snapshot: Transaction,
   { namespace, uuid }: { readonly namespace: string; readonly uuid: string },
+  skipped: Set<string>,
 ): AsyncGenerator<(live: Transaction) => void> {
   const { entities, groups } = identity.records(snapshot, namespace);
   let batch: ((records: IdentityRecords) => void)[] = [];
@@ -61,7 +63,7 @@ export async function* recoverAliases(
   };
   for await (const entity of entities.all()) {
     const alias = entity.aliases.find(({ mountUuid }) => mountUuid === uuid);
-    if (alias) add(entity, (records) => addToEntity(records, entity.id, alias));
+    if (alias) add(entity, (records) => addToEntity(records, entity.id, alias, skipped));
     if (isFull()) yield takeStep();
   }
   for await (const group of groups.all()) {
@@ -72,9 +74,12 @@ export async function* recoverAliases(
   if (batch.length > 0) yield takeStep();
 }
 
-function addToEntity(records: IdentityRecords, id: string, alias: Alias): void {
+function addToEntity(records: IdentityRecords, id: string, alias: Alias, skipped: Set<string>): void {
   const entity = currentEntity(records, id);
-  if (!entity || entity.aliases.some(({ mountUuid }) => mountUuid === alias.mountUuid)) return;
+  if (!entity) return;
+  const present = entity.aliases.find(({ mountUuid }) => mountUuid === alias.mountUuid);
+  if (present && present.id !== alias.id) skipped.add(id);
+  if (present) return;
   // Memberships that the entity has lost since must not return with the alias.
   const groupIds = alias.groupIds?.filter((group) => entity.groupIds.includes(group));
   const aliases = [...entity.aliases, { ...alias, ...(groupIds && { groupIds }) }];

@@ -1,0 +1,36 @@
+// An entity has one alias per auth method, so entities that were merged cannot get all of theirs back.
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { HttpClient } from "#test/http-client/http-client.ts";
+import { runCommand } from "#test/run-command.ts";
+import { startServer } from "#test/server-for-tests.ts";
+
+const server = await startServer();
+const folder = mkdtempSync(join(tmpdir(), "coffer-recover-merged-"));
+const root = new HttpClient(server).with({ token: server.rootToken });
+after(async () => {
+  root[Symbol.dispose]();
+  await server[Symbol.asyncDispose]();
+  rmSync(folder, { recursive: true });
+});
+
+const send = async (method: string, path: string, body?: unknown) =>
+  (await root.send({ method, path: `/v1/${path}`, body })).expect(200, 204);
+const command = (line: string) =>
+  runCommand(line, { environment: { VAULT_ADDR: server.address, VAULT_TOKEN: server.rootToken } });
+
+test("recovering an auth method warns about aliases that it skips", async () => {
+  await send("POST", "sys/auth/staff", { type: "userpass" });
+  const mount_accessor = (await send("GET", "sys/auth/staff")).data.accessor;
+  const entityOf = async (name: string): Promise<string> =>
+    (await send("POST", "identity/entity-alias", { name, mount_accessor })).data.canonical_id;
+  const [ada, bob] = [await entityOf("ada"), await entityOf("bob")];
+  await command(`operator raft snapshot save ${folder}/staff.snap`);
+  await send("DELETE", "sys/auth/staff");
+  await send("POST", "identity/entity/merge", { from_entity_ids: [bob], to_entity_id: ada });
+  await command(`operator raft snapshot load ${folder}/staff.snap`);
+  assert.match((await command("recover sys/auth/staff")).stderr, /1 alias\(es\) were not recovered/);
+});
