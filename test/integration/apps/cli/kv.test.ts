@@ -236,6 +236,17 @@ test("import writes nothing to a mount that is not KV", async () => {
   assert.ok(vault.requests.every(({ method }) => method === "GET"));
 });
 
+test("import sends the HTTP headers of -header", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "coffer-import-"));
+  const file = join(folder.path, "app.env");
+  await writeFile(file, "A=1\n");
+  await using vault = await FakeVault.start(withMounts(() => ({ json: { data: METADATA } })));
+  await runCommand(`kv import -yes -header=X-Gateway=abc ${file} secret/team`, {
+    environment: environmentOf(vault),
+  });
+  assert.equal(vault.requests.at(-1)?.headers["x-gateway"], "abc");
+});
+
 test("import names the flag that decides an ambiguous file, and obeys it", async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), "coffer-import-"));
   const file = join(folder.path, "logins.csv");
@@ -243,8 +254,8 @@ test("import names the flag that decides an ambiguous file, and obeys it", async
   await using vault = await FakeVault.start(withMounts(() => ({ json: { data: METADATA } })));
   const environment = environmentOf(vault);
   const undecided = await runCommand(`kv import -plan ${file} secret/team`, { environment });
-  assert.match(undecided.stderr, /specify -header=true or -header=false/);
-  const decided = await runCommand(`kv import -plan -header=false ${file} secret/team`, { environment });
+  assert.match(undecided.stderr, /specify -header-row=true or -header-row=false/);
+  const decided = await runCommand(`kv import -plan -header-row=false ${file} secret/team`, { environment });
   assert.match(decided.stdout, /^shop +column 2, column 3$/m);
   await writeFile(file, "Key,Name,Created\nMade4up,shop,2027\n");
   const keys = await runCommand(`kv import -plan ${file} secret/team`, { environment });

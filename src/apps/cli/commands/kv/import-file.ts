@@ -47,7 +47,7 @@ const FLAG_OF_OPTION: Readonly<Record<AmbiguousFile["option"], keyof typeof flag
   delimiter: "delimiter",
   firstColumn: "first-column",
   format: "file-format",
-  header: "header",
+  header: "header-row",
   shortRows: "short-rows",
 };
 
@@ -59,7 +59,9 @@ const flags = {
     'What the first column of a CSV file holds: "names", which are displayed, or secret "values". ' +
       "By default the header decides.",
   ),
-  header: maybeFlag("Whether the first row of a CSV file names the columns. By default it is detected."),
+  "header-row": maybeFlag(
+    "Whether the first row of a CSV file names the columns. By default it is detected.",
+  ),
   plan: switchFlag("Show what would be imported, without writing anything."),
   replace: switchFlag("Write a new version of secrets that already exist. By default they are skipped."),
   "short-rows": switchFlag(
@@ -112,7 +114,8 @@ function requireKv({ mountType, isVersioned }: SecretPath): void {
 }
 
 function optionsOf(given: Call<typeof flags>["flags"]): ReadOptions {
-  const { delimiter, header, "file-format": name, "first-column": content, "short-rows": shortRows } = given;
+  const { delimiter, "file-format": name, "first-column": content } = given;
+  const { "header-row": header, "short-rows": shortRows } = given;
   const format = TEXT_FORMATS.find((one) => one === name);
   if (format !== name) throw new CliError(`-file-format must be one of: ${TEXT_FORMATS.join(", ")}`);
   const firstColumn = FIRST_COLUMNS.find((one) => one === content);
