@@ -1,5 +1,5 @@
 // TLS of a listener: files, versions, cipher suites and client certificates.
-import { opensslCipherNames } from "#lib/base/cipher-suites.ts";
+import { isLegacySuite, opensslCipherNames } from "#lib/base/cipher-suites.ts";
 import type { HclValue } from "#lib/base/hcl/ast.ts";
 import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
 import { ignored, type KeyTable, rejected, used } from "#lib/config-reader/key-table.ts";
@@ -85,7 +85,7 @@ export function readTls(stanza: Stanza<TlsKey>) {
     keyPassphraseFile: stanza.word("tls_key_passphrase_file"),
     ...readVersions(stanza),
     /** OpenSSL's list of suites; `undefined` for Node's default. */
-    ciphers: stanza.value("tls_cipher_suites", toCiphers),
+    ciphers: readCiphers(stanza),
     /** OpenSSL's list of key exchange groups; `undefined` for Node's default. */
     keyExchangeGroups: readGroups(stanza),
     clientCaFile: stanza.word("tls_client_ca_file"),
@@ -129,7 +129,8 @@ function toVersionWord(value: HclValue): string {
   const word = toText(value).toLowerCase();
   if (word === "tls10" || word === "tls11")
     throw unfit(value, "must be tls12 or tls13: older versions are insecure");
-  if (!VERSIONS.has(word)) throw unfit(value, 'must be "tls12" or "tls13"');
+  // As in Vault, an empty string selects the default.
+  if (word !== "" && !VERSIONS.has(word)) throw unfit(value, 'must be "tls12" or "tls13"');
   return word;
 }
 
@@ -137,12 +138,18 @@ function asVersion(word: string | undefined): TlsVersion | undefined {
   return word === undefined ? undefined : VERSIONS.get(word);
 }
 
-function toCiphers(value: HclValue): string {
-  const names = toText(value)
-    .split(",")
-    .map((name) => name.trim());
-  const ciphers = opensslCipherNames(names.filter((name) => name !== ""));
-  if (ciphers === undefined) throw unfit(value, "names an unknown or insecure cipher suite");
+/** Vault's lists often include legacy suites. Skipping those only narrows what clients can negotiate. */
+function readCiphers(stanza: Stanza<TlsKey>): string | undefined {
+  const names = stanza.words("tls_cipher_suites") ?? [];
+  const legacy = [...new Set(names.filter(isLegacySuite))].join(", ");
+  const others = names.filter((name) => !isLegacySuite(name));
+  const ciphers = opensslCipherNames(others);
+  if (others.length > 0 && ciphers === undefined) {
+    const index = names.findIndex((name) => !isLegacySuite(name) && !opensslCipherNames([name]));
+    stanza.error("tls_cipher_suites", `entry ${index + 1} is an unknown cipher suite`);
+  } else if (legacy !== "" && ciphers === undefined)
+    stanza.error("tls_cipher_suites", "lists only insecure suites: add an ECDHE suite with GCM or ChaCha20");
+  else if (legacy !== "") stanza.warn("tls_cipher_suites", `these insecure suites are ignored: ${legacy}`);
   return ciphers;
 }
 

@@ -24,3 +24,13 @@ export function opensslCipherNames(goNames: readonly string[]): string | undefin
   if (names.length === 0 || names.includes(undefined)) return undefined;
   return [...new Set([...names, ...ALWAYS])].join(":");
 }
+
+const LEGACY_SUITES: readonly RegExp[] = [
+  /^TLS_(?:ECDHE_ECDSA|ECDHE_RSA|RSA)_WITH_(?:RC4_128|3DES_EDE_CBC|AES_(?:128|256)_CBC)_SHA(?:256)?$/,
+  /^TLS_RSA_WITH_AES_(?:128_GCM_SHA256|256_GCM_SHA384)$/,
+];
+
+/** Whether it is Go's name of a suite that lacks authenticated encryption or forward secrecy. */
+export function isLegacySuite(goName: string): boolean {
+  return LEGACY_SUITES.some((pattern) => pattern.test(goName));
+}

@@ -27,6 +27,21 @@ describe("TLS", () => {
     );
   });
 
+  test("legacy suites next to a secure one are ignored with a warning that names them", () => {
+    const secure = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
+    const legacy = "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA, TLS_RSA_WITH_AES_256_GCM_SHA384";
+    const { config, warnings } = decide(text(`${TLS} tls_cipher_suites = "${legacy},${secure}"`));
+    assert.deepEqual(config?.listeners[0]?.tls, listener(`${TLS} tls_cipher_suites = "${secure}"`).tls);
+    assert.deepEqual(lines(warnings), [
+      `a.hcl:3: listener.tcp.tls_cipher_suites: these insecure suites are ignored: ${legacy}`,
+    ]);
+  });
+
+  test("empty versions and suites select the defaults", () => {
+    const empty = 'tls_min_version = "" tls_max_version = "" tls_cipher_suites = ""';
+    assert.deepEqual(listener(`${TLS} ${empty}`).tls, listener(TLS).tls);
+  });
+
   test("clients are asked for a certificate, never asked, or must have one", () => {
     assert.equal(listener(TLS).tls?.clientCertificates, "optional");
     assert.equal(listener(`${TLS} tls_disable_client_certs = true`).tls?.clientCertificates, "disabled");
