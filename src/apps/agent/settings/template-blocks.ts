@@ -2,6 +2,7 @@
 import { parseDurationMs } from "#lib/base/duration.ts";
 import type { HclValue } from "#lib/base/hcl/ast.ts";
 import { unfit } from "#lib/base/hcl/convert-hcl.ts";
+import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";
 import { toFileMode } from "#lib/config-reader/convert-value.ts";
 import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
@@ -70,8 +71,8 @@ export const TEMPLATE = {
     ...TEXT_KEYS,
     destination: used("Path of the rendered file."),
     perms: used("File mode.", { defaultValue: "the existing file's, or 0644" }),
-    user: used("Socket owner, as a name or ID."),
-    group: used("Socket group."),
+    user: used("File owner, as a name or ID."),
+    group: used("File group."),
     uid: used("Owner UID."),
     gid: used("Owner GID."),
     backup: used("Keep the previous file as `.bak`.", { defaultValue: "false" }),
@@ -98,10 +99,18 @@ export const ENV_TEMPLATE = {
 } satisfies StanzaShape;
 
 export function readTemplates(root: Stanza<"template">): readonly TemplateSettings[] {
-  return root.blocks("template").flatMap((block, index) => {
+  const blocks = root.blocks("template").map(withoutLabel);
+  return blocks.flatMap((block, index) => {
     const place = { block, name: `template[${index}]`, field: "template" };
     return root.child(TEMPLATE, place, readTemplate) ?? [];
   });
+}
+
+/** Vault Agent ignores a label, as in `template "db" {}`. */
+function withoutLabel(block: HclBlock): HclBlock {
+  const [only, second] = block.object.items;
+  const isLabel = only?.assigned === false && !second && !Object.hasOwn(TEMPLATE.keys, only.keys[0].name);
+  return isLabel && only.value.kind === "object" ? { ...block, object: only.value } : block;
 }
 
 type TemplateStanza = Stanza<keyof (typeof TEMPLATE)["keys"]>;

@@ -22,7 +22,9 @@ export const TEMPLATE_CONFIG = {
     static_secret_render_interval: used("Refresh interval for static (KV) secrets.", {
       defaultValue: '"5m"',
     }),
-    max_connections_per_host: used("Maximum concurrent requests.", { defaultValue: "10" }),
+    max_connections_per_host: used("Maximum concurrent requests; 0 uses the default.", {
+      defaultValue: "10",
+    }),
     lease_renewal_threshold: used("Fraction of its lease after which a non-renewable secret is refetched.", {
       defaultValue: "0.9",
     }),
@@ -45,7 +47,7 @@ export function readTemplateConfig(root: Stanza<"template_config">): TemplateCon
       exitsOnRetryFailure: stanza.flag("exit_on_retry_failure") ?? DEFAULTS.exitsOnRetryFailure,
       staticSecretIntervalMs:
         stanza.durationMs("static_secret_render_interval", { min: 1000 }) ?? DEFAULTS.staticSecretIntervalMs,
-      maxRequests: stanza.integer("max_connections_per_host", { min: 1, max: 1000 }) ?? DEFAULTS.maxRequests,
+      maxRequests: stanza.integer("max_connections_per_host", { min: 0, max: 1000 }) || DEFAULTS.maxRequests,
       leaseThreshold: threshold,
     };
   });

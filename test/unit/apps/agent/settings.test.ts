@@ -256,3 +256,13 @@ test("an empty address or choice means the default", () => {
   assert.deepEqual(errors, []);
   assert.equal(settings?.vault.address, "https://127.0.0.1:8200");
 });
+
+test("a template's label is ignored, as in Vault Agent", () => {
+  const { settings } = load(`${LOGIN} template "db" { contents = "a" destination = "/out/a" }`);
+  assert.equal(settings?.templates[0]?.destination, "/out/a");
+});
+
+test("max_connections_per_host = 0 uses the default", () => {
+  const { settings } = load(`${LOGIN} template_config { max_connections_per_host = 0 }`);
+  assert.deepEqual(settings, load(LOGIN).settings);
+});
