@@ -10,17 +10,13 @@ import { text } from "#sdk/logical/fields/scalars.ts";
 const TLS_VERSIONS = ["tls12", "tls13"] as const;
 export type TlsVersion = (typeof TLS_VERSIONS)[number];
 const MAX_NAMES = 100;
+const MAX_NAME_LENGTH = 253;
 
 export const serverNameFields = {
   server_hostnames: setting(
     "names",
     textList("Host names in the server certificate, in addition to localhost."),
-    {
-      take: (names) =>
-        names.length > MAX_NAMES
-          ? throwInvalid(`server_hostnames can have at most ${MAX_NAMES} names`)
-          : names,
-    },
+    { take: hostNamesOf },
   ),
   server_ips: setting(
     "ips",
@@ -54,6 +50,12 @@ function versionOf(given: string, usual: TlsVersion): TlsVersion {
     TLS_VERSIONS.find((known) => known === given) ??
     throwInvalid("the TLS version must be tls12 or tls13: older versions are insecure")
   );
+}
+
+function hostNamesOf(given: readonly string[]): readonly string[] {
+  if (given.length > MAX_NAMES || given.some((name) => name.length > MAX_NAME_LENGTH))
+    throwInvalid(`server_hostnames can have at most ${MAX_NAMES} names of ${MAX_NAME_LENGTH} characters`);
+  return given;
 }
 
 function ipsOf(given: readonly string[]): readonly string[] {

@@ -25,3 +25,9 @@ test("a listener cannot take the port of another one, but can be updated", async
   for (const address of ["localhost:5697", "0.0.0.0:5697"]) await done(listen(address));
   assert.equal((await core.post("kmip/config", { listen_addrs: "127.0.0.1:5697" })).status, 400);
 });
+
+test("a listener's host names have a length limit", async () => {
+  const core = await aKmipCore();
+  const { errors } = await core.post("kmip/config", { server_hostnames: "a".repeat(254) });
+  assert.match(String(errors), /at most 100 names of 253 characters/);
+});
