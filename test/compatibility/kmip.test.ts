@@ -88,9 +88,8 @@ describe("KMIP clients", { skip: python.skip }, () => {
     const { root, process } = server;
     const { host } = new URL(process.address);
     (await root.put("/v1/sys/mounts/greedy", { type: "kmip" })).expect(204);
-    (await root.put("/v1/greedy/config", { listen_addrs: [host] })).expect(204);
-    await until("the refusal", () => process.output.includes("the server itself uses this port"));
-    (await root.get("/v1/greedy/config")).expect(200);
+    const { text } = (await root.put("/v1/greedy/config", { listen_addrs: [host] })).expect(400);
+    assert.match(text, /the server itself uses this port/);
   });
 
   test("a namespace gets only the ports that the operator allows", async () => {

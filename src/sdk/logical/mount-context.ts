@@ -54,8 +54,8 @@ export interface MountContext {
   managedKey?: FindManagedKey;
   /** The `host:port` addresses of other mounts' listeners, in all namespaces. Absent: there are none. */
   otherListeners?(): Promise<readonly string[]>;
-  /** Whether the server lets this mount listen at `host:port`. Absent: anywhere. */
-  mayListen?(address: string): boolean;
+  /** Why the server does not let this mount listen at `host:port`. Absent: it may listen anywhere. */
+  listenProblem?(address: string): string | undefined;
   /**
    * Call before storing data that the previous release cannot use. Absent: all members are upgraded.
    * @throws VaultError not_executed, naming the members that run an earlier release

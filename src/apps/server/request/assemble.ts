@@ -63,7 +63,7 @@ import { ENGINES } from "../engines/engine-list.ts";
 import { createControlGroups } from "./control-group-wiring.ts";
 import { createEffectServices } from "./effect-services.ts";
 import { hasIdentityKey, type IdentityTokens, identityTokens } from "./identity-tokens.ts";
-import { mayListen, otherListeners } from "./kmip/mount-listeners.ts";
+import { listenProblem, otherListeners } from "./kmip/mount-listeners.ts";
 import { ownCloudIdentity } from "./own-cloud-identity.ts";
 import { lastCleanup } from "./plugins/last-cleanup.ts";
 import type { AssembleOptions, ServerServices, SystemPathServices } from "./server-services.ts";
@@ -254,7 +254,7 @@ function mountContext(
     ownIdentity: ownCloudIdentity({ egress, pause, wallMs }),
     identityToken: (wanted) => tokensOf(entry, wanted),
     otherListeners: () => otherListeners({ thread, mounts, namespacePorts: data.kmipNamespacePorts }, entry),
-    mayListen: (address) => mayListen(data.kmipNamespacePorts, entry, address),
+    listenProblem: (address) => listenProblem(data, entry, address),
     managedKey: (reference) => managedKeys.find(entry, reference),
     requireUpgraded: () => requireUpgraded(membership.below(KNOWS_V0_2)),
     databases,

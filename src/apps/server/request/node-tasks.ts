@@ -62,8 +62,7 @@ export class NodeTasks {
       mounts: parts.mounts,
       ask: askAsNode,
       isHeld,
-      ownPorts: portsOf(data),
-      namespacePorts: data.kmipNamespacePorts,
+      ports: data,
     });
     this.#verification = new NodeVerification({
       data,
@@ -176,11 +175,4 @@ function createSchedules(data: RequestThreadData, core: ThreadCore): SnapshotSch
     meter: snapshotMeter(telemetry.instruments.meter),
     logger: thread.logger.named("snapshots"),
   });
-}
-
-function portsOf({ listeners, addresses }: RequestThreadData): ReadonlySet<number> {
-  const { listen, listenForwarding } = addresses;
-  return new Set(
-    [...listeners.map(({ address }) => address), listen, listenForwarding].map(({ port }) => port),
-  );
 }

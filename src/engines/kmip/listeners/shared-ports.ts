@@ -31,9 +31,10 @@ export async function requireFreePorts(
   siblings: readonly string[],
 ): Promise<void> {
   if (added.length === 0) return;
-  const forbidden = added.find((address) => context.mayListen?.(address) === false);
-  if (forbidden !== undefined)
-    throwInvalid(`cannot listen on ${forbidden}: kmip_namespace_ports does not include this port`);
+  for (const address of added) {
+    const problem = context.listenProblem?.(address);
+    if (problem !== undefined) throwInvalid(`cannot listen on ${address}: ${problem}`);
+  }
   const taken = [...siblings, ...((await context.otherListeners?.()) ?? [])];
   const clash = added.find((address) => taken.some((other) => sharePort(address, other)));
   if (clash !== undefined) throwInvalid(`cannot listen on ${clash}: another KMIP listener uses this port`);

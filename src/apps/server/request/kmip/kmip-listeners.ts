@@ -1,5 +1,4 @@
 // Runs the listeners of the `kmip` mounts. A sealed node has none, so clients move on to the next server.
-import type { PortRange } from "#config/kmip-ports.ts";
 import { HOLD_KEYS } from "#core/effects/effects-owner.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -20,7 +19,13 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { NodeRequester } from "../requests-of-node.ts";
-import { assignPorts, listenersOf, type MountListener, mayListen } from "./mount-listeners.ts";
+import {
+  assignPorts,
+  listenersOf,
+  listenProblem,
+  type MountListener,
+  type NodePorts,
+} from "./mount-listeners.ts";
 
 export interface KmipListenersOptions {
   readonly thread: CoreResources;
@@ -28,9 +33,7 @@ export interface KmipListenersOptions {
   readonly ask: NodeRequester;
   /** A restored copy opens no listeners until an operator releases it. */
   isHeld(): boolean;
-  /** The server's own ports. A mount that shared one would receive API connections. */
-  readonly ownPorts: ReadonlySet<number>;
-  readonly namespacePorts: readonly PortRange[];
+  readonly ports: NodePorts;
 }
 
 /** Several changes within this time are handled together. */
@@ -160,12 +163,10 @@ export class KmipListeners {
     const { address } = wanted;
     const place = parseHostPort(address);
     if (typeof place === "string") return true;
-    if (this.#options.ownPorts.has(place.port)) {
-      this.#warn(address, "the server itself uses this port");
-      return true;
-    }
-    if (!mayListen(this.#options.namespacePorts, entry, address)) {
-      this.#warn(address, "kmip_namespace_ports does not include this port");
+    // A write is checked only against the ports that the leader had at the time.
+    const problem = listenProblem(this.#options.ports, entry, address);
+    if (problem !== undefined) {
+      this.#warn(address, problem);
       return true;
     }
     const from = { ask, mountPath: pathFromRoot(entry), wallMs: () => thread.clock.wallMs() };
