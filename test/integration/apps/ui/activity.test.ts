@@ -42,10 +42,10 @@ test("an administrator finds out who read a secret lately, and what was refused 
 
   await page().goto(at("secrets/secret/shop/mail"));
   await handsOn(page).logIn(page(), "root");
-  await page().getByText("Who used this lately?").click();
+  await page().getByText("Recent activity on this path").click();
   await row(/ann Read secret\/shop\/mail OK 3 /);
   await page().getByRole("link", { name: "ann", exact: true }).first().click();
-  await page().getByText("What did they do lately?").click();
+  await page().getByText("Recent activity of this user").click();
   await row(/ann Login auth\/staff\/login\/ann OK/);
 
   await open("");
