@@ -18,9 +18,10 @@ import type { RequestTelemetry } from "../observability/threads/request-telemetr
 import type { ActivitySearch } from "./activity-search.ts";
 import type { EffectServices } from "./effect-services.ts";
 import type { IdentityTokens } from "./identity-tokens.ts";
+import type { NodePorts } from "./kmip/mount-listeners.ts";
 
 export interface AssembleOptions {
-  data: Pick<RequestThreadData, "kmipNamespacePorts" | "record" | "dataDirectory" | "maxEntryBytes">;
+  data: NodePorts & Pick<RequestThreadData, "record" | "dataDirectory" | "maxEntryBytes">;
   thread: CoreResources;
   members: Pick<ClusterMembers, "ids">;
   audit: AuditBroker;
