@@ -17,8 +17,14 @@ const SHOWING_THE_WHOLE = [
   "test/security/routes.test.ts",
 ];
 
-/** Benchmarks and slow fault tests. Together they take a quarter of the time, and CI has 45 minutes. */
+/** Benchmarks and the slowest tests, since CI must finish in 45 minutes on a slow machine too. */
 const NIGHTLY = [
+  "test/docs/commands/pages.test.ts",
+  "test/integration/cluster/chaos/short-run.test.ts",
+  "test/integration/cluster/failover-incidents.test.ts",
+  "test/integration/cluster/key-service.test.ts",
+  "test/integration/cluster/seal-migration.test.ts",
+  "test/integration/server/vault-import-since.test.ts",
   "test/integration/cluster/self-init-kills.test.ts",
   "test/tooling/bench/bench.test.ts",
   "test/tooling/bench/short-forms.test.ts",
