@@ -45,12 +45,18 @@ function lastAuthorOf(key: SecretKey): JsonObject | RawJson | undefined {
   return deletersOf(key)[key.currentVersion] ?? (newest && new RawJson(newest));
 }
 
-/** `undefined` if the last change was not to the current version: metadata changes record no author. */
+/** As in Vault, deleting a version does not change `updated_time`. */
+function timeOfLastChange(storage: ReadStorageView, key: SecretKey): number {
+  if (!deletersOf(key)[key.currentVersion]) return key.updatedMs;
+  return Math.max(key.updatedMs, infoOf(storage, key, key.currentVersion)?.deletionMs ?? 0);
+}
+
+/** `undefined` after a metadata change or a destroy, which record no author. */
 function authorOfLastChange(storage: ReadStorageView, key: SecretKey): JsonObject | RawJson | undefined {
   const [, info] = [...allInfos(storage, key)].at(-1) ?? [];
-  return key.updatedMs === info?.createdMs || key.updatedMs === info?.deletionMs
-    ? lastAuthorOf(key)
-    : undefined;
+  if (!info || info.isDestroyed) return undefined;
+  const changedMs = timeOfLastChange(storage, key);
+  return changedMs === info.createdMs || changedMs === info.deletionMs ? lastAuthorOf(key) : undefined;
 }
 
 export function metadataOf(storage: ReadStorageView, path: string): SecretMetadata | undefined {
@@ -58,7 +64,7 @@ export function metadataOf(storage: ReadStorageView, path: string): SecretMetada
   return (
     key && {
       custom: key.settings.customMetadata,
-      changedMs: key.updatedMs,
+      changedMs: timeOfLastChange(storage, key),
       changedBy: () => authorOfLastChange(storage, key),
       currentVersion: () => describeCurrentVersion(storage, key),
       isDeleted: (nowMs) => isRetired(key, nowMs),

@@ -108,6 +108,24 @@ test("a cursor that the caller made up is rejected", async () => {
   assert.equal((await core.request({ method: "GET", path: PATH, query: { after: "team-1/m" } })).status, 400);
 });
 
+test("a deletion is reported with its own time and author", async () => {
+  const core = await manyMounts();
+  const since = new Date(core.clock.wallMs() + 1000).toISOString();
+  core.clock.advanceSeconds(5);
+  const { auth } = await core.post("auth/token/create", { display_name: "bob", policies: ["root"] });
+  await core.request({ method: "DELETE", path: "team-1/data/app/db", token: auth.client_token });
+  const { data } = await core.request({ method: "GET", path: PATH, query: { changed_since: since } });
+  assert.equal(data.mounts["team-1/"].changes["app/db"].by.actor, "token-bob");
+});
+
+test("the user who wrote a destroyed version is not reported as having destroyed it", async () => {
+  const core = await manyMounts();
+  await core.post("team-1/destroy/app/db", { versions: [1] });
+  const query = { changed_since: "2000-01-01T00:00:00Z" };
+  const { data } = await core.request({ method: "GET", path: PATH, query });
+  assert.equal(data.mounts["team-1/"].changes["app/db"].by, null);
+});
+
 test("who has changed a secret lately is told to those who may read its metadata", async () => {
   const core = await manyMounts();
   const since = new Date(core.clock.wallMs() + 1000).toISOString();
