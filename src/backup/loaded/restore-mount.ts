@@ -52,8 +52,8 @@ export async function restoreMount(
           [{ key, version }],
         );
     const mount = { namespace, uuid: entry.uuid, accessor: entry.accessor, engine };
-    const skipped = new Set<string>();
-    const aliases = entry.kind === "auth" ? recoverAliases(identity, reader, mount, skipped) : [];
+    const separated = new Set<string>();
+    const aliases = entry.kind === "auth" ? recoverAliases(identity, reader, mount, separated) : [];
     for (const steps of [recoverCredentials(reader, mount), aliases])
       for await (const step of steps)
         await transactor.run((transaction) => {
@@ -61,10 +61,10 @@ export async function restoreMount(
           transaction.extraBytes = MAX_EXTRA_BYTES;
           step(transaction);
         });
-    if (skipped.size > 0)
+    if (separated.size > 0)
       warnings.push(
-        `${skipped.size} alias(es) were not recovered, because their entities were merged: ` +
-          "those users log in as new entities, without the restrictions of the old ones",
+        `${separated.size} alias(es) were recovered to new, disabled entities, because their entities were merged: ` +
+          "give each new entity its policies and groups, then enable it",
       );
     const path = `sys/${entry.kind === "auth" ? "" : "mounts/"}${entry.path.slice(0, -1)}`;
     const request = { path, namespacePath: entry.namespacePath ?? "", operation: "recover" } as const;

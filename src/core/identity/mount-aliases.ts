@@ -3,11 +3,13 @@
 import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import type { MountDependents } from "../model/lease.ts";
 import { STEP_BYTES, type Transaction } from "../state/transaction.ts";
-import type { Alias } from "./entity.ts";
+import { type Alias, newEntity } from "./entity.ts";
 import { currentEntity, type Identity } from "./identity.ts";
 import type { IdentityRecords } from "./identity-records.ts";
 
 const BATCH = 100;
+
+type Change = (records: IdentityRecords, nowMs: number) => void;
 
 export function mountAliases(identity: Identity): MountDependents {
   const removeSome: MountDependents["removeSome"] = async (transaction, namespace, mountUuid) => {
@@ -38,18 +40,18 @@ export function mountAliases(identity: Identity): MountDependents {
  * Yields steps, one transaction each, that copy a mount's aliases from a snapshot. Without them, users would
  * log in as new entities and escape the restrictions on their existing ones. Entities and groups are not
  * restored.
- * @param skipped receives the IDs of merged entities whose alias does not fit: an entity has one per mount
+ * @param separated receives the IDs of aliases that get a new, disabled entity
  */
 export async function* recoverAliases(
   identity: Identity,
   snapshot: Transaction,
   { namespace, uuid }: { readonly namespace: string; readonly uuid: string },
-  skipped: Set<string>,
+  separated: Set<string>,
 ): AsyncGenerator<(live: Transaction) => void> {
   const { entities, groups } = identity.records(snapshot, namespace);
-  let batch: ((records: IdentityRecords) => void)[] = [];
+  let batch: Change[] = [];
   let bytes = 0;
-  const add = (record: object, change: (records: IdentityRecords) => void): void => {
+  const add = (record: object, change: Change): void => {
     batch.push(change);
     bytes += JSON.stringify(record).length;
   };
@@ -58,12 +60,15 @@ export async function* recoverAliases(
     const changes = batch;
     [batch, bytes] = [[], 0];
     return (live: Transaction): void => {
-      for (const change of changes) change(identity.records(live, namespace));
+      for (const change of changes) change(identity.records(live, namespace), live.nowMs);
     };
   };
   for await (const entity of entities.all()) {
     const alias = entity.aliases.find(({ mountUuid }) => mountUuid === uuid);
-    if (alias) add(entity, (records) => addToEntity(records, entity.id, alias, skipped));
+    if (alias)
+      add(entity, (records, nowMs) => {
+        if (addToEntity(records, entity.id, alias, nowMs) === "separated") separated.add(alias.id);
+      });
     if (isFull()) yield takeStep();
   }
   for await (const group of groups.all()) {
@@ -74,16 +79,28 @@ export async function* recoverAliases(
   if (batch.length > 0) yield takeStep();
 }
 
-function addToEntity(records: IdentityRecords, id: string, alias: Alias, skipped: Set<string>): void {
+function addToEntity(
+  records: IdentityRecords,
+  id: string,
+  alias: Alias,
+  nowMs: number,
+): "separated" | undefined {
   const entity = currentEntity(records, id);
   if (!entity) return;
   const present = entity.aliases.find(({ mountUuid }) => mountUuid === alias.mountUuid);
-  if (present && present.id !== alias.id) skipped.add(id);
-  if (present) return;
+  if (present?.id === alias.id) return;
+  if (present) {
+    // Entities were merged since, and an entity has one alias per mount. A login without the alias would
+    // create an entity that lacks the restrictions of the merged one.
+    const aliases = [{ ...alias, groupIds: [] }];
+    records.entities.save(undefined, newEntity(nowMs, { aliases, isDisabled: true }));
+    return "separated";
+  }
   // Memberships that the entity has lost since must not return with the alias.
   const groupIds = alias.groupIds?.filter((group) => entity.groupIds.includes(group));
   const aliases = [...entity.aliases, { ...alias, ...(groupIds && { groupIds }) }];
   records.entities.save(entity, { ...entity, aliases });
+  return undefined;
 }
 
 function addToGroup({ groups }: IdentityRecords, id: string, alias: Alias): void {

@@ -22,7 +22,7 @@ const send = async (method: string, path: string, body?: unknown) =>
 const command = (line: string) =>
   runCommand(line, { environment: { VAULT_ADDR: server.address, VAULT_TOKEN: server.rootToken } });
 
-test("recovering an auth method warns about aliases that it skips", async () => {
+test("recovering an auth method disables the users whose alias does not fit the merged entity", async () => {
   await send("POST", "sys/auth/staff", { type: "userpass" });
   const mount_accessor = (await send("GET", "sys/auth/staff")).data.accessor;
   const entityOf = async (name: string): Promise<string> =>
@@ -32,5 +32,15 @@ test("recovering an auth method warns about aliases that it skips", async () => 
   await send("DELETE", "sys/auth/staff");
   await send("POST", "identity/entity/merge", { from_entity_ids: [bob], to_entity_id: ada });
   await command(`operator raft snapshot load ${folder}/staff.snap`);
-  assert.match((await command("recover sys/auth/staff")).stderr, /1 alias\(es\) were not recovered/);
+  assert.match(
+    (await command("recover sys/auth/staff")).stderr,
+    /1 alias\(es\) were recovered to new, disabled/,
+  );
+  const found = [];
+  for (const alias_name of ["ada", "bob"]) {
+    const lookup = { alias_name, alias_mount_accessor: mount_accessor };
+    const { id, disabled } = (await send("POST", "identity/lookup/entity", lookup)).data;
+    found.push(`${id === ada ? "merged" : "new"} ${disabled ? "disabled" : "enabled"}`);
+  }
+  assert.deepEqual(found.sort(), ["merged enabled", "new disabled"]);
 });
