@@ -1,4 +1,4 @@
-// Builds the web page (src/apps/ui) into a few files that the server keeps in memory.
+// Builds the web UI (src/apps/ui) into a few files that the server keeps in memory.
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -6,7 +6,7 @@ import { type BuildOptions, build } from "esbuild";
 
 interface PageBuild {
   readonly files: { readonly path: string; readonly contents: Uint8Array }[];
-  /** Relative to the root, for the licences. */
+  /** Relative to the root, for the licenses. */
   readonly inputs: readonly string[];
 }
 
@@ -19,35 +19,40 @@ const OPTIONS = {
   format: "esm",
   platform: "browser",
   target: ["chrome125", "firefox128", "safari18"],
-  jsx: "automatic",
-  jsxImportSource: "preact",
+  charset: "utf8",
+  // Factory calls are shorter than those of the automatic runtime, which only the type check uses.
+  tsconfigRaw: {
+    compilerOptions: { jsxFactory: "h", jsxFragmentFactory: "Fragment", verbatimModuleSyntax: true },
+  },
   legalComments: "none",
   metafile: true,
   write: false,
 } satisfies BuildOptions;
 
-const MORE_SCREENS = "more-screens-VERSION";
+/** In the names of files that work only with the page.js of the same build. Replaced by its hash. */
+const VERSION = /-VERSION(?=\.js)/g;
 
-/** page.js, and the screens that it loads later. They import from page.js, so their name has its hash. */
-async function buildScripts(root: string, folder: string): Promise<PageBuild> {
+/** page.js, and the screens that it loads later. */
+async function buildScripts(root: string, folder: string): Promise<PageBuild & { version: string }> {
   const { outputFiles, metafile } = await build({
     ...OPTIONS,
     absWorkingDir: root,
     outdir: folder,
     // The second entry point imports the first, so the shared chunk is the whole page and `stub` is not needed.
-    entryPoints: { stub: "src/apps/ui/page.tsx", [MORE_SCREENS]: "src/apps/ui/more-screens.ts" },
+    entryPoints: { stub: "src/apps/ui/page.tsx", "more-screens-VERSION": "src/apps/ui/more-screens.ts" },
+    inject: ["src/apps/ui/jsx-factory.ts"],
     splitting: true,
     chunkNames: "page",
   });
   const scripts = outputFiles.filter(({ path }) => basename(path) !== "stub.js");
   const hash = createHash("sha256");
   for (const { contents } of scripts) hash.update(contents);
-  const name = `more-screens-${hash.digest("hex").slice(0, 8)}`;
+  const version = hash.digest("hex").slice(0, 8);
   const files = scripts.map(({ path, text }) => ({
-    path: path.replace(MORE_SCREENS, name),
-    contents: Buffer.from(text.replace(MORE_SCREENS, name)),
+    path: path.replace(VERSION, `-${version}`),
+    contents: Buffer.from(text.replace(VERSION, `-${version}`)),
   }));
-  return { files, inputs: Object.keys(metafile.inputs) };
+  return { files, version, inputs: Object.keys(metafile.inputs) };
 }
 
 export async function buildPage(root: string, folder: string): Promise<PageBuild> {
@@ -71,17 +76,23 @@ export async function buildPage(root: string, folder: string): Promise<PageBuild
     path: join(folder, name),
     contents: readFileSync(join(sources, name)),
   }));
-  const textsOf = (name: string): object => JSON.parse(readFileSync(join(sources, "texts", name), "utf8"));
+  const textsOf = (name: string): Record<string, string> =>
+    JSON.parse(readFileSync(join(sources, "texts", name), "utf8"));
   const labels = readdirSync(join(sources, "texts/labels")).map((name) => ({
     path: join(folder, `labels-${name}`),
     contents: Buffer.from(JSON.stringify(textsOf(`labels/${name}`))),
   }));
+  const keys = Object.keys(textsOf("en.json"));
   const texts = readdirSync(join(sources, "texts"))
     .filter((name) => TEXTS.test(name))
-    .map((name) => ({
-      path: join(folder, `texts-${name}`),
-      contents: Buffer.from(JSON.stringify({ ...textsOf(name), ...textsOf(`catalog/${name}`) })),
-    }));
+    .map((name) => {
+      const translated = textsOf(name);
+      const file = { texts: keys.map((key) => translated[key]), catalog: textsOf(`catalog/${name}`) };
+      return {
+        path: join(folder, `texts-${basename(name, ".json")}-${scripts.version}.json`),
+        contents: Buffer.from(JSON.stringify(file)),
+      };
+    });
   return {
     files: [...scripts.files, ...outputFiles, ...plain, ...texts, ...labels],
     inputs: [...scripts.inputs, ...Object.keys(metafile.inputs)],

@@ -4,13 +4,22 @@ import { language, locale } from "./language.ts";
 
 export type Texts = typeof en;
 
+/** As built by scripts/build/build-ui.ts. */
+interface Translation {
+  /** In the order of en.json, since its keys would be a quarter of the file. */
+  readonly texts: readonly string[];
+  readonly catalog: Readonly<Record<string, string>>;
+}
+
 async function load(): Promise<Texts> {
   if (language === "en") return en;
   try {
-    const response = await fetch(`/ui/texts-${language}.json`);
-    // A node of an older version may lack some of them.
-    return response.ok ? { ...en, ...((await response.json()) as Partial<Texts>) } : en;
+    const response = await fetch(`/ui/texts-${language}-VERSION.json`);
+    const { texts, catalog } = (await response.json()) as Translation;
+    const entries = Object.entries(en).map(([key, text], index) => [key, texts[index] ?? text]);
+    return { ...Object.fromEntries(entries), ...catalog };
   } catch {
+    // A node of another version does not have this file.
     return en;
   }
 }
