@@ -7,7 +7,7 @@ import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
 import type { CloudContext } from "#integrations/clouds/service-call.ts";
 import { decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
-import { throwInvalid } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import type { StoreAccount } from "#physical/cloud-access.ts";
 import { blobService } from "#physical/objects/azure-settings.ts";
@@ -90,6 +90,10 @@ export function scheduledSnapshots(workFolder: string, cloud: ServerCloudAccess)
 async function* readAndClosed(storage: SnapshotStorage, file: string): AsyncGenerator<Uint8Array> {
   try {
     yield* storage.open(file);
+  } catch (error) {
+    if (error instanceof VaultError) throw error;
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") throwInvalid("url: the snapshot does not exist");
+    throwInvalid(`url: cannot read the snapshot: ${messageOf(error)}`);
   } finally {
     storage.close();
   }

@@ -377,12 +377,14 @@ test("a schedule's snapshot is loaded from where it is kept, whatever that is", 
     assert.deepEqual(found.expect(200).data, { in: "each snapshot" });
     await unload();
   }
-  const elsewhere = {
-    method: "POST",
-    path: `/v1/${AUTO}/snapshot-load/local`,
-    body: { url: "file:///etc/passwd" },
-  };
-  assertRejected(await client.send(elsewhere), 400, /url: not a snapshot of the schedule local/);
+});
+
+test("a URL that is not a stored snapshot of the schedule is rejected", async () => {
+  const load = (url: string) =>
+    client.send({ method: "POST", path: `/v1/${AUTO}/snapshot-load/local`, body: { url } });
+  assertRejected(await load("file:///etc/passwd"), 400, /url: not a snapshot of the schedule local/);
+  const missing = `file://${folder}/vault-snapshot-1700000000000000000.snap`;
+  assertRejected(await load(missing), 400, /url: the snapshot does not exist/);
 });
 
 test("a schedule with autoload_enabled has its newest snapshot loaded, in place of an older one", async () => {
