@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import { matchesGlob } from "#lib/base/glob.ts";
 import type { CommandSettings, EnvironmentRules } from "../settings/template-command.ts";
@@ -13,6 +14,12 @@ export async function runCommand(command: CommandSettings, server: CommandServer
   const [program] = words;
   const env = environmentOf(command.environment, server);
   const started = startProgram(words, { stdio: ["ignore", "inherit", "inherit"], env });
+  // As in Vault Agent, such a command may never exit, so it must not delay the next rendering.
+  if (timeoutMs === 0) {
+    started.child.unref();
+    await once(started.child, "spawn");
+    return;
+  }
   let isLate = false;
   let killing: NodeJS.Timeout | undefined;
   const late = setTimeout(

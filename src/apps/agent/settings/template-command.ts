@@ -40,7 +40,10 @@ export const TEMPLATE_EXEC = {
   keys: {
     enabled: used("`false` disables the command.", { defaultValue: "true" }),
     command: used("Argument list or shell command line."),
-    timeout: used("Command timeout.", { defaultValue: '"30s"' }),
+    timeout: used(
+      "Command timeout. With 0, the command runs in the background and its exit code is ignored.",
+      { defaultValue: '"30s"' },
+    ),
     kill_signal: used("Signal that stops the command.", { defaultValue: '"SIGTERM"' }),
     kill_timeout: used("Delay between that signal and SIGKILL.", {
       defaultValue: '"5s"',

@@ -21,3 +21,11 @@ test("a command may run for longer than a timer can wait", async () => {
 test("a command that runs for too long is stopped", async () => {
   await assert.rejects(runCommand(command(["sleep", "30"], 1), server), /sleep was stopped: it took longer/);
 });
+
+test("a command with a timeout of 0 is not monitored", async () => {
+  await runCommand(command(["false"], 0), server);
+});
+
+test("a command with a timeout of 0 that cannot start is reported", async () => {
+  await assert.rejects(runCommand(command(["/nonexistent"], 0), server), /ENOENT/);
+});
