@@ -214,7 +214,7 @@ export class Forwarder {
       if (fillings.length > 0) requirePlainMessages(response);
       return response;
     };
-    const cleaner = new ResponseCleaner(formsOfAll(fillings), fillings.some(isSent));
+    const cleaner = new ResponseCleaner(formsOfAll(head, fillings), fillings.some(isSent));
     if (cleaner.isIdle || isS3Part(head, fillings)) return { response: await send(head), cleaner };
     const options = {
       margin: cleaner.maxMatchBytes,

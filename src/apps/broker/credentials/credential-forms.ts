@@ -1,5 +1,6 @@
 // The forms in which a response may contain a credential, each with the text that overwrites it.
 import type { Filling } from "./fill-in.ts";
+import { inUrlOf, type RequestHead, withCredential } from "./place-credential.ts";
 
 export interface CredentialForm {
   /** Its special characters also match their escapes. */
@@ -10,13 +11,25 @@ export interface CredentialForm {
   readonly mayWrap: boolean;
 }
 
-export function formsOfAll(fillings: readonly Filling[]): readonly CredentialForm[] {
+export function formsOfAll(head: RequestHead, fillings: readonly Filling[]): readonly CredentialForm[] {
   return fillings.flatMap(({ service, credential }) => {
-    if (typeof credential === "string") return formsOf(credential, service.placeholder);
+    if (typeof credential === "string")
+      return formsOf(
+        credential,
+        service.placeholder,
+        encodedIn(withCredential(head, service, credential), credential),
+      );
     return [credential.secretAccessKey, credential.sessionToken ?? ""].flatMap((secret) =>
       formsOf(secret, ""),
     );
   });
+}
+
+/** How the request encodes the credential: escaped in its URL, or as base64 in a Basic header. */
+function encodedIn({ target, headers }: Omit<RequestHead, "method">, credential: string): readonly string[] {
+  const parts = [target, ...Object.values(headers)];
+  const inBasic = [0, 1, 2].map((before) => base64After(before, "base64")(Buffer.from(credential)));
+  return [inUrlOf(credential), ...inBasic].filter((one) => parts.some((part) => part.includes(one)));
 }
 
 type Encoding = (bytes: Buffer) => string;
@@ -27,12 +40,17 @@ const BINARY_ENCODINGS: readonly Encoding[] = [
   ...[0, 1, 2].flatMap((before) => [base64After(before, "base64"), base64After(before, "base64url")]),
 ];
 
-export function formsOf(credential: string, placeholder: string): readonly CredentialForm[] {
+/** @param inRequest the credential as the request encodes it, which an API may encode once more */
+export function formsOf(
+  credential: string,
+  placeholder: string,
+  inRequest: readonly string[] = [],
+): readonly CredentialForm[] {
   // Servers strip the whitespace around a header's value.
   const text = credential.trim();
   const cover = Buffer.from(placeholder);
   // A header has one byte per character.
-  const sent = [Buffer.from(text), Buffer.from(text, "latin1")];
+  const sent = [Buffer.from(text), Buffer.from(text, "latin1"), ...inRequest.map((one) => Buffer.from(one))];
   const encoded = BINARY_ENCODINGS.flatMap((encode) =>
     sent.map((bytes) => ({ secret: encode(bytes), cover: Buffer.from(encode(cover)), mayWrap: true })),
   );

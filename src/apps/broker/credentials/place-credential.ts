@@ -136,7 +136,7 @@ function basicOf(header: string): { readonly scheme: string; readonly pair: stri
 }
 
 /** Telegram tokens contain a colon, which its clients do not escape. */
-function inUrlOf(credential: string): string {
+export function inUrlOf(credential: string): string {
   return encodeURIComponent(credential).replaceAll("%3A", ":");
 }
 

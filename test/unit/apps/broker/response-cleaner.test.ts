@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { formsOf } from "#apps/broker/credentials/credential-forms.ts";
+import { formsOf, formsOfAll } from "#apps/broker/credentials/credential-forms.ts";
+import { withCredential } from "#apps/broker/credentials/place-credential.ts";
 import { ResponseCleaner } from "#apps/broker/credentials/response-cleaner.ts";
-import { PLACEHOLDER, SECRET } from "#test/broker/fake-broker-cluster.ts";
+import { aService, PLACEHOLDER, SECRET } from "#test/broker/fake-broker-cluster.ts";
 
 const cleaner = new ResponseCleaner(formsOf(SECRET, PLACEHOLDER));
 
@@ -171,3 +172,17 @@ test("a Latin-1 credential is redacted as a header carries it", () => {
     assert.match(echo.toString(), /^\*+$/);
   }
 });
+
+for (const [place, target, authorization] of [
+  ["query", `/a?key=${PLACEHOLDER}`, ""],
+  ["basic", "/a", `Basic ${btoa(`x:${PLACEHOLDER}`)}`],
+] as const) {
+  test(`base64 of a request is redacted if the proxy encoded the credential: ${place}`, () => {
+    const service = aService({ place, placeName: "key" });
+    const head = { method: "GET", target, headers: { authorization } };
+    const sent = withCredential(head, service, SECRET);
+    const echo = btoa(sent.target + sent.headers.authorization);
+    const redacted = new ResponseCleaner(formsOfAll(head, [{ service, credential: SECRET }])).text(echo);
+    assert.ok(!redacted.includes(echo.slice(-24, -8)));
+  });
+}
