@@ -1,5 +1,5 @@
-// Converts YAML to plain data. Scalars stay as written (1.10 and 0123 are strings), and syntax that would
-// swallow part of an unquoted password is rejected.
+// Converts YAML to plain data. Scalars other than null stay as written (1.10 and 0123 are strings), and syntax
+// that would swallow part of an unquoted password is rejected.
 import type { Alias, LineCounter, ParsedNode, Scalar, YAMLMap } from "yaml";
 import { isRecord } from "./json-parts.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
@@ -40,6 +40,10 @@ function withinDepth<T>(parse: () => T): T {
   }
 }
 
+function isNull({ type, source, tag }: Scalar.Parsed): boolean {
+  return type === "PLAIN" && /^(null|Null|NULL|~)$/.test(source) && (tag?.endsWith(":null") ?? true);
+}
+
 class Converter {
   readonly #yaml: Yaml;
   readonly #lines: LineCounter;
@@ -76,7 +80,7 @@ class Converter {
       if (this.#yaml.isScalar(node) && node.type === "PLAIN" && !(this.#isSettings && node.source !== ""))
         this.#unusedAnchors.add(node);
     }
-    if (this.#yaml.isScalar(node)) return this.#scalar(node);
+    if (this.#yaml.isScalar(node)) return !this.#isSettings && isNull(node) ? null : this.#scalar(node);
     if (this.#yaml.isMap(node)) return this.#mapping(node, depth + 1);
     return node.items.map((item) => this.#convert(item, depth + 1));
   }
@@ -102,20 +106,19 @@ class Converter {
     const own = new Map<string, unknown>();
     const merged = new Map<string, unknown>();
     for (const { key, value } of node.items) {
-      const name = this.#convert(key, depth);
+      // A key such as `null` is a name.
+      const name = this.#convert(key, depth) ?? (this.#yaml.isScalar(key) ? key.source : undefined);
       // `password: {abc}` is a mapping whose key is the password.
       if (typeof name !== "string" || value === null) return this.#reject("needs quotes", node);
       if (own.has(name)) this.#reject("duplicate key", key);
-      const data = this.#isSettings && this.#isNull(value) ? "" : this.#convert(value, depth);
+      const data =
+        this.#isSettings && this.#yaml.isScalar(value) && !value.anchor && isNull(value)
+          ? ""
+          : this.#convert(value, depth);
       if (name === "<<" && this.#yaml.isScalar(key) && key.type === "PLAIN") this.#merge(merged, data, key);
       else own.set(name, data);
     }
     return Object.fromEntries([...merged, ...own]);
-  }
-
-  #isNull(node: ParsedNode): boolean {
-    const isPlain = this.#yaml.isScalar(node) && node.type === "PLAIN" && !node.anchor;
-    return isPlain && /^(null|Null|NULL|~)$/.test(node.source) && (node.tag?.endsWith(":null") ?? true);
   }
 
   /** Earlier sources take precedence. */

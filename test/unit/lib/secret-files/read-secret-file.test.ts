@@ -203,3 +203,8 @@ test("YAML that would overflow the stack exceeds the nesting limit", async () =>
   const bytes = new TextEncoder().encode(`a: {${"b: ".repeat(20_000)}c}`);
   await assert.rejects(readSecretFile({ name: "a.yaml", bytes }), /exceeds a limit.*64/);
 });
+
+test("import stores YAML nulls as null, unless they are quoted or keys", async () => {
+  const { secrets } = await read("a.yaml", "a: null\nb: ~\nc: 'null'\nnull: d");
+  assert.deepEqual(secrets[0]?.data, { a: null, b: null, c: "null", null: "d" });
+});
