@@ -1,6 +1,6 @@
 // Converts YAML to plain data. Scalars other than null stay as written (1.10 and 0123 are strings), and syntax
 // that would swallow part of an unquoted password is rejected.
-import type { Alias, LineCounter, ParsedNode, Scalar, YAMLMap } from "yaml";
+import type { Alias, Document, LineCounter, ParsedNode, Scalar, YAMLMap } from "yaml";
 import { isRecord } from "./json-parts.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
 import { type Fault, UnreadableFile } from "./secret-file.ts";
@@ -14,20 +14,36 @@ type Content = "secrets" | "settings";
 
 export async function parseYaml(text: string, content: Content = "secrets"): Promise<unknown> {
   checkLimit(text.length, LIMITS.yaml);
-  const { isAlias, isMap, isScalar, LineCounter, parseDocument } = await import("yaml");
+  const { Composer, isAlias, isMap, isScalar, LineCounter, Parser } = await import("yaml");
   const lineCounter = new LineCounter();
   // The library's check for duplicate keys and its alias lookup take quadratic time.
-  const options = { schema: "failsafe", uniqueKeys: false, prettyErrors: false, lineCounter };
-  const { errors, contents } = withinDepth(() => parseDocument(text, options));
-  const [error] = errors;
+  const composer = new Composer({ schema: "failsafe", uniqueKeys: false });
+  const documents = composer.compose(new Parser(lineCounter.addNewLine).parse(text), true, text.length);
+  // Tools such as Helm write empty documents around the real one.
+  const isEmpty = ({ errors, contents }: Document.Parsed): boolean =>
+    errors.length === 0 &&
+    (contents === null ||
+      (isScalar(contents) && contents.range[0] === contents.range[1] && !contents.tag && !contents.anchor));
+  const [first, second] = withinDepth(() => firstTwo(documents, isEmpty));
+  const [error] = first?.errors ?? [];
   if (error?.code === "RESOURCE_EXHAUSTION") checkLimit(Number.POSITIVE_INFINITY, LIMITS.depth);
-  if (error?.code === "MULTIPLE_DOCS") {
-    const { line } = lineCounter.linePos(error.pos[0]);
-    throw new UnreadableFile("exceeds a limit", `one YAML document per file (line ${line})`);
-  }
   // The library's messages quote the text.
   if (error) throw new UnreadableFile("not valid", `line ${lineCounter.linePos(error.pos[0]).line}`);
-  return new Converter({ isAlias, isMap, isScalar }, lineCounter, content).document(contents);
+  if (second) {
+    const { line } = lineCounter.linePos(second.range[0]);
+    throw new UnreadableFile("exceeds a limit", `one YAML document per file (line ${line})`);
+  }
+  return new Converter({ isAlias, isMap, isScalar }, lineCounter, content).document(first?.contents ?? null);
+}
+
+/** Stops early, because a file can have a million documents. */
+function firstTwo(
+  documents: Iterable<Document.Parsed>,
+  isEmpty: (document: Document.Parsed) => boolean,
+): Document.Parsed[] {
+  const found: Document.Parsed[] = [];
+  for (const document of documents) if (!isEmpty(document) && found.push(document) === 2) break;
+  return found;
 }
 
 /** The library reports a stack overflow in its composer, but not in its parser. */

@@ -208,3 +208,8 @@ test("import stores YAML nulls as null, unless they are quoted or keys", async (
   const { secrets } = await read("a.yaml", "a: null\nb: ~\nc: 'null'\nnull: d");
   assert.deepEqual(secrets[0]?.data, { a: null, b: null, c: "null", null: "d" });
 });
+
+test("import ignores empty YAML documents", async () => {
+  const { secrets } = await read("a.yaml", "---\n# Source: a\n---\na: 1\n---\n");
+  assert.deepEqual(secrets, [{ path: "a", data: { a: "1" } }]);
+});
