@@ -14,6 +14,7 @@ import { readNamed } from "./named-values.ts";
 import { readOnePassword } from "./one-password.ts";
 import {
   AmbiguousFile,
+  type LeftOut,
   type ReadOptions,
   type SecretFile,
   type TextFormat,
@@ -70,7 +71,7 @@ async function read(given: Given): Promise<SecretFile> {
     case "json":
       return await readJson(text, title, password);
     case "yaml":
-      return readNamed("YAML", title, mappingOf(await parseYaml(text)));
+      return await readYaml(text, title);
     case "csv": {
       const delimiter = given.delimiter ?? (/\.tsv$/i.test(name) ? "\t" : undefined);
       // Only the line ending that the rows use is converted. Other carriage returns are part of a value.
@@ -146,6 +147,15 @@ async function readJson(text: string, title: string, password: string | undefine
   const data = parseJson(text);
   if (isBitwarden(data)) return await readBitwarden(data, password);
   return readNamed("JSON", title, mappingOf(parseKeepingNumbers(utf8(text))));
+}
+
+async function readYaml(text: string, title: string): Promise<SecretFile> {
+  const comments: LeftOut[] = [];
+  const data = await parseYaml(text, "secrets", (line) =>
+    comments.push({ name: `line ${line}`, why: "comment after the value" }),
+  );
+  const file = readNamed("YAML", title, mappingOf(data));
+  return { ...file, leftOut: [...file.leftOut, ...comments] };
 }
 
 function mappingOf(data: unknown): Json {

@@ -12,7 +12,12 @@ const HARMLESS_TAG = /^tag:yaml\.org,2002:(str|int|float|bool|null|timestamp|map
 /** Settings are not passwords: an anchor may be unused, and a null is empty, as in Spring. */
 type Content = "secrets" | "settings";
 
-export async function parseYaml(text: string, content: Content = "secrets"): Promise<unknown> {
+/** @param onComment gets each line on which a comment follows an unquoted value, and may be part of it */
+export async function parseYaml(
+  text: string,
+  content: Content = "secrets",
+  onComment?: (line: number) => void,
+): Promise<unknown> {
   checkLimit(text.length, LIMITS.yaml);
   const { Composer, isAlias, isMap, isScalar, LineCounter, Parser } = await import("yaml");
   const lineCounter = new LineCounter();
@@ -33,7 +38,15 @@ export async function parseYaml(text: string, content: Content = "secrets"): Pro
     const { line } = lineCounter.linePos(second.range[0]);
     throw new UnreadableFile("exceeds a limit", `one YAML document per file (line ${line})`);
   }
-  return new Converter({ isAlias, isMap, isScalar }, lineCounter, content).document(first?.contents ?? null);
+  const converter = new Converter({ isAlias, isMap, isScalar }, lineCounter, content);
+  const data = converter.document(first?.contents ?? null);
+  const comment = /[ \t]+#/y;
+  for (const { range } of converter.commented) {
+    // The library also attaches comments from the following lines.
+    comment.lastIndex = range[1];
+    if (comment.test(text)) onComment?.(lineCounter.linePos(range[1]).line);
+  }
+  return data;
 }
 
 /** Stops early, because a file can have a million documents. */
@@ -61,6 +74,8 @@ function isNull({ type, source, tag }: Scalar.Parsed): boolean {
 }
 
 class Converter {
+  /** Unquoted values that have a comment. */
+  readonly commented = new Set<Scalar.Parsed>();
   readonly #yaml: Yaml;
   readonly #lines: LineCounter;
   readonly #isSettings: boolean;
@@ -113,6 +128,7 @@ class Converter {
     // `password: #abc` is an empty value with a comment.
     if (node.type === "PLAIN" && node.source === "" && /^\S/.test(node.comment ?? ""))
       this.#reject("needs quotes", node);
+    if (node.type === "PLAIN" && node.source !== "" && node.comment) this.commented.add(node);
     this.#characters += node.source.length;
     checkLimit(this.#characters, LIMITS.text);
     return node.source;

@@ -213,3 +213,8 @@ test("import ignores empty YAML documents", async () => {
   const { secrets } = await read("a.yaml", "---\n# Source: a\n---\na: 1\n---\n");
   assert.deepEqual(secrets, [{ path: "a", data: { a: "1" } }]);
 });
+
+test("import names YAML lines on which a comment may cut a value", async () => {
+  const { leftOut } = await read("a.yaml", "a: 'x' # note\nb: Made #4up\nc: y\n  # note\n");
+  assert.deepEqual(leftOut, [{ name: "line 2", why: "comment after the value" }]);
+});
