@@ -55,7 +55,7 @@ export function readEvent(line: string): FoundEvent | undefined {
   const timeMs = Date.parse(textOf(entry.time));
   const path = textOf(request.path);
   if (Number.isNaN(timeMs) || path === "" || !isLastEntry(textOf(entry.type), path)) return undefined;
-  const errorCode = errorCodeOf(entry) || (foundNoSecret(request, response) ? "not_found" : "");
+  const errorCode = errorCodeOf(entry) || unservedCodeOf(request, response);
   const event: ActivityEvent = {
     deed: isLogin(request, response, errorCode) ? "login" : deedOf(request),
     path: withoutSecrets(path),
@@ -99,6 +99,12 @@ function isLastEntry(type: string, path: string): boolean {
 function errorCodeOf({ error, error_code }: Members): string {
   if (textOf(error) === "") return "";
   return textOf(error_code) || (textOf(error).includes("permission denied") ? "permission_denied" : "failed");
+}
+
+/** Requests that the audit log records without an error, although they returned and changed nothing. */
+function unservedCodeOf(request: Members, response: Members): string {
+  if (response.awaits_approval === true) return "awaits_approval";
+  return foundNoSecret(request, response) ? "not_found" : "";
 }
 
 /** A 404 is not an error in the audit log. KV version 2 returns only metadata for a deleted version. */

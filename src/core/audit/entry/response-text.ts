@@ -1,4 +1,5 @@
 // The `response` member of an audit entry.
+import { AWAITS_APPROVAL } from "#lib/base/awaits-approval.ts";
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import type { Pause } from "#sdk/framework/time-slices.ts";
@@ -57,6 +58,8 @@ export class ResponseText {
     const members: string[] = [];
     if (auth) members.push(`"auth":${this.#options.auth.minted(auth)}`);
     if (wrap) members.push(`"wrap_info":${this.#options.auth.wrapping(wrap)}`);
+    // Otherwise, a request that a control group holds looks like one that ran and was wrapped.
+    if (wrap && warnings.includes(AWAITS_APPROVAL)) members.push('"awaits_approval":true');
     if (lease) members.push(leaseMember(lease.id));
     const data = this.#data(result, rules);
     if (data !== undefined) members.push(`"data":${data}`);

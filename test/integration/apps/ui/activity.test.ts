@@ -80,3 +80,16 @@ test("the filters follow a link", { skip }, async () => {
   await row(/ann Read secret\/shop\/mail OK/);
   assert.equal(await page().getByLabel("What", { exact: true }).inputValue(), "");
 });
+
+test("a request that a control group holds is not listed as a successful read", { skip }, async () => {
+  const policy = `path "secret/data/shop/mail" {
+    capabilities = ["read"]
+    control_group = { factor "security" { identity { group_names = ["security"], approvals = 1 } } }
+  }`;
+  (await root.put("/v1/sys/policies/acl/held", { policy })).expect(204);
+  const { auth } = (await root.put("/v1/auth/token/create", { policies: ["held"] })).expect(200).json;
+  (await root.with({ token: auth.client_token }).get("/v1/secret/data/shop/mail")).expect(200);
+  await fill(page(), { Path: "secret/shop/mail" });
+  await press("Show");
+  await row(/Read secret\/shop\/mail held for approval/);
+});

@@ -21,6 +21,7 @@ function actionText({ kind, path, isAboutDetails }: Activity): string {
 function resultText({ errorCode, isRejected }: Activity): string {
   if (errorCode === "") return t.resultOk;
   if (errorCode === "not_found") return t.resultNotFound;
+  if (errorCode === "awaits_approval") return t.resultHeld;
   return isRejected ? t.resultDenied : t.resultFailed;
 }
 
