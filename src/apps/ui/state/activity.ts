@@ -31,6 +31,8 @@ export interface Activity {
   readonly path: string;
   /** Only a secret's metadata was accessed, not its values. */
   readonly isAboutDetails: boolean;
+  /** The KV v2 segment that `path` omits, such as `destroy`; empty if there is none. */
+  readonly part: string;
   /** Its screen below /ui/; `undefined` if there is none in the current namespace. */
   readonly to: string | undefined;
   /** Path of a namespace below the current one; empty: the current one. */
@@ -81,7 +83,7 @@ const REJECTIONS = ["permission_denied", "invalid_credentials"];
 function activityOf(event: ReturnType<typeof objectOf>, mounts: readonly Mount[]): Activity {
   const code = textOf(event.error_code);
   const namespace = textOf(event.namespace_path);
-  const { path, to, isAboutDetails } = shownPath(textOf(event.path), namespace === "" ? mounts : []);
+  const { path, to, isAboutDetails, part } = shownPath(textOf(event.path), namespace === "" ? mounts : []);
   return {
     kind: textOf(event.kind) as Activity["kind"],
     who: textOf(event.name),
@@ -89,6 +91,7 @@ function activityOf(event: ReturnType<typeof objectOf>, mounts: readonly Mount[]
     path,
     to: namespace === "" && !path.includes("…") ? to : undefined,
     isAboutDetails,
+    part,
     namespace,
     address: textOf(event.remote_address),
     isRejected: REJECTIONS.includes(code),
@@ -107,7 +110,7 @@ function shownPath(path: string, mounts: readonly Mount[]) {
   const part = mount?.version === 2 ? PARTS.exec(rest ?? "")?.[1] : undefined;
   const shown = part === undefined ? path : `${mount?.path}${rest?.slice(part.length + 1)}`;
   const isAboutDetails = part !== undefined && /meta|sub/.test(part) && !path.endsWith("/");
-  return { path: shown, to: screenOf(shown), isAboutDetails };
+  return { path: shown, to: screenOf(shown), isAboutDetails, part: part ?? "" };
 }
 
 function screenOf(path: string): string | undefined {

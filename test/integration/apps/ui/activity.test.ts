@@ -93,3 +93,23 @@ test("a request that a control group holds is not listed as a successful read", 
   await press("Show");
   await row(/Read secret\/shop\/mail held for approval/);
 });
+
+test("each change of a KV v2 secret is listed with its own operation", { skip }, async () => {
+  (await root.put("/v1/secret/data/gone", { data: { a: "1" } })).expect(200);
+  (await root.put("/v1/secret/metadata/gone", { max_versions: 2 })).expect(204);
+  for (const part of ["delete", "undelete", "destroy"])
+    (await root.put(`/v1/secret/${part}/gone`, { versions: [1] })).expect(204);
+  (await root.delete("/v1/secret/metadata/gone")).expect(204);
+  await fill(page(), { Path: "secret/gone" });
+  await press("Show");
+  await row(/secret\/gone/);
+  const operations = await page().locator('td[data-label="Operation"]').allTextContents();
+  assert.deepEqual(operations.sort(), [
+    "Delete",
+    "Delete permanently",
+    "Destroy",
+    "Undelete",
+    "Write",
+    "Write metadata",
+  ]);
+});

@@ -13,9 +13,19 @@ const ACTIONS: Readonly<Record<Activity["kind"], string>> = {
   compare: t.actionCompare,
 };
 
-function actionText({ kind, path, isAboutDetails }: Activity): string {
+/** By kind and KV v2 path segment. The path column omits the segment, so the operation must name it. */
+const KV_ACTIONS: Readonly<Record<string, string>> = {
+  "write delete": t.actionDelete,
+  "write undelete": t.undelete,
+  "write destroy": t.destroy,
+  "write metadata": t.actionWriteMetadata,
+  "delete metadata": t.removeForGood,
+};
+
+function actionText({ kind, path, isAboutDetails, part }: Activity): string {
   if (kind === "read" && path.endsWith("/")) return t.actionList;
-  return kind === "read" && isAboutDetails ? t.actionReadMetadata : ACTIONS[kind];
+  if (kind === "read" && isAboutDetails) return t.actionReadMetadata;
+  return KV_ACTIONS[`${kind} ${part}`] ?? ACTIONS[kind];
 }
 
 function resultText({ errorCode, isRejected }: Activity): string {
