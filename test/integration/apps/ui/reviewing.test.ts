@@ -244,4 +244,16 @@ test("one click saves a form with a name that is still being typed", { skip }, a
   assert.deepEqual((await read("auth/machines/role/web")).token_policies, ["guests", "staff"]);
 });
 
+test("an officer who cannot read a secret can ask who can", { skip }, async () => {
+  await put("secret/data/payroll", { data: { total: "1" } });
+  const policy = `path "secret/metadata/*" { capabilities = ["read"] }
+    path "sys/internal/ui/holders" { capabilities = ["read"] }`;
+  await put("sys/policies/acl/officer", { policy });
+  const { auth } = (await put("auth/token/create", { policies: ["officer"] })).json;
+  await using officer = await place.anotherPage();
+  await officer.goto(at("secrets/secret/payroll"));
+  await logIn(officer, auth.client_token);
+  await shown("Who can read this?", officer);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

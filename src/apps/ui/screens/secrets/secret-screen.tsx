@@ -222,7 +222,7 @@ export function SecretScreen({ mount, path }: SecretProps) {
           <Details mount={mount} path={path} metadata={metadata} onChange={reload} />
         </>
       )}
-      {secret.value && <WhoCanRead path={valuesPath(mount, path)} />}
+      {(secret.value || mayNotRead) && <WhoCanRead path={valuesPath(mount, path)} />}
       <ActivityOf title={t.whoUsedIt} filter={{ path: mount.path + path }} />
     </>
   );
