@@ -133,4 +133,19 @@ test("a request to delete metadata does not read like a soft delete", { skip }, 
   await shown("ivy asks to delete secret/metadata/hr for 8 h");
 });
 
+test("an approver whose policy allows no note can grant a request", { skip }, async () => {
+  const policy = `path "secret/*" { capabilities = ["read"] }
+    path "identity/access/request/*" {
+      capabilities = ["read", "list", "update"]
+      allowed_parameters = { decision = [], ttl = ["1h"] }
+    }`;
+  (await root.put("/v1/sys/policies/acl/capped", { policy })).expect(204);
+  const id = await requestOf("joe", { paths: ["secret/data/hr"] });
+  await using approver = await place.anotherPage();
+  await approver.goto(at(`access/requests/${id}`));
+  await logIn(approver, await person("kim", "capped"));
+  await press("Allow", approver);
+  await shown(/^Granted until/, approver);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

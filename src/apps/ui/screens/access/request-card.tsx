@@ -147,8 +147,10 @@ function Decision({ isOpen, onDecide }: { isOpen: boolean; onDecide(body: JsonOb
   const ttl = way === "paths" && chosen === "0" ? "" : chosen;
   const grant = { ...(ttl !== "" && { ttl }), ...(way !== "paths" && { [way]: name.trim() }) };
   // The server rejects line breaks.
+  const line = note.replace(/\s+/g, " ").trim();
+  // An empty note is omitted, since `allowed_parameters` may not include it.
   const decide = (body: JsonObject): void =>
-    void run(() => onDecide({ ...body, note: note.replace(/\s+/g, " ").trim() }));
+    void run(() => onDecide({ ...body, ...(line !== "" && { note: line }) }));
   return (
     <Form onSubmit={() => decide({ decision: "grant", ...grant })}>
       <div class="pair">
