@@ -99,4 +99,13 @@ test("a date in expires_at is shown as that day east of UTC", { skip }, async ()
   assert.equal(await date.innerText(), "Jan 5, 2020");
 });
 
+test("a secret stays among the recent changes after its metadata changes", { skip }, async () => {
+  await put("secret/data/tagged", { data: { a: "1" } });
+  await put("secret/metadata/tagged", { custom_metadata: { owner: "ann" } });
+  await using another = await place.anotherPage();
+  await another.goto(at(""));
+  await logIn(another, "root");
+  await row(/secret.tagged.*Unknown/, panel("Changed by others in the last 7 days", another));
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

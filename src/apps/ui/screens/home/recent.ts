@@ -2,6 +2,7 @@
 import { type JsonObject, objectOf, textOf } from "../../api/json.ts";
 import { session } from "../../api/session.ts";
 import { namespace } from "../../state/namespace.ts";
+import { t } from "../../texts/texts.ts";
 import {
   datedIn,
   type ExpiringItem,
@@ -75,10 +76,11 @@ function byEnd(a: ExpiringItem, b: ExpiringItem): number {
   return Date.parse(a.ends) - Date.parse(b.ends);
 }
 
-/** Omits the user's own changes. */
+/** Omits the user's own changes. A metadata change or a destroy has no author, so it may be anyone's. */
 function changeOf(path: string, { time, by }: JsonObject): readonly Change[] {
   const { actor, client_id } = objectOf(by);
   const { entityId, name } = session.value ?? {};
-  if (actor === undefined || (client_id === undefined ? actor === name : client_id === entityId)) return [];
+  if (actor === undefined) return [{ path, changed: textOf(time), author: t.unknownUser }];
+  if (client_id === undefined ? actor === name : client_id === entityId) return [];
   return [{ path, changed: textOf(time), author: textOf(actor) }];
 }
