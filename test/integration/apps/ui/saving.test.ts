@@ -1,7 +1,7 @@
 // Hand-written forms of the web UI: saving changes only what the user changed, and creating replaces nothing.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import type { Locator } from "playwright-core";
+import type { Locator, Page } from "playwright-core";
 import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn } from "#test/browser/hands.ts";
 import { openNamespace } from "#test/browser/server-with-page.ts";
@@ -198,5 +198,31 @@ for (const [screen, opener, typed, submit, record] of CREATE_FORMS) {
     await press("Cancel");
   });
 }
+
+async function pageWith(name: string, policy: string, screen: string): Promise<Page> {
+  await put(`sys/policies/acl/${name}`, { policy });
+  const { auth } = (await put("auth/token/create", { policies: [name] })).json;
+  const another = await place.anotherPage();
+  await another.goto(at(screen));
+  await logIn(another, auth.client_token);
+  return another;
+}
+
+test("metadata is saved with a policy that allows only the changed parameter", { skip }, async () => {
+  const policy = `path "secret/metadata/db" {
+    capabilities = ["read", "update"]
+    allowed_parameters = { max_versions = [] }
+  }`;
+  await using narrow = await pageWith("versions", policy, "secrets/secret/db");
+  const form = panel("Metadata", narrow);
+  await press("Change", form);
+  await fill(form, { max_versions: "9" });
+  const saved = narrow.waitForResponse(
+    (one) => one.request().method() === "POST" && one.url().endsWith("/db"),
+  );
+  await press("Save", form);
+  await saved;
+  assert.equal((await read("secret/metadata/db")).max_versions, 9);
+});
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

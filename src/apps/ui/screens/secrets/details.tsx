@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf } from "../../api/json.ts";
-import { dataAt } from "../../api/read.ts";
+import { dataAt, hasStatus } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { May } from "../../parts/may.tsx";
 import { Panel } from "../../parts/panel.tsx";
@@ -76,6 +76,8 @@ function fieldsOf(rows: readonly Entry[], versions: VersionSettings): JsonObject
   return { custom_metadata: dataOf(rows), ...versionSettingsBody(versions) };
 }
 
+const CAS_REQUIRED = "metadata check-and-set parameter required";
+
 function DetailsForm({ mount, path, metadata, onDone }: Omit<DetailsProps, "onChange"> & { onDone(): void }) {
   const [rows, setRows] = useState<readonly Entry[]>(() => [...entriesOf(metadata.custom), newEntry()]);
   const [versions, setVersions] = useState({ ...metadata, maxVersions: String(metadata.maxVersions) });
@@ -87,8 +89,13 @@ function DetailsForm({ mount, path, metadata, onDone }: Omit<DetailsProps, "onCh
     const stored = await dataAt(at);
     const current = fieldsOf(entriesOf(objectOf(stored.custom_metadata)), versionSettingsOf(stored));
     const edited = editedFields(shown, fieldsOf(rows, versions), current);
-    const body = { ...edited, metadata_cas: stored.current_metadata_version };
-    if (edited) await send({ method: "POST", path: at, body, isRepeatable: true });
+    const write = (body: JsonObject) => send({ method: "POST", path: at, body, isRepeatable: true });
+    // `allowed_parameters` may not include `metadata_cas`, so it is sent only where it is required.
+    if (edited)
+      await write(edited).catch((error: unknown) => {
+        if (!hasStatus(error, 400) || !error.message.startsWith(CAS_REQUIRED)) throw error;
+        return write({ ...edited, metadata_cas: stored.current_metadata_version });
+      });
     onDone();
   };
   return (
