@@ -72,7 +72,11 @@ export function MountSettings({ mount, to, onClose }: MountSettingsProps) {
   const partOf = fieldsFor(now, set);
   const save = (): Promise<void> =>
     run(async () => {
-      await saveTuning(mount, now, before);
+      await saveTuning(mount, now, before, () => {
+        // The second write may still fail, and only its changes remain to be saved.
+        setTyped(({ versions }) => (versions ? { versions } : {}));
+        tuned.reload();
+      });
       await loadMounts();
       setTyped({});
       tuned.reload();
@@ -148,14 +152,17 @@ function changesOf(before: Tuning, now: Tuning): readonly Change[] {
     .filter(({ from, to }) => from !== to);
 }
 
-async function saveTuning(mount: Mount, now: Tuning, before: Tuning): Promise<void> {
+async function saveTuning(mount: Mount, now: Tuning, before: Tuning, onTuned: () => void): Promise<void> {
   const stored = await readTuning(mount);
   // Unchanged fields may be defaults, which would otherwise be stored.
   const edited = (fieldsOf: (one: Tuning) => JsonObject) =>
     editedFields(fieldsOf(before), fieldsOf(now), fieldsOf(stored));
   const tune = edited(bodyOf);
   const config = edited(({ versions }) => (versions ? versionSettingsBody(versions) : {}));
-  if (tune) await send({ method: "POST", path: `${tunePath(mount)}/tune`, body: tune, isRepeatable: true });
+  if (tune) {
+    await send({ method: "POST", path: `${tunePath(mount)}/tune`, body: tune, isRepeatable: true });
+    onTuned();
+  }
   if (config) await send({ method: "POST", path: `${mount.path}config`, body: config, isRepeatable: true });
 }
 

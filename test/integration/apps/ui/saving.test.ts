@@ -225,4 +225,17 @@ test("metadata is saved with a policy that allows only the changed parameter", {
   assert.equal((await read("secret/metadata/db")).max_versions, 9);
 });
 
+test("a partly saved mount form lists only the unsaved change", { skip }, async () => {
+  const policy = `path "secret/*" { capabilities = ["read", "list"] }
+    path "sys/mounts/secret/tune" { capabilities = ["read", "update"] }`;
+  await using narrow = await pageWith("tuner", policy, "secrets/secret/");
+  await handsOn(() => narrow).choose(mount.region);
+  const form = panel(mount.region, narrow);
+  await fill(form, { description: "partly", max_versions: "3" });
+  await press("Save", form);
+  await shown(/do not allow/, form);
+  await form.getByText(/partly/).waitFor({ state: "detached" });
+  await shown(/→ 3/, form);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
