@@ -12,6 +12,8 @@ export interface NamedItem {
   /** Below /ui/. */
   readonly to: string;
   readonly more?: string | undefined;
+  /** `more` is needed to tell the items apart, so on a phone the tag shares the name's line instead. */
+  readonly needsMore?: boolean;
   /** Overrides the list's icon. */
   readonly icon?: IconName;
   readonly tag?: { readonly text: string; readonly kind: "plain" | "good" | "bad" } | undefined;
@@ -54,8 +56,8 @@ export function NameList({ items, label, icon, empty, most = Number.POSITIVE_INF
           items={shown}
           label={label}
           keyOf={({ name, to }) => `${to} ${name}`}
-          row={({ name, to, more, tag, icon: own = icon }) => (
-            <Link to={to} class="name">
+          row={({ name, to, more, needsMore, tag, icon: own = icon }) => (
+            <Link to={to} class={needsMore ? "name detailed" : "name"}>
               <Icon name={own} />
               <span class="code" title={name}>
                 {name}

@@ -148,4 +148,13 @@ test("an approver whose policy allows no note can grant a request", { skip }, as
   await shown(/^Granted until/, approver);
 });
 
+test("on a phone, the tag of a grant leaves room for its path", { skip }, async () => {
+  const id = await requestOf("lou", { paths: ["secret/data/shop/prod/db"] });
+  (await root.put(`/v1/identity/access/request/${id}`, { decision: "grant" })).expect(200);
+  await page().setViewportSize({ width: 375, height: 800 });
+  await open("access/requests/");
+  const path = panel("Granted").getByText("read: secret/shop/prod/db");
+  assert.equal(await path.evaluate((one) => one.scrollWidth - one.clientWidth), 0);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -76,6 +76,7 @@ export function heldItem(accessor: string, request: JsonObject): NamedItem {
   return {
     name: textOf(objectOf(request.request_entity).name),
     more: `${textOf(request.request_operation)} ${textOf(request.request_path)}`,
+    needsMore: true,
     tag: request.approved ? { text: t.heldApproved, kind: "good" } : { text: t.controlGroup, kind: "plain" },
     icon: "people",
     to: `access/requests/control-group/${accessor}`,
@@ -115,6 +116,7 @@ async function othersRequests(isOpen: boolean): Promise<readonly NamedItem[]> {
     .map((one) => ({
       name: textOf(one.entity_name),
       more: `${accessText(textsOf(one.capabilities))}: ${pathsText(one)}`,
+      needsMore: true,
       tag: stateOf(one),
       icon: "people" as const,
       to: `access/requests/${textOf(one.id)}`,
