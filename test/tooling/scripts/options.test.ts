@@ -27,3 +27,9 @@ test("a number that is none, an unknown option and an unknown name end a command
     assert.match(stderr, says);
   }
 });
+
+test("a benchmark rejects an empty program name", () => {
+  const { status, stderr } = run("bench/beside.ts", "", "--help");
+  assert.equal(status, 2);
+  assert.match(stderr, /^an argument is empty/);
+});
