@@ -6,7 +6,7 @@ import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { hmacSha256 } from "#lib/crypto/sha256.ts";
-import { mapInSlices } from "#sdk/framework/time-slices.ts";
+import { listRows } from "#sdk/framework/list-names.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ListOptions, ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { hashedId, type Role } from "./role.ts";
@@ -83,14 +83,9 @@ export async function listAccessors(
   { folder }: Role,
   { after = "", limit, nowMs }: ListOptions & { readonly nowMs: number },
 ): Promise<string[]> {
-  const names = await views.storage.list(`${SECRET_IDS}${folder}/`, {
-    after: after && hashedId(views.cachedStorage, utf8(after)),
-    limit,
-  });
-  const found = await mapInSlices(names, (name) =>
-    readSecretId(views.storage, `${SECRET_IDS}${folder}/${name}`, nowMs),
-  );
-  return found.flatMap((one) => one?.secretId.accessor ?? []);
+  const stored = views.storage.below(`${SECRET_IDS}${folder}/`);
+  const range = { after: after && hashedId(views.cachedStorage, utf8(after)), limit };
+  return await listRows(stored, range, (name) => readSecretId(stored, name, nowMs)?.secretId.accessor);
 }
 
 /** Includes expired ones. */

@@ -3,6 +3,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { ListOptions, ReadStorageView } from "#sdk/logical/storage-view.ts";
+import { mapInSlices } from "./time-slices.ts";
 
 /** Their values are options of `ReadStorageView.list`. */
 export const listFields = {
@@ -27,6 +28,29 @@ export function namesPath<Mount>({ pattern, summary, list }: NamesPath): AnyPath
       })),
     },
   });
+}
+
+const MIN_BATCH = 100;
+
+/**
+ * Lists a folder whose records may be omitted, such as expired ones. Only the rows count toward `limit`,
+ * because clients take a short page for the end of the list.
+ * @param rowOf returns `undefined` to omit the name
+ */
+export async function listRows<Row>(
+  folder: ReadStorageView,
+  { after = "", limit = 0 }: ListOptions,
+  rowOf: (name: string) => Row | undefined,
+): Promise<Row[]> {
+  const rows: Row[] = [];
+  const size = limit > 0 ? Math.max(limit, MIN_BATCH) : 0;
+  for (let last = after; ; ) {
+    const names = await folder.list("", { after: last, limit: size });
+    for (const row of await mapInSlices(names, rowOf)) if (row !== undefined) rows.push(row);
+    if (size === 0) return rows;
+    if (rows.length >= limit || names.length < size) return rows.slice(0, limit);
+    last = names.at(-1) ?? last;
+  }
 }
 
 /** The most that one response can hold without blocking the thread. */

@@ -3,8 +3,7 @@
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { isCreatedBy } from "#sdk/framework/created-by.ts";
-import { listFields } from "#sdk/framework/list-names.ts";
-import { mapInSlices } from "#sdk/framework/time-slices.ts";
+import { listFields, listRows } from "#sdk/framework/list-names.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -41,12 +40,12 @@ export const approvalPaths = [
 async function listApprovals(_mount: BrokerMount, call: ReadCall<typeof listFields>): Promise<Response> {
   const { storage, nowMs } = call;
   const others = call.subRequests();
-  const ids = await storage.list(APPROVAL_FOLDER, call.fields);
-  const found = await mapInSlices(ids, (id) => {
+  const infos = await listRows(storage.below(APPROVAL_FOLDER), call.fields, (id) => {
     const approval = findApproval(storage, id, nowMs);
-    return approval && !others.denies(call.request.path + id) ? [[id, describe(approval)] as const] : [];
+    return approval && !others.denies(call.request.path + id)
+      ? ([id, describe(approval)] as const)
+      : undefined;
   });
-  const infos = found.flat();
   return { data: { keys: infos.map(([id]) => id), key_info: Object.fromEntries(infos) } };
 }
 

@@ -105,6 +105,15 @@ test("accessors are listed page by page", async () => {
   assert.deepEqual(new Set(seen), new Set((await core.list(path)).data.keys));
 });
 
+test("expired secret IDs do not shorten a page of accessors", async () => {
+  const core = await approleCore();
+  for (let count = 0; count < 300; count++) await newSecretId(core, { ttl: 60 });
+  for (let count = 0; count < 3; count++) await newSecretId(core);
+  core.clock.advanceSeconds(61);
+  const page = await core.request({ method: "LIST", path: `${ROLE}/secret-id`, query: { limit: "3" } });
+  assert.equal(page.data.keys.length, 3);
+});
+
 test("the leader deletes dead secret ids, and the stored ones tell no id", async () => {
   const core = await approleCore();
   const stored = () => core.store.allKeys("logical/").filter((key) => /secret-id|accessor/.test(key));

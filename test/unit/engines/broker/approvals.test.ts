@@ -45,6 +45,16 @@ test("a decision for one request counts once, and a no is a no", async () => {
   assert.deepEqual((await fetch(MERGE)).errors, ["an approver denied this request"]);
 });
 
+test("expired approvals do not shorten a page", async () => {
+  const { core, fetch } = await withQuestion();
+  await fetch({ ...MERGE, path: "/repos/b/merges" });
+  const [first, second] = (await done(core.list("broker/approvals"))).data.keys;
+  await done(core.post(`broker/approvals/${first}`, { decision: "allow", ttl: "10s" }));
+  core.clock.advanceSeconds(11);
+  const page = await core.request({ method: "LIST", path: "broker/approvals", query: { limit: "1" } });
+  assert.deepEqual(page.data.keys, [second]);
+});
+
 test("an approval does not apply to a re-created service", async () => {
   const { core, fetch, token, id } = await withQuestion();
   await done(core.post(`broker/approvals/${id}`, { decision: "allow", ttl: "1h" }, await token("approver")));
