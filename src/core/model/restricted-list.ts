@@ -53,7 +53,7 @@ export async function restrictedList(list: RestrictedList): Promise<Response | u
   const shown: string[] = [];
   const details: Detail[][] = [];
   let first: JsonObject | undefined;
-  for await (const { response, keys } of batchesOf(list)) {
+  for await (const { response, keys } of batchesOf(list, limit + 1)) {
     if (!keys) return unfiltered(response, list);
     first ??= response?.data;
     if (response?.data?.key_info) details.push(detailsOf(response.data));
@@ -69,17 +69,19 @@ export async function restrictedList(list: RestrictedList): Promise<Response | u
   return { data: dataOf(first, page, details), ...(isCut && { warnings: [truncationWarning(page)] }) };
 }
 
-/** `keys` is undefined if the response is not a list of names. */
-async function* batchesOf({
-  request,
-  isPaged,
-  run,
-}: RestrictedList): AsyncGenerator<{ response: Response | undefined; keys: readonly string[] | undefined }> {
+/**
+ * `keys` is undefined if the response is not a list of names.
+ * @param needed the size of the first batch: a larger one could exceed the handler's limit on details
+ */
+async function* batchesOf(
+  { request, isPaged, run }: RestrictedList,
+  needed: number,
+): AsyncGenerator<{ response: Response | undefined; keys: readonly string[] | undefined }> {
   const given = request.parameters.get("after");
   const start = typeof given === "string" ? given : "";
   const seen = new Set<string>();
-  for (let after = start; ; ) {
-    const response = await run({ after, limit: BATCH });
+  for (let after = start, size = needed; ; size *= 2) {
+    const response = await run({ after, limit: Math.min(size, BATCH) });
     const all = response ? keysOf(response) : [];
     if (!Array.isArray(all) || !all.every((key) => typeof key === "string"))
       return yield { response, keys: undefined };

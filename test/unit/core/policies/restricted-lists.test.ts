@@ -101,6 +101,22 @@ const restricted = (response: Response, limit: number, shows?: (key: string) => 
     isPaged: false,
     run: () => response,
   });
+
+test("a small page does not make the handler describe a full batch", async () => {
+  const limits: number[] = [];
+  await restrictedList({
+    request: { parameters: new Map([["limit", "1"]]) } as never,
+    limit: 10,
+    shows: undefined,
+    isPaged: true,
+    run({ limit }) {
+      limits.push(limit);
+      return { data: { keys: ["a", "b"] } };
+    },
+  });
+  assert.deepEqual(limits, [2]);
+});
+
 const OF_PLUGIN = { rawData: new RawJson(utf8('{"keys":["a","b","c"]}')) };
 
 test("a plugin's list is filtered", async () => {
