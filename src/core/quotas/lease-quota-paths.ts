@@ -91,7 +91,7 @@ function save(options: LeaseQuotaOptions, call: SystemWriteCall<typeof FIELDS>):
   const before = all.find(({ name }) => name === fields.name);
   const others = all.filter((one) => one !== before);
   const quota = {
-    ...readScope(scopeFields(fields, before), others, (path) => options.findMount(path, transaction)),
+    ...readScope(scopeFields(fields, before), others, (path) => options.findMount(path, transaction), true),
     id: before?.id ?? randomUuid(),
     maxLeases,
   };

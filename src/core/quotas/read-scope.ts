@@ -31,17 +31,22 @@ export const SCOPE_FIELDS = {
   role: text("Role of the auth method at path. Only logins with this role are counted."),
 };
 
-/** @param others the other quotas of the same type @throws VaultError invalid_request */
+/**
+ * @param others the other quotas of the same type
+ * @param isCaseless whether paths within a mount match in any case @throws VaultError invalid_request
+ */
 export function readScope(
   { name = "", path = "", role = "", inheritable }: FieldValues<typeof SCOPE_FIELDS>,
   others: readonly QuotaScope[],
   findMount: (path: string) => Limited,
+  isCaseless = false,
 ): QuotaScope {
   const place = placeOf({ path, role }, findMount);
+  const fold = (below: string): string => (isCaseless ? below.toLowerCase() : below);
   const duplicate = others.find(
     (one) =>
       one.mount === place.mount &&
-      one.below === place.below &&
+      fold(one.below) === fold(place.below) &&
       (one.role ?? "").toLowerCase() === role.toLowerCase(),
   );
   if (duplicate)

@@ -250,3 +250,10 @@ for (const change of ["move", "remove"] as const)
     );
     assert.match(written.errors.join(), /invalid mount path/);
   });
+
+test("a quota whose path differs from another only in case is rejected", async (t) => {
+  const { core, set } = await withQuotas(t);
+  await set("lower", { path: "ssh/creds/otp", max_leases: 100 });
+  const { errors } = await core.post(`${QUOTAS}/upper`, { path: "ssh/creds/OTP", max_leases: 1 });
+  assert.match(errors.join(), /exists under the name "lower"/);
+});
