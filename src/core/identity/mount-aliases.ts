@@ -1,5 +1,6 @@
 // Removes the aliases of a disabled auth mount, and restores them when it is recovered.
 // Their entities and groups stay.
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import type { MountDependents } from "../model/lease.ts";
 import { STEP_BYTES, type Transaction } from "../state/transaction.ts";
@@ -63,17 +64,18 @@ export async function* recoverAliases(
       for (const change of changes) change(identity.records(live, namespace), live.nowMs);
     };
   };
+  // Groups come first, so that a conflict stops the recovery before it creates entities.
+  for await (const group of groups.all()) {
+    const { id, alias } = group;
+    if (alias?.mountUuid === uuid) add(group, (records) => addToGroup(records, id, alias));
+    if (isFull()) yield takeStep();
+  }
   for await (const entity of entities.all()) {
     const alias = entity.aliases.find(({ mountUuid }) => mountUuid === uuid);
     if (alias)
       add(entity, (records, nowMs) => {
         if (addToEntity(records, entity.id, alias, nowMs) === "separated") separated.add(alias.id);
       });
-    if (isFull()) yield takeStep();
-  }
-  for await (const group of groups.all()) {
-    const { id, alias } = group;
-    if (alias?.mountUuid === uuid) add(group, (records) => addToGroup(records, id, alias));
     if (isFull()) yield takeStep();
   }
   if (batch.length > 0) yield takeStep();
@@ -103,7 +105,13 @@ function addToEntity(
   return undefined;
 }
 
+/** @throws VaultError if the group has another alias: its members would log in without its restrictions */
 function addToGroup({ groups }: IdentityRecords, id: string, alias: Alias): void {
   const group = groups.byId(id);
-  if (group && !group.alias) groups.save(group, { ...group, alias });
+  if (!group || group.alias?.id === alias.id) return;
+  if (group.alias)
+    throwInvalid(
+      `the external group ${id} now has an alias on another auth method, and a group can have only one: delete that alias, then recover again`,
+    );
+  groups.save(group, { ...group, alias });
 }

@@ -1,4 +1,4 @@
-// An entity has one alias per auth method, so entities that were merged cannot get all of theirs back.
+// An entity has one alias per auth method, and a group has only one, so a recovered alias may not fit.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -43,4 +43,23 @@ test("recovering an auth method disables the users whose alias does not fit the 
     found.push(`${id === ada ? "merged" : "new"} ${disabled ? "disabled" : "enabled"}`);
   }
   assert.deepEqual(found.sort(), ["merged enabled", "new disabled"]);
+});
+
+test("recovering an auth method fails while one of its groups has another alias", async () => {
+  const canonical_id = (await send("POST", "identity/group", { type: "external" })).data.id;
+  const aliasOn = async (path: string): Promise<string> => {
+    await send("POST", `sys/auth/${path}`, { type: "jwt" });
+    const mount_accessor = (await send("GET", `sys/auth/${path}`)).data.accessor;
+    return (await send("POST", "identity/group-alias", { name: "ops", mount_accessor, canonical_id })).data
+      .id;
+  };
+  await aliasOn("sso");
+  await command(`operator raft snapshot save ${folder}/sso.snap`);
+  await send("DELETE", "sys/auth/sso");
+  await aliasOn("standby");
+  const loaded = await root.send({ method: "GET", path: "/v1/sys/storage/raft/snapshot-load?list=true" });
+  if (loaded.status === 200)
+    await command(`operator raft snapshot unload ${loaded.expect(200).data.keys[0]}`);
+  await command(`operator raft snapshot load ${folder}/sso.snap`);
+  assert.match((await command("recover sys/auth/sso")).stderr, /now has an alias on another auth method/);
 });
