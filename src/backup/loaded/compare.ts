@@ -232,7 +232,9 @@ class Comparison {
     if (kvMount === undefined || !this.#targets("read", path).every((target) => requests.check(target)))
       return [];
     const [old = [], now = []] = (await this.#onBothSides("read", path)).map(intactVersions);
-    return old.filter((version) => !now.includes(version));
+    // A secret that was deleted and created again reuses its version numbers.
+    const live = new Map(now);
+    return old.filter(([version, created]) => live.get(version) !== created).map(([version]) => version);
   }
 
   #apiPath(endpoint: "data" | "metadata", name: string): string {
@@ -273,12 +275,14 @@ function contentOf(response: Response | undefined): Content {
   return new Map(Object.entries(values as object).map(([name, value]) => [name, JSON.stringify(value)]));
 }
 
-/** Versions that are not destroyed. A soft-deleted version can still be undeleted. */
-function intactVersions(metadata: Response | undefined): number[] {
+/** Undestroyed versions with their creation times. A soft-deleted version can still be undeleted. */
+function intactVersions(metadata: Response | undefined): [version: number, created: string][] {
   const given = metadata?.data?.versions ?? {};
   const versions = (given instanceof RawJson ? given.parse() : given) as Record<
     string,
-    { destroyed?: boolean }
+    { destroyed?: boolean; created_time: string }
   >;
-  return Object.entries(versions).flatMap(([version, { destroyed }]) => (destroyed ? [] : [Number(version)]));
+  return Object.entries(versions).flatMap(([version, { destroyed, created_time }]) =>
+    destroyed ? [] : [[Number(version), created_time]],
+  );
 }
