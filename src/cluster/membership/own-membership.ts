@@ -156,7 +156,9 @@ export class OwnMembership {
     if (halt?.kind === "follows" || halt?.kind === "leads") {
       throw new VaultError(
         "invalid_request",
-        "another site has failed over, or this one is completing a failover: try again shortly",
+        halt.kind === "leads"
+          ? "this site is completing a failover: try again shortly"
+          : "another site has failed over, and this node is waiting for its data: start that site, or run `coffer operator raft recover` if it is permanently lost",
       );
     }
     const rival = halt?.rival;
