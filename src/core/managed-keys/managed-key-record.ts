@@ -25,7 +25,8 @@ export const MANAGED_KEY = {
   pin: setting(
     "pin",
     secretText("User PIN of the token. Required again to change the library, token, key or mechanism."),
-    { show: () => "redacted" },
+    // `pin=@file` includes the file's final newline, and every wrong PIN brings the token closer to locking.
+    { take: (pin) => pin.replace(/\r?\n$/, ""), show: () => "redacted" },
   ),
   key_label: setting("keyLabel", text("Label of the key.")),
   key_id: setting("keyId", text("ID of an existing key, in hexadecimal."), { take: idOf }),

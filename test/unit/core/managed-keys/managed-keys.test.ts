@@ -145,3 +145,8 @@ test("usages still apply after the mechanism changes", () => {
   const signing = after(first, { mechanism: "0x0001", usages: ["sign", "verify"] });
   assert.throws(() => requireUsages(after(signing, { mechanism: "0x0009" })), /usages must include encrypt/);
 });
+
+test("the final newline of a PIN file is not part of the PIN", () => {
+  const pinOf = (pin: string) => managedKeySettings.after(managedKeySettings.first, { pin }).pin;
+  assert.deepEqual(["1234\n", "1234\r\n", "12 34 "].map(pinOf), ["1234", "1234", "12 34 "]);
+});
