@@ -95,6 +95,8 @@ function save(options: LeaseQuotaOptions, call: SystemWriteCall<typeof FIELDS>):
     id: before?.id ?? randomUuid(),
     maxLeases,
   };
+  if (/(?:^|\/)\+(?:\/|$)|\*./.test(quota.below))
+    throwInvalid("path: the only supported wildcard is a final *");
   const isSameScope = (["mount", "below", "role", "inheritable"] as const).every(
     (key) => before?.[key] === quota[key],
   );

@@ -257,3 +257,10 @@ test("a quota whose path differs from another only in case is rejected", async (
   const { errors } = await core.post(`${QUOTAS}/upper`, { path: "ssh/creds/OTP", max_leases: 1 });
   assert.match(errors.join(), /exists under the name "lower"/);
 });
+
+for (const path of ["ssh/+/otp", "ssh/creds/+", "ssh/*/otp"])
+  test(`a quota on ${path} is rejected, because its wildcard would match nothing`, async (t) => {
+    const { core } = await withQuotas(t);
+    const { errors } = await core.post(`${QUOTAS}/wild`, { path, max_leases: 1 });
+    assert.match(errors.join(), /path: the only supported wildcard is a final \*/);
+  });
