@@ -99,6 +99,9 @@ test("versions are deleted, brought back and destroyed", { skip }, async () => {
   await press("Undelete: Version 3");
   await press("Show color");
   await shown("blue");
+  await press("Delete: Version 1");
+  await agree("Delete");
+  await page().getByRole("button", { name: "Undelete: Version 1" }).waitFor();
   await press("Destroy: Version 1");
   await agree("Destroy");
   await shown("destroyed", panel("Versions"));

@@ -135,7 +135,15 @@ function VersionActions(props: ActionsProps) {
       {button(text, () => onTake(how), kind)}
     </May>
   );
-  if (deleted) return changing("undelete", t.undelete);
+  const destroy = changing("destroy", t.destroy, "small danger");
+  if (deleted) {
+    return (
+      <span class="row">
+        {changing("undelete", t.undelete)}
+        {destroy}
+      </span>
+    );
+  }
   return (
     <span class="row">
       {onCompare && button(t.compare, onCompare)}
@@ -145,7 +153,7 @@ function VersionActions(props: ActionsProps) {
         </May>
       )}
       {changing("delete", t.delete)}
-      {changing("destroy", t.destroy, "small danger")}
+      {destroy}
     </span>
   );
 }
