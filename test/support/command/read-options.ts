@@ -29,10 +29,9 @@ export function readOptions<D extends Defaults>(defaults: D, words?: string[]): 
       options: Object.fromEntries(kinds),
       allowPositionals: words !== undefined,
     });
-    // `"$(which bao)"` is empty if the program is not installed.
-    if (positionals.includes(""))
-      throw new TypeError("an argument is empty: check that the program is installed");
     words?.push(...positionals);
+    // `"$(which bao)"` is empty if the program is not installed.
+    if (words?.includes("")) throw new TypeError("an argument is empty: check that the program is installed");
     if (values.help === true) leave(0, headComment(process.argv[1] ?? ""));
     const taken = Object.entries(defaults).map(([name, value]) => {
       const given = values[name] ?? value;
