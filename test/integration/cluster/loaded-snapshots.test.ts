@@ -201,7 +201,7 @@ test("recover takes the paths of `kv get`, and finds soft-deleted secrets, lost 
   const inTeam = { headers: { "X-Vault-Namespace": "crew" } };
   await write("sys/namespaces/crew", {});
   await write("sys/mounts/k2", { type: "kv", options: { version: "2" } }, inTeam);
-  for (const name of ["db", "data/db", "mail/soft", "mail/soft", "kept", "kept", "reused"])
+  for (const name of ["db", "data/db", "mail/soft", "mail/soft", "kept", "kept"])
     await write(`k2/data/${name}`, { data: { name } }, inTeam);
   await write("k2/metadata/bare", { max_versions: 3 }, inTeam);
   await write("k2/delete/mail/soft", { versions: [2] }, inTeam);
@@ -210,12 +210,10 @@ test("recover takes the paths of `kv get`, and finds soft-deleted secrets, lost 
   await succeeds(`operator raft snapshot load ${file}`);
   for (const name of ["bare", "data/db", "mail/soft"]) await succeeds(`kv metadata delete crew/k2/${name}`);
   await write("k2/destroy/kept", { versions: [1] }, inTeam);
-  await succeeds("kv metadata delete crew/k2/reused");
-  await write("k2/data/reused", { data: { name: "reused" } }, inTeam);
 
   const { deleted, lost_versions } = JSON.parse(await succeeds("recover -compare -format=json crew/k2"));
   assert.deepEqual(deleted, ["crew/k2/data/bare", "crew/k2/data/data/db", "crew/k2/data/mail/soft"]);
-  assert.deepEqual(lost_versions, { "crew/k2/data/kept": [1], "crew/k2/data/reused": [1] });
+  assert.deepEqual(lost_versions, { "crew/k2/data/kept": [1] });
   assert.match(await succeeds("recover -namespace=crew k2/data/db"), /written to: k2\/data\/data\/db$/m);
   assert.match(await succeeds("recover -namespace=crew k2/data/mail/soft"), /to: k2\/data\/mail\/soft$/m);
   await succeeds("recover crew/k2/bare");

@@ -26,6 +26,8 @@ before(async () => {
   for (const [path, type] of Object.entries(DISABLED))
     (await client.put(`/v1/${path}`, { type })).expect(204);
   (await client.put("/v1/sys/policies/acl/same", { policy: SAME })).expect(204);
+  (await client.put("/v1/sys/mounts/reused", { type: "kv-v2" })).expect(204);
+  (await client.put("/v1/reused/data/db", { data: { name: "db" } })).expect(200);
   const { bytes: body } = (await client.get("/v1/sys/storage/raft/snapshot")).expect(200);
   snapshotId = (await client.send({ method: "POST", path: LOAD, body })).expect(200).data.snapshot_id;
   for (const name of ["a", "b"]) (await client.delete(`/v1/shop/metadata/mail/${name}`)).expect(204);
@@ -115,4 +117,10 @@ test("recover does not take a readable secret below data/ for the API path of an
 test("the API path of a secret is compared before a folder of that name below data/", async () => {
   (await client.put("/v1/shop/data/data/mail/a/x", { data: { name: "new" } })).expect(200);
   assert.deepEqual((await compare("shop/data/mail/a", "")).expect(200).data.deleted, ["shop/data/mail/a"]);
+});
+
+test("a secret that was created again has lost its old versions, although their numbers exist", async () => {
+  (await client.delete("/v1/reused/metadata/db")).expect(204);
+  (await client.put("/v1/reused/data/db", { data: { name: "db" } })).expect(200);
+  assert.deepEqual((await compare("reused/", "")).expect(200).data.lost_versions, { "reused/data/db": [1] });
 });
