@@ -49,6 +49,9 @@ const flags = {
   "consul-token-reads-all": switchFlag(
     "With Consul storage, confirm that the token can read every key of the old server, if the import cannot verify that.",
   ),
+  "minio-lists-all": switchFlag(
+    "With S3 storage on MinIO, confirm that no secret or policy has the name of another's directory, such as app and app/db.",
+  ),
 };
 type ImportCall = Call<typeof flags & FlagSet>;
 
@@ -143,7 +146,13 @@ async function sourceOf(call: ImportCall, config: OldConfig | undefined): Promis
     );
   const { environment } = call.terminal;
   const tokenReadsAll = call.flags["consul-token-reads-all"];
-  return await findStorage(config, { environment, tokenReadsAll, warn: (line) => call.warn(line) });
+  const minioListsAll = call.flags["minio-lists-all"];
+  return await findStorage(config, {
+    environment,
+    tokenReadsAll,
+    minioListsAll,
+    warn: (line) => call.warn(line),
+  });
 }
 
 /** Prompts for key shares until an empty line, unless flags provide them. */

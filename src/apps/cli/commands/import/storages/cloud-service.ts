@@ -5,6 +5,7 @@ import { type CloudContext, isAbsent, type ServiceCall } from "#integrations/clo
 import { whileThrottled } from "#integrations/clouds/while-throttled.ts";
 import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
+import type { EgressExchangeResponse } from "#sdk/logical/egress.ts";
 import type { StorageAccess } from "./storage-settings.ts";
 
 const TIMEOUT_MS = 60_000;
@@ -27,8 +28,13 @@ export class CloudService<Credentials> implements Disposable {
 
   /** @throws ServiceRejection, EgressError, CredentialError */
   async call(callWith: (credentials: Credentials) => ServiceCall): Promise<Uint8Array> {
+    return (await this.exchange(callWith)).bytes;
+  }
+
+  /** As `call`, with the response's headers. */
+  async exchange(callWith: (credentials: Credentials) => ServiceCall): Promise<EgressExchangeResponse> {
     const repetition = { pause: this.#context.pause, patienceMs: PATIENCE_MS, isClosed: () => false };
-    return (await whileThrottled(repetition, () => this.#account.call(callWith))).bytes;
+    return await whileThrottled(repetition, () => this.#account.call(callWith));
   }
 
   /** `undefined`: not found. @throws as `call` */

@@ -11,16 +11,25 @@ import { CloudService } from "./cloud-service.ts";
 import { MAX_OBJECT_BYTES, type ObjectReader, objectEntries } from "./object-entries.ts";
 import { readSettings, type StorageAccess } from "./storage-settings.ts";
 
+/** No listing reveals such objects, and one of them may be a policy with `deny` rules. */
+const MINIO_HIDES =
+  "MinIO does not list an object such as app/db while the object app exists, so the import would omit it. " +
+  "Rename one secret or policy of each such pair on the old server, then add -minio-lists-all";
+
 export async function* s3Entries(access: StorageAccess): AsyncGenerator<VaultEntry> {
   const bucket = readSettings(access, S3_STORAGE, readS3);
   using service = new CloudService<AwsCredentials>(access, (context) =>
     awsCredentialSource(bucket.credentials, () => bucket.region, context),
   );
   const prefix = bucket.path && `${withoutLastSlashes(posix.normalize(bucket.path))}/`;
-  yield* objectEntries(objectsOf(service, bucket), prefix);
+  yield* objectEntries(objectsOf(service, bucket, access), prefix);
 }
 
-function objectsOf(service: CloudService<AwsCredentials>, { address, region }: S3StoreOptions): ObjectReader {
+function objectsOf(
+  service: CloudService<AwsCredentials>,
+  { address, region }: S3StoreOptions,
+  { minioListsAll }: StorageAccess,
+): ObjectReader {
   const get = (target: string) => {
     const url = address + target;
     const request = { method: "GET", url, maxResponseBytes: MAX_OBJECT_BYTES } as const;
@@ -41,7 +50,9 @@ function objectsOf(service: CloudService<AwsCredentials>, { address, region }: S
           prefix,
           ...(token !== undefined && { "continuation-token": token }),
         });
-        const xml = utf8Text(await service.call(get(`?${query}`)));
+        const { headers, bytes } = await service.exchange(get(`?${query}`));
+        if (!minioListsAll && /^MinIO/i.test(String(headers.server))) throw new Error(MINIO_HIDES);
+        const xml = utf8Text(bytes);
         yield Array.from(xml.matchAll(/<Key>([^<]*)<\/Key>/g), ([, name = ""]) =>
           decodeURIComponent(name.replaceAll("+", " ")),
         );

@@ -14,6 +14,8 @@ export interface StorageAccess {
   readonly warn: (line: string) => void;
   /** The operator states that the Consul token can read every key. */
   readonly tokenReadsAll?: boolean;
+  /** The operator states that no object is named like the directory of another. */
+  readonly minioListsAll?: boolean;
 }
 
 /** Parses the block as a Coffer server would. @throws Error that names the setting */

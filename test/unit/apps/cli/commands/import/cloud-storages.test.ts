@@ -1,6 +1,9 @@
 // The storages that an old server has in a cloud are read as its own backends write them, at moto and at fakes that verify requests.
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -55,6 +58,23 @@ test("the container of a Vault at Azure, with the key of its account", async () 
 });
 
 const REGION = "us-east-1";
+
+test("an import from MinIO, which hides nested objects, needs confirmation", async () => {
+  await using server = createServer((_request, response) =>
+    response.setHeader("Server", "MinIO").end("<ListBucketResult/>"),
+  );
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const minio = access({
+    endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    region: REGION,
+    access_key: "a",
+    secret_key: "b",
+    bucket: "vault",
+    s3_force_path_style: "true",
+  });
+  await assert.rejects(Array.fromAsync(s3Entries(minio)), /add -minio-lists-all/);
+  assert.deepEqual(await Array.fromAsync(s3Entries({ ...minio, minioListsAll: true })), []);
+});
 
 async function askAws(moto: Moto, service: string, request: EgressExchangeRequest): Promise<void> {
   const keys = {
