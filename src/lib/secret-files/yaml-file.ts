@@ -111,7 +111,10 @@ class Converter {
       if (this.#yaml.isScalar(node) && node.type === "PLAIN" && !(this.#isSettings && node.source !== ""))
         this.#unusedAnchors.add(node);
     }
-    if (this.#yaml.isScalar(node)) return !this.#isSettings && isNull(node) ? null : this.#scalar(node);
+    if (this.#yaml.isScalar(node)) {
+      const text = this.#scalar(node);
+      return !this.#isSettings && isNull(node) ? null : text;
+    }
     if (this.#yaml.isMap(node)) return this.#mapping(node, depth + 1);
     return node.items.map((item) => this.#convert(item, depth + 1));
   }

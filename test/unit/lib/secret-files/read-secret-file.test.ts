@@ -218,3 +218,8 @@ test("import names YAML lines on which a comment may cut a value", async () => {
   const { leftOut } = await read("a.yaml", "a: 'x' # note\nb: Made #4up\nc: y\n  # note\n");
   assert.deepEqual(leftOut, [{ name: "line 2", why: "comment after the value" }]);
 });
+
+test("import names a comment that may turn a YAML password into null", async () => {
+  const { leftOut } = await read("a.yaml", "a: ~ #rest\n");
+  assert.deepEqual(leftOut, [{ name: "line 1", why: "comment after the value" }]);
+});
