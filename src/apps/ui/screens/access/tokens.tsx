@@ -200,7 +200,8 @@ function NewToken() {
     const { policies, ttl, name, uses, type, isOrphan } = input;
     const body = {
       policies,
-      type,
+      // The default is omitted, since `allowed_parameters` may not include it.
+      ...(type !== "service" && { type }),
       ...(ttl !== "" && { ttl }),
       ...(name !== "" && { display_name: name }),
       ...(uses !== "" && { num_uses: Number(uses) }),
