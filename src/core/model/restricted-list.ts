@@ -10,7 +10,7 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { compareKeys } from "#storage/kv-store.ts";
-import { MAX_PAGE, requestedLimit } from "./list-rule.ts";
+import { requestedLimit } from "./list-rule.ts";
 
 export interface RestrictedList {
   readonly request: Request;
@@ -65,7 +65,7 @@ export async function restrictedList(list: RestrictedList): Promise<Response | u
     if (shown.length > MAX_SHOWN) throwInvalid(`more than ${MAX_SHOWN} names: use after and limit`);
   }
   const page = shown.slice(0, limit);
-  const isCut = page.length < shown.length && requested === 0 && request.parameters.get("limit") !== MAX_PAGE;
+  const isCut = page.length < shown.length && requested === 0;
   return { data: dataOf(first, page, details), ...(isCut && { warnings: [truncationWarning(page)] }) };
 }
 

@@ -90,6 +90,7 @@ const NEEDS_APPROVAL = "Request needs further approval";
 const IS_GONE = "wrapping token is not valid";
 /** The status of the error for a held request. Not 400, which some callers take for an absent object. */
 export const HELD = 202;
+const TRUNCATED = 206;
 
 /** A request that awaits a control group. Like the session's token, its token stays in memory. */
 interface Held {
@@ -112,7 +113,7 @@ async function responded(call: Call): Promise<ApiResponse> {
   const read = isReading(call) ? `${call.wrapTtl} ${urlOf({ ...call, address: "" })}` : "";
   const earlier = read === "" ? undefined : ownHeld().find((one) => one.read === read);
   try {
-    if (earlier) return await runHeld(earlier);
+    if (earlier) return wholeList(await runHeld(earlier));
   } catch (error) {
     // An expired request is made again. Any other error is the result of the read.
     if (!(error instanceof ApiError && error.message.startsWith(IS_GONE))) throw error;
@@ -122,6 +123,12 @@ async function responded(call: Call): Promise<ApiResponse> {
   const { token, accessor } = objectOf(response.body.wrap_info);
   held.add({ token: textOf(token), accessor: textOf(accessor), owner: session.token(), read });
   throw new ApiError(HELD, NEEDS_APPROVAL);
+}
+
+/** An approval covers one page, and callers would take that page for the whole list. @throws ApiError */
+function wholeList(response: ApiResponse): ApiResponse {
+  if (nextPageAfter(response.warnings) === undefined) return response;
+  throw new ApiError(TRUNCATED, response.warnings.join("; "));
 }
 
 /** @throws ApiError */
@@ -149,6 +156,7 @@ async function allPages(call: Call): Promise<ApiResponse> {
   });
   if (first && nextPageAfter(first.warnings) === undefined) return first;
   const response = first ?? (await page(undefined));
+  if (response.warnings.includes(AWAITS_APPROVAL)) return response;
   const limit = Number(query.limit) || Number.POSITIVE_INFINITY;
   let keys: readonly string[] = [];
   const info = {};

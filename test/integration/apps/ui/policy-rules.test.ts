@@ -218,6 +218,33 @@ test("a folder's actions cover all secrets when the page size does not divide a 
   assert.match(await question.innerText(), /Secrets found: 1,003/);
 });
 
+test("a list that needs approval for each page is never shown as complete", { skip }, async () => {
+  for (const name of ["a", "b", "c"]) await put(`secret/data/guarded/${name}`, { data: { x: "1" } });
+  const { approveAll } = await controlled("guards", "read");
+  const factor = 'factor "one" { identity { group_names = ["guards"], approvals = 1 } }';
+  const user = await userWith(
+    "guarded",
+    `path "secret/metadata/guarded/*" { capabilities = ["list"], pagination_limit = 2, control_group = { ${factor} } }`,
+  );
+  await visit("secrets/secret/guarded/", user.client_token);
+  await page()
+    .getByText(/approval/i)
+    .first()
+    .waitFor();
+  await approveAll();
+  await open("access/requests/");
+  await page()
+    .getByRole("link", { name: /list secret.metadata.guarded/ })
+    .first()
+    .waitFor();
+  await open("secrets/secret/guarded/");
+  await page()
+    .getByRole("alert")
+    .getByText(/pagination_limit shows only 2 names/)
+    .first()
+    .waitFor();
+});
+
 test("the leases page leads to a quota and its count", { skip }, async () => {
   await put("sys/quotas/lease-count/everything", { max_leases: 4711 });
   await visit("cluster/leases/", "root");

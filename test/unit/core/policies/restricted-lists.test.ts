@@ -169,10 +169,11 @@ test("a list that the policy cuts short says so", async () => {
   assert.match((await list()).warnings.join(), /only 2 names: continue with after=hidden\//);
 });
 
-test("limit=0 asks for all names, so a shorter list has the warning too", async () => {
-  const { list } = await withPolicies({ p: lists("pagination_limit = 2") });
-  assert.match((await list({ limit: "0" })).warnings.join(), /only 2 names/);
-});
+for (const limit of ["0", "max"])
+  test(`limit=${limit} sets no page size, so a truncated list has the warning too`, async () => {
+    const { list } = await withPolicies({ p: lists("pagination_limit = 2") });
+    assert.match((await list({ limit })).warnings.join(), /only 2 names/);
+  });
 
 test("required_parameters makes the limit mandatory", async () => {
   const { list } = await withPolicies({ p: lists('pagination_limit = 2\nrequired_parameters = ["limit"]') });
