@@ -1,5 +1,5 @@
-// Converts YAML to plain data. Scalars other than null stay as written (1.10 and 0123 are strings), and syntax
-// that would swallow part of an unquoted password is rejected.
+// Converts YAML to plain data. Scalars other than null stay as written (1.10 and 0123 are strings), and
+// syntax that would swallow part of an unquoted password is rejected.
 import type { Alias, Document, LineCounter, ParsedNode, Scalar, YAMLMap } from "yaml";
 import { isRecord } from "./json-parts.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
