@@ -98,7 +98,8 @@ describe("MariaDB", { skip: mariadbMissing() }, () => {
   });
 
   test("an account that logs in by an unknown way is refused with the name of that way", async () => {
-    await server.query("INSTALL SONAME 'auth_pam'");
+    // Version 2 needs a setuid helper, whose owner depends on who last initialized a data directory.
+    await server.query("INSTALL SONAME 'auth_pam_v1'");
     await server.query("CREATE USER pam@'%' IDENTIFIED VIA pam");
     await assert.rejects(logIn(server.origin, at("", { username: "pam" }), "pw"), {
       name: "LoginRejected",
