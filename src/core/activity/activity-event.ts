@@ -85,6 +85,7 @@ function deedOf({ operation, comparison }: Members): Deed {
 
 /** Clients may send a token with a login, which is ignored: only an authenticated one has an accessor. */
 function isLogin(request: Members, { auth }: Members, errorCode: string): boolean {
+  if (request.path === "sys/mfa/validate") return true;
   if (!textOf(request.path).startsWith("auth/") || request.client_token_accessor !== undefined) return false;
   if (auth !== undefined || errorCode === "invalid_credentials") return true;
   return errorCode !== "" && request.client_token === undefined;
@@ -104,6 +105,9 @@ function errorCodeOf({ error, error_code }: Members): string {
 /** Requests that the audit log records without an error, although they returned and changed nothing. */
 function unservedCodeOf(request: Members, response: Members): string {
   if (response.awaits_approval === true) return "awaits_approval";
+  // A login that awaits MFA has a placeholder for its token. A real service token has an accessor.
+  const { token_type, accessor } = membersOf(response.auth);
+  if (token_type === "service" && accessor === "") return "mfa_required";
   return foundNoSecret(request, response) ? "not_found" : "";
 }
 

@@ -113,3 +113,16 @@ test("each change of a KV v2 secret is listed with its own operation", { skip },
     "Write metadata",
   ]);
 });
+
+test("a login that awaits MFA is not listed as successful", { skip }, async () => {
+  (await root.put("/v1/sys/auth/guarded", { type: "userpass" })).expect(204);
+  (await root.put("/v1/auth/guarded/users/bob", { password: "pw" })).expect(204);
+  const { method_id } = (await root.put("/v1/identity/mfa/method/totp", { issuer: "Coffer" })).data;
+  const enforcement = { mfa_method_ids: [method_id], auth_method_types: ["userpass"] };
+  (await root.put("/v1/identity/mfa/login-enforcement/all", enforcement)).expect(200, 204);
+  (await root.with({ token: undefined }).put("/v1/auth/guarded/login/bob", { password: "pw" })).expect(200);
+  await open("cluster/activity/");
+  await fill(page(), { Path: "auth/guarded/login/bob" });
+  await press("Show");
+  await row(/Login auth\/guarded\/login\/bob MFA required/);
+});

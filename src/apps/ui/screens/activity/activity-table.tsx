@@ -32,6 +32,7 @@ function resultText({ errorCode, isRejected }: Activity): string {
   if (errorCode === "") return t.resultOk;
   if (errorCode === "not_found") return t.resultNotFound;
   if (errorCode === "awaits_approval") return t.resultHeld;
+  if (errorCode === "mfa_required") return t.resultMfaRequired;
   return isRejected ? t.resultDenied : t.resultFailed;
 }
 
