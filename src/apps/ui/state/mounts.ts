@@ -49,7 +49,7 @@ async function load(manner: Pick<Call, "isQuiet" | "isBackground">): Promise<voi
   mounts.set([...secret, ...auth].sort((a, b) => a.path.localeCompare(b.path, "en", { numeric: true })));
 }
 
-function mountOf(kind: Mount["kind"], path: string, info: unknown): Mount {
+export function mountOf(kind: Mount["kind"], path: string, info: unknown): Mount {
   const { type, description, options, accessor, config } = info as JsonObject;
   return {
     kind,

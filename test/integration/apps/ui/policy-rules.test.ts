@@ -253,4 +253,43 @@ test("the leases page leads to a quota and its count", { skip }, async () => {
   await shown("counter");
 });
 
+test("the MFA form offers an auth method that the administrator cannot access", { skip }, async () => {
+  await put("sys/auth/staff", { type: "userpass", config: { listing_visibility: "unauth" } });
+  const { accessor } = (await root.get("/v1/sys/auth/staff")).data;
+  const { method_id } = (await put("identity/mfa/method/totp", { issuer: "Coffer" })).data;
+  const enforcement = { mfa_method_ids: [method_id], auth_method_accessors: [accessor] };
+  await put("identity/mfa/login-enforcement/everyone", enforcement);
+  const user = await userWith(
+    "mfa-admin",
+    'path "identity/*" { capabilities = ["read", "list"] }\npath "sys/auth" { capabilities = ["read"] }',
+  );
+  await visit("access/identity/mfa/", user.client_token);
+  await page().getByRole("listitem").filter({ hasText: "everyone" }).getByText("staff/").waitFor();
+});
+
+test("the leases page covers mounts that the operator cannot access", { skip }, async () => {
+  await put("sys/mounts/hosts", { type: "ssh" });
+  await put("hosts/roles/otp", { key_type: "otp", default_user: "app", cidr_list: "10.0.0.0/8" });
+  await put("hosts/creds/otp", { ip: "10.0.0.1" });
+  const user = await userWith(
+    "lease-admin",
+    'path "sys/leases/*" { capabilities = ["list", "scan", "sudo", "update"] }\npath "sys/mounts" { capabilities = ["read"] }',
+  );
+  await visit("cluster/leases/", user.client_token);
+  await page()
+    .getByText(/^hosts\//)
+    .first()
+    .waitFor();
+});
+
+test("expiring certificates need only the documented permission", { skip }, async () => {
+  await put("sys/mounts/pki", { type: "pki", config: { max_lease_ttl: "87600h" } });
+  await put("pki/root/generate/internal", { common_name: "root", key_type: "ec", ttl: "8760h" });
+  await put("pki/roles/web", { allow_any_name: true, key_type: "ec" });
+  await put("pki/issue/web", { common_name: "soon.example.com", ttl: "48h" });
+  const user = await userWith("officer", 'path "pki/certs/expiring" { capabilities = ["list"] }');
+  await visit("cluster/ending/", user.client_token);
+  await page().getByText("soon.example.com").first().waitFor();
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -3,7 +3,7 @@
 import { send } from "../../api/client.ts";
 import { type JsonObject, listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { orEmpty } from "../../api/read.ts";
-import { sendIfAllowed } from "../../state/capabilities.ts";
+import { isAllowed, sendIfAllowed } from "../../state/capabilities.ts";
 import { knownMounts } from "../../state/mounts.ts";
 import { END_OF_DAY, t } from "../../texts/texts.ts";
 
@@ -70,11 +70,17 @@ export function expiringIssuers(
   });
 }
 
+/** Policies of earlier releases allow only the older name. */
+export async function expiringCertificatesPath(mount: string): Promise<string> {
+  const older = `${mount}certs/ending`;
+  return (await isAllowed(older, ["list"])) ? older : `${mount}certs/expiring`;
+}
+
 async function certificatesOf(mount: string, signal: AbortSignal): Promise<readonly ExpiringItem[]> {
+  const path = await expiringCertificatesPath(mount);
   const found: ExpiringItem[] = [];
   for (let after: string | undefined = ""; after !== undefined; ) {
     const query = { limit: String(PAGE), ...(after !== "" && { after }) };
-    const path = `${mount}certs/ending`;
     const data = await orEmpty(sendIfAllowed({ method: "LIST", path, query, signal, isQuiet: true }));
     const [serials, info] = [textsOf(data.keys), objectOf(data.key_info)];
     found.push(...serials.flatMap((serial) => certificateOf(mount, serial, objectOf(info[serial]))));

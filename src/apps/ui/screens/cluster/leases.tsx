@@ -10,8 +10,8 @@ import { Link } from "../../parts/link.tsx";
 import { May } from "../../parts/may.tsx";
 import { Failure, Waiting } from "../../parts/notice.tsx";
 import { NAME_COLUMN, type PickItem, PickList, TIME_COLUMNS } from "../../parts/pick-list.tsx";
+import { allMounts } from "../../state/all-mounts.ts";
 import { isAllowed, sendIfAllowed } from "../../state/capabilities.ts";
-import { knownMounts } from "../../state/mounts.ts";
 import { namespace } from "../../state/namespace.ts";
 import { useRedirect } from "../../state/place.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
@@ -66,7 +66,8 @@ async function readPart(path: string, after: string): Promise<PartOfList<PickIte
  * policies allow everything, so they read one mount at a time.
  */
 async function readAll(after: string): Promise<PartOfList<PickItem>> {
-  const paths = (await knownMounts()).filter((mount) => !isKv(mount)).map(({ path }) => path);
+  const all = (await Promise.all([allMounts("secret"), allMounts("auth")])).flat();
+  const paths = all.filter((mount) => !isKv(mount)).map(({ path }) => path);
   const mayList = await Promise.all([
     isAllowed("sys/leases/lookup", ["list", "sudo"]),
     ...paths.map((path) => isAllowed(`sys/leases/lookup/${path}`, ["list", "sudo"])),

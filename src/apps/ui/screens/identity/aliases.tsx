@@ -1,5 +1,5 @@
 // The aliases of an entity or group: its names in the auth methods.
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { dataAt, unless } from "../../api/read.ts";
 import { IconButton } from "../../parts/button.tsx";
@@ -11,9 +11,8 @@ import { Failure } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { confirmUnread, existsError } from "../../parts/safe-write.ts";
 import { SubmitForm } from "../../parts/submit-form.tsx";
-import { loadMounts, mounts } from "../../state/mounts.ts";
-import { useStore } from "../../state/store.ts";
-import { useAction } from "../../state/use-loaded.ts";
+import { loginMethods } from "../../state/all-mounts.ts";
+import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { type Alias, aliasOf, aliasText, type Kind } from "./names.ts";
 
@@ -105,10 +104,9 @@ async function requireNoAlias(group: string): Promise<void> {
 }
 
 function NewAlias({ kind, id, onDone, onCancel }: NewAliasProps) {
-  const methods = (useStore(mounts) ?? []).filter((mount) => mount.kind === "auth" && mount.type !== "token");
+  const methods = useLoaded(loginMethods, []).value ?? [];
   const [accessor, setAccessor] = useState("");
   const [name, setName] = useState("");
-  useEffect(() => void loadMounts().catch(() => {}), []);
   const mount_accessor = accessor || methods[0]?.accessor || "";
   const submit = async (): Promise<void> => {
     if (kind === "group") await requireNoAlias(id);

@@ -14,9 +14,8 @@ import { Failure, Waiting } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { mayCreate } from "../../parts/safe-write.ts";
 import { SubmitForm } from "../../parts/submit-form.tsx";
-import { loadMounts, mounts } from "../../state/mounts.ts";
+import { loginMethods } from "../../state/all-mounts.ts";
 import { namespace } from "../../state/namespace.ts";
-import { useStore } from "../../state/store.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { QrCode } from "../mounts/totp.tsx";
@@ -62,8 +61,7 @@ export function MfaMethods() {
   const rules = useLoaded(() => infoOf(RULES), []);
   const methods = useLoaded(() => choicesAt("identity/mfa/method"), []).value ?? [];
   const groups = useIdentities("group").value;
-  const { error } = useLoaded(loadMounts, []);
-  const logins = (useStore(mounts) ?? []).filter(({ kind, type }) => kind === "auth" && type !== "token");
+  const { value: logins = [], error } = useLoaded(loginMethods, []);
   const removal = useAction();
   const nameOf = (id: string): string =>
     logins.find(({ accessor }) => accessor === id)?.path.slice("auth/".length) ?? nameIn(groups, id);

@@ -1,0 +1,24 @@
+// Mounts for administrators, who may manage a mount without having access to anything in it.
+import { objectOf } from "../api/json.ts";
+import { orEmpty } from "../api/read.ts";
+import { sendIfAllowed } from "./capabilities.ts";
+import { loadMounts, type Mount, mountOf, mounts } from "./mounts.ts";
+
+const TABLES = { secret: ["sys/mounts", ""], auth: ["sys/auth", "auth/"] } as const;
+
+/** The mounts that the session can access, and those in the mount table if it can read that. */
+export async function allMounts(kind: Mount["kind"]): Promise<readonly Mount[]> {
+  const [path, prefix] = TABLES[kind];
+  const [table] = await Promise.all([
+    orEmpty(sendIfAllowed({ method: "GET", path, isQuiet: true })),
+    loadMounts(),
+  ]);
+  const accessible = (mounts.value ?? []).filter((mount) => mount.kind === kind);
+  const listed = Object.entries(table).map(([name, info]) => mountOf(kind, prefix + name, objectOf(info)));
+  return [...new Map([...accessible, ...listed].map((mount) => [mount.path, mount])).values()];
+}
+
+/** Methods that only the login screen lists have no accessor, so aliases and MFA cannot refer to them. */
+export async function loginMethods(): Promise<readonly Mount[]> {
+  return (await allMounts("auth")).filter(({ type, accessor }) => type !== "token" && accessor !== "");
+}
