@@ -56,10 +56,16 @@ export async function* dynamodbEntries(access: StorageAccess): AsyncGenerator<Va
       if (Expires) {
         if (Number(Expires.N) / 1e6 > Date.now()) access.warn(stillRuns("DynamoDB"));
       } else if (Value?.B !== undefined) {
-        const key = Path.S === TOP ? Key.S : `${Path.S}/${Key.S}`;
-        yield { key: withLostSlash(key), value: Buffer.from(Value.B, "base64") };
+        yield { key: keyOfItem(Path.S, Key.S), value: Buffer.from(Value.B, "base64") };
       }
     }
     ExclusiveStartKey = page.LastEvaluatedKey;
   } while (ExclusiveStartKey);
+}
+
+/** Of a key with a trailing slash, Vault stores the last segment in both attributes. */
+export function keyOfItem(path: string, name: string): string {
+  if (path === TOP) return name;
+  const withSlash = withLostSlash(path);
+  return withSlash.endsWith(`/${name}/`) ? withSlash : withLostSlash(`${path}/${name}`);
 }

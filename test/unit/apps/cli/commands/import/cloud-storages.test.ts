@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { azureEntries } from "#apps/cli/commands/import/storages/azure-storage.ts";
-import { dynamodbEntries } from "#apps/cli/commands/import/storages/dynamodb-storage.ts";
+import { dynamodbEntries, keyOfItem } from "#apps/cli/commands/import/storages/dynamodb-storage.ts";
 import { gcsEntries } from "#apps/cli/commands/import/storages/gcs-storage.ts";
 import { s3Entries } from "#apps/cli/commands/import/storages/s3-storage.ts";
 import { signedRequest } from "#integrations/clouds/aws/aws-request.ts";
@@ -59,6 +59,11 @@ test("the container of a Vault at Azure, with the key of its account", async () 
 
 const REGION = "us-east-1";
 
+test("a DynamoDB item keeps the trailing slash of the OIDC configuration's key", () => {
+  assert.equal(keyOfItem("logical/1/oidc_tokens/config", "config"), "logical/1/oidc_tokens/config/");
+  assert.equal(keyOfItem("logical/1/config", "config"), "logical/1/config/config");
+});
+
 test("an import from MinIO, which hides nested objects, needs confirmation", async () => {
   await using server = createServer((_request, response) =>
     response.setHeader("Server", "MinIO").end("<ListBucketResult/>"),
@@ -72,7 +77,7 @@ test("an import from MinIO, which hides nested objects, needs confirmation", asy
     bucket: "vault",
     s3_force_path_style: "true",
   });
-  await assert.rejects(Array.fromAsync(s3Entries(minio)), /add -minio-lists-all/);
+  await assert.rejects(Array.fromAsync(s3Entries(minio)), /Then add -minio-lists-all/);
   assert.deepEqual(await Array.fromAsync(s3Entries({ ...minio, minioListsAll: true })), []);
 });
 
