@@ -14,7 +14,8 @@ import { readSettings, type StorageAccess } from "./storage-settings.ts";
 /** No listing reveals such objects, and one of them may be a policy with `deny` rules. */
 const MINIO_HIDES =
   "MinIO does not list an object such as app/db while the object app exists, so the import would omit it. " +
-  "Rename one secret or policy of each such pair on the old server, then add -minio-lists-all";
+  "Rename one item of each such pair on the old server. In a versioned bucket, also delete all versions of " +
+  "deleted objects such as app. Then add -minio-lists-all";
 
 export async function* s3Entries(access: StorageAccess): AsyncGenerator<VaultEntry> {
   const bucket = readSettings(access, S3_STORAGE, readS3);
