@@ -6,16 +6,17 @@ import { loadMounts, type Mount, mountOf, mounts } from "./mounts.ts";
 
 const TABLES = { secret: ["sys/mounts", ""], auth: ["sys/auth", "auth/"] } as const;
 
-/** The mounts that the session can access, and those in the mount table if it can read that. */
-export async function allMounts(kind: Mount["kind"]): Promise<readonly Mount[]> {
+async function tableOf(kind: Mount["kind"]): Promise<readonly Mount[]> {
   const [path, prefix] = TABLES[kind];
-  const [table] = await Promise.all([
-    orEmpty(sendIfAllowed({ method: "GET", path, isQuiet: true })),
-    loadMounts(),
-  ]);
-  const accessible = (mounts.value ?? []).filter((mount) => mount.kind === kind);
-  const listed = Object.entries(table).map(([name, info]) => mountOf(kind, prefix + name, objectOf(info)));
-  return [...new Map([...accessible, ...listed].map((mount) => [mount.path, mount])).values()];
+  const table = await orEmpty(sendIfAllowed({ method: "GET", path, isQuiet: true }));
+  return Object.entries(table).map(([name, info]) => mountOf(kind, prefix + name, objectOf(info)));
+}
+
+/** The mounts that the session can access, and those in the mount tables that it can read. */
+export async function allMounts(...kinds: readonly Mount["kind"][]): Promise<readonly Mount[]> {
+  const [tables] = await Promise.all([Promise.all(kinds.map(tableOf)), loadMounts()]);
+  const accessible = (mounts.value ?? []).filter(({ kind }) => kinds.includes(kind));
+  return [...new Map([...accessible, ...tables.flat()].map((mount) => [mount.path, mount])).values()];
 }
 
 /** Methods that only the login screen lists have no accessor, so aliases and MFA cannot refer to them. */

@@ -66,8 +66,7 @@ async function readPart(path: string, after: string): Promise<PartOfList<PickIte
  * policies allow everything, so they read one mount at a time.
  */
 async function readAll(after: string): Promise<PartOfList<PickItem>> {
-  const all = (await Promise.all([allMounts("secret"), allMounts("auth")])).flat();
-  const paths = all.filter((mount) => !isKv(mount)).map(({ path }) => path);
+  const paths = (await allMounts("secret", "auth")).filter((mount) => !isKv(mount)).map(({ path }) => path);
   const mayList = await Promise.all([
     isAllowed("sys/leases/lookup", ["list", "sudo"]),
     ...paths.map((path) => isAllowed(`sys/leases/lookup/${path}`, ["list", "sudo"])),
