@@ -95,6 +95,7 @@ test("a new cluster is begun, all its nodes are unsealed, and it holds its first
 
 const LOAD = 40;
 const STEP_MS = 2000;
+const METRICS = "**/v1/sys/metrics?*";
 
 interface Counters {
   readonly requests: number;
@@ -110,17 +111,17 @@ function countersIn(metrics: string): Counters {
   };
 }
 
-/** The counters that `sys/metrics` of each node has sent to the page, by origin. */
-function readingsOf(page: Page): (node: ClusterNode) => Counters[] {
+/** The counters that `sys/metrics` of each node has sent to the page, recorded before the page sees them. */
+async function readingsOf(page: Page): Promise<(node: ClusterNode) => Counters[]> {
   const readings = new Map<string, Counters[]>();
-  page.on("response", async (response) => {
-    if (!response.url().includes("/v1/sys/metrics") || response.status() !== 200) return;
-    const { origin } = new URL(response.url());
-    // The page may be closed by now.
-    const metrics = await response.text().catch(() => undefined);
-    if (metrics === undefined) return;
-    const counters = countersIn(metrics);
-    readings.set(origin, [...(readings.get(origin) ?? []), counters]);
+  await page.route(METRICS, async (route) => {
+    const response = await route.fetch();
+    if (response.status() === 200) {
+      const { origin } = new URL(response.url());
+      const counters = countersIn(await response.text());
+      readings.set(origin, [...(readings.get(origin) ?? []), counters]);
+    }
+    await route.fulfill({ response });
   });
   return ({ address }) => readings.get(address) ?? [];
 }
@@ -143,7 +144,7 @@ test("after a load, table and charts show the figures of sys/metrics", { skip },
   page.setDefaultTimeout(60_000);
   // On a busy machine the page would give up answers that the test has read.
   await page.addInitScript("AbortSignal.timeout = () => new AbortController().signal");
-  const readings = readingsOf(page);
+  const readings = await readingsOf(page);
   /** The page may take an answer later than the test. */
   const showsReading = (node: ClusterNode, forwarded: number): Promise<true> =>
     until(
@@ -170,7 +171,7 @@ test("after a load, table and charts show the figures of sys/metrics", { skip },
       (await cluster.root(node).put("/v1/secret/data/app/load", { data: { sent } })).expect(200);
   }
   // The charts go on from the last answer when a node does not give one.
-  await page.route("**/v1/sys/metrics?*", (route) => route.abort(), { times: 1 });
+  await page.route(METRICS, (route) => route.abort(), { times: 1 });
   await page.clock.setFixedTime(startMs + STEP_MS);
   for (const node of cluster.nodes) {
     // A page that has left a slow node sends its own questions to another one, which forwards them, too.
@@ -191,6 +192,7 @@ test("after a load, table and charts show the figures of sys/metrics", { skip },
     const rates = steps.slice(1).map((count) => (count * 1000) / STEP_MS);
     assert.ok(rates.includes(Number(rate)), `${node.name}: ${rate} of ${rates}`);
   }
+  await page.unrouteAll({ behavior: "ignoreErrors" });
   await page.close();
 });
 
