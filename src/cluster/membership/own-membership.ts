@@ -164,7 +164,14 @@ export class OwnMembership {
     const rival = halt?.rival;
     const pledged: Halt = { kind: "pledged", pledge, ...(rival && { rival }) };
     this.#identity.update({ halt: pledged });
-    await this.#consensus.call("pledge", pledged);
+    try {
+      await this.#consensus.call("pledge", pledged);
+    } catch (error) {
+      // Otherwise the next start would halt for a failover that this node has rejected.
+      if (error instanceof VaultError && this.#identity.record.halt === pledged)
+        this.#identity.update({ halt });
+      throw error;
+    }
     return rival;
   }
 

@@ -107,8 +107,9 @@ export class LineageChanges {
     if (own === undefined || this.#halt?.kind === "leads" || this.#isChanging) return;
     const relation = relationOf(own, theirs);
     const isNews = relation === "same" && (theirs.replaced?.length ?? 0) > (own.replaced?.length ?? 0);
-    // A rival greets repeatedly, and must not undo the pledge of the failover that resolves the conflict.
-    const isRival = relation === "rival" && this.#halt?.kind !== "rival" && this.#halt?.kind !== "pledged";
+    // A rival must not overwrite a halt: a pledge resolves the conflict, and `follows` is the only record of
+    // which epoch the local data belongs to. The rival greets again after the halt.
+    const isRival = relation === "rival" && !this.isHalted;
     if (!(isNews || isRival || relation === "replaced") || !this.#isAuthentic(theirs, !isNews)) return;
     if (isNews) this.#execute(threads.recordLineage({ cluster: theirs }));
     if (isNews || relation === "replaced") cluster.belongTo(theirs);
@@ -118,7 +119,7 @@ export class LineageChanges {
 
   /** Prepares this site's promotion. Resolves when the log is frozen. */
   async pledge(halt: Halt): Promise<void> {
-    if (this.#isFollowing)
+    if (this.#isFollowing || this.#halt?.kind === "follows")
       throw new VaultError(
         "invalid_request",
         "another site has failed over, and this node is becoming its DR secondary",

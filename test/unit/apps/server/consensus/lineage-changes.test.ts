@@ -122,6 +122,18 @@ test("canceling that failover leaves the node stopped", async () => {
   assert.equal(changes.haltKind, "rival");
 });
 
+test("a rival's greeting does not erase the epoch of the data that a node has yet to replace", async () => {
+  const { changes, recorded } = nodeOf(successor(FIRST, 70), { kind: "follows", former: FIRST });
+  changes.greeted(RIVAL);
+  await turn();
+  assert.deepEqual([changes.haltKind, recorded], ["follows", []]);
+});
+
+test("a node that has yet to replace its data rejects a failover to its site", async () => {
+  const { changes } = nodeOf(successor(FIRST, 70), { kind: "follows", former: FIRST });
+  await assert.rejects(changes.pledge({ kind: "pledged", pledge: "p" }), /becoming its DR secondary/);
+});
+
 test("a failover that cannot be verified stops nothing, and is logged once and reported", () => {
   const { changes, errors } = nodeOf(FIRST, undefined);
   const forged = proven(new Uint8Array(32).fill(9), successor(FIRST, 70));
