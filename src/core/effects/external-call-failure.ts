@@ -22,6 +22,8 @@ function reasonOf(error: unknown): string {
 export function failureOf(error: unknown, isTakenBack: boolean): VaultError {
   if (error instanceof VaultError && (REJECTIONS.has(error.code) || error.code === "outcome_unknown"))
     return error;
+  // Nothing is left of a request that a quota rejected late, so the client may retry it.
+  if (isTakenBack && error instanceof VaultError && error.code === "too_many_requests") return error;
   const reason = reasonOf(error);
   return isTakenBack
     ? new VaultError("upstream_failed", reason, { cause: error })
