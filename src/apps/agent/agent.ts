@@ -45,6 +45,7 @@ export class Agent {
       logins: this.#logins,
       logger,
       onQuit: () => void this.stop("SIGTERM"),
+      onDenied: () => this.#session.checkRevocation(),
       onCached: () => this.#stateFile.changed(),
     });
     this.#stateFile = new StateFile({ settings: settings.persist, logger, state: () => this.#state() });

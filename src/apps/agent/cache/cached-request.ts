@@ -17,9 +17,18 @@ const MAX_BODY_BYTES = 64 * 1024;
 /** These headers select the node, but do not change the response. */
 const WITHOUT_MEANING = new Set(["x-vault-forward", "x-vault-inconsistent", "x-vault-index"]);
 
-export function cachedRequest({ method, target, headers, body }: RelayedRequest): CachedRequest {
-  const header = (name: string): string => headers.find(([known]) => known === name)?.[1] ?? "";
-  const token = header("x-vault-token") || header("authorization").replace(/^bearer /i, "");
+function headerOf({ headers }: RelayedRequest, name: string): string {
+  return headers.find(([known]) => known === name)?.[1] ?? "";
+}
+
+/** @returns "" for a request without a token */
+export function tokenOf(request: RelayedRequest): string {
+  return headerOf(request, "x-vault-token") || headerOf(request, "authorization").replace(/^bearer /i, "");
+}
+
+export function cachedRequest(request: RelayedRequest): CachedRequest {
+  const { method, target, headers, body } = request;
+  const token = tokenOf(request);
   const others = headers
     .filter(([name]) => name !== "x-vault-token" && name !== "authorization" && !WITHOUT_MEANING.has(name))
     .map(([name, value]) => `${name}:${value}`)
@@ -28,7 +37,7 @@ export function cachedRequest({ method, target, headers, body }: RelayedRequest)
   return {
     key: JSON.stringify([token, method, target, others, text]),
     token,
-    namespace: withoutSlashes(header("x-vault-namespace")),
+    namespace: withoutSlashes(headerOf(request, "x-vault-namespace")),
     path: pathOf(target),
   };
 }

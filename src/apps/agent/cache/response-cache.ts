@@ -25,6 +25,8 @@ export interface ResponseCacheOptions {
   readonly token: () => string | undefined;
   readonly logger: Logger;
   readonly onCached?: () => void;
+  /** Called when the server denies a renewal with the agent's own token. */
+  readonly onDenied?: () => void;
   readonly limits?: CacheLimits;
 }
 
@@ -201,6 +203,7 @@ export class ResponseCache implements Disposable {
         isRefused: isRejected,
       });
       if (isRejected) this.#cached.forget(cached);
+      if (isRejected && cached.parent === this.#options.token()) this.#options.onDenied?.();
       // The server may be available again before the lease or token expires.
       const retryAtMs = performance.now() + Math.max(cached.lifeMs / 20, LEAST_WAIT_MS);
       cached.dueAtMs = Math.min(cached.dueAtMs, retryAtMs);

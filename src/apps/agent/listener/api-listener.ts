@@ -24,7 +24,7 @@ import { readTlsFiles } from "#lib/http/tls-options.ts";
 import { tunnel, UPGRADE_HEADERS } from "#lib/http/tunnel.ts";
 import { giveAccess } from "#lib/http/unix-socket.ts";
 import type { TakeChannel } from "#lib/http/upgrade.ts";
-import { pathOf } from "../cache/cached-request.ts";
+import { pathOf, tokenOf } from "../cache/cached-request.ts";
 import type { ResponseCache } from "../cache/response-cache.ts";
 import type { OwnToken } from "../settings/forwarding.ts";
 import type { AgentListenerSettings } from "../settings/listener.ts";
@@ -40,6 +40,8 @@ export interface ApiListenerOptions extends ForwardingAccess {
   readonly retries: number;
   readonly logger: Logger;
   readonly onQuit: () => void;
+  /** Called when the server denies a request with the agent's own token. */
+  readonly onDenied: () => void;
 }
 
 const READ_MS = 30_000;
@@ -184,11 +186,12 @@ export class ApiListener {
 
   /** @throws VaultError upstream_failed */
   async #send(request: RelayedRequest, { socket }: IncomingMessage): Promise<WireResponse> {
-    const { client, metrics, retries } = this.#options;
+    const { client, metrics, retries, token, onDenied } = this.#options;
     try {
       const isAwaited = (): boolean => !socket.destroyed;
       const response = await relayWithRetries(request, { client, retries, isAwaited });
       metrics.forwarded(response.status);
+      if (response.status === 403 && tokenOf(request) === token()) onDenied();
       return response;
     } catch (error) {
       metrics.forwarded(502);

@@ -13,6 +13,8 @@ export interface BrokerListenerOptions {
   readonly settings: BrokerSettings;
   /** With the agent's token. */
   readonly client: () => VaultClient;
+  /** Called when the cluster denies the agent's token. */
+  readonly onDenied: () => void;
   readonly logger: Logger;
 }
 
@@ -23,7 +25,7 @@ export class BrokerListener {
   readonly #proxy: BrokerProxy;
 
   /** @throws the system's error for files that cannot be read */
-  constructor({ settings, client, logger }: BrokerListenerOptions) {
+  constructor({ settings, client, onDenied, logger }: BrokerListenerOptions) {
     const { place, mount, otherHosts, caFile, tls } = settings;
     this.#settings = settings;
     this.address = `${tls ? "https" : "http"}://${place.host.includes(":") ? `[${place.host}]` : place.host}:${place.port}`;
@@ -34,7 +36,7 @@ export class BrokerListener {
     this.#proxy = new BrokerProxy({
       ...place,
       tls: tls && readTlsFiles(tls),
-      cluster: new VaultCluster({ client, mount }),
+      cluster: new VaultCluster({ client, mount, onDenied }),
       origins: this.#origins,
       otherHosts,
       logger,

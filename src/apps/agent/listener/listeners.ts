@@ -20,6 +20,8 @@ export interface ListenersOptions {
   readonly logins: Readonly<LoginCount>;
   readonly logger: Logger;
   readonly onQuit: () => void;
+  /** Called when the server denies a request with the agent's own token. */
+  readonly onDenied: () => void;
   /** Called after a response was cached or renewed. */
   readonly onCached: () => void;
 }
@@ -70,14 +72,14 @@ export class Listeners {
   }
 
   async #open(settings: Settings, earlier: AgentState): Promise<void> {
-    const { client, token, namespace, logins, logger, onQuit, onCached } = this.#options;
+    const { client, token, namespace, logins, logger, onQuit, onCached, onDenied } = this.#options;
     const [{ ApiListener }, { AgentMetrics }, { ResponseCache }] = await Promise.all([
       import("./api-listener.ts"),
       import("./agent-metrics.ts"),
       import("../cache/response-cache.ts"),
     ]);
     const cache = settings.keepsResponses
-      ? new ResponseCache({ client, token, logger, onCached })
+      ? new ResponseCache({ client, token, logger, onCached, onDenied })
       : undefined;
     this.#cache = cache;
     cache?.takeOver(earlier);
@@ -97,6 +99,7 @@ export class Listeners {
           retries: settings.vault.retries,
           logger,
           onQuit,
+          onDenied,
         }),
     );
     this.#running = broker === undefined ? listeners : [...listeners, broker];
@@ -110,10 +113,10 @@ export class Listeners {
 
   async #openBroker(settings: BrokerSettings): Promise<BrokerListener> {
     const { BrokerListener } = await import("./broker-listener.ts");
-    const { client, token, logger } = this.#options;
+    const { client, token, logger, onDenied } = this.#options;
     // Broker requests are safe to retry, and applications keep waiting during an election.
     const own = () => client().with({ token: Secret.ofText(token() ?? ""), retries: BROKER_RETRIES });
-    return new BrokerListener({ settings, client: own, logger: logger.named("broker") });
+    return new BrokerListener({ settings, client: own, onDenied, logger: logger.named("broker") });
   }
 
   #renewCertificates(): void {

@@ -118,6 +118,11 @@ export class Session implements Disposable {
       .catch((error) => this.#options.onFatal(error as Error));
   }
 
+  /** Called when the server denies a request that a listener or the cache sent with the token. */
+  checkRevocation(): void {
+    void this.#renewer?.checkRevocation();
+  }
+
   /** Applies settings that need no new login: sinks, and settings for all templates. */
   use(settings: AgentSettings): void {
     this.#settings = settings;

@@ -1,6 +1,7 @@
 // Logs in and keeps the token valid: renews it at two thirds of its TTL, and replaces it when it expires.
 import { formatDurationShort } from "#lib/base/duration.ts";
 import type { Logger } from "#lib/base/logger.ts";
+import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { numberOf } from "#lib/client/json-text.ts";
@@ -44,6 +45,10 @@ const LEAST_WAIT_MS = 1000;
 /** Shorter than for denied logins: templates are waiting, and an unreachable server bears no load. */
 const MAX_UNREACHED_MS = 30_000;
 const FOREVER_MS = Number.POSITIVE_INFINITY;
+/** Clients can cause any number of denials, and each check is an audited request. */
+const MIN_CHECK_INTERVAL_MS = 1000;
+/** The agent does not see the denials of applications that read the token from a sink. */
+const IDLE_CHECK_INTERVAL_MS = 300_000;
 
 export class TokenRenewer {
   readonly #options: TokenRenewerOptions;
@@ -55,6 +60,9 @@ export class TokenRenewer {
   #earlierToken: string | undefined;
   /** Set after the first token: from then on the sink contains the same one. */
   #hasHadToken = false;
+  /** Undefined for a wrapped login, whose token the agent never sees. */
+  #token: string | undefined;
+  #isChecking = false;
 
   constructor(options: TokenRenewerOptions) {
     const { client, settings, logger } = options;
@@ -71,14 +79,18 @@ export class TokenRenewer {
    */
   async run(signal: AbortSignal, earlierToken?: string): Promise<void> {
     this.#earlierToken = earlierToken;
+    const idleCheck = setInterval(() => void this.checkRevocation(), IDLE_CHECK_INTERVAL_MS).unref();
     try {
       while (!signal.aborted) {
         const active = await this.#tryToLogIn(signal);
         if (active === undefined) continue;
+        if (this.#options.settings.wrapMs === undefined) this.#token = active.token;
         this.#options.onToken(active.token);
         await this.#keep(active, signal);
       }
     } finally {
+      clearInterval(idleCheck);
+      this.#token = undefined;
       this.#ownClient?.close();
     }
   }
@@ -100,6 +112,23 @@ export class TokenRenewer {
   /** Called when the server has denied the token, which may have expired or been revoked. */
   recheck(): void {
     this.#recheckTrigger.abort();
+  }
+
+  /**
+   * Logs in again if the server reports the token as invalid. Any other denial is ignored: the token may lack
+   * the `default` policy, and clients must not be able to force logins. Never rejects.
+   */
+  async checkRevocation(): Promise<void> {
+    if (this.#token === undefined || this.#isChecking) return;
+    this.#isChecking = true;
+    try {
+      await this.#lookUp(this.#token);
+    } catch (error) {
+      if (isInvalidToken(error)) this.recheck();
+    }
+    setTimeout(() => {
+      this.#isChecking = false;
+    }, MIN_CHECK_INTERVAL_MS).unref();
   }
 
   async #tryToLogIn(signal: AbortSignal): Promise<ActiveToken | undefined> {
@@ -262,6 +291,9 @@ function activeToken(response: Envelope | undefined, failure: string): ActiveTok
   if (auth === undefined || auth.clientToken === "") throw new Error(failure);
   return { token: auth.clientToken, ttlMs: auth.leaseDurationSeconds * 1000, isRenewable: auth.renewable };
 }
+
+const isInvalidToken = (error: unknown): boolean =>
+  error instanceof ApiError && error.errors.some((text) => text.includes(INVALID_TOKEN));
 
 const isRejection = (error: unknown): boolean =>
   error instanceof ApiError && (error.status === 403 || error.status === 400);

@@ -2,6 +2,7 @@
 // must authorize and audit every request before the proxy sends it.
 import { setTimeout as delay } from "node:timers/promises";
 import { createSecureContext, type SecureContext } from "node:tls";
+import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
 import { isJsonObject, type JsonObject, numberOf, textOf, textsOf } from "#lib/client/json-text.ts";
 import { ApiError, reasonInOneLine } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
@@ -25,6 +26,8 @@ export interface VaultClusterOptions {
   readonly client: () => VaultClient;
   /** The engine's mount path, such as `broker`. */
   readonly mount: string;
+  /** Called when the cluster denies the proxy's own token. */
+  readonly onDenied?: () => void;
   /** Default: 1 second. */
   readonly approvalPollMs?: number;
 }
@@ -34,6 +37,8 @@ const APPROVAL_POLL_MS = 1000;
 const OUTCOME_UNKNOWN = 409;
 const WAITS_FOR_APPROVAL = /\bwaits for approval\b/;
 const SERVICE_CHANGED = /\bthe service has changed\b/;
+/** Errors about the client say so; these concern the proxy's own token. */
+const ABOUT_OWN_TOKEN = /^(permission denied( \* invalid token)?|invalid token|missing client token)$/;
 
 const keyOf = ({ address, token }: Program): string => `${address} ${token}`;
 
@@ -111,15 +116,19 @@ export class VaultCluster implements BrokerCluster {
 
   /** Safe to retry, even if a lost leader has already recorded the use. @throws BrokerRejection */
   async #ask(path: string, json: JsonObject, isRepeated = false): Promise<JsonObject> {
-    const { client, mount } = this.#options;
+    const { client, mount, onDenied } = this.#options;
     try {
       const request = { method: "POST", path: `${mount}/proxy/${path}`, json, repeatable: true };
       return (await client().envelope(request))?.data ?? {};
     } catch (error) {
       if (error instanceof ApiError && error.status === OUTCOME_UNKNOWN && !isRepeated)
         return await this.#ask(path, json, true);
-      if (error instanceof ApiError && error.status < 500)
-        throw new BrokerRejection(403, rejectionText(error, mount));
+      if (error instanceof ApiError && error.status < 500) {
+        const reason = reasonInOneLine(error.errors.join("; ")) || `status ${error.status}`;
+        if (!ABOUT_OWN_TOKEN.test(reason)) throw new BrokerRejection(403, reason);
+        onDenied?.();
+        throw new BrokerRejection(403, ownDenialText(reason, mount));
+      }
       if (error instanceof ApiError || error instanceof TransportError)
         throw new BrokerRejection(503, `the cluster is unavailable: ${error.message}`);
       throw error;
@@ -127,13 +136,9 @@ export class VaultCluster implements BrokerCluster {
   }
 }
 
-/** Errors about the client say so; all others concern the proxy's own token. */
-function rejectionText(error: ApiError, mount: string): string {
-  const reason = reasonInOneLine(error.errors.join("; ")) || `status ${error.status}`;
-  const isOwn = /^(permission denied|invalid token|missing client token)$/.test(reason);
-  return isOwn
-    ? `the cluster denied the proxy (${reason}): its token needs a policy for ${mount}/proxy/*`
-    : reason;
+function ownDenialText(reason: string, mount: string): string {
+  if (reason.endsWith(INVALID_TOKEN)) return `the cluster denied the proxy: ${INVALID_TOKEN}`;
+  return `the cluster denied the proxy (${reason}): its token needs a policy for ${mount}/proxy/*`;
 }
 
 function kept<T>(data: JsonObject, value: T): TimedValue<T> {

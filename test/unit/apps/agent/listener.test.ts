@@ -115,11 +115,13 @@ function greet(incoming: IncomingMessage, channel: Duplex, head: Buffer): void {
 /** Each path with `failing` or `sealed` fails once. */
 function answerer() {
   const asked = new Set<string>();
+  let revokedToken = "none";
   return (request: FakeRequest) => {
     const { url } = request;
+    if (url.endsWith("/revoke-self")) revokedToken = String(request.headers["x-vault-token"]);
     if (url === "/v1/sys/health") return { status: 503, json: {} };
     const failure = url.includes("failing") ? 500 : url.includes("sealed") ? 503 : undefined;
-    if (failure === undefined || asked.has(url)) return respond(request);
+    if (failure === undefined || asked.has(url)) return respond(request, revokedToken);
     asked.add(url);
     return { status: failure, headers: { "Retry-After": "0" }, json: { errors: ["try again"] } };
   };
@@ -132,7 +134,8 @@ const COOKIES = {
   "X-End": "of the server",
 };
 
-function respond({ url, method, headers, body }: FakeRequest) {
+function respond({ url, method, headers, body }: FakeRequest, revokedToken: string) {
+  if (headers["x-vault-token"] === revokedToken) return { status: 403, json: { errors: ["invalid token"] } };
   if (url.includes("/lookup")) return { json: { data: { id: "a-token", accessor: "a", ttl: 0 } } };
   if (url.includes("renew-self")) return { json: { auth: { client_token: "a-token", lease_duration: 60 } } };
   if (url.includes("cookies")) return { headers: COOKIES, json: {} };
@@ -347,4 +350,16 @@ test("a socket belongs to the user and group that the settings name", async () =
   );
   const socket = statSync(join(pod.folder, "api"));
   assert.deepEqual([socket.uid, socket.gid, socket.mode & 0o777], [uid, gid, 0o660]);
+});
+
+test("the API proxy logs in again after its token is revoked", async () => {
+  await using pod = await Pod.open(
+    (folder) => `${unix(folder, "api")} api_proxy { use_auto_auth_token = true }`,
+  );
+  const uses = (token: string) => async () =>
+    (await pod.ask("api", { path: "/v1/a" })).text.includes(token) || undefined;
+  await until("the first token", uses("own-token"));
+  writeFileSync(join(pod.folder, "token"), "next-token");
+  await pod.ask("api", { method: "POST", path: "/v1/auth/token/revoke-self" });
+  await until("the next token", uses("next-token"));
 });

@@ -3,6 +3,7 @@ import { test } from "node:test";
 import { ServiceChanged } from "#apps/broker/broker-rejection.ts";
 import type { Use } from "#apps/broker/cluster/broker-cluster.ts";
 import { VaultCluster } from "#apps/broker/cluster/vault-cluster.ts";
+import { invalidToken } from "#lib/base/permission-denied.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
 import { aService, SECRET } from "#test/broker/fake-broker-cluster.ts";
 import { type FakeHandler, FakeVault } from "#test/fakes/fake-vault.ts";
@@ -19,10 +20,10 @@ function aUse(path: string, approve: readonly string[] = []): Use {
   return { program, accessor: "accessor", service, host: "api.github.com", method: "GET", path };
 }
 
-async function aCluster(handler: FakeHandler) {
+async function aCluster(handler: FakeHandler, onDenied = (): void => {}) {
   const vault = await FakeVault.start(handler);
   const client = new VaultClient({ address: vault.address });
-  const cluster = new VaultCluster({ client: () => client, mount: "broker", approvalPollMs: 1 });
+  const cluster = new VaultCluster({ client: () => client, mount: "broker", approvalPollMs: 1, onDenied });
   const asked = () =>
     vault.requests.map(({ url, body }) => [url.replace("/v1/broker/proxy/", ""), JSON.parse(body)]);
   return { cluster, asked, [Symbol.asyncDispose]: () => vault[Symbol.asyncDispose]() };
@@ -81,4 +82,12 @@ test("the session is loaded again after the cluster reports a changed service", 
   digest = "new";
   await assert.rejects(lab.cluster.credential(outdated, signal), ServiceChanged);
   assert.equal(await lab.cluster.credential(await use(), signal), SECRET);
+});
+
+test("a denial of the proxy's revoked token is reported", async (t) => {
+  const onDenied = t.mock.fn((): void => {});
+  const denial = { status: 403, json: { errors: [invalidToken("revoked").message] } };
+  await using lab = await aCluster(() => denial, onDenied);
+  await assert.rejects(lab.cluster.session(program), /denied the proxy: invalid token/);
+  assert.equal(onDenied.mock.callCount(), 1);
 });

@@ -6,6 +6,7 @@ import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { testFile } from "#test/fakes/fake-vault.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
+import { until } from "#test/until.ts";
 
 function keeperWith(client: VaultClient, onToken: (token: string) => void): TokenRenewer {
   return new TokenRenewer({
@@ -107,4 +108,35 @@ test("a refusal while the token is looked up is followed by another look", async
   // The token is given up, and the next login, which looks it up, is refused.
   await assert.rejects(ended, /invalid token/);
   assert.equal(lookups, 4);
+});
+
+/** A running renewer whose second and third lookups fail with `error`. */
+async function renewerDeniedWith(error: string) {
+  const seen = { lookups: 0, logins: 0 };
+  const client = {
+    with: () => client,
+    read: async () => {
+      if (++seen.lookups === 2 || seen.lookups === 3) throw new ApiError({ ...REJECTION, errors: [error] });
+      return { data: { ttl: 0, renewable: false } };
+    },
+  } as unknown as VaultClient;
+  const renewer = keeperWith(client, () => seen.logins++);
+  const stop = new AbortController();
+  void renewer.run(stop.signal);
+  await until("the login", () => seen.logins || undefined);
+  return { renewer, seen, [Symbol.dispose]: () => stop.abort() };
+}
+
+test("denied clients cause one lookup, and no login if only a policy denies it", async () => {
+  using lab = await renewerDeniedWith("permission denied");
+  for (let denial = 0; denial < 5; denial++) await lab.renewer.checkRevocation();
+  await new Promise(setImmediate);
+  assert.deepEqual(lab.seen, { lookups: 2, logins: 1 });
+});
+
+test("an idle agent replaces a revoked token", async (t) => {
+  t.mock.timers.enable({ apis: ["setInterval"] });
+  using lab = await renewerDeniedWith("invalid token");
+  t.mock.timers.tick(300_000);
+  await until("the second login", () => lab.seen.logins === 2 || undefined);
 });
