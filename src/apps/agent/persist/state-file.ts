@@ -1,4 +1,5 @@
-// The agent's state file: read and deleted at startup, written after each change and at exit.
+// The agent's state file: read and deleted at startup, written after each change, and encrypted again when
+// the service account token rotates.
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
@@ -7,6 +8,7 @@ import { open, seal } from "#lib/crypto/aes-gcm.ts";
 import { hmacOf } from "#lib/crypto/hash-function.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { replaceFile } from "../files/replace-file.ts";
+import { FileWatcher } from "../process/file-watcher.ts";
 import type { PersistSettings } from "../settings/persist.ts";
 import { type AgentState, decodeState, encodeState } from "./agent-state.ts";
 
@@ -28,6 +30,9 @@ export class StateFile {
   #isWritten: boolean;
   #timer: NodeJS.Timeout | undefined;
   #last: Promise<void> = Promise.resolve();
+  /** The service account token that decrypts the file; undefined until the file is kept or written. */
+  #podToken: Uint8Array | undefined;
+  readonly #watcher = new FileWatcher(() => this.#rekey());
 
   constructor(options: StateFileOptions) {
     this.#options = options;
@@ -49,7 +54,8 @@ export class StateFile {
       if (file === undefined) return undefined;
       const state = decodeState(openFor(podToken, file));
       this.#isWritten = settings.keepsAfterImport;
-      if (!settings.keepsAfterImport) await rm(path);
+      if (settings.keepsAfterImport) this.#followToken(settings, podToken);
+      else await rm(path);
       return state;
     } catch (error) {
       const reason = `cache.persist: ${path} cannot be used: ${(error as Error).message}`;
@@ -64,6 +70,7 @@ export class StateFile {
     if (JSON.stringify(settings) === JSON.stringify(this.#settings)) return;
     this.#settings = settings;
     this.#isWritten = settings !== undefined;
+    this.#podToken = undefined;
     this.changed();
   }
 
@@ -78,21 +85,49 @@ export class StateFile {
   /** Writes pending changes. */
   async close(): Promise<void> {
     if (this.#timer !== undefined) this.#write();
+    // The watcher polls, so it may not have seen the last rotation yet.
+    else this.#rekey();
     clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#isWritten = false;
     await this.#last;
+    this.#watcher[Symbol.dispose]();
   }
 
   #write(): void {
+    if (this.#settings === undefined) return;
+    const content = encodeState(this.#options.state());
+    this.#enqueue(async (settings) => await this.#store(settings, await readPodToken(settings), content));
+  }
+
+  /** Reuses the file's content: until the saved token is verified, the agent's own state lacks it. */
+  #rekey(): void {
+    this.#enqueue(async (settings) => {
+      const previous = this.#podToken;
+      if (previous === undefined) return;
+      const current = await readPodToken(settings);
+      if (Buffer.compare(current, previous) === 0) return;
+      await this.#store(settings, current, openFor(previous, await readFile(join(settings.path, NAME))));
+    });
+  }
+
+  async #store(settings: PersistSettings, podToken: Uint8Array, content: Uint8Array): Promise<void> {
+    await replaceFile(join(settings.path, NAME), sealFor(podToken, content), FILE);
+    this.#followToken(settings, podToken);
+  }
+
+  /** Kubernetes rotates the token regularly, and the next agent has only the latest one. */
+  #followToken({ serviceAccountTokenFile }: PersistSettings, podToken: Uint8Array): void {
+    this.#podToken = podToken;
+    this.#watcher.watch([serviceAccountTokenFile]);
+  }
+
+  #enqueue(write: (settings: PersistSettings) => Promise<void>): void {
     const settings = this.#settings;
     if (settings === undefined) return;
-    const content = encodeState(this.#options.state());
     this.#last = this.#last.then(async () => {
       try {
-        // Kubernetes replaces this token regularly: the next agent will have the latest one.
-        const file = sealFor(await readPodToken(settings), content);
-        await replaceFile(join(settings.path, NAME), file, FILE);
+        await write(settings);
       } catch (error) {
         const reason = `the cache cannot be written to ${settings.path}: ${(error as Error).message}`;
         this.#options.logger.error(reason);

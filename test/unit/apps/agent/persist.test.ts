@@ -14,6 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Agent } from "#apps/agent/agent.ts";
+import { StateFile } from "#apps/agent/persist/state-file.ts";
 import { agentSettings } from "#test/agent-settings.ts";
 import { FakeVault } from "#test/fakes/fake-vault.ts";
 import { FakeSecrets } from "#test/fakes/fake-vault-of-secrets.ts";
@@ -142,4 +143,22 @@ test("a file of another pod or a damaged one: a line in the log, or the end with
     assert.equal(pod.secrets.logins, logins + 1);
     assert.ok(existsSync(pod.file), "it is replaced by a good one");
   }
+});
+
+test("a kept file stays readable if the service account token rotates while the state is unchanged", async () => {
+  await using pod = await Pod.open();
+  await pod.agent({ isInit: true }).run();
+  const settings = {
+    path: join(pod.folder, "cache"),
+    serviceAccountTokenFile: join(pod.folder, "service-account"),
+    keepsAfterImport: true,
+    exitsOnError: true,
+  };
+  const options = { settings, logger: pod.log, state: () => assert.fail("the state is unchanged") };
+  const [sidecar, restarted] = [new StateFile(options), new StateFile(options)];
+  await sidecar.takeOver();
+  pod.serviceAccount = "rotated token";
+  await sidecar.close();
+  assert.equal((await restarted.takeOver())?.token, "token-1");
+  await restarted.close();
 });
