@@ -126,6 +126,8 @@ function segment(name: string): string {
 /** A long username is probably a token. */
 const URL_WITH_PASSWORD = /:\/\/(?:[^/:@]*:[^/@]+|[^/:@]{20,})@/;
 const PLAIN_ORIGIN = /^[\w.-]*(?::\d+)?\/?:?$/;
+/** Captures the host and port. The slashes around them are not valid in a path segment. */
+const ORIGIN = /\b[a-z][a-z\d+]{0,15}:\/\/([^\s/]*)\/?/gi;
 const CREDENTIAL_SETTING = /[;?& ]?\b\w*(?:password|pwd|secret|token|key)=/i;
 /** A shorter password may be an ordinary word of the title, such as "admin". */
 const MIN_UNIQUE_LENGTH = 8;
@@ -143,7 +145,8 @@ function shownTitle(title: string, data: FoundSecret["data"]): string {
   // Safari's titles repeat the username.
   const secrets = [username, number].map(textOf).filter(looksSecret);
   const isRevealing = secrets.some((secret) => containsText(ungrouped(shown), ungrouped(secret)));
-  return isRevealing || revealsPassword(shown, textOf(password)) ? "" : shown;
+  const name = shown.replace(ORIGIN, "$1");
+  return isRevealing || [shown, name].some((one) => revealsPassword(one, textOf(password))) ? "" : name;
 }
 
 /** Card numbers are written with and without separators. */

@@ -7,13 +7,13 @@ const read = (name: string, text: string) => readSecretFile({ name, bytes: new T
 
 test("a login is not named after the password in its title or URL", async () => {
   for (const [title, url, path] of [
-    ["https://bob:hun@ter2@host", "https://host", "https:-host"],
-    ["https://ghp_token@host/x", "https://host", "https:-host"],
-    ["https://bob:hun/ter2@host", "https://host", "https:-host"],
-    ["https://bob@example.com:hunter2@host/", "https://host", "https:-host"],
-    ["API https://host/?auth=hunter2 (old)", "https://host", "API https:-host (old)"],
-    ["https://host/services/T0/B0/hunter2", "https://host", "https:-host"],
-    ["https://host:8443/", "https://host", "https:-host:8443-"],
+    ["https://bob:hun@ter2@host", "https://host", "host"],
+    ["https://ghp_token@host/x", "https://host", "host"],
+    ["https://bob:hun/ter2@host", "https://host", "host"],
+    ["https://bob@example.com:hunter2@host/", "https://host", "host"],
+    ["API https://host/?auth=hunter2 (old)", "https://host", "API host (old)"],
+    ["https://host/services/T0/B0/hunter2", "https://host", "host"],
+    ["https://host:8443/", "https://host", "host:8443"],
     ["Server=db;Password=hunter2", "https://host", "Server=db"],
     ["", "Server=db;Password=hunter2", "bob"],
     ["", "Password=hunter2;Server=db", "bob"],
@@ -29,7 +29,7 @@ test("a title that repeats the URL is shortened, also without a scheme or with a
   for (const [url, path] of [
     ["bob:hunter2@db:5432", "db"],
     ["host/services/T0/B0/hunter2", "host"],
-    ["https://bob:hun ter2@host/", "https:-host"],
+    ["https://bob:hun ter2@host/", "host"],
     ["host:8443", "host:8443"],
   ]) {
     const { secrets } = await read("a.csv", `name,url,username,password\n${url},${url},bob,p`);
@@ -40,7 +40,8 @@ test("a title that repeats the URL is shortened, also without a scheme or with a
 test("a title that is not used in full is stored as a value", async () => {
   for (const [title, path] of [
     ["Shop api_key=hunter2", "Shop"],
-    ["CI https://host/job/a", "CI https:-host"],
+    ["CI https://host/job/a", "CI host"],
+    ["https://news.example.com", "news.example.com"],
     ["Shop (Made4upWord)", "bob"],
   ]) {
     const { secrets } = await read("a.csv", `name,username,password\n${title},bob,Made4upWord`);
@@ -51,7 +52,7 @@ test("a title that is not used in full is stored as a value", async () => {
 test("a skipped entry is listed without the password in its title", async () => {
   const items = [{ name: "https://bob:hunter2@host", deletedDate: "2026-01-01" }];
   const { leftOut } = await read("a.json", JSON.stringify({ folders: [], items }));
-  assert.deepEqual(leftOut, [{ name: "https://host", why: "deleted" }]);
+  assert.deepEqual(leftOut, [{ name: "host", why: "deleted" }]);
 });
 
 test("a skipped entry or attachment is listed under the name that an imported entry gets", async () => {
