@@ -8,6 +8,9 @@ const END_BYTES = 22;
 const ENTRY_BYTES = 46;
 const HEADER_BYTES = 30;
 const STORED = 0;
+const ENCRYPTED_FLAG = 1;
+/** Replaces a size or offset whose value is in a ZIP64 record. */
+const IN_ZIP64 = 0xffffffff;
 const SLICE_BYTES = 16 * 1024;
 
 export function isZip(bytes: Uint8Array): boolean {
@@ -16,6 +19,7 @@ export function isZip(bytes: Uint8Array): boolean {
 
 interface Member {
   readonly method: number;
+  readonly isEncrypted: boolean;
   readonly checksum: number;
   readonly at: number;
   readonly bytes: number;
@@ -28,6 +32,7 @@ function membersOf(archive: DataView): ReadonlyMap<string, Member> {
   if (end < 0) throw new UnreadableFile("not valid");
   const members = new Map<string, Member>();
   let at = archive.getUint32(end + 16, true);
+  rejectZip64(at);
   while (at + ENTRY_BYTES <= end && archive.getUint32(at, true) === ENTRY) {
     const [name, extra, comment] = [28, 30, 32].map((field) => archive.getUint16(at + field, true)) as [
       number,
@@ -40,6 +45,7 @@ function membersOf(archive: DataView): ReadonlyMap<string, Member> {
     );
     members.set(text, {
       method: archive.getUint16(at + 10, true),
+      isEncrypted: (archive.getUint16(at + 8, true) & ENCRYPTED_FLAG) !== 0,
       checksum: archive.getUint32(at + 16, true),
       bytes: archive.getUint32(at + 20, true),
       at: archive.getUint32(at + 42, true),
@@ -47,6 +53,10 @@ function membersOf(archive: DataView): ReadonlyMap<string, Member> {
     at += ENTRY_BYTES + name + extra + comment;
   }
   return members;
+}
+
+function rejectZip64(...fields: readonly number[]): void {
+  if (fields.includes(IN_ZIP64)) throw new UnreadableFile("not valid", "ZIP64 is not supported");
 }
 
 /** @returns the first of these members that is there, or else the names of all */
@@ -60,6 +70,8 @@ export async function unzip(
   const name = wanted.find((one) => members.has(one));
   const member = members.get(name ?? "");
   if (name === undefined || !member) return { names };
+  if (member.isEncrypted) throw new UnreadableFile("not valid", "password-protected ZIP is not supported");
+  rejectZip64(member.at, member.bytes);
   if (member.at + HEADER_BYTES > bytes.length) throw new UnreadableFile("not valid");
   const start =
     member.at +

@@ -223,3 +223,11 @@ test("import names a comment that may turn a YAML password into null", async () 
   const { leftOut } = await read("a.yaml", "a: ~ #rest\n");
   assert.deepEqual(leftOut, [{ name: "line 1", why: "comment after the value" }]);
 });
+
+test("import names the ZIP feature that it does not support", async () => {
+  const [large, encrypted] = [zip("export.data", "{}"), zip("export.data", "{}")];
+  large.writeUInt32LE(0xffffffff, large.length - 6);
+  await assert.rejects(read("a.1pux", large), /ZIP64 is not supported/);
+  encrypted.writeUInt16LE(1, encrypted.indexOf("PK\x01\x02") + 8);
+  await assert.rejects(read("a.1pux", encrypted), /password-protected ZIP is not supported/);
+});
