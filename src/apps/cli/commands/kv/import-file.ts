@@ -34,7 +34,7 @@ const ADVICE: Partial<Record<Fault, string>> = {
   "has sections": "INI and TOML files are not supported; convert the file to JSON or YAML",
   list: "the top level must be an object that maps names to values",
   spreadsheet: "save it as CSV",
-  unknown: "export the secrets as CSV or JSON",
+  unknown: "specify -file-format, such as -file-format=yaml, or export the secrets as CSV or JSON",
   "encrypted for one account": "export it again as JSON, or encrypted with a password",
   "encrypted with Argon2": "export it again as JSON without encryption",
 };
@@ -150,7 +150,7 @@ async function readGiven(call: Call<FlagSet>, file: string, options: ReadOptions
     } catch (error) {
       if (!(error instanceof UnreadableFile)) throw error;
       if (error.fault === "needs a password" && password === undefined) {
-        const otherwise = "export the file again without encryption";
+        const otherwise = "run the command interactively in a terminal";
         return await read(await promptPassword(call, "File password (will be hidden): ", otherwise));
       }
       const advice = adviceOn(error);
