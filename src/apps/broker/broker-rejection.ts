@@ -40,6 +40,11 @@ const GRPC_DENIED = "7";
 /** UNAVAILABLE, the only status that gRPC clients treat as transient. */
 const GRPC_UNAVAILABLE = "14";
 
+/** gRPC needs escapes only for `%` and bytes outside printable ASCII, and grpc-js leaves `%3A` undecoded. */
+function grpcMessage(text: string): string {
+  return text.trim().replace(/[^ -$&-~]+/g, (run) => encodeURIComponent(run));
+}
+
 /** @param headers of the request, which determine the response format */
 export function rejectionResponse(
   { status, message: reason }: Pick<BrokerRejection, "status" | "message"> = INTERNAL,
@@ -49,7 +54,7 @@ export function rejectionResponse(
   const shared = { [REJECTION_HEADER]: "refused", "cache-control": "no-store" };
   if (headers["content-type"]?.startsWith("application/grpc")) {
     const code = status === 502 || status === 503 ? GRPC_UNAVAILABLE : GRPC_DENIED;
-    const told = { "grpc-status": code, "grpc-message": encodeURIComponent(message) };
+    const told = { "grpc-status": code, "grpc-message": grpcMessage(message) };
     return { status: 200, contentType: "application/grpc", headers: { ...shared, ...told }, body: undefined };
   }
   // Without it git does not send the credentials that it has.

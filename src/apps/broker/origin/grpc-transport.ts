@@ -127,7 +127,7 @@ function http2Headers(headers: WireRequest["headers"]): Record<string, string> {
 /** UNAVAILABLE, which clients also report when their own connection drops. */
 const INTERRUPTED = {
   "grpc-status": "14",
-  "grpc-message": encodeURIComponent("Coffer broker: the host closed the call without a status"),
+  "grpc-message": "Coffer broker: the host closed the call without a status",
 };
 
 function responseOf(stream: ClientHttp2Stream): Promise<WireResponse> {

@@ -115,7 +115,7 @@ test("gRPC asks for uncompressed messages, and compressed ones are not passed on
   const call = (path: string) => lab.request({ method: "POST", path, headers, body: "x" });
   assert.equal((await call("/grpc-encoding/identity")).text, "identity");
   for (const path of ["/grpc-encoding/gzip", "/connect-content-encoding/gzip"])
-    assert.match(String((await call(path)).headers["grpc-message"]), /cannot%20redact/);
+    assert.match(String((await call(path)).headers["grpc-message"]), /^Coffer broker: .*cannot redact/);
 });
 
 test("an object with an unknown encoding arrives if only a signature was sent", async () => {
