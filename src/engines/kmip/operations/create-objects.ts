@@ -135,9 +135,24 @@ export async function register(payload: Item, batch: Batch): Promise<Content> {
   // A template's name identifies the template and is not passed on.
   const isTemplate = object.type === OBJECT_TYPE.template;
   const attributes = isTemplate ? overlaid(settableIn(object.body), given) : withEmbedded(given, object.body);
+  requireMatchingLength(object.body, attributes);
   await batch.objects.requireFreeNames(attributes);
   const { id } = add(batch, { ...object, attributes });
   return [item.text("uniqueIdentifier", id)];
+}
+
+/** Only for raw AES keys: the length of other keys, such as 3DES, may exclude parity bits or encoding. */
+function requireMatchingLength(body: Item, attributes: Attributes): void {
+  const block = find(body, "keyBlock");
+  const material = find(find(block, "keyValue"), "keyMaterial");
+  const algorithm =
+    numberOf(block, "cryptographicAlgorithm") ?? numberValue(attributes, "Cryptographic Algorithm");
+  const isRaw = body.tag === TAG.symmetricKey && numberOf(block, "keyFormatType") === KEY_FORMAT.raw;
+  if (!isRaw || algorithm !== ALGORITHM.aes || !material || find(block, "keyWrappingData")) return;
+  const bits = material.value.length * 8;
+  const declared = [numberOf(block, "cryptographicLength"), numberValue(attributes, "Cryptographic Length")];
+  if (declared.some((length) => length !== undefined && length !== bits))
+    rejectKmip("invalidField", `Cryptographic Length does not match the key, which has ${bits} bits`);
 }
 
 /** Attributes inside a Key Value apply like the others. @throws KmipRejection if the two conflict */

@@ -2,9 +2,19 @@ import assert from "node:assert/strict";
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { test } from "node:test";
 import { attributeItem } from "#engines/kmip/objects/attributes.ts";
+import { keyBlock } from "#engines/kmip/operations/key-blocks.ts";
 import { versionItem } from "#integrations/kmip/message/messages.ts";
 import { decodeItem, encodeItem, type Item, textIn } from "#integrations/kmip/message/ttlv.ts";
-import { find, findAll, item, numberOf, OPERATION, textOf } from "#integrations/kmip/message/vocabulary.ts";
+import {
+  ALGORITHM,
+  find,
+  findAll,
+  item,
+  KEY_FORMAT,
+  numberOf,
+  OPERATION,
+  textOf,
+} from "#integrations/kmip/message/vocabulary.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import {
   aClient,
@@ -208,4 +218,11 @@ test("a failed operation clears the ID placeholder only if it would have set it"
   ])
     assert.deepEqual(await after(operation), [0, 1, 1]);
   assert.deepEqual(await after(OPERATION.activate), [0, 1, 0]);
+});
+
+test("Register rejects an AES key whose Cryptographic Length does not match", async () => {
+  const client = await aClient();
+  const bytes = new Uint8Array(16);
+  const block = keyBlock({ format: KEY_FORMAT.raw, bytes, algorithm: ALGORITHM.aes, bits: 256 });
+  await assert.rejects(ask(client, "register", [item.structure("symmetricKey", block)]), /has 128 bits/);
 });
