@@ -47,8 +47,6 @@ const MAX_UNREACHED_MS = 30_000;
 const FOREVER_MS = Number.POSITIVE_INFINITY;
 /** Clients can cause any number of denials, and each check is an audited request. */
 const MIN_CHECK_INTERVAL_MS = 1000;
-/** The agent does not see the denials of applications that read the token from a sink. */
-const IDLE_CHECK_INTERVAL_MS = 300_000;
 
 export class TokenRenewer {
   readonly #options: TokenRenewerOptions;
@@ -79,7 +77,6 @@ export class TokenRenewer {
    */
   async run(signal: AbortSignal, earlierToken?: string): Promise<void> {
     this.#earlierToken = earlierToken;
-    const idleCheck = setInterval(() => void this.checkRevocation(), IDLE_CHECK_INTERVAL_MS).unref();
     try {
       while (!signal.aborted) {
         const active = await this.#tryToLogIn(signal);
@@ -89,7 +86,6 @@ export class TokenRenewer {
         await this.#keep(active, signal);
       }
     } finally {
-      clearInterval(idleCheck);
       this.#token = undefined;
       this.#ownClient?.close();
     }

@@ -134,9 +134,8 @@ test("denied clients cause one lookup, and no login if only a policy denies it",
   assert.deepEqual(lab.seen, { lookups: 2, logins: 1 });
 });
 
-test("an idle agent replaces a revoked token", async (t) => {
-  t.mock.timers.enable({ apis: ["setInterval"] });
+test("a denied client makes the agent replace a revoked token", async () => {
   using lab = await renewerDeniedWith("invalid token");
-  t.mock.timers.tick(300_000);
+  await lab.renewer.checkRevocation();
   await until("the second login", () => lab.seen.logins === 2 || undefined);
 });
