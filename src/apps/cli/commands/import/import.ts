@@ -18,6 +18,7 @@ import { printTable, printValue } from "../../output/print.ts";
 import { megabytes, Progress } from "../../output/progress.ts";
 import { findSource, findStorage, type ImportSource } from "./import-source.ts";
 import { type OldConfig, readOldConfig } from "./old-config.ts";
+import { scanMinioDirectories } from "./storages/minio-directories.ts";
 
 const flags = {
   config: textFlag(
@@ -49,8 +50,8 @@ const flags = {
   "consul-token-reads-all": switchFlag(
     "With Consul storage, confirm that the token can read every key of the old server, if the import cannot verify that.",
   ),
-  "minio-lists-all": switchFlag(
-    "With S3 storage on MinIO, confirm that no secret or policy has the name of another's directory, such as app and app/db.",
+  "minio-dir": textsFlag(
+    "With S3 storage on MinIO, the bucket's directory on a MinIO drive, such as /mnt/drive1/vault. Specify it once for each drive. The import finds the objects there that MinIO does not list.",
   ),
 };
 type ImportCall = Call<typeof flags & FlagSet>;
@@ -146,11 +147,11 @@ async function sourceOf(call: ImportCall, config: OldConfig | undefined): Promis
     );
   const { environment } = call.terminal;
   const tokenReadsAll = call.flags["consul-token-reads-all"];
-  const minioListsAll = call.flags["minio-lists-all"];
+  const minioDirectories = call.flags["minio-dir"];
   return await findStorage(config, {
     environment,
     tokenReadsAll,
-    minioListsAll,
+    minio: minioDirectories.length > 0 ? await scanMinioDirectories(minioDirectories) : undefined,
     warn: (line) => call.warn(line),
   });
 }

@@ -8,14 +8,13 @@ import { encodedPath, withoutLastSlashes } from "#lib/base/slashes.ts";
 import { readS3, S3_STORAGE, type S3StoreOptions } from "#physical/objects/s3-settings.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { CloudService } from "./cloud-service.ts";
+import type { MinioDirectories } from "./minio-directories.ts";
 import { MAX_OBJECT_BYTES, type ObjectReader, objectEntries } from "./object-entries.ts";
 import { readSettings, type StorageAccess } from "./storage-settings.ts";
 
-/** No listing reveals such objects, and one of them may be a policy with `deny` rules. */
 const MINIO_HIDES =
-  "MinIO does not list an object such as app/db while the object app exists, so the import would omit it. " +
-  "Rename one item of each such pair on the old server. In a versioned bucket, also delete all versions of " +
-  "deleted objects such as app. Then add -minio-lists-all";
+  "MinIO does not list an object such as app/db that is nested below another, so the import would omit it. " +
+  "Specify the bucket's directory on each MinIO drive with -minio-dir, such as -minio-dir=/mnt/drive1/vault";
 
 export async function* s3Entries(access: StorageAccess): AsyncGenerator<VaultEntry> {
   const bucket = readSettings(access, S3_STORAGE, readS3);
@@ -23,13 +22,33 @@ export async function* s3Entries(access: StorageAccess): AsyncGenerator<VaultEnt
     awsCredentialSource(bucket.credentials, () => bucket.region, context),
   );
   const prefix = bucket.path && `${withoutLastSlashes(posix.normalize(bucket.path))}/`;
-  yield* objectEntries(objectsOf(service, bucket, access), prefix);
+  const objects = objectsOf(service, bucket, access);
+  yield* objectEntries(access.minio ? withNested(objects, access.minio) : objects, prefix);
+}
+
+function withNested(objects: ObjectReader, minio: MinioDirectories): ObjectReader {
+  return {
+    async *names(prefix) {
+      const unlisted = new Set(minio.nested.values().filter((name) => name.startsWith(prefix)));
+      for await (const names of objects.names(prefix)) {
+        for (const name of names) {
+          unlisted.delete(name);
+          // Detects a wrong directory or an omitted drive. MinIO stores folder markers under another name.
+          if (!name.endsWith("/") && !minio.has(name) && (await objects.read(name)))
+            throw new Error(`no -minio-dir contains ${name}: specify the bucket's directory on every drive`);
+        }
+        yield names;
+      }
+      yield [...unlisted];
+    },
+    read: (name) => objects.read(name),
+  };
 }
 
 function objectsOf(
   service: CloudService<AwsCredentials>,
   { address, region }: S3StoreOptions,
-  { minioListsAll }: StorageAccess,
+  { minio }: StorageAccess,
 ): ObjectReader {
   const get = (target: string) => {
     const url = address + target;
@@ -52,7 +71,7 @@ function objectsOf(
           ...(token !== undefined && { "continuation-token": token }),
         });
         const { headers, bytes } = await service.exchange(get(`?${query}`));
-        if (!minioListsAll && /^MinIO/i.test(String(headers.server))) throw new Error(MINIO_HIDES);
+        if (!minio && /^MinIO/i.test(String(headers.server))) throw new Error(MINIO_HIDES);
         const xml = utf8Text(bytes);
         yield Array.from(xml.matchAll(/<Key>([^<]*)<\/Key>/g), ([, name = ""]) =>
           decodeURIComponent(name.replaceAll("+", " ")),

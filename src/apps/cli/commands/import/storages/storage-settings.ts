@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import type { StanzaShape } from "#lib/config-reader/key-table.ts";
 import { readValues } from "#lib/config-reader/read-values.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
+import type { MinioDirectories } from "./minio-directories.ts";
 
 /** Arguments by name, as written. */
 export type StorageSettings = ReadonlyMap<string, string>;
@@ -14,8 +15,8 @@ export interface StorageAccess {
   readonly warn: (line: string) => void;
   /** The operator states that the Consul token can read every key. */
   readonly tokenReadsAll?: boolean;
-  /** The operator states that no object is named like the directory of another. */
-  readonly minioListsAll?: boolean;
+  /** Reveals the objects that MinIO does not list. */
+  readonly minio?: MinioDirectories | undefined;
 }
 
 /** Parses the block as a Coffer server would. @throws Error that names the setting */

@@ -1,7 +1,7 @@
 // The storages that an old server has in a cloud are read as its own backends write them, at moto and at fakes that verify requests.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -10,6 +10,7 @@ import { test } from "node:test";
 import { azureEntries } from "#apps/cli/commands/import/storages/azure-storage.ts";
 import { dynamodbEntries, keyOfItem } from "#apps/cli/commands/import/storages/dynamodb-storage.ts";
 import { gcsEntries } from "#apps/cli/commands/import/storages/gcs-storage.ts";
+import { scanMinioDirectories } from "#apps/cli/commands/import/storages/minio-directories.ts";
 import { s3Entries } from "#apps/cli/commands/import/storages/s3-storage.ts";
 import { signedRequest } from "#integrations/clouds/aws/aws-request.ts";
 import type { EgressExchangeRequest } from "#sdk/logical/egress.ts";
@@ -64,21 +65,46 @@ test("a DynamoDB item keeps the trailing slash of the OIDC configuration's key",
   assert.equal(keyOfItem("logical/1/config", "config"), "logical/1/config/config");
 });
 
-test("an import from MinIO, which hides nested objects, needs confirmation", async () => {
-  await using server = createServer((_request, response) =>
-    response.setHeader("Server", "MinIO").end("<ListBucketResult/>"),
-  );
+test("an import from MinIO", async (story) => {
+  const root = mkdtempSync(join(tmpdir(), "coffer-import-"));
+  story.after(() => rmSync(root, { recursive: true }));
+  // The objects "old" and "old/gone" have only delete markers.
+  const stored = ["1/v/app", "1/v/app/db", "1/v/app/db/x/y", "1/w/a", "1/w/a/b"];
+  for (const path of [...stored, "2/v/z", "2/v/old", "2/v/old/deny", "2/v/old/gone"]) {
+    mkdirSync(join(root, path), { recursive: true });
+    writeFileSync(join(root, path, "xl.meta"), "");
+  }
+  await using server = createServer(({ url = "" }, response) => {
+    response.statusCode = /\/(old|gone)$/.test(url) ? 404 : 200;
+    response.setHeader("Server", "MinIO").end(url.includes("?") ? "<Key>v/app</Key><Key>v/z</Key>" : "data");
+  });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  const minio = access({
+  const bucket = access({
     endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     region: REGION,
     access_key: "a",
     secret_key: "b",
     bucket: "vault",
+    path: "v",
     s3_force_path_style: "true",
   });
-  await assert.rejects(Array.fromAsync(s3Entries(minio)), /Then add -minio-lists-all/);
-  assert.deepEqual(await Array.fromAsync(s3Entries({ ...minio, minioListsAll: true })), []);
+  async function keysWith(...drives: string[]): Promise<string[]> {
+    const minio = await scanMinioDirectories(drives.map((drive) => join(root, drive)));
+    return await Array.fromAsync(s3Entries({ ...bucket, minio }), ({ key }) => key);
+  }
+
+  await story.test("requires the bucket's directories", () =>
+    assert.rejects(Array.fromAsync(s3Entries(bucket)), /on each MinIO drive with -minio-dir/),
+  );
+  await story.test("includes objects nested below existing and deleted objects", async () => {
+    assert.deepEqual(await keysWith("1", "2"), ["app", "z", "app/db", "app/db/x/y", "old/deny"]);
+  });
+  await story.test("stops if a drive is omitted", () =>
+    assert.rejects(keysWith("1"), /no -minio-dir contains v\/z/),
+  );
+  await story.test("stops if a directory does not exist", () =>
+    assert.rejects(keysWith("1", "2", "3"), /Error reading -minio-dir/),
+  );
 });
 
 async function askAws(moto: Moto, service: string, request: EgressExchangeRequest): Promise<void> {
