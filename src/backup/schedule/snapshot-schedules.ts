@@ -138,9 +138,9 @@ export class SnapshotSchedules {
   }
 
   /**
-   * Checks that the newest snapshot of each schedule exists. The leader checks buckets; a local directory is
-   * checked by the node that wrote to it, or by the leader if that node has left. @returns problems by
-   * schedule
+   * Checks that the newest snapshot of each schedule exists and is not truncated. The leader checks buckets;
+   * a local directory is checked by the node that wrote to it, or by the leader if that node has left.
+   * @returns problems by schedule
    */
   async checkNewest(isLeader: boolean, isMember: (node: string) => boolean): Promise<Record<string, string>> {
     const { nodeId, thread } = this.#options;
@@ -157,11 +157,15 @@ export class SnapshotSchedules {
 
   async #problemOf({ schedule, status: { kept } }: NamedSchedule): Promise<string> {
     const file = kept.url.slice(kept.url.lastIndexOf("/") + 1);
-    // After a change of location, the run that the change started reports its own result.
-    const exists = async (storage: SnapshotStorage) => storage.urlOf(file) !== kept.url || storage.has(file);
+    const check = async (storage: SnapshotStorage): Promise<string> => {
+      // After a change of location, the run that the change started reports its own result.
+      if (storage.urlOf(file) !== kept.url) return "";
+      if (!(await storage.has(file))) return `the newest snapshot is missing: ${kept.url}`;
+      const isTruncated = await storage.isTruncated(file, kept.bytes);
+      return isTruncated ? `the newest snapshot is truncated: ${kept.url}` : "";
+    };
     try {
-      const isThere = await this.#withStorage(schedule, this.#timeout(CHECK_MS), exists);
-      return isThere ? "" : `the newest snapshot is missing: ${kept.url}`;
+      return await this.#withStorage(schedule, this.#timeout(CHECK_MS), check);
     } catch (error) {
       return `cannot check that ${kept.url} exists: ${messageOf(error)}`;
     }

@@ -21,6 +21,8 @@ export interface SnapshotStorage {
   open(name: string): AsyncIterable<Uint8Array>;
   names(): Promise<readonly string[]>;
   has(name: string): Promise<boolean>;
+  /** Does not read the whole snapshot. @param bytes its size when it was stored */
+  isTruncated(name: string, bytes: number): Promise<boolean>;
   remove(name: string): Promise<void>;
   close(): void;
 }
@@ -61,6 +63,10 @@ export class SnapshotFolder implements SnapshotStorage {
 
   async has(name: string): Promise<boolean> {
     return (await this.names()).includes(name);
+  }
+
+  async isTruncated(name: string, bytes: number): Promise<boolean> {
+    return (await this.sizeOf([name])) < bytes;
   }
 
   remove(name: string): Promise<void> {
@@ -142,6 +148,18 @@ export class SnapshotBucket implements SnapshotStorage {
   async has(name: string): Promise<boolean> {
     const folder = this.#folder + name.slice(0, -1);
     return (await this.#calls.list({ folder, after: "" }, 1)).includes(name.slice(-1));
+  }
+
+  /** Detects only an empty object, because the listing has no sizes. */
+  async isTruncated(name: string): Promise<boolean> {
+    try {
+      for await (const part of this.open(name)) if (part.length > 0) return false;
+      return true;
+    } catch (error) {
+      // The account may be write-only, or the object archived.
+      if (error instanceof ServiceRejection) return false;
+      throw error;
+    }
   }
 
   remove(name: string): Promise<void> {

@@ -150,6 +150,8 @@ test("a denied deletion is a warning and keeps the interval; a lost object is re
   assert.match(data.last_snapshot_warning, /cannot delete the old snapshot .*403/);
   assert.equal(Date.parse(data.next_snapshot_start) - Date.parse(data.snapshot_start), 6 * HOUR * 1000);
   assert.deepEqual(await schedules.checkNewest(true, () => true), {});
+  for (const name of objects.keys()) objects.set(name, Buffer.alloc(0));
+  assert.match((await schedules.checkNewest(true, () => true)).offsite ?? "", /is truncated/);
   objects.clear();
   assert.match((await schedules.checkNewest(true, () => true)).offsite ?? "", /is missing/);
 });

@@ -1,6 +1,6 @@
 // Retention deletes only snapshots that this schedule of this cluster wrote, and never the newest good one.
 import assert from "node:assert/strict";
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { seriesOf, snapshotName } from "#backup/schedule/plan.ts";
@@ -157,6 +157,12 @@ test("the node that wrote the newest snapshot reports when it is missing", async
   assert.match((await check("one", ["one", "two"])).daily ?? "", /the newest snapshot is missing: file:/);
   assert.deepEqual(await check("two", ["one", "two"]), {}, "another node cannot see that disk");
   assert.match((await check("two", ["two"])).daily ?? "", /is missing/, "the writer has left the cluster");
+});
+
+test("a truncated newest snapshot is reported", async () => {
+  const { schedules } = leading(await daily("cut", {}, 1), { nodeId: "one" });
+  truncateSync(join(folder, "cut", filesIn("cut")[0] ?? ""), 10);
+  assert.match((await schedules.checkNewest(true, () => true)).daily ?? "", /snapshot is truncated/);
 });
 
 test("each run has one audit entry, also a failed one", async () => {
