@@ -25,6 +25,8 @@ export interface ImportSource {
   readonly format: "snapshot" | "entries";
   /** `undefined`: not known in advance. */
   readonly totalBytes: number | undefined;
+  /** The old server's storage type, if the data comes over the network. */
+  readonly storageType?: string;
   /** The Raft index of `entries`, if they have one. */
   readonly index?: number | undefined;
   data(): AsyncIterable<Uint8Array>;
@@ -77,7 +79,7 @@ export async function findStorage(
     return await findSource(path ?? "");
   }
   const read = Object.hasOwn(STORAGES, type) ? STORAGES[type] : undefined;
-  if (read) return entries(() => notEmpty(read({ ...access, settings })));
+  if (read) return { ...entries(() => notEmpty(read({ ...access, settings }))), storageType: type };
   const known = [...Object.keys(STORAGES), "raft", "file"].join(", ");
   throw new CliError(
     `The storage "${type}" cannot be read, only ${known}: copy it into one of these with \`vault operator migrate\``,

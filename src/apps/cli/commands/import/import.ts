@@ -18,6 +18,7 @@ import { printTable, printValue } from "../../output/print.ts";
 import { megabytes, Progress } from "../../output/progress.ts";
 import { findSource, findStorage, type ImportSource } from "./import-source.ts";
 import { type OldConfig, readOldConfig } from "./old-config.ts";
+import { SourceUpload } from "./source-upload.ts";
 import { scanMinioDirectories } from "./storages/minio-directories.ts";
 
 const flags = {
@@ -202,13 +203,12 @@ async function prepare(call: ImportCall, source: ImportSource, given: JsonObject
     allow_rotation: call.flags["allow-rotation"] || plan,
     skip_unknown: call.flags["skip-unknown"],
   };
-  let sentBytes = 0;
-  let fault: Error | undefined;
-  let isSent = false;
+  const upload = new SourceUpload(source);
   const startedMs = Date.now();
   const id = encodeHex(secureRandom.bytes(8));
   using server = new ServerProgress(await call.client(), id);
   using _progress = new Progress(call.terminal, () => {
+    const { isSent, sentBytes } = upload;
     if (isSent) return server.text ?? "The server is reading the data";
     const { totalBytes } = source;
     const total = totalBytes
@@ -224,16 +224,7 @@ async function prepare(call: ImportCall, source: ImportSource, given: JsonObject
     setUint32At(length, 0, keys.length);
     yield length;
     yield keys;
-    try {
-      for await (const part of source.data()) {
-        yield part;
-        sentBytes += part.length;
-      }
-      isSent = true;
-    } catch (error) {
-      fault = error instanceof Error ? error : new Error(String(error));
-      throw error;
-    }
+    yield* upload.parts();
   }
   const request = call.request("Error importing the old server's data", (client) =>
     client.with({ timeoutMs: TIMEOUT_MS }).json({
@@ -244,8 +235,7 @@ async function prepare(call: ImportCall, source: ImportSource, given: JsonObject
     }),
   );
   const response = await request.catch((error: unknown) => {
-    // The request's own error only reports a truncated body.
-    throw fault ? new CliError(`Error reading the old server's data: ${fault.message}`, 2, fault) : error;
+    throw upload.explain(error);
   });
   const data = isJsonObject(response) ? response.data : undefined;
   if (!isJsonObject(data)) throw new CliError("the server's response contains no plan", 2);

@@ -15,7 +15,6 @@ export interface JsonResponse {
   readonly headers: WireResponse["headers"];
 }
 
-/** Below the time that the new cluster waits for data, so that the error names the storage. */
 const TIMEOUT_MS = 45_000;
 /** A page of the largest entries, in base64. */
 const MAX_RESPONSE_BYTES = 512 * 1024 * 1024;
