@@ -50,6 +50,7 @@ import { isCoreMount } from "../state/mount-entry.ts";
 import { UNLOCK_PATH } from "../state/namespace-record.ts";
 import type { StateCache } from "../state/state-cache.ts";
 import { Transaction } from "../state/transaction.ts";
+import type { WriteOrigin } from "../state/write-note.ts";
 import type { ResponseWrapping } from "../wrapping/response-wrapping.ts";
 import { type AuthorizedRequest, authorizeRequest } from "./authorize-request.ts";
 import { CoreCall, HandlerCall, type HandlerCallParts } from "./handler-call.ts";
@@ -117,7 +118,7 @@ export class Attempt {
   #responding: MaybePromise<CoreResponse> | undefined;
 
   constructor(dependencies: AttemptDependencies, pending: RoutedRequest, previous?: PreviousAttempt) {
-    const { request, principal } = pending;
+    const { request } = pending;
     this.request = request;
     this.#routed = pending;
     this.#dependencies = dependencies;
@@ -130,7 +131,7 @@ export class Attempt {
       nowMs: dependencies.logTimeMs(),
       isRetry: previous !== undefined,
       requestId: request.id,
-      writtenBy: dependencies.hasDrSecondary() ? { request, accessor: principal?.entry.accessor } : undefined,
+      writtenBy: dependencies.hasDrSecondary() ? writeOriginOf(pending) : undefined,
     });
   }
 
@@ -513,4 +514,10 @@ export class Attempt {
       ? new CoreCall(this.#callParts, this.operation, fields, login)
       : new HandlerCall(this.#callParts, this.operation, fields, login);
   }
+}
+
+/** Internal requests of nodes are background work. Their KMIP requests, in contrast, come from clients. */
+export function writeOriginOf({ request, principal }: RoutedRequest): WriteOrigin {
+  const isBackground = request.isFromNode && request.path.startsWith("sys/internal/");
+  return isBackground ? {} : { request, accessor: principal?.entry.accessor };
 }

@@ -3,6 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type HostedMountsInput, hostedServices } from "#apps/server/request/plugins/hosted-services.ts";
 import { StoredLocks } from "#core/lockout/stored-locks.ts";
+import { writeOriginOf } from "#core/pipeline/attempt.ts";
+import type { RoutedRequest } from "#core/pipeline/routed-request.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { Transactor } from "#core/state/transactor.ts";
 import { REQUEST_NOTE } from "#core/state/write-note.ts";
@@ -42,4 +44,11 @@ test("a lockout names its auth method, and not the user", async () => {
   await core.node.turns.during(locks.add({ mount: "auth_userpass_1", name: "ada" }, 1000));
   const targets = [{ type: "mount_accessor", id: "auth_userpass_1" }];
   assert.deepEqual(notes, [{ path: "sys/locked-users", accessor: "", operation: "lock", targets }]);
+});
+
+test("a node's internal request counts as background work, but a KMIP request does not", () => {
+  const notedPath = (path: string) =>
+    writeOriginOf({ request: { path, isFromNode: true } } as unknown as RoutedRequest).request?.path;
+  assert.equal(notedPath("sys/internal/site-root-key"), undefined);
+  assert.equal(notedPath("kmip/message/create"), "kmip/message/create");
 });
