@@ -78,7 +78,7 @@ export function assemble(options: AssembleOptions): ServerServices {
   const passwords = new PasswordPolicies({ cache, random: secureRandom });
   const copyReason = (): string | undefined => effectServices.effectsOwner.copyReason();
   const managedKeys = new ManagedKeys({ ...thread, copyReason });
-  const plugins = new PluginRegistry({ cache, programs: options.plugins });
+  const plugins = new PluginRegistry({ cache, programs: options.plugins, copyReason });
   const databases = databasePrograms(plugins, options.plugins);
   const router = new Router({
     cache,

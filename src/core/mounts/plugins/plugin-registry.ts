@@ -23,6 +23,8 @@ const byNumber = new Intl.Collator("en", { numeric: true });
 export interface PluginRegistryOptions {
   readonly cache: StateCache;
   readonly programs: PluginPrograms;
+  /** Why this restored copy is on hold, if it is. */
+  readonly copyReason?: () => string | undefined;
 }
 
 export interface Pin {
@@ -77,6 +79,9 @@ export class PluginRegistry {
     if (preferred === undefined) return undefined;
     const version = wanted === "" ? preferred : pluginVersion(wanted);
     const plugin = this.require({ type, name, version });
+    // The check starts the plugin's process.
+    const held = this.#options.copyReason?.();
+    if (held !== undefined) throwInvalid(held);
     const { paths, version: own } = await this.#options.programs.check(plugin);
     return { version, running: { version: plugin.version || own, sha256: plugin.sha256 }, paths };
   }

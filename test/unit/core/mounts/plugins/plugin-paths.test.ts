@@ -2,6 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { jwtEngine } from "#auth/jwt/jwt-engine.ts";
 import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
+import { PluginRegistry } from "#core/mounts/plugins/plugin-registry.ts";
+import type { StateCache } from "#core/state/state-cache.ts";
+import type { Transaction } from "#core/state/transaction.ts";
 import { cubbyholeEngine } from "#engines/cubbyhole/cubbyhole-engine.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import { catalogueCore } from "./stage/catalogue-core.ts";
@@ -55,4 +58,14 @@ test("without a plugin directory none can be added, and none is there to be remo
   assert.equal(rejected.status, 400);
   assert.deepEqual(rejected.errors, ["could not set plugin, plugin directory is not configured"]);
   assert.equal((await core.delete("sys/plugins/catalog/secret/mine")).status, 204);
+});
+
+test("a restored copy on hold does not start a plugin for a new mount", async () => {
+  const plugin = { type: "secret", name: "ledger", version: "" } as const;
+  const registry = new PluginRegistry({
+    cache: { read: () => ({ value: plugin }) } as unknown as StateCache,
+    programs: { isEnabled: true, check: () => assert.fail("the plugin was started") },
+    copyReason: () => "on hold",
+  });
+  await assert.rejects(registry.forNewMount({} as Transaction, plugin), /on hold/);
 });
