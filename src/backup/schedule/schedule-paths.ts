@@ -5,7 +5,6 @@ import type { Transaction } from "#core/state/transaction.ts";
 import { accountKeyFacts } from "#integrations/clouds/gcp/account-key.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { withoutSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Fields, FieldValues } from "#sdk/logical/fields/field.ts";
 import { keepFlag, keptOnRequest } from "#sdk/logical/fields/keep-flag.ts";
@@ -219,8 +218,6 @@ function scheduleOf(fields: FieldValues<typeof FIELDS>): Schedule {
   if (path_prefix.includes("\0")) throwInvalid("path_prefix: expected a path");
   if (type !== "local" && path_prefix.split("/").some((segment) => /^\.\.?$/.test(segment)))
     throwInvalid('path_prefix: must not contain "." or ".." segments');
-  if (type !== "local" && withoutSlashes(path_prefix).includes("//"))
-    throwInvalid('path_prefix: must not contain "//"');
   return {
     interval,
     retain,

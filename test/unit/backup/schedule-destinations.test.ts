@@ -45,7 +45,6 @@ test("unsafe and contradictory settings are rejected by name", async () => {
     [{ ...S3, aws_s3_enable_kms: true, aws_s3_server_side_encryption: true }, /at most one/],
     [{ ...S3, aws_s3_kms_key: "alias/k" }, /requires aws_s3_enable_kms/],
     [{ ...S3, path_prefix: "a/../b" }, /path_prefix: must not contain/],
-    [{ ...S3, path_prefix: "a//b" }, /path_prefix: must not contain/],
   ];
   for (const [settings, reason] of cases)
     assert.match(
