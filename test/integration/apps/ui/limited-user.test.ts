@@ -122,6 +122,12 @@ test("an imported .env file gets the name that the user enters, and a duplicate 
   assert.deepEqual((await root.get("/v1/secret/data/shop/dev/web")).expect(200).data.data, { A: "2" });
 });
 
+test("an import that skipped a secret does not advise deleting the file", { skip }, async () => {
+  await chooseFile("Choose a file", { name: "two.json", text: '{"web":{"A":"3"},"api":{"A":"4"}}' });
+  await press("Import 1");
+  await shown(/^Imported: 1. The file has data that was not imported/);
+});
+
 test("long names in an import fit a phone", { skip }, async () => {
   const size = page().viewportSize() ?? assert.fail("no viewport");
   await page().setViewportSize({ width: 375, height: 740 });

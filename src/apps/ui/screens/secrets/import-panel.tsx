@@ -153,7 +153,7 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
       {rejected && (
         <Notice kind="good">
           {fill(t.imported, { count: numberText(wanted.length - rejected.length) })}
-          {rejected.length === 0 && ` ${t.importedDeleteFile}`}
+          {` ${fileAdvice(plan, wanted.length - rejected.length)}`}
         </Notice>
       )}
       {rejected && rejected.length > 0 && <NotWritten all={rejected} />}
@@ -171,6 +171,13 @@ function Planned({ mount, folder, plan, onImported, onClose }: ImportPanelProps 
       )}
     </Form>
   );
+}
+
+/** The file may be the only copy of what was skipped. */
+function fileAdvice({ secrets, leftOut }: SecretFile, imported: number): string {
+  const isComplete =
+    imported === secrets.length && leftOut.every(({ why }) => why === "deleted" || why === "empty");
+  return isComplete ? t.importedDeleteFile : t.importedPartly;
 }
 
 function Found({ secret: { path, data }, isTaken }: { secret: FoundSecret; isTaken: boolean }) {
