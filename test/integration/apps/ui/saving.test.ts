@@ -218,11 +218,26 @@ test("metadata is saved with a policy that allows only the changed parameter", {
   await press("Change", form);
   await fill(form, { max_versions: "9" });
   const saved = narrow.waitForResponse(
-    (one) => one.request().method() === "POST" && one.url().endsWith("/db"),
+    (one) => one.request().method() === "POST" && one.url().endsWith("/db") && one.ok(),
   );
   await press("Save", form);
   await saved;
   assert.equal((await read("secret/metadata/db")).max_versions, 9);
+});
+
+test("a metadata write just before the form's own is not overwritten", { skip }, async () => {
+  const policy = 'path "secret/metadata/db" { capabilities = ["read", "update"] }';
+  await using editor = await pageWith("metadata", policy, "secrets/secret/db");
+  const form = panel("Metadata", editor);
+  await press("Change", form);
+  await fill(form, { max_versions: "7" });
+  await editor.route(/metadata\/db$/, async (route) => {
+    if (route.request().method() === "POST") await put("secret/metadata/db", { max_versions: 8 });
+    await route.continue();
+  });
+  await press("Save", form);
+  await form.getByRole("alert").waitFor();
+  assert.equal((await read("secret/metadata/db")).max_versions, 8);
 });
 
 test("a partly saved mount form lists only the unsaved change", { skip }, async () => {

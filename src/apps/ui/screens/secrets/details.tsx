@@ -76,7 +76,24 @@ function fieldsOf(rows: readonly Entry[], versions: VersionSettings): JsonObject
   return { custom_metadata: dataOf(rows), ...versionSettingsBody(versions) };
 }
 
-const CAS_REQUIRED = "metadata check-and-set parameter required";
+const CONFLICT = "metadata check-and-set parameter does not match";
+
+async function saveMetadata(path: string, shown: JsonObject, typed: JsonObject, retries = 2): Promise<void> {
+  const stored = await dataAt(path);
+  const current = fieldsOf(entriesOf(objectOf(stored.custom_metadata)), versionSettingsOf(stored));
+  const edited = editedFields(shown, typed, current);
+  if (!edited) return;
+  const write = (body: JsonObject) => send({ method: "POST", path, body, isRepeatable: true });
+  try {
+    await write({ ...edited, metadata_cas: stored.current_metadata_version });
+  } catch (error) {
+    // `allowed_parameters` may not include `metadata_cas`.
+    if (hasStatus(error, 403)) await write(edited);
+    else if (retries > 0 && hasStatus(error, 400) && error.message.startsWith(CONFLICT))
+      await saveMetadata(path, shown, typed, retries - 1);
+    else throw error;
+  }
+}
 
 function DetailsForm({ mount, path, metadata, onDone }: Omit<DetailsProps, "onChange"> & { onDone(): void }) {
   const [rows, setRows] = useState<readonly Entry[]>(() => [...entriesOf(metadata.custom), newEntry()]);
@@ -85,17 +102,7 @@ function DetailsForm({ mount, path, metadata, onDone }: Omit<DetailsProps, "onCh
   const [isChanged, setChanged] = useState(false);
   useUnsaved(isChanged);
   const submit = async (): Promise<void> => {
-    const at = `${mount.path}metadata/${path}`;
-    const stored = await dataAt(at);
-    const current = fieldsOf(entriesOf(objectOf(stored.custom_metadata)), versionSettingsOf(stored));
-    const edited = editedFields(shown, fieldsOf(rows, versions), current);
-    const write = (body: JsonObject) => send({ method: "POST", path: at, body, isRepeatable: true });
-    // `allowed_parameters` may not include `metadata_cas`, so it is sent only where it is required.
-    if (edited)
-      await write(edited).catch((error: unknown) => {
-        if (!hasStatus(error, 400) || !error.message.startsWith(CAS_REQUIRED)) throw error;
-        return write({ ...edited, metadata_cas: stored.current_metadata_version });
-      });
+    await saveMetadata(`${mount.path}metadata/${path}`, shown, fieldsOf(rows, versions));
     onDone();
   };
   return (
