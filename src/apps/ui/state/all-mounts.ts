@@ -1,6 +1,8 @@
 // Mounts for administrators, who may manage a mount without having access to anything in it.
+
+import { HELD } from "../api/client.ts";
 import { objectOf } from "../api/json.ts";
-import { orEmpty } from "../api/read.ts";
+import { unless } from "../api/read.ts";
 import { sendIfAllowed } from "./capabilities.ts";
 import { loadMounts, type Mount, mountOf, mounts } from "./mounts.ts";
 
@@ -8,8 +10,10 @@ const TABLES = { secret: ["sys/mounts", ""], auth: ["sys/auth", "auth/"] } as co
 
 async function tableOf(kind: Mount["kind"]): Promise<readonly Mount[]> {
   const [path, prefix] = TABLES[kind];
-  const table = await orEmpty(sendIfAllowed({ method: "GET", path, isQuiet: true }));
-  return Object.entries(table).map(([name, info]) => mountOf(kind, prefix + name, objectOf(info)));
+  const table = await unless([403, 404, HELD], sendIfAllowed({ method: "GET", path, isQuiet: true }));
+  return Object.entries(table?.data ?? {}).map(([name, info]) =>
+    mountOf(kind, prefix + name, objectOf(info)),
+  );
 }
 
 /** The mounts that the session can access, and those in the mount tables that it can read. */

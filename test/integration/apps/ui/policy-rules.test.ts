@@ -292,4 +292,18 @@ test("expiring certificates need only the documented permission", { skip }, asyn
   await page().getByText("soon.example.com").first().waitFor();
 });
 
+test("an officer without access to a KV mount checks who can read a secret", { skip }, async () => {
+  await userWith("payroll", 'path "secret/data/payroll" { capabilities = ["read"] }');
+  const officer = await userWith(
+    "auditor",
+    'path "sys/*" { capabilities = ["read", "list", "update", "sudo"] }',
+  );
+  await visit("policies/payroll", officer.client_token);
+  await page().getByLabel("Path", { exact: true }).fill("secret/payroll");
+  await page().keyboard.press("Enter");
+  await shown(/^Yes.*secret.data.payroll/);
+  await page().getByText("Who can read this?").click();
+  await page().locator("details.panel[open] .hint").waitFor();
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

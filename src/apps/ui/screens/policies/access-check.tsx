@@ -8,14 +8,14 @@ import { Choice, Field, Form, optionsOf } from "../../parts/field.tsx";
 import { Link } from "../../parts/link.tsx";
 import { Failure, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
-import { knownMounts } from "../../state/mounts.ts";
+import { allMounts } from "../../state/all-mounts.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { CAPABILITIES } from "./completion.ts";
 import { pathsIn } from "./known-paths.ts";
 import { apiPathOf } from "./kv-paths.ts";
 import { type SubjectKind, subjectNames, subjectOf } from "./subjects.ts";
-import { type Rule, rulesOf } from "./who-may.tsx";
+import { type Rule, rulesOf, WhoCanRead } from "./who-may.tsx";
 
 interface AccessResult {
   readonly path: string;
@@ -115,6 +115,8 @@ export function AccessCheck({ chosen, rejected }: AccessCheckProps) {
         </div>
       </Form>
       {result && <AccessResultView result={result} />}
+      {/* Users without access to a mount cannot open the secret's page. */}
+      {result?.capability === "read" && !rejected && <WhoCanRead path={result.path} />}
     </Panel>
   );
 }
@@ -128,7 +130,7 @@ interface Question {
 
 async function checkAccess({ who, whose, capability, path: typed }: Question): Promise<AccessResult> {
   const { path: target, logins, names, unknown = [], omitsEntity = false } = await subjectOf(who, whose);
-  const path = apiPathOf(typed, capability, await knownMounts());
+  const path = apiPathOf(typed, capability, await allMounts("secret"));
   const results = await Promise.all(
     logins.map(async (fields, at) => {
       const body = { paths: [path], explain: true, ...fields };

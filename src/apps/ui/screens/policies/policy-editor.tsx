@@ -10,7 +10,7 @@ import { Field, Form } from "../../parts/field.tsx";
 import { May } from "../../parts/may.tsx";
 import { Notice } from "../../parts/notice.tsx";
 import { existsError } from "../../parts/safe-write.ts";
-import { knownMounts } from "../../state/mounts.ts";
+import { allMounts } from "../../state/all-mounts.ts";
 import { useRedirect } from "../../state/place.ts";
 import { useUnsaved } from "../../state/unsaved.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
@@ -98,7 +98,7 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
 
 /** Warns about rules that are valid but have no effect. */
 function IneffectiveRules({ text }: { text: string }) {
-  const { value = [] } = useLoaded(async () => lostRules(text, await knownMounts()), [text]);
+  const { value = [] } = useLoaded(async () => lostRules(text, await allMounts("secret")), [text]);
   if (value.length === 0) return null;
   return (
     <Notice kind="bad">
