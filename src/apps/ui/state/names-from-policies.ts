@@ -1,5 +1,5 @@
 // Paths in the session's own policies, which lead to secrets in folders that may not be listed.
-import { isObject, objectOf, textsOf } from "../api/json.ts";
+import { isObject, type JsonObject, objectOf, textsOf } from "../api/json.ts";
 import { dataAt } from "../api/read.ts";
 import { session } from "../api/session.ts";
 import type { Mount } from "./mounts.ts";
@@ -21,12 +21,27 @@ function paths(): Promise<readonly string[]> {
   return loaded.paths;
 }
 
-async function load(): Promise<readonly string[]> {
-  // The session's policy paths are relative to the token's namespace.
+/** Policy paths are relative to the token's namespace. `inside` is the current namespace, relative to it. */
+async function ownRules(): Promise<{ data: JsonObject; inside: string }> {
   const home = session.value?.home ?? "";
-  const path = "sys/internal/ui/resultant-acl";
-  const data = await dataAt(path, { at: home });
-  const inside = namespace.value.slice(home.length);
+  const data = await dataAt("sys/internal/ui/resultant-acl", { at: home });
+  return { data, inside: namespace.value.slice(home.length) };
+}
+
+/** Whether lists at and below an API path are known to have no key filter. */
+export async function listsAllNames(path: string): Promise<boolean> {
+  const { data, inside } = await ownRules();
+  const folder = inside + path;
+  const rules = Object.entries({ ...objectOf(data.exact_paths), ...objectOf(data.glob_paths) }).filter(
+    ([of]) => folder.startsWith(of) || of.startsWith(folder),
+  );
+  const hasFilter = rules.some(([, rule]) => objectOf(rule).list_scan_response_keys_filter_path);
+  // The response omits rules with `+`, so finding no rule proves nothing.
+  return data.root === true || (rules.length > 0 && !hasFilter);
+}
+
+async function load(): Promise<readonly string[]> {
+  const { data, inside } = await ownRules();
   const open = (rules: unknown): [string, unknown][] =>
     Object.entries(objectOf(rules)).filter(
       ([, rule]) => isObject(rule) && !textsOf(rule.capabilities).includes("deny"),

@@ -10,7 +10,7 @@ const place = await startServerWithPage();
 const { address, complaints, page, root } = place;
 after(() => place[Symbol.asyncDispose]());
 
-const { agree, choose, logIn, open, panel, press, shown } = handsOn(page);
+const { agree, choose, logIn, open, panel, press, row, shown } = handsOn(page);
 
 async function put(path: string, body: object) {
   const response = (await root.put(`/v1/${path}`, body)).expect(200, 204);
@@ -304,6 +304,21 @@ test("an officer without access to a KV mount checks who can read a secret", { s
   await shown(/^Yes.*secret.data.payroll/);
   await page().getByText("Who can read this?").click();
   await page().locator("details.panel[open] .hint").waitFor();
+});
+
+test("a secret that a list filter hides is not compared as missing", { skip }, async () => {
+  for (const name of ["dev/db", "prod/db", "prod/web"])
+    await put(`secret/data/app/${name}`, { data: { a: "1" } });
+  const user = await userWith(
+    "filtered",
+    `path "secret/metadata/*" { capabilities = ["list"], list_scan_response_keys_filter_path = "{{ .path }}{{ .key }}" }
+    path "secret/metadata/app/dev/db" { capabilities = ["read"] }
+    path "secret/data/app/dev/db" { capabilities = ["read"] }`,
+  );
+  await visit("secrets/secret/app/", user.client_token);
+  await press("Compare environments");
+  await press("Compare");
+  await row(/^db a set no access$/);
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -3,6 +3,7 @@ import { forEachParallel } from "../../api/concurrency.ts";
 import { isObject, type JsonObject } from "../../api/json.ts";
 import { isAllowedNow } from "../../state/capabilities.ts";
 import type { Mount } from "../../state/mounts.ts";
+import { listsAllNames } from "../../state/names-from-policies.ts";
 import { byName } from "../../texts/texts.ts";
 import { readSecret, valuesPath } from "./kv.ts";
 import { listAll } from "./names.ts";
@@ -23,6 +24,8 @@ interface Listing {
   readonly names: ReadonlySet<string>;
   /** Folders that may not be listed, and so may contain any secret. */
   readonly denied: readonly string[];
+  /** False if a policy's list filter may hide secrets. */
+  readonly isUnfiltered: boolean;
 }
 
 export interface Environments {
@@ -38,14 +41,16 @@ export async function listEnvironments(mount: Mount, paths: readonly string[]): 
     const denied: string[] = [];
     const names = path.endsWith("/") ? await listAll(mount, path, denied) : [path];
     const relative = (name: string): string => name.slice(path.length);
-    return { names: new Set(names.map(relative)), denied: denied.map(relative) };
+    const listPath = `${mount.path}${mount.version === 2 ? "metadata/" : ""}${path}`;
+    const isUnfiltered = await listsAllNames(listPath).catch(() => false);
+    return { names: new Set(names.map(relative)), denied: denied.map(relative), isUnfiltered };
   };
   const listed = await Promise.all(paths.map(list));
   return { paths, listed, secrets: [...new Set(listed.flatMap(({ names }) => [...names]))].sort(byName) };
 }
 
-function mayHave({ names, denied }: Listing, secret: string): boolean {
-  return names.has(secret) || denied.some((folder) => secret.startsWith(folder));
+function mayHave({ names, denied, isUnfiltered }: Listing, secret: string): boolean {
+  return !isUnfiltered || names.has(secret) || denied.some((folder) => secret.startsWith(folder));
 }
 
 type Content = JsonObject | "missing" | "denied";
