@@ -103,6 +103,18 @@ test("a missing secret leads to the scheduled snapshots, and its folder is recov
   assert.deepEqual(await Promise.all(["shop/a", "shop/b", "shop/c"].map(read)), ["first", "first", "today"]);
 });
 
+test("a denied comparison names the compared path", { skip }, async () => {
+  const policy = 'path "sys/storage/raft/*" { capabilities = ["read", "list"] }';
+  (await root.put("/v1/sys/policies/acl/snapshots", { policy })).expect(204);
+  const { auth } = (await root.put("/v1/auth/token/create", { policies: ["snapshots"] })).json;
+  await using narrow = await place.anotherPage();
+  await narrow.goto(at("cluster/recover/"));
+  await logIn(narrow, auth.client_token);
+  await narrow.getByLabel("Path").fill("secret/");
+  await press("Compare", narrow);
+  await shown("To compare secret/, your policies must allow", narrow);
+});
+
 test("a comparison is not listed as a read of the secret", { skip }, async () => {
   const options = { file_path: join(folder, "audit.log") };
   (await root.put("/v1/sys/audit/file", { type: "file", options })).expect(204);

@@ -1,15 +1,17 @@
 // Compares a path with the loaded snapshot, and recovers what differs. Values are never shown.
 import { useEffect, useRef, useState } from "preact/hooks";
+import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { send } from "../../api/client.ts";
 import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
-import { unless } from "../../api/read.ts";
+import { hasStatus, unless } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Field, Form } from "../../parts/field.tsx";
 import { Failure, messageOf, Notice } from "../../parts/notice.tsx";
 import { ProgressBar } from "../../parts/progress-bar.tsx";
 import { type Column, Table } from "../../parts/table.tsx";
+import { isAllowedNow } from "../../state/capabilities.ts";
 import { namespace } from "../../state/namespace.ts";
 import { place } from "../../state/place.ts";
 import { useAction } from "../../state/use-loaded.ts";
@@ -56,7 +58,14 @@ async function compare(id: string, path: string, after = ""): Promise<Compared> 
   // Snapshots belong to the root namespace, so the paths of the request and the response start there.
   const query = { path: namespace.value + path, ...(after && { after }) };
   const relative = (one: string): string => one.slice(namespace.value.length);
-  const { data } = await send({ method: "GET", path: `${LOADED}/${id}/compare`, query });
+  const endpoint = `${LOADED}/${id}/compare`;
+  const { data } = await send({ method: "GET", path: endpoint, query }).catch(async (error: unknown) => {
+    // The server does not say whether it denied the endpoint or a compared path.
+    const isDenied = hasStatus(error, 403) && error.message === PERMISSION_DENIED;
+    throw isDenied && (await isAllowedNow(endpoint, ["read"]))
+      ? new Error(fill(t.compareDenied, { path }))
+      : error;
+  });
   const deleted = (one: string): Difference => ({
     path: relative(one),
     text: t.deletedSince,
