@@ -218,6 +218,19 @@ test("a folder's actions cover all secrets when the page size does not divide a 
   assert.match(await question.innerText(), /Secrets found: 1,003/);
 });
 
+test("secrets are counted once when a later page of a scan is denied", { skip }, async () => {
+  await visit("secrets/secret/many/", "root");
+  await page().route(/scan=true.*after=/, (route) => route.fulfill({ status: 403, json: {} }));
+  await choose("Delete permanently");
+  assert.match(
+    await page()
+      .getByText(/Secrets found/)
+      .innerText(),
+    /Secrets found: 1,003/,
+  );
+  await page().unrouteAll();
+});
+
 test("a list that needs approval for each page is never shown as complete", { skip }, async () => {
   for (const name of ["a", "b", "c"]) await put(`secret/data/guarded/${name}`, { data: { x: "1" } });
   const { approveAll } = await controlled("guards", "read");

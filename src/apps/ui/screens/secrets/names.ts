@@ -92,7 +92,10 @@ async function walkNames(
         mount.version === 2
           ? scanned({ path: `${mount.path}metadata/${folder}`, limit: SCANNED })
           : [(await sendIfAllowed({ method: "SCAN", path: mount.path + folder })).data];
-      for await (const { keys } of responses) take(textsOf(keys).map((name) => folder + name));
+      const pages: (readonly string[])[] = [];
+      for await (const { keys } of responses) pages.push(textsOf(keys));
+      // If a later page fails, the folder is listed from the start.
+      take(pages.flat().map((name) => folder + name));
       return true;
     } catch (error) {
       if (hasStatus(error, 403, HELD)) mayScan = false;
