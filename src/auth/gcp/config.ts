@@ -156,6 +156,7 @@ export function readConfig(cachedStorage: ReadStorageView): Config {
 
 export const configPath = definePath<GcpLogin>()(fields, {
   pattern: "config",
+  changesAccess: true,
   takesBounds: true,
   summary: "Access to Google Cloud, aliases and metadata.",
   operations: {

@@ -50,6 +50,7 @@ type Given = FieldValues<typeof configFields>;
 
 export const configPath = definePath<Jwt>()(configFields, {
   pattern: "config",
+  changesAccess: true,
   takesBounds: true,
   summary: "Configuration of the token issuer.",
   operations: {

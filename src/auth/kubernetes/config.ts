@@ -66,6 +66,7 @@ export function readConfig(storage: ReadStorageView): ClusterConfig | undefined 
 
 export const configPath = definePath<Kubernetes>()(configFields, {
   pattern: "config",
+  changesAccess: true,
   takesBounds: true,
   summary: "Kubernetes API connection configuration.",
   operations: {

@@ -3,7 +3,7 @@ import { isKvType } from "#sdk/logical/kv-type.ts";
 import type { ActivityEvent, FoundEvent } from "./activity-event.ts";
 import { type AccessPaths, changesAccess } from "./permission-paths.ts";
 
-/** `secrets`: changes of kv secrets. `rights`: changes of policies, groups, entities, roles and users. */
+/** `secrets`: changes of kv secrets. `rights`: writes to the paths of `permission-paths.ts`. */
 export const ACTIVITY_KINDS = {
   read: ({ deed }) => deed === "read",
   write: ({ deed }) => deed === "write",

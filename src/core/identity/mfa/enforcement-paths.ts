@@ -54,6 +54,7 @@ const listPath = systemPath({
 const enforcementPath = (identity: Identity) =>
   systemPath(FIELDS, {
     pattern: "mfa/login-enforcement/:name",
+    changesAccess: true,
     takesBounds: true,
     summary: "Manage an MFA login enforcement.",
     operations: {

@@ -19,6 +19,7 @@ test("permission changes are the paths that are declared as such, or that have a
     "auth/token": of(mounts.engineOf("auth", "token")),
     "auth/userpass": of(userpassEngine),
     "auth/approle": of(approleEngine),
+    "auth/jwt": of(ENGINES.find(({ type }) => type === "jwt")),
   };
   const isCounted = (path: string): boolean => {
     const mountType = path.split("/")[1];
@@ -34,6 +35,10 @@ test("permission changes are the paths that are declared as such, or that have a
     "identity/entity-alias",
     "identity/group/id/1",
     "identity/group-alias/id/1",
+    "identity/mfa/login-enforcement/staff",
+    "identity/oidc/assignment/staff",
+    "identity/oidc/client/wiki",
+    "auth/jwt/config",
     "sys/policies/acl/team/ops",
     "sys/auth/a/b/tune",
     "auth/token/roles/ci",
