@@ -31,7 +31,7 @@ export interface Activity {
   readonly path: string;
   /** Only a secret's metadata was accessed, not its values. */
   readonly isAboutDetails: boolean;
-  /** The KV v2 segment that `path` omits, such as `destroy`; empty if there is none. */
+  /** The KV v2 segment that `path` omits, such as `destroy`, or `config` for the mount's settings. */
   readonly part: string;
   /** Its screen below /ui/; `undefined` if there is none in the current namespace. */
   readonly to: string | undefined;
@@ -107,6 +107,9 @@ const PARTS = /^(data|metadata|subkeys|delete|undelete|destroy|detailed-metadata
 
 function shownPath(path: string, mounts: readonly Mount[]) {
   const [mount, rest] = findMount(mounts, path) ?? [];
+  // A secret named `config` has the same display path.
+  if (mount?.version === 2 && rest === "config")
+    return { path, to: screenOf(mount.path), isAboutDetails: false, part: rest };
   const part = mount?.version === 2 ? PARTS.exec(rest ?? "")?.[1] : undefined;
   const shown = part === undefined ? path : `${mount?.path}${rest?.slice(part.length + 1)}`;
   const isAboutDetails = part !== undefined && /meta|sub/.test(part) && !path.endsWith("/");

@@ -126,3 +126,12 @@ test("a login that awaits MFA is not listed as successful", { skip }, async () =
   await press("Show");
   await row(/Login auth\/guarded\/login\/bob MFA required/);
 });
+
+test("a mount's settings are told apart from a secret named config", { skip }, async () => {
+  (await root.put("/v1/secret/config", { max_versions: 5 })).expect(204);
+  (await root.put("/v1/secret/data/config", { data: { a: "1" } })).expect(200);
+  await open("");
+  await open("cluster/activity/");
+  await row(/Write mount settings secret\/config OK/);
+  await row(/Write secret\/config OK/);
+});

@@ -15,6 +15,8 @@ const ACTIONS: Readonly<Record<Activity["kind"], string>> = {
 
 /** By kind and KV v2 path segment. The path column omits the segment, so the operation must name it. */
 const KV_ACTIONS: Readonly<Record<string, string>> = {
+  "read config": t.actionReadConfig,
+  "write config": t.actionWriteConfig,
   "write delete": t.actionDelete,
   "write undelete": t.undelete,
   "write destroy": t.destroy,
