@@ -58,9 +58,11 @@ test("a program logs in with a new secret ID, which may also come in a wrapping 
   const { auth } = await put("auth/approle/login", { role_id, secret_id });
   assert.deepEqual([auth.policies, auth.lease_duration], [["default"], 1200]);
   await fresh.getByLabel("Return the response in a wrapping token").check();
+  await fresh.getByLabel("Wrapping token TTL").fill("10m");
   await press("Create", fresh);
   await press("Show token", fresh);
   const token = await fresh.locator(".masked .value").first().innerText();
+  assert.equal((await put("sys/wrapping/lookup", { token })).data.creation_ttl, 600);
   assert.ok((await put("sys/wrapping/unwrap", { token })).data.secret_id);
 });
 

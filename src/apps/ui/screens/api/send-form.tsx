@@ -287,11 +287,14 @@ const WRAP_TTL = "30m";
 
 function WrapChoice({ ttl, onTtl }: { ttl: string | undefined; onTtl(ttl: string | undefined): void }) {
   return (
-    <Check
-      label={t.wrapAnswer}
-      isOn={ttl !== undefined}
-      onChange={(isOn) => onTtl(isOn ? WRAP_TTL : undefined)}
-      hint={t.wrapAnswerHint}
-    />
+    <>
+      <Check
+        label={t.wrapAnswer}
+        isOn={ttl !== undefined}
+        onChange={(isOn) => onTtl(isOn ? WRAP_TTL : undefined)}
+        hint={t.wrapAnswerHint}
+      />
+      {ttl !== undefined && <Field label={t.wrapTtl} value={ttl} onValue={onTtl} required isCode />}
+    </>
   );
 }

@@ -109,6 +109,7 @@ function Opened({ response, onDone }: { response: ApiResponse; onDone(): void })
 }
 
 const TIMES = [
+  { value: "5m", text: t.fiveMinutes },
   { value: "1h", text: t.oneHour },
   { value: "24h", text: t.oneDay },
   { value: "168h", text: t.oneWeek },
