@@ -53,6 +53,14 @@ async function load(): Promise<readonly string[]> {
   );
 }
 
+/** The folders below an API path that the policies contain, relative to it. */
+export async function foldersInPolicies(base: string): Promise<readonly string[]> {
+  const below = (await paths())
+    .filter((path) => path.startsWith(base))
+    .map((path) => path.slice(base.length));
+  return below.filter((path) => path.endsWith("/"));
+}
+
 function basesOf(mount: Mount): readonly string[] {
   return mount.version === 2 ? ["data/", "metadata/"].map((part) => mount.path + part) : [mount.path];
 }

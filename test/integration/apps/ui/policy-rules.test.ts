@@ -295,6 +295,23 @@ test("the leases page covers mounts that the operator cannot access", { skip }, 
     .waitFor();
 });
 
+test("an operator lists and revokes the leases of one prefix", { skip }, async () => {
+  const user = await userWith(
+    "host-leases",
+    `path "sys/leases/lookup/hosts/creds/otp/*" { capabilities = ["list", "sudo"] }
+    path "sys/leases/revoke/hosts/*" { capabilities = ["update"] }`,
+  );
+  await visit("cluster/leases/", user.client_token);
+  await shown("only the prefixes that your policies allow");
+  await page()
+    .getByRole("link", { name: /^hosts.creds.otp./ })
+    .click();
+  await press("Revoke");
+  const revoked = page().waitForResponse(/sys.leases.revoke/);
+  await agree("Revoke");
+  assert.equal((await revoked).status(), 204);
+});
+
 test("expiring certificates need only the documented permission", { skip }, async () => {
   await put("sys/mounts/pki", { type: "pki", config: { max_lease_ttl: "87600h" } });
   await put("pki/root/generate/internal", { common_name: "root", key_type: "ec", ttl: "8760h" });

@@ -50,7 +50,7 @@ const WRITES: Readonly<Record<string, readonly (keyof typeof CHECKS | Stated)[]>
   "screens/cluster/audit.tsx": ["asks", "rejected"],
   "screens/cluster/cluster.tsx": ["asks", "asks", "asks"],
   "screens/cluster/failover.tsx": ["caller", "caller"],
-  "screens/cluster/leases.tsx": ["asks", "caller", "named", "asks", "adds"],
+  "screens/cluster/leases.tsx": ["caller", "asks", "named", "adds"],
   "screens/cluster/node-table.tsx": ["asks"],
   "screens/cluster/recover.tsx": ["rejected"],
   "screens/cluster/snapshot-comparison.tsx": ["caller", "asks"],

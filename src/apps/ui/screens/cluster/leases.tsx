@@ -1,4 +1,4 @@
-import { useMemo } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { type ApiResponse, send } from "../../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
@@ -12,6 +12,7 @@ import { Failure, Waiting } from "../../parts/notice.tsx";
 import { NAME_COLUMN, type PickItem, PickList, TIME_COLUMNS } from "../../parts/pick-list.tsx";
 import { allMounts } from "../../state/all-mounts.ts";
 import { isAllowed, sendIfAllowed } from "../../state/capabilities.ts";
+import { foldersInPolicies } from "../../state/names-from-policies.ts";
 import { namespace } from "../../state/namespace.ts";
 import { useRedirect } from "../../state/place.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
@@ -31,6 +32,7 @@ export function Leases({ segments }: { segments: readonly string[] }) {
   );
 }
 
+const LOOKUP = "sys/leases/lookup/";
 const PAGE = 1000;
 
 const COLUMNS = [NAME_COLUMN, { title: t.columnOwner, value: ({ more }: PickItem) => more }, ...TIME_COLUMNS];
@@ -38,7 +40,7 @@ const COLUMNS = [NAME_COLUMN, { title: t.columnOwner, value: ({ more }: PickItem
 async function readPart(path: string, after: string): Promise<PartOfList<PickItem>> {
   const query = { limit: String(PAGE), ...(after !== "" && { after }) };
   const read = (method: "SCAN" | "LIST"): Promise<JsonObject> =>
-    fetchList({ method, path: `sys/leases/lookup/${path}`, query }, sendIfAllowed);
+    fetchList({ method, path: LOOKUP + path, query }, sendIfAllowed);
   // A scan omits the leases of tokens.
   const data = await read(path.startsWith("auth/") ? "LIST" : "SCAN").catch((error: unknown) => {
     // Vault's policies have no `scan` capability, so this lists one prefix at a time.
@@ -61,19 +63,36 @@ async function readPart(path: string, after: string): Promise<PartOfList<PickIte
   return { items, next: keys.length < PAGE ? undefined : keys.at(-1) };
 }
 
+/** The outermost prefixes that the session can list, sorted, and whether they omit a mount. */
+async function allowedPrefixes(): Promise<{ prefixes: readonly string[]; isPartial: boolean }> {
+  const [all, named] = await Promise.all([
+    allMounts("secret", "auth"),
+    foldersInPolicies(LOOKUP).catch(() => []),
+  ]);
+  const mounts = all.filter((mount) => !isKv(mount)).map(({ path }) => path);
+  const candidates = [...new Set(["", ...mounts, ...named])].sort();
+  const mayList = await Promise.all(
+    candidates.map((path) => isAllowed((LOOKUP + path).slice(0, -1), ["list", "sudo"])),
+  );
+  const allowed = candidates.filter((_, at) => mayList[at]);
+  const prefixes = allowed.filter((path) => !allowed.some((one) => one !== path && path.startsWith(one)));
+  return { prefixes, isPartial: mounts.some((path) => !prefixes.some((one) => path.startsWith(one))) };
+}
+
 /**
  * Reads all leases. A rule of the `default` policy hides the top-level prefix even from users whose other
- * policies allow everything, so they read one mount at a time.
+ * policies allow everything, so they read one prefix at a time.
  */
-async function readAll(after: string): Promise<PartOfList<PickItem>> {
-  const paths = (await allMounts("secret", "auth")).filter((mount) => !isKv(mount)).map(({ path }) => path);
-  const mayList = await Promise.all([
-    isAllowed("sys/leases/lookup", ["list", "sudo"]),
-    ...paths.map((path) => isAllowed(`sys/leases/lookup/${path}`, ["list", "sudo"])),
-  ]);
-  if (mayList[0] || !mayList.slice(1).every(Boolean)) return readPart("", after);
+async function readAll(
+  after: string,
+  onPartial: (isPartial: boolean) => void,
+): Promise<PartOfList<PickItem>> {
+  const { prefixes, isPartial } = await allowedPrefixes();
+  // Without any prefix, this reports the denial.
+  if (!prefixes[0]) return readPart("", after);
+  onPartial(isPartial);
   const items: PickItem[] = [];
-  for (const path of paths.sort().filter((one) => one > after || after.startsWith(one))) {
+  for (const path of prefixes.filter((one) => one > after || after.startsWith(one))) {
     const part = await readPart(path, after.startsWith(path) ? after.slice(path.length) : "");
     items.push(...part.items.map((item) => ({ ...item, name: item.key })));
     if (part.next !== undefined) return { items, next: path + part.next };
@@ -81,8 +100,20 @@ async function readAll(after: string): Promise<PartOfList<PickItem>> {
   return { items, next: undefined };
 }
 
+/** A policy can limit revocation to a prefix only if the lease ID is in the path. */
+async function revokeLease(id: string): Promise<unknown> {
+  const path = "sys/leases/revoke";
+  const command = `vault lease revoke ${shellWord(id)}`;
+  const isInBody = await isAllowed(path, ["write"]);
+  return send({
+    method: "POST",
+    ...(isInBody ? { path, body: { lease_id: id }, command } : { path: `${path}/${id}` }),
+  });
+}
+
 function LeaseFolder({ path }: { path: string }) {
-  const found = usePages((after) => (path === "" ? readAll(after) : readPart(path, after)), path);
+  const [isPartial, setPartial] = useState(false);
+  const found = usePages((after) => (path === "" ? readAll(after, setPartial) : readPart(path, after)), path);
   const leases = useMemo(
     () => ({ ...found, items: found.items?.filter(({ name }) => !name.endsWith("/")) }),
     [found.items, found.isLoading, found.error],
@@ -95,8 +126,6 @@ function LeaseFolder({ path }: { path: string }) {
       await send({ method: "POST", path: `sys/leases/revoke-prefix/${path.replace(/\/$/, "")}`, command });
       found.reload();
     });
-  const revoke = (lease_id: string): Promise<unknown> =>
-    send({ method: "POST", path: "sys/leases/revoke", body: { lease_id } });
   return (
     <>
       <Head
@@ -117,6 +146,7 @@ function LeaseFolder({ path }: { path: string }) {
         )}
       </Head>
       <Failure error={ending.error} />
+      {isPartial && <p class="hint">{t.leasesPartial}</p>}
       <Folders path={path} items={found.items ?? []} />
       {/* All of them may be in folders below. */}
       {!(leases.items?.length === 0 && found.items?.length) && (
@@ -126,7 +156,7 @@ function LeaseFolder({ path }: { path: string }) {
           columns={COLUMNS}
           empty={t.noLeases}
           question={t.revokeLeasesQuestion}
-          revoke={revoke}
+          revoke={revokeLease}
         />
       )}
     </>
@@ -162,8 +192,7 @@ function Lease({ id }: { id: string }) {
   const revoke = (): Promise<void> =>
     run(async () => {
       if (!(await confirmed(fill(t.revokeLeaseQuestion, { id }), t.revoke))) return;
-      const command = `vault lease revoke ${shellWord(id)}`;
-      await send({ method: "POST", path: "sys/leases/revoke", body: { lease_id: id }, command });
+      await revokeLease(id);
       redirect(`cluster/leases/${id.slice(0, id.lastIndexOf("/") + 1)}`);
     });
   const data = found.value?.data;
