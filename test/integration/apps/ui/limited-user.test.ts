@@ -183,4 +183,13 @@ test("an SSH role that cannot be read offers the action that the policy allows",
   await labelled(page(), "ip").waitFor();
 });
 
+test("the latest version is deleted with a rule for data/ only", { skip }, async () => {
+  const policy = 'path "secret/data/shop/*" { capabilities = ["read", "delete"] }';
+  await visitWith("deleter", policy, "secrets/secret/shop/prod/db");
+  await choose("Delete the latest version");
+  const deleted = page().waitForResponse((one) => one.request().method() === "DELETE");
+  await agree("Delete");
+  assert.equal((await deleted).status(), 204);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -94,6 +94,7 @@ const WRITES: Readonly<Record<string, readonly (keyof typeof CHECKS | Stated)[]>
 const CALLERS: Readonly<Record<string, readonly string[]>> = {
   writeSecret: ["kv.ts", "secret-editor.tsx", "transfer.ts", "versions.tsx"],
   replaceSecret: ["kv.ts", "transfer.ts"],
+  deleteSecret: ["kv.ts", "secret-screen.tsx"],
   removeSecret: ["kv.ts", "secret-screen.tsx", "transfer.ts"],
   changeVersions: ["kv.ts", "versions.tsx"],
   uploadFile: ["recover.tsx", "snapshots.tsx", "transfer-file.ts"],

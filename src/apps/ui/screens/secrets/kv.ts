@@ -199,7 +199,7 @@ function metadataOf(data: JsonObject): Metadata {
 }
 
 /** Deletes the newest version, or in version 1 the whole secret. */
-async function deleteSecret(mount: Mount, path: string): Promise<void> {
+export async function deleteSecret(mount: Mount, path: string): Promise<void> {
   const command = kvCommand("delete", mount, path);
   await send({ method: "DELETE", path: valuesPath(mount, path), command });
 }

@@ -30,7 +30,7 @@ import { LookInSnapshot } from "../cluster/recover.tsx";
 import { SUBJECTS, WhoCanRead } from "../policies/who-may.tsx";
 import { ShareForm } from "../share/one-time-link.tsx";
 import { Details } from "./details.tsx";
-import { aclPaths, readMetadata, readSecret, removeSecret, valuesPath } from "./kv.ts";
+import { aclPaths, deleteSecret, readMetadata, readSecret, removeSecret, valuesPath } from "./kv.ts";
 import { listPage } from "./names.ts";
 import { SecretEditor } from "./secret-editor.tsx";
 import { SecretValues } from "./secret-values.tsx";
@@ -135,6 +135,7 @@ function Buttons({ mount, path, found, open, onOpen }: ButtonsProps) {
           path={path}
           data={secret.value.data}
           onTransfer={() => onOpen("transfer")}
+          onDeleted={mount.version === 2 && found.editing.isCurrent ? found.reload : undefined}
         />
       )}
     </>
@@ -251,9 +252,11 @@ interface SecretMenuProps {
   path: string;
   data: JsonObject | undefined;
   onTransfer(): void;
+  /** `undefined` unless the latest version of a KV v2 secret is shown. */
+  onDeleted: (() => void) | undefined;
 }
 
-function SecretMenu({ mount, path, data, onTransfer }: SecretMenuProps) {
+function SecretMenu({ mount, path, data, onTransfer, onDeleted }: SecretMenuProps) {
   const redirect = useRedirect();
   const { error, run } = useAction();
   const [isCopied, copyNow] = useCopied();
@@ -263,6 +266,12 @@ function SecretMenu({ mount, path, data, onTransfer }: SecretMenuProps) {
       if (!(await confirmed(fill(t.removeQuestion, { path: mount.path + path }), t.removeForGood))) return;
       await removeSecret(mount, path);
       redirect(`secrets/${mount.path}${path.slice(0, path.lastIndexOf("/") + 1)}`);
+    });
+  const deleteLatest = (): Promise<void> =>
+    run(async () => {
+      if (!(await confirmed(fill(t.deleteLatestQuestion, { path: mount.path + path }), t.delete))) return;
+      await deleteSecret(mount, path);
+      onDeleted?.();
     });
   return (
     <>
@@ -287,6 +296,11 @@ function SecretMenu({ mount, path, data, onTransfer }: SecretMenuProps) {
           </>
         )}
         <RequestWriteAccess path={valuesPath(mount, path)} />
+        {onDeleted && (
+          <May to={["delete"]} at={valuesPath(mount, path)}>
+            <Button text={t.deleteLatest} onClick={deleteLatest} />
+          </May>
+        )}
         <May to={["delete"]} at={`${mount.path}${mount.version === 2 ? "metadata/" : ""}${path}`}>
           <Button class="danger" text={t.removeForGood} onClick={remove} />
         </May>
