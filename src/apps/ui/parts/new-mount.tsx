@@ -1,13 +1,14 @@
-// Enables a secrets engine or auth method. The types come from the server.
+// Enables a secrets engine or auth method. Without the plugin catalog, it offers the built-in types.
 import { useState } from "preact/hooks";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { send } from "../api/client.ts";
 import { textsOf } from "../api/json.ts";
-import { dataAt } from "../api/read.ts";
+import { orEmpty } from "../api/read.ts";
+import { sendIfAllowed } from "../state/capabilities.ts";
 import { loadMounts, type Mount, mounts } from "../state/mounts.ts";
 import { useRedirect } from "../state/place.ts";
 import { useLoaded } from "../state/use-loaded.ts";
-import { descriptionOf } from "../texts/catalog.ts";
+import { CATALOG, descriptionOf } from "../texts/catalog.ts";
 import { t } from "../texts/texts.ts";
 import { Check, Choice, Field } from "./field.tsx";
 import { Failure } from "./notice.tsx";
@@ -22,8 +23,9 @@ interface NewMountProps {
 }
 
 async function typesOf(kind: Mount["kind"]): Promise<readonly string[]> {
-  const data = await dataAt("sys/plugins/catalog");
-  return textsOf(data[kind]);
+  const data = await orEmpty(sendIfAllowed({ method: "GET", path: "sys/plugins/catalog", isQuiet: true }));
+  const builtIn = CATALOG.filter((one) => one.kind === kind).map(({ type }) => type);
+  return data[kind] ? textsOf(data[kind]) : builtIn;
 }
 
 export function NewMount({ kind, first, onClose }: NewMountProps) {

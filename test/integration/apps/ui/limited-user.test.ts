@@ -192,4 +192,10 @@ test("the latest version is deleted with a rule for data/ only", { skip }, async
   assert.equal((await deleted).status(), 204);
 });
 
+test("the built-in engines are offered without access to the plugin catalog", { skip }, async () => {
+  await visitWith("mounter", 'path "sys/mounts/*" { capabilities = ["update"] }', "secrets/");
+  await press("Enable an engine");
+  await labelled(page(), "type").selectOption("totp");
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
