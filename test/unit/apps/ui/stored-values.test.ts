@@ -11,6 +11,9 @@ import {
   typedOf,
 } from "#apps/ui/screens/api/field-values.ts";
 import { type ApiField, pathsIn } from "#apps/ui/screens/api/open-api.ts";
+import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
+import { openApiOf } from "#core/help/open-api.ts";
+import type { AnyPath } from "#sdk/logical/path.ts";
 
 function field(name: string, type: string, more: Partial<ApiField> = {}): ApiField {
   const plain = { description: "", isDuration: false, isSensitive: false, options: [], byDefault: undefined };
@@ -57,6 +60,18 @@ test("a repeated claim allows each of its values", () => {
 test("other maps reject a repeated key", () => {
   const input = form([field("metadata", "object")], {}, { metadata: "team=a\nteam=b" });
   assert.throws(() => bodyOf(input), { field: "metadata", reason: "nameTwice", subject: "team" });
+});
+
+test("a token setting is saved under the name that it was written with", () => {
+  const declared = userpassEngine.paths as AnyPath<unknown>[];
+  const paths = pathsIn(openApiOf([{ base: "/", parameters: [], paths: declared }]));
+  const { fields = [] } = paths.find(({ template }) => /^users\/[^/]+$/.test(template)) ?? {};
+  const stored = { policies: ["a"], token_policies: ["a"], ttl: 60, token_ttl: 60, token_max_ttl: 600 };
+  assert.deepEqual(bodyOf(form([...fields], stored, { token_ttl: "2m" })), {
+    policies: ["a"],
+    ttl: "2m",
+    token_max_ttl: 600,
+  });
 });
 
 const ROLE = [field("policies", "array"), field("note", "string")];

@@ -85,11 +85,13 @@ export function bodyOf({ fields, typed, before, stored }: Sent): JsonObject {
     const { name } = field;
     const [value = "", first = ""] = [typed[name], before[name]];
     if (value === KEPT) return field.hasKeepFlag ? [[`${name}_set`, true]] : [];
-    if (value !== first) return [[name, sentValue(field, value)]];
+    // Reads return a deprecated name only until the setting is written under its current name.
+    const key = field.oldName && typedValue(field, stored?.[field.oldName]) !== "" ? field.oldName : name;
+    if (value !== first) return [[key, sentValue(field, value)]];
     // Not converted to text and back, which could alter it.
     const kept = stored?.[name] ?? undefined;
     const isSet = value !== "" || kept === 0 || typedValue(field, field.byDefault) !== "";
-    return kept !== undefined && isSet && !PROVIDER_ISSUER.test(`${name} ${value}`) ? [[name, kept]] : [];
+    return kept !== undefined && isSet && !PROVIDER_ISSUER.test(`${name} ${value}`) ? [[key, kept]] : [];
   });
   return Object.fromEntries(given);
 }

@@ -51,6 +51,7 @@ function fieldsOf(operation: JsonObject): readonly ApiField[] {
   const fields = Object.entries(all).map(([name, value]): ApiField => {
     const field = objectOf(value);
     const description = textOf(field.description).replaceAll("`", "");
+    const oldName = name.replace(/^token_/, "");
     return {
       name,
       type: textOf(field.type),
@@ -60,6 +61,7 @@ function fieldsOf(operation: JsonObject): readonly ApiField[] {
       options: field.type === "string" && OPEN_ENDED.test(description) ? [] : optionsOf(description),
       byDefault: field.default,
       hasKeepFlag: `${name}_set` in all,
+      ...(objectOf(all[oldName]).description === `Deprecated alias of ${name}.` && { oldName }),
     };
   });
   const flags = fields.filter(({ hasKeepFlag }) => hasKeepFlag).map(({ name }) => `${name}_set`);
@@ -94,4 +96,6 @@ export interface ApiField {
   readonly byDefault: unknown;
   /** A write that omits this secret deletes it, unless it sends `NAME_set`. */
   readonly hasKeepFlag: boolean;
+  /** The deprecated alias of a `token_*` field. */
+  readonly oldName?: string;
 }
