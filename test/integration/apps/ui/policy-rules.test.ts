@@ -351,4 +351,10 @@ test("a secret that a list filter hides is not compared as missing", { skip }, a
   await row(/^db a set no access$/);
 });
 
+test("the form for a root CA states the mount's maximum TTL", { skip }, async () => {
+  await put("sys/mounts/short", { type: "pki" });
+  await visit("secrets/short/", "root");
+  await shown("maximum TTL (32d) limits the lifetime of the CA");
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -1,18 +1,20 @@
 // The first CA of a PKI mount: a root, an intermediate signed by another CA on this server, or an import.
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
-import { textOf, textsOf } from "../../api/json.ts";
+import { numberOf, textOf, textsOf } from "../../api/json.ts";
+import { orEmpty } from "../../api/read.ts";
 import { Choice, Field, optionsOf, Switch } from "../../parts/field.tsx";
 import { Link } from "../../parts/link.tsx";
 import { Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { SubmitForm } from "../../parts/submit-form.tsx";
-import { isAllowedNow } from "../../state/capabilities.ts";
+import { isAllowedNow, sendIfAllowed } from "../../state/capabilities.ts";
 import { mounts } from "../../state/mounts.ts";
 import { useStore } from "../../state/store.ts";
-import { announceChange } from "../../state/use-loaded.ts";
+import { announceChange, useLoaded } from "../../state/use-loaded.ts";
 import { labelFor } from "../../texts/api-name.tsx";
-import { t } from "../../texts/texts.ts";
+import { fill, t } from "../../texts/texts.ts";
+import { durationText } from "../api/field-values.ts";
 import { ActionForm } from "./action-form.tsx";
 import type { MountPageProps } from "./part-props.ts";
 
@@ -42,12 +44,31 @@ export function NewAuthority({ mount, base, onDone }: MountPageProps & { onDone(
     <>
       <Notice kind="plain">{t.noAuthority}</Notice>
       <Switch label={t.newAuthority} value={kind} options={KINDS} onValue={setKind} />
+      {kind === "root" && <LifetimeLimit mount={mount} />}
       {kind === "below" ? (
         <IntermediateAuthority mount={mount} base={base} onDone={done} />
       ) : (
         <ActionForm key={kind} mount={mount} type="pki" {...FORMS[kind]} onSent={done} />
       )}
     </>
+  );
+}
+
+/** The TTL that the form proposes. */
+const ROOT_TTL_SECONDS = 3650 * 86_400;
+
+/** The server shortens a longer TTL, and warns only after it has created the CA. */
+function LifetimeLimit({ mount }: { mount: string }) {
+  const { value: tuning, reload } = useLoaded(
+    () => orEmpty(sendIfAllowed({ method: "GET", path: `sys/mounts/${mount}tune`, isQuiet: true })),
+    [mount],
+  );
+  // Saving the mount's settings reloads the mounts.
+  useEffect(() => mounts.subscribe(reload), [reload]);
+  const seconds = numberOf(tuning?.max_lease_ttl);
+  if (!tuning || seconds >= ROOT_TTL_SECONDS) return null;
+  return (
+    <Notice kind="plain">{fill(t.authorityLimit, { ttl: durationText(seconds) || "max_lease_ttl" })}</Notice>
   );
 }
 
