@@ -63,15 +63,17 @@ export function pathProblem(path: string): string | undefined {
   return /\/\.{1,2}(?=[/;#?]|$)/.test(decoded) ? 'must not contain a "." or ".." segment' : undefined;
 }
 
+/** Well-formed multibyte UTF-8 (RFC 3629 §4). Catching the decoder's errors instead is far too slow. */
+const UTF8 =
+  /^(?:(?:[\xc2-\xdf]|\xe0[\xa0-\xbf]|[\xe1-\xec\xee\xef][\x80-\xbf]|\xed[\x80-\x9f]|(?:\xf0[\x90-\xbf]|[\xf1-\xf3][\x80-\xbf]|\xf4[\x80-\x8f])[\x80-\xbf])[\x80-\xbf])+$/;
+
 /** Decoding yields one character per byte, while rules are written as Unicode text. */
 const asUnicode: Rewrite = (path) =>
-  path.replace(/[\x80-\xff]{2,}/g, (bytes) => {
-    try {
-      return decodeURIComponent(bytes.replace(/./gs, (byte) => `%${byte.charCodeAt(0).toString(16)}`));
-    } catch {
-      return bytes;
-    }
-  });
+  path.replace(/[\x80-\xff]{2,}/g, (bytes) =>
+    UTF8.test(bytes)
+      ? decodeURIComponent(bytes.replace(/./gs, (byte) => `%${byte.charCodeAt(0).toString(16)}`))
+      : bytes,
+  );
 
 const DECODINGS: readonly Rewrite[] = [
   (path) => asUnicode(decodedOnce(path)),
@@ -158,14 +160,18 @@ function looseReadingsOf(path: string): readonly string[] {
 /** @param patterns of a policy's `allowed_parameters`: as sent, with `*` at either end */
 export function allowsEveryReading(patterns: readonly string[], path: string): boolean {
   if (pathProblem(path) !== undefined) return false;
-  const isAllowed = (decoded: string, decode: Rewrite): boolean =>
+  const isAllowed = (decoded: string, decodedPatterns: readonly string[]): boolean =>
     REWRITES.every((rewrite) => {
       const reading = singleSlashes(rewrite(decoded));
-      return patterns.some(
-        (one) => matchesAtEnds(one, reading) || matchesAtEnds(singleSlashes(rewrite(decode(one))), reading),
+      return (
+        patterns.some((one) => matchesAtEnds(one, reading)) ||
+        decodedPatterns.some((one) => matchesAtEnds(singleSlashes(rewrite(one)), reading))
       );
     });
-  return DECODINGS.every((decode) => withAndWithoutHost(decode(path)).every((one) => isAllowed(one, decode)));
+  return DECODINGS.every((decode) => {
+    const decodedPatterns = patterns.map(decode);
+    return withAndWithoutHost(decode(path)).every((one) => isAllowed(one, decodedPatterns));
+  });
 }
 
 /** @param patterns of a policy's `denied_parameters`: as sent or decoded, with `*` at either end */

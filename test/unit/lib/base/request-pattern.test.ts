@@ -123,3 +123,14 @@ describe("a path whose first segment URL parsers take for a host", () => {
     assert.ok(!allowsEveryReading(["*/public/*"], "//public/admin"));
   });
 });
+
+it("bytes that are not UTF-8 cause no exceptions, which would stall the thread", (t) => {
+  const decode = t.mock.method(globalThis, "decodeURIComponent");
+  allowsEveryReading(["/öß/%ff%ff/%c0%80/%ed%a0%80/%f4%90%80%80/%c3%a9%c3"], "/a");
+  assert.equal(decode.mock.callCount(), 0);
+});
+
+it("UTF-8 sequences of every length are decoded", () => {
+  const path = "/é\u0800€\ud7ff\ufffd😀\u{10ffff}";
+  assert.ok(allowsRequest({ methods: [], paths: [path] }, asks("GET", encodeURI(path))));
+});
