@@ -12,7 +12,7 @@ export interface Table {
   readonly width: number;
 }
 
-const DELIMITERS = [",", ";", "\t"];
+const DELIMITERS = [",", ";", "\t", "|"];
 /** The number of rows in which the start of the table is looked for. */
 const SAMPLE_ROWS = 50;
 const KEEPASS_HEADER = '"Account","Login Name","Password","Web Site","Comments"';
@@ -81,7 +81,6 @@ function sampleOf(text: string, dialect: Dialect): readonly Row[] {
 
 /** Judges each delimiter by the table that it yields, since values may contain any of them. */
 function detectDelimiter(text: string, usesBackslashes: boolean): string {
-  if (isHeader(text.split("\n", 1).flatMap((line) => line.split("|", 100)))) return "|";
   const samples = DELIMITERS.map((delimiter) => ({
     delimiter,
     rows: sampleOf(text, { delimiter, usesBackslashes }),

@@ -54,3 +54,12 @@ test("the rest of a skipped .env value does not become a key", async () => {
   const bytes = new TextEncoder().encode('A=1\ndeclare -x B="first\nsecond=x"\n');
   await assert.rejects(readSecretFile({ name: "a.env", bytes }), { message: "needs quotes: line 2" });
 });
+
+test("a table with pipes is not split at a comma inside a value", async () => {
+  for (const header of ["", '"Key"|"Value"\n']) {
+    const { secrets } = await read(`${header}DB_PASS|abc123\nAPI_TOKEN|"recovery codes\n8812,7741"\n`);
+    assert.deepEqual(secrets, [
+      { path: "a", data: { DB_PASS: "abc123", API_TOKEN: "recovery codes\n8812,7741" } },
+    ]);
+  }
+});
