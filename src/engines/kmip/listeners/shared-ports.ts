@@ -13,12 +13,35 @@ function singleAddress(host: string): string | undefined {
   return hex === undefined || /^0+$/.test(hex) ? undefined : hex;
 }
 
-/** Whether listeners at these `host:port` addresses might get each other's connections. */
-export function sharePort(one: string, other: string): boolean {
-  const [a, b] = [parseHostPort(one), parseHostPort(other)];
-  if (typeof a === "string" || typeof b === "string" || a.port !== b.port) return false;
-  const [first, second] = [singleAddress(a.host), singleAddress(b.host)];
-  return first === undefined || second === undefined || first === second;
+/** An index of `host:port` addresses: comparing every pair would stall the thread. */
+export class UsedPorts {
+  /** Owners by port, and by port with a single address or `*`. */
+  readonly #owners = new Map<string, Set<string>>();
+
+  constructor(addresses: readonly string[] = []) {
+    for (const address of addresses) this.add(address, "");
+  }
+
+  add(address: string, owner: string): void {
+    const place = parseHostPort(address);
+    if (typeof place === "string") return;
+    for (const key of [`${place.port}`, `${place.port} ${singleAddress(place.host) ?? "*"}`])
+      this.#owners.set(key, (this.#owners.get(key) ?? new Set<string>()).add(owner));
+  }
+
+  /** Whether a listener there might get another's connections. @param ignored an owner that does not count */
+  isShared(address: string, ignored?: string): boolean {
+    const place = parseHostPort(address);
+    if (typeof place === "string") return false;
+    const single = singleAddress(place.host);
+    const keys = single === undefined ? [`${place.port}`] : [`${place.port} *`, `${place.port} ${single}`];
+    return keys.some((key) =>
+      this.#owners
+        .get(key)
+        ?.values()
+        .some((owner) => owner !== ignored),
+    );
+  }
 }
 
 /**
@@ -35,7 +58,7 @@ export async function requireFreePorts(
     const problem = context.listenProblem?.(address);
     if (problem !== undefined) throwInvalid(`cannot listen on ${address}: ${problem}`);
   }
-  const taken = [...siblings, ...((await context.otherListeners?.()) ?? [])];
-  const clash = added.find((address) => taken.some((other) => sharePort(address, other)));
+  const taken = new UsedPorts([...siblings, ...((await context.otherListeners?.()) ?? [])]);
+  const clash = added.find((address) => taken.isShared(address));
   if (clash !== undefined) throwInvalid(`cannot listen on ${clash}: another KMIP listener uses this port`);
 }

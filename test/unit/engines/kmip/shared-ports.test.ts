@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sharePort } from "#engines/kmip/listeners/shared-ports.ts";
+import { UsedPorts } from "#engines/kmip/listeners/shared-ports.ts";
 import { aKmipCore, done } from "#test/kmip/kmip-stage.ts";
 
 test("only different ports or different IP addresses keep two listeners apart", () => {
@@ -12,9 +12,9 @@ test("only different ports or different IP addresses keep two listeners apart", 
     "[0::0]:5696",
     "[::ffff:7f00:1]:5696",
   ])
-    assert.ok(sharePort("127.0.0.1:5696", other), other);
+    assert.ok(new UsedPorts(["127.0.0.1:5696"]).isShared(other), other);
   for (const other of ["127.0.0.1:5697", "127.0.0.2:5696", "[::1]:5696"])
-    assert.ok(!sharePort("127.0.0.1:5696", other), other);
+    assert.ok(!new UsedPorts(["127.0.0.1:5696"]).isShared(other), other);
 });
 
 test("a listener cannot take the port of another one, but can be updated", async () => {

@@ -3,7 +3,7 @@ import type { PortRange } from "#config/kmip-ports.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { Transaction } from "#core/state/transaction.ts";
-import { sharePort } from "#engines/kmip/listeners/shared-ports.ts";
+import { UsedPorts } from "#engines/kmip/listeners/shared-ports.ts";
 import { type ListenerSpec, listenerSpecs } from "#engines/kmip/listeners/wanted-listeners.ts";
 import { parseHostPort } from "#lib/address/host-port.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
@@ -76,8 +76,8 @@ export async function requireFreePorts(
   entry: MountEntry,
 ): Promise<void> {
   const listeners = await listenersOf(snapshot, [entry]);
-  const taken = await otherListeners(live, entry);
-  const clash = listeners.find(({ wanted }) => taken.some((other) => sharePort(wanted.address, other)));
+  const taken = new UsedPorts(await otherListeners(live, entry));
+  const clash = listeners.find(({ wanted }) => taken.isShared(wanted.address));
   if (clash)
     throwInvalid(
       `the mount listens on ${clash.wanted.address}, but another KMIP listener now uses this port`,
@@ -95,13 +95,18 @@ export function assignPorts(all: readonly MountListener[]): {
   const depth = ({ entry }: MountListener): number => (entry.namespacePath ?? "").split("/").length;
   const granted: MountListener[] = [];
   const denied: MountListener[] = [];
+  const used = new UsedPorts();
+  const addresses = new Set<string>();
   for (const one of all.toSorted((a, b) => depth(a) - depth(b))) {
     const { address } = one.wanted;
     // One mount may name the same port on each of its nodes.
-    const isTaken = granted.some(({ entry, wanted }) =>
-      entry.uuid === one.entry.uuid ? wanted.address === address : sharePort(wanted.address, address),
-    );
-    (isTaken ? denied : granted).push(one);
+    if (addresses.has(address) || used.isShared(address, one.entry.uuid)) {
+      denied.push(one);
+      continue;
+    }
+    granted.push(one);
+    addresses.add(address);
+    used.add(address, one.entry.uuid);
   }
   return { granted, denied };
 }

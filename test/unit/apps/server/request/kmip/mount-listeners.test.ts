@@ -10,3 +10,19 @@ test("the outer namespace keeps a contested port, whatever the storage order", (
   const root = [listener("", "node1:5696"), listener("", "node2:5696")];
   assert.deepEqual(assignPorts([team, ...root]), { granted: root, denied: [team] });
 });
+
+test("assigning ports does not compare every pair of listeners", () => {
+  let reads = 0;
+  const all = Array.from({ length: 200 }, (_, at): MountListener => {
+    const { entry, wanted } = listener(`team${at}/`, `127.0.0.${at + 1}:5696`);
+    return {
+      entry,
+      get wanted() {
+        reads++;
+        return wanted;
+      },
+    };
+  });
+  assignPorts(all);
+  assert.ok(reads < 5 * all.length, `${reads} reads`);
+});
