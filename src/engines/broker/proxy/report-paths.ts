@@ -57,8 +57,14 @@ function useIn(given: unknown): Readonly<Record<string, string>> {
   return texts;
 }
 
+/** `uses` returns 1,000 records at once. Values are truncated, since a rejection would lose the report. */
+function truncated(value: string, maxLength: number): string {
+  return value.length > maxLength ? `${value.slice(0, maxLength).toWellFormed()}…` : value;
+}
+
 function reportOne(_mount: BrokerMount, { storage, fields }: WriteCall<typeof useFields>): undefined {
   const { name: service = "", accessor = "", host = "", method = "", path = "", status = 0 } = fields;
-  if (!/^[\w.-]+$/.test(accessor)) throwInvalid("accessor is required");
-  noteUse(storage, { accessor, name: "", entityId: "" }, { service, host, method, path, status });
+  if (!/^[\w.-]{1,256}$/.test(accessor)) throwInvalid("accessor is required");
+  const request = { host: truncated(host, 261), method: truncated(method, 32), path: truncated(path, 8192) };
+  noteUse(storage, { accessor, name: "", entityId: "" }, { service, ...request, status });
 }

@@ -110,3 +110,15 @@ test("people are told that a program waits, by an event without any value", asyn
   assert.deepEqual(events, [`broker/approval-asked broker/approvals/${id} github`]);
   assert.ok(!events.join().includes(KEY));
 });
+
+test("the long values of a reported use are truncated", async () => {
+  const { core, proxy } = await aBroker();
+  const long = "a".repeat(9000);
+  const use = { service: "github", accessor: "a", host: long, method: long, path: long };
+  await done(core.post("broker/proxy/uses", { uses: [use] }, proxy));
+  const [{ host, method, path }] = (await done(core.get("broker/uses"))).data.uses;
+  assert.deepEqual(
+    [host, method, path],
+    [261, 32, 8192].map((length) => `${"a".repeat(length)}…`),
+  );
+});
