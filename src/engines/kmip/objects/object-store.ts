@@ -79,6 +79,8 @@ const MAX_EXAMINED = 10_000;
 const MAX_CHANGED_MIB = 8;
 /** Each may need an index entry, and Re-key and templates copy hundreds in one short operation. */
 const MAX_CHANGED_ATTRIBUTES = 20_000;
+/** An empty field takes 8 bytes in storage, but hundreds in memory. */
+const MAX_CHANGED_FIELDS = 200_000;
 
 export interface Times {
   /** Log time, in milliseconds. */
@@ -102,6 +104,7 @@ export class ObjectStore {
   /** For each changed object, the most attributes that it has had. */
   readonly #attributeCounts = new Map<string, number>();
   #changedAttributes = 0;
+  #changedFields = 0;
   /** Lets other requests of this thread run during a long message. */
   readonly yieldIfBusy = timeSlices();
 
@@ -167,6 +170,12 @@ export class ObjectStore {
     if (this.#changedAttributes > MAX_CHANGED_ATTRIBUTES)
       throwInvalid(
         `the objects that a message changes can have at most ${MAX_CHANGED_ATTRIBUTES} attributes in total: split the batch`,
+      );
+    const previous = this.#changed.get(id);
+    this.#changedFields += fieldCount({ attributes, body }) - (previous ? fieldCount(previous) : 0);
+    if (this.#changedFields > MAX_CHANGED_FIELDS)
+      throwInvalid(
+        `the objects that a message changes can have at most ${MAX_CHANGED_FIELDS} fields in total: split the batch`,
       );
   }
 
@@ -253,6 +262,11 @@ export class ObjectStore {
     for (const key of claims.length > MAX_CLAIMS ? [CLAIM_OF_ALL_NAMES] : claims)
       storage.write(indexRecord, key, NOTHING);
   }
+}
+
+function fieldCount({ attributes, body }: Pick<ManagedObject, "attributes" | "body">): number {
+  const nested = ({ items }: Item): number => items.reduce((sum, one) => sum + 1 + nested(one), 0);
+  return attributes.reduce((sum, { value }) => sum + nested(value), body ? nested(body) : 0);
 }
 
 const OBJECTS = "object/";

@@ -333,3 +333,11 @@ test("Encrypt rejects parameters that it would not apply", async () => {
   const associated = item.bytes("authenticatedEncryptionAdditionalData", new Uint8Array(4));
   await assert.rejects(encrypt(item.structure("cryptographicParameters", CBC), associated), /requires GCM/);
 });
+
+test("the nested fields in the objects that one message changes are limited", async () => {
+  const client = await aClient();
+  const fields = Array.from({ length: 15_000 }, () => item.structure("data"));
+  const value = item.structure("attributeValue", ...fields);
+  const key = await aKey(client, item.structure("attribute", item.text("attributeName", "x-wide"), value));
+  await assert.rejects(sendBatch(client, 14, OPERATION.rekey, [id(key)]), /at most 200000 fields in total/);
+});
