@@ -70,9 +70,10 @@ const ANYWHERE_IN_PATH =
 
 async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFields>): Promise<undefined> {
   const { cachedStorage, fields: sent } = call;
+  // First, because validating oversized rules would stall the thread.
+  requireBounded(sent);
   const before: Settings = services.find(cachedStorage, nameOf(call)) ?? serviceSettings.first;
   const service = serviceSettings.after(withTemplate(before, sent.template), sent);
-  requireBounded(sent);
   requireWhole(service);
   if (service.place === "header" && sent.place_name && !HEADER_NAMES.test(sent.place_name))
     throwInvalid("place_name: expected a header name, such as X-Api-Key");

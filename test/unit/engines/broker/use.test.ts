@@ -297,3 +297,9 @@ test("a proxy with outdated settings gets no credential, and consumes no token u
   for (let count = 0; count < 2; count++) assert.deepEqual((await fetch(digest)).errors, CHANGED);
   assert.equal((await fetch((await session()).services.github.digest)).data.credential, KEY);
 });
+
+test("the number of rules is checked before their content", async () => {
+  const { core } = await aBroker();
+  const { errors } = await core.post("broker/services/github", { paths: Array(1001).fill("no slash") });
+  assert.deepEqual(errors, ["paths: at most 1000 entries"]);
+});
