@@ -273,7 +273,7 @@ class OwnToken implements AsyncDisposable {
         call.warn(
           `Warning: the policy ${name} does not exist, so ${purpose} cannot use it: "broker add" creates it.`,
         );
-    // Version 0.1.0 ignores the parameter with a warning.
+    // Early 0.1.0 builds ignore the parameter with a warning.
     if (!made.auth?.entityId || !made.warnings?.some((one) => one.includes("limit_identity_policies")))
       return token;
     await token[Symbol.asyncDispose]();
