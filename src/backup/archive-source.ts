@@ -2,6 +2,8 @@
 import { LAST_TICKET_KEY, TICKET_KEY, ticketRecord } from "#cluster/membership/restore-ticket.ts";
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { KEYRING_KEY } from "#core/barrier/keyring.ts";
+import { rootKeyForSites } from "#core/sealing/site-root-key.ts";
+import { ROOT_KEY_KEY } from "#core/state/seal-keys.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { isArchived } from "#storage/key-areas.ts";
 import type { KvReader } from "#storage/kv-store.ts";
@@ -16,6 +18,7 @@ import {
 } from "#storage/state/applied-state.ts";
 import { SetHash } from "#storage/state/set-hash.ts";
 import {
+  decodeStored,
   ELEMENT_BYTES,
   encodeStored,
   STORED_HEADER_BYTES,
@@ -29,6 +32,8 @@ export interface ArchiveSourceOptions {
   readonly store: Pick<KvReader, "get">;
   /** Issued before this node's state is frozen. */
   readonly ticket: number;
+  /** The members' sites, whose seals can open the archive. */
+  readonly sites?: readonly (string | undefined)[];
   /** Skips the integrity check, to rescue what is left of the only copy. */
   readonly allowsDamage: boolean;
 }
@@ -48,19 +53,21 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
   readonly #records: RecordSnapshot;
   readonly #applied: AppliedState;
   readonly #ticket: RawRecord;
+  readonly #rootKey: Uint8Array | undefined;
   readonly #allowsDamage: boolean;
   #isVerified = false;
 
   private constructor(
     records: RecordSnapshot,
     applied: AppliedState,
-    ticket: RawRecord,
+    { ticket, rootKey }: { ticket: RawRecord; rootKey: Uint8Array | undefined },
     allowsDamage: boolean,
   ) {
     this.#allowsDamage = allowsDamage;
     this.#records = records;
     this.#applied = applied;
     this.#ticket = ticket;
+    this.#rootKey = rootKey;
   }
 
   static async open(options: ArchiveSourceOptions): Promise<ArchiveSource> {
@@ -80,7 +87,7 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
 
   static async #of(
     records: RecordSnapshot,
-    { store, barrier, ticket: number, allowsDamage }: ArchiveSourceOptions,
+    { store, barrier, ticket: number, sites = [], allowsDamage }: ArchiveSourceOptions,
   ): Promise<ArchiveSource | undefined> {
     const applied = await records.getRaw(APPLIED_STATE_KEY);
     const keyring = await records.getRaw(KEYRING_KEY);
@@ -88,7 +95,13 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
     const ticket = ticketOf(barrier, number);
     // Otherwise the ticket may be encrypted with a key that the archive does not hold.
     if (storedVersion(keyring) !== store.get(KEYRING_KEY)?.version) return undefined;
-    return new ArchiveSource(records, decodeAppliedState(applied), ticket, allowsDamage);
+    const read = async (key: string) => {
+      const bytes = await records.getRaw(key);
+      return bytes && decodeStored(bytes);
+    };
+    // `pages` reports or salvages a record that cannot be read.
+    const rootKey = await rootKeyForSites(read, sites).catch(() => undefined);
+    return new ArchiveSource(records, decodeAppliedState(applied), { ticket, rootKey }, allowsDamage);
   }
 
   get id(): string {
@@ -110,10 +123,17 @@ export class ArchiveSource implements ArchivedState, AsyncDisposable {
   /** @throws DamagedStateError */
   async *pages(): AsyncIterable<readonly RawRecord[]> {
     for await (const page of this.#allowsDamage ? this.#records.salvagedPages() : this.#intactPages())
-      yield page.filter(
-        ([key, bytes]) => isArchived(key) && key !== LAST_TICKET_KEY && bytes.length >= STORED_HEADER_BYTES,
-      );
+      yield page
+        .filter(
+          ([key, bytes]) => isArchived(key) && key !== LAST_TICKET_KEY && bytes.length >= STORED_HEADER_BYTES,
+        )
+        .map((record) => this.#archived(record));
     yield [this.#ticket];
+  }
+
+  #archived(record: RawRecord): RawRecord {
+    if (record[0] !== ROOT_KEY_KEY || !this.#rootKey) return record;
+    return [ROOT_KEY_KEY, encodeStored(0, new Uint8Array(ELEMENT_BYTES), this.#rootKey)];
   }
 
   /** The first pass verifies the records: the archive's own checksums would also match damaged ones. */

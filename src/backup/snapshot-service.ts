@@ -29,7 +29,7 @@ export interface SnapshotServiceOptions {
   };
   readonly thread: CoreResources;
   readonly peers: { freeze(): RecordSnapshot };
-  readonly verifier: Pick<MemberVerifier, "forgeries">;
+  readonly verifier: Pick<MemberVerifier, "forgeries" | "genuine">;
   readonly membership: Pick<MembershipOperations, "withoutImports" | "withoutHolds">;
   readonly effectsOwner: () => EffectsOwner;
 }
@@ -59,7 +59,7 @@ export class SnapshotService implements SnapshotPort {
     }
     this.#saves++;
     try {
-      const { data, thread, peers } = this.#options;
+      const { data, thread, peers, verifier } = this.#options;
       if (!allowsDamage && (await hasCorruptTable(data.dataDirectory))) {
         const { message } = new DamagedStateError("a table is corrupt");
         thread.logger.error("cannot save a snapshot", { error: message });
@@ -70,6 +70,7 @@ export class SnapshotService implements SnapshotPort {
       const state = await ArchiveSource.open({
         ...thread,
         ticket,
+        sites: verifier.genuine.map(({ site }) => site),
         allowsDamage,
         freeze: () => peers.freeze(),
       });

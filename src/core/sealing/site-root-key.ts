@@ -12,7 +12,7 @@ import { integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Seal, UnwrapOutcome } from "#seals/seal.ts";
 import type { SealSet } from "#seals/seal-set.ts";
-import { copiesIn, mayOpen } from "#seals/sealed-copies.ts";
+import { copiesIn, encodeCopies, mayOpen } from "#seals/sealed-copies.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { KvReader, StoredValue } from "#storage/kv-store.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
@@ -28,6 +28,25 @@ export const SITE_ROOT_KEYS = clusterKey("site", "root-key/");
 export function wrappedRootKeys(store: Pick<KvReader, "get">, site: string | undefined): StoredValue[] {
   const own = site === undefined ? undefined : store.get(SITE_ROOT_KEYS + site);
   return [own, store.get(ROOT_KEY_KEY)].filter((copy) => copy !== undefined);
+}
+
+/**
+ * The wrapped root key for a snapshot, which the seal of each of `sites` can open. The cluster's own copy may
+ * need the KMS of a lost site. `undefined`: there is nothing to add to that copy.
+ */
+export async function rootKeyForSites(
+  read: (key: string) => Promise<StoredValue | undefined>,
+  sites: readonly (string | undefined)[],
+): Promise<Uint8Array | undefined> {
+  const names = new Set(sites.filter((site) => site !== undefined));
+  const cluster = await read(ROOT_KEY_KEY);
+  if (!cluster) return undefined;
+  const stored = await Promise.all([...names].map((site) => read(SITE_ROOT_KEYS + site)));
+  // An older copy may hold a former root key.
+  const added = stored.flatMap((copy) =>
+    copy && copy.version > cluster.version ? copiesIn(copy.value) : [],
+  );
+  return added.length > 0 ? encodeCopies([...added, ...copiesIn(cluster.value)]) : undefined;
 }
 
 /** Whether a seal of these types has wrapped one of the copies. */

@@ -1,6 +1,10 @@
 // A site with a key service of its own: its nodes unseal without that of the main site, also after the root key has changed.
 import assert from "node:assert/strict";
+import { writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { after, test } from "node:test";
+import { configuredSeals } from "#apps/maintenance/drill/configured-seals.ts";
+import { drill } from "#apps/maintenance/drill/drill.ts";
 import { encodeHex } from "#lib/base/bytes.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import { startNodes } from "#test/cluster/start-cluster.ts";
@@ -41,6 +45,16 @@ test("once it has joined, a node needs the seal of its own site only", async () 
   far.configure(seal("zurich"));
   await far.start();
   await unseals();
+});
+
+test("a secondary's seal opens a snapshot of the primary", async () => {
+  const headers = { "X-Vault-Token": cluster.rootToken };
+  const snapshot = await fetch(`${main.address}/v1/sys/storage/raft/snapshot`, { headers });
+  const parent = dirname(far.configPath);
+  const file = join(parent, "primary.snap");
+  await writeFile(file, await snapshot.bytes());
+  const sealOf = configuredSeals([far.configPath], {}).seal;
+  assert.deepEqual((await drill({ file, parent, sealOf, monotonicMs: () => 0 })).damaged, []);
 });
 
 test("a changed root key reaches the site's seal, also when it was away", async () => {

@@ -22,7 +22,7 @@ test("nothing is restored while a member could not apply it: it would end, or ke
     thread: {} as never,
     effectsOwner: () => ({}) as never,
     peers: {} as never,
-    verifier: { forgeries: 0 },
+    verifier: { forgeries: 0, genuine: [] },
     membership: { ...UPGRADED, withoutImports: () => ["node2", "node3"] },
   });
   const archive = (async function* () {
@@ -44,7 +44,7 @@ test("a restore succeeds if the leader changes after the data was replaced", asy
     thread: { barrier, transactor: { run }, logger: { warn: () => {} } } as never,
     effectsOwner: () => ({ originalDataId: () => undefined }) as never,
     peers: {} as never,
-    verifier: { forgeries: 0 },
+    verifier: { forgeries: 0, genuine: [] },
     membership: UPGRADED,
   });
   await snapshots.restore(inChunks(validArchive), FORCED);
@@ -65,7 +65,7 @@ test("a restore discards its data if the caller loses access while it is replica
     thread: { barrier } as never,
     effectsOwner: () => ({}) as never,
     peers: {} as never,
-    verifier: { forgeries: 0 },
+    verifier: { forgeries: 0, genuine: [] },
     membership: UPGRADED,
   });
   const authorizeAgain = (): never => {
@@ -82,7 +82,7 @@ function aService(thread: object): SnapshotService {
     thread: thread as never,
     effectsOwner: () => ({ originalDataId: () => "data" }) as never,
     peers: {} as never,
-    verifier: { forgeries: 0 },
+    verifier: { forgeries: 0, genuine: [] },
     membership: UPGRADED,
   });
 }
@@ -120,7 +120,7 @@ for (const [snapshot, hasOwnKey, dataId, outcome] of [
       thread: thread as never,
       effectsOwner: () => ({ originalDataId: () => dataId }) as never,
       peers: {} as never,
-      verifier: { forgeries: 0 },
+      verifier: { forgeries: 0, genuine: [] },
       membership: { ...UPGRADED, withoutHolds: () => ["node2"] },
     }).restore(inChunks(validArchive), FORCED);
     await (outcome === "restored" ? restoring : assert.rejects(restoring, /upgrade node2 first/));

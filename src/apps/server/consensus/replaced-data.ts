@@ -7,6 +7,7 @@ import { pipeline } from "node:stream/promises";
 import { ArchiveSource } from "#backup/archive-source.ts";
 import { includes } from "#cluster/membership/lineage/lineage.ts";
 import { replacedStateName, saveMissingWrites } from "#cluster/membership/lineage/missing-writes.ts";
+import type { MemberTracker } from "#cluster/membership/member-tracker.ts";
 import type { Barrier } from "#core/barrier/barrier.ts";
 import { REQUEST_NOTE } from "#core/state/write-note.ts";
 import type { Logger } from "#lib/base/logger.ts";
@@ -21,6 +22,7 @@ export interface ReplacedDataOptions {
   readonly dataDirectory: string;
   readonly source: RaftSource;
   readonly state: StateHolder;
+  readonly cluster: Pick<MemberTracker, "view">;
   readonly barrier: Barrier;
   readonly logger: Logger;
 }
@@ -54,7 +56,7 @@ export async function keepReplacedData(options: ReplacedDataOptions, end: Replac
   }
 }
 
-async function saveState({ state, barrier }: ReplacedDataOptions, path: string): Promise<void> {
+async function saveState({ state, cluster, barrier }: ReplacedDataOptions, path: string): Promise<void> {
   const { store } = state;
   const createdMs = Date.now();
   // Without a leader no ticket can be issued. Any number is valid in the restored state, which has seen none.
@@ -63,6 +65,7 @@ async function saveState({ state, barrier }: ReplacedDataOptions, path: string):
     barrier,
     store,
     ticket: createdMs,
+    sites: cluster.view.members.map(({ site }) => site),
     // This may be the only copy, and a failure would keep the node from rejoining.
     allowsDamage: true,
   });
