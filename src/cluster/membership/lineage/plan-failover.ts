@@ -124,13 +124,27 @@ export function successorOf(own: Lineage, nodes: readonly RespondingNode[], succ
   const by = leader.nodeId;
   const known = nodes.flatMap(({ state: { lineage, rival = lineage } }) => [lineage, rival]);
   const rivals = known.filter((lineage) => relationOf(own, lineage) === "rival");
-  const distinct = new Map(rivals.map((rival) => [rival.lineageId, rival]));
+  const distinct = new Map(rivals.flatMap((rival) => endsOf(own, rival)).map((end) => [end.id, end]));
   const replaced = [
     ...(own.replaced ?? []),
     { id: own.lineageId, forkIndex, terms, atMs, by },
-    ...[...distinct.values()].map((rival) => ({ ...commonEnd(own, rival), id: rival.lineageId, atMs, by })),
+    ...[...distinct.values()].map((end) => ({ ...end, atMs, by })),
   ];
   return { clusterId: own.clusterId, lineageId, replaced: replaced.map(within) };
+}
+
+/** The rival, and the lineages that only it has replaced: their nodes would otherwise return as rivals. */
+function endsOf(own: Lineage, rival: Lineage): Pick<ReplacedLineage, "id" | "forkIndex" | "terms">[] {
+  const common = commonEnd(own, rival);
+  const earlier = (rival.replaced ?? []).filter(({ id }) => !endOf(own, id));
+  return [
+    { ...common, id: rival.lineageId },
+    ...earlier.map(({ id, forkIndex }) => ({
+      ...common,
+      id,
+      forkIndex: Math.min(forkIndex, common.forkIndex),
+    })),
+  ];
 }
 
 /** How far two rival lineages have the same entries. */

@@ -99,6 +99,17 @@ test("the new lineage names its predecessor, and the site that had taken over at
   );
 });
 
+test("resolving a conflict also replaces the failovers that led to the rival", () => {
+  const failover = (of: Lineage, lineageId: string, index: number, rival?: Lineage) => {
+    const leader = node(4, { index, term: 3 }, undefined, of);
+    const nodes = [{ ...leader, state: { ...leader.state, rival } }];
+    return successorOf(of, nodes, { lineageId, leader, atMs: 5 });
+  };
+  const rival = failover(failover(OWN, "earlier", 60), "rival", 90);
+  const chosen = failover(failover(OWN, "kept", 70), "chosen", 95, rival);
+  assert.equal(chosen.replaced?.find(({ id }) => id === "earlier")?.forkIndex, 60);
+});
+
 test("when half of the site took over by itself, a node of the same lineage leads, and the other one is replaced", () => {
   const [north, south] = [4, 5].map((id) => {
     return successorOf(OWN, [], { lineageId: `of node${id}`, leader: node(id), atMs: 5 });
