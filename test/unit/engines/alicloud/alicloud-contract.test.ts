@@ -14,6 +14,7 @@ runEngineContract({
   mount: { path: "alicloud/", type: "alicloud" },
   egress: aliCloudEverywhere,
   samples: { ...config, ...role, ...robot, name: "main" },
+  forms: { "role/:name": { body: { ...role, inline_policies: [{ Version: "1", Statement: [] }] } } },
   async prepare(core) {
     await core.post("alicloud/config", config);
     await core.post("alicloud/role/main", role);

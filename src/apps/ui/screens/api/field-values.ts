@@ -209,7 +209,12 @@ function asWritten(data: JsonObject): JsonObject {
     return { ...data, bindings: blocks.join("\n") };
   }
   // An Alibaba Cloud role.
-  if (!Array.isArray(data.remote_policies)) return data;
-  const policies = data.remote_policies.map(objectOf).map(({ name, type }) => `name:${name},type:${type}`);
-  return { ...data, remote_policies: policies };
+  const { remote_policies: remote, inline_policies: inline } = data;
+  return {
+    ...data,
+    ...(Array.isArray(remote) && {
+      remote_policies: remote.map(objectOf).map(({ name, type }) => `name:${name},type:${type}`),
+    }),
+    ...(Array.isArray(inline) && { inline_policies: inline.map((one) => objectOf(one).policy_document) }),
+  };
 }
