@@ -7,6 +7,7 @@ import {
   changedFields,
   droppedSecrets,
   rebased,
+  storedIn,
   type Typed,
   typedOf,
 } from "#apps/ui/screens/api/field-values.ts";
@@ -71,6 +72,13 @@ test("a token setting is saved under the name that it was written with", () => {
     policies: ["a"],
     ttl: "2m",
     token_max_ttl: 600,
+  });
+});
+
+test("the labels of a Google Cloud auth role are saved as a list", () => {
+  const stored = storedIn({ data: { bound_labels: { team: "web", env: "prod" } }, body: {} });
+  assert.deepEqual(bodyOf(form([field("bound_labels", "array")], stored)), {
+    bound_labels: ["team:web", "env:prod"],
   });
 });
 

@@ -208,6 +208,9 @@ function asWritten(data: JsonObject): JsonObject {
     );
     return { ...data, bindings: blocks.join("\n") };
   }
+  // A Google Cloud auth role.
+  if (isObject(data.bound_labels))
+    return { ...data, bound_labels: Object.entries(data.bound_labels).map((pair) => pair.join(":")) };
   // An Alibaba Cloud role.
   const { remote_policies: remote, inline_policies: inline } = data;
   return {
