@@ -3,7 +3,12 @@ import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { isDestructive, isStored, rotatedAccounts } from "#apps/ui/screens/api/destructive.ts";
+import {
+  isDestructive,
+  isStored,
+  replacesServiceAccount,
+  rotatedAccounts,
+} from "#apps/ui/screens/api/destructive.ts";
 import { pathsIn } from "#apps/ui/screens/api/open-api.ts";
 import { openApiOf } from "#core/help/open-api.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -105,4 +110,14 @@ test("a new static role asks first in every engine", () => {
   );
   assert.ok(asking.length >= 4);
   for (const [type, names] of asking) assert.deepEqual(names, ["robot"], type);
+});
+
+test("only new bindings of an existing Google Cloud roleset ask first", () => {
+  const paths = ENGINES.flatMap((one) => (one.type === "gcp" ? one.paths : [])) as AnyPath<unknown>[];
+  const forms = pathsIn(openApiOf([{ base: "/", parameters: [], paths }]));
+  const asking = (bindings: string, stored?: Record<string, unknown>) => {
+    const input = { fields: [], typed: { bindings }, before: { bindings: "old" }, stored };
+    return forms.filter((path) => replacesServiceAccount("gcp", path, input)).map(({ template }) => template);
+  };
+  assert.deepEqual([asking("new", {}), asking("old", {}), asking("new")], [["roleset/{name}"], [], []]);
 });

@@ -32,6 +32,12 @@ export function rotatedAccounts(type: string, { template }: ApiPath, input: Sent
   return linesOf(typed.service_account_names ?? "").filter((name) => !known.includes(name));
 }
 
+/** New bindings replace the service account of a Google Cloud roleset. */
+export function replacesServiceAccount(type: string, { template }: ApiPath, input: Sent): boolean {
+  const isRoleset = type === "gcp" && template === "roleset/{name}";
+  return isRoleset && input.stored !== undefined && input.typed.bindings !== input.before.bindings;
+}
+
 /** Matches templates, not paths: a role may be named "backup". */
 const READ_ACTS =
   /(^|\}\/)((static-)?(creds|sts|issue|sign|export|backup|login|token|code|datakey|random)(\/|$)|key(\/\{name\})?$)|\/(backup|rotate(-delta)?)$/;

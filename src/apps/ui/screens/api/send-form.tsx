@@ -19,7 +19,13 @@ import { labelFor, labelOf } from "../../texts/api-name.tsx";
 import { fill, t } from "../../texts/texts.ts";
 import { fitsInPath } from "../identity/names.ts";
 import { withApiSource } from "../mounts/broker-source.tsx";
-import { isDestructive, isStored, rotatedAccounts, WITH_ACCESS_KEYS } from "./destructive.ts";
+import {
+  isDestructive,
+  isStored,
+  replacesServiceAccount,
+  rotatedAccounts,
+  WITH_ACCESS_KEYS,
+} from "./destructive.ts";
 import { firstConnection, following } from "./field-follow.ts";
 import { firstOf, groupsOf } from "./field-groups.ts";
 import { FieldGroups } from "./field-input.tsx";
@@ -207,6 +213,8 @@ async function confirmLoss(
   // A TOTP key cannot be edited: every write replaces its secret.
   if (type === "totp" && input.stored)
     return confirmed(fill(t.replaceAppQuestion, { name: mount + address }), t.replaceValue);
+  if (replacesServiceAccount(type, path, input))
+    return confirmed(fill(t.replaceAccountQuestion, { name: mount + address }), t.replaceValue);
   const name = rotatedAccounts(type, path, input).join(", ");
   const rotation = WITH_ACCESS_KEYS.includes(type) ? t.rotateAccessKeyQuestion : t.rotateQuestion;
   if (name !== "") return confirmed(fill(rotation, { name }), t.rotateNow);
