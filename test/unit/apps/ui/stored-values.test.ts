@@ -10,6 +10,7 @@ import {
   storedIn,
   type Typed,
   typedOf,
+  WITH_COMMAS,
 } from "#apps/ui/screens/api/field-values.ts";
 import { type ApiField, pathsIn } from "#apps/ui/screens/api/open-api.ts";
 import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
@@ -80,6 +81,15 @@ test("the labels of a Google Cloud auth role are saved as a list", () => {
   assert.deepEqual(bodyOf(form([field("bound_labels", "array")], stored)), {
     bound_labels: ["team:web", "env:prod"],
   });
+});
+
+test("a comma separates items only in lists whose items cannot contain one", () => {
+  const whole = ["service_identities", "allowed_common_names", "policy_identifiers", "ocsp_servers", "args"];
+  const split = ["token_policies", "allowed_sts_header_values", "allowed_domains"];
+  assert.deepEqual(
+    [...whole, ...split].filter((name) => WITH_COMMAS.test(name)),
+    whole,
+  );
 });
 
 const ROLE = [field("policies", "array"), field("note", "string")];

@@ -10,7 +10,7 @@ import { fill, t } from "../../texts/texts.ts";
 import { SourceField } from "../mounts/broker-source.tsx";
 import type { FieldGroup } from "./arranged-fields.ts";
 import { databaseKind } from "./database-kinds.ts";
-import { KEPT, linesOf, STATEMENTS, type Typed } from "./field-values.ts";
+import { KEPT, linesOf, STATEMENTS, type Typed, WITH_COMMAS } from "./field-values.ts";
 import type { ApiField } from "./open-api.ts";
 
 interface FieldInputProps {
@@ -36,9 +36,6 @@ const LISTS: Readonly<Record<string, string>> = {
 };
 /** Values of such fields are long, though they have one line. */
 const WIDE = /(ur[il]s?|dn|filter|arns?|cidrs|claims|bindings|scopes)$/;
-/** Commas are valid in certificate subjects, distinguished names, URLs and label selectors. */
-const WITH_COMMAS =
-  /organization|(^|_)(ou|locality|province|street_address|postal_code|dns?|ur[il]s?|uri_sans|other_sans|points|issuing_certificates|extensions|paths|approve|remote_policies)$/;
 /** With more values, the description mostly just lists them. */
 const FEW = 4;
 
