@@ -295,6 +295,12 @@ test("the leases page covers mounts that the operator cannot access", { skip }, 
     .waitFor();
 });
 
+test("the list of leases says that it is partial without the mount table", { skip }, async () => {
+  const user = await userWith("lease-reader", 'path "sys/leases/*" { capabilities = ["list", "sudo"] }');
+  await visit("cluster/leases/", user.client_token);
+  await shown("may omit mounts that you cannot see");
+});
+
 test("an operator lists and revokes the leases of one prefix", { skip }, async () => {
   const user = await userWith(
     "host-leases",

@@ -63,11 +63,12 @@ async function readPart(path: string, after: string): Promise<PartOfList<PickIte
   return { items, next: keys.length < PAGE ? undefined : keys.at(-1) };
 }
 
-/** The outermost prefixes that the session can list, sorted, and whether they omit a mount. */
+/** The outermost prefixes that the session can list, sorted, and whether they may omit a mount. */
 async function allowedPrefixes(): Promise<{ prefixes: readonly string[]; isPartial: boolean }> {
-  const [all, named] = await Promise.all([
+  const [all, named, knowsMounts] = await Promise.all([
     allMounts("secret", "auth"),
     foldersInPolicies(LOOKUP).catch(() => []),
+    isAllowed("sys/mounts", ["read"]),
   ]);
   const mounts = all.filter((mount) => !isKv(mount)).map(({ path }) => path);
   const candidates = [...new Set(["", ...mounts, ...named])].sort();
@@ -76,7 +77,8 @@ async function allowedPrefixes(): Promise<{ prefixes: readonly string[]; isParti
   );
   const allowed = candidates.filter((_, at) => mayList[at]);
   const prefixes = allowed.filter((path) => !allowed.some((one) => one !== path && path.startsWith(one)));
-  return { prefixes, isPartial: mounts.some((path) => !prefixes.some((one) => path.startsWith(one))) };
+  const omitsMount = mounts.some((path) => !prefixes.some((one) => path.startsWith(one)));
+  return { prefixes, isPartial: omitsMount || !knowsMounts };
 }
 
 /**
