@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "#apps/ui/api/json.ts";
+import { changeText } from "#apps/ui/parts/change-text.ts";
 import {
   bodyOf,
   changedFields,
@@ -90,6 +91,11 @@ test("a comma separates items only in lists whose items cannot contain one", () 
     [...whole, ...split].filter((name) => WITH_COMMAS.test(name)),
     whole,
   );
+});
+
+test("the summary of a change shows a difference at the end of a long value", () => {
+  const kept = "reader\n".repeat(20);
+  assert.match(changeText(`${kept}deny-prod`, kept, "empty"), /^….* deny-prod → ….* reader$/);
 });
 
 const ROLE = [field("policies", "array"), field("note", "string")];
