@@ -24,7 +24,10 @@ interface NewMountProps {
 
 async function typesOf(kind: Mount["kind"]): Promise<readonly string[]> {
   const data = await orEmpty(sendIfAllowed({ method: "GET", path: "sys/plugins/catalog", isQuiet: true }));
-  const builtIn = CATALOG.filter((one) => one.kind === kind).map(({ type }) => type);
+  // The cubbyhole is always mounted, and cannot be enabled.
+  const builtIn = CATALOG.filter((one) => one.kind === kind && one.type !== "cubbyhole").map(
+    ({ type }) => type,
+  );
   return data[kind] ? textsOf(data[kind]) : builtIn;
 }
 

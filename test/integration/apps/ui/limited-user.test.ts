@@ -196,6 +196,7 @@ test("the built-in engines are offered without access to the plugin catalog", { 
   await visitWith("mounter", 'path "sys/mounts/*" { capabilities = ["update"] }', "secrets/");
   await press("Enable an engine");
   await labelled(page(), "type").selectOption("totp");
+  assert.equal(await page().locator('option[value="cubbyhole"]').count(), 0);
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
