@@ -44,6 +44,11 @@ function isKnownColumn(column: string): boolean {
   return roleOf(column) !== undefined || isNameColumn(column) || OTHER_COLUMN.test(normalized(column));
 }
 
+/** Such as `Password` or `Token`, but not a title such as `Passwords`. */
+export function isSecretColumn(column: string): boolean {
+  return isKnownColumn(column) && isSensitiveColumn(column);
+}
+
 /** Such cells may contain credentials, and make poor names. */
 const ADDRESS = /ur[il]s?$|connection|conn[ _]?str|webhook|dsn|endpoint/;
 /** Columns that describe a secret, unlike `dev` and `prod`, which may hold values. */

@@ -1,5 +1,5 @@
 // Determines the delimiter and the header row of a CSV file, or reports which option must decide.
-import { isHeader, isHeaderOfPairs, isPair } from "./columns.ts";
+import { isHeader, isHeaderOfPairs, isPair, isSecretColumn } from "./columns.ts";
 import { csvRows, type Dialect, type Row } from "./csv.ts";
 import { AmbiguousFile, type ReadOptions, UnreadableFile } from "./secret-file.ts";
 
@@ -10,6 +10,11 @@ export interface Table {
   /** None has a value beyond `width`. */
   readonly rows: readonly Row[];
   readonly width: number;
+}
+
+interface Sample {
+  readonly delimiter: string;
+  readonly rows: readonly Row[];
 }
 
 const DELIMITERS = [",", ";", "\t", "|"];
@@ -76,16 +81,35 @@ function sampleOf(text: string, dialect: Dialect): readonly Row[] {
   const rows: Row[] = [];
   for (const row of csvRows(text, dialect)) if (rows.push(row) === SAMPLE_ROWS) break;
   const start = startOf(rows);
-  return start < 0 ? [] : rows.slice(start);
+  // Below a lone `Password`, a delimiter is part of the password.
+  const [title = "", ...others] = rows[start - 1]?.cells ?? [];
+  const isOneColumn = others.length === 0 && isSecretColumn(title) && !isHeader(rows[start]?.cells ?? []);
+  return start < 0 || isOneColumn ? [] : rows.slice(start);
+}
+
+function firstLineOf({ rows }: Sample): number {
+  return rows[0]?.line ?? 0;
+}
+
+/** Whether the line continues a quoted cell, such as a note that holds a table of its own. */
+function continuesCell({ rows }: Sample, line: number): boolean {
+  return rows.some((row) => row.line < line && line < row.line + row.cells.join("").split("\n").length);
+}
+
+/** Titles, notes and tokens often contain pipes, which can make another table look like one with pipes. */
+function rivalsPipes(other: Sample, pipes: Sample): boolean {
+  const isInName = pipes.rows.some(({ cells }) => cells[0]?.includes(other.delimiter));
+  return isInName || firstLineOf(other) <= firstLineOf(pipes);
 }
 
 /** Judges each delimiter by the table that it yields, since values may contain any of them. */
 function detectDelimiter(text: string, usesBackslashes: boolean): string {
-  const samples = DELIMITERS.map((delimiter) => ({
+  const all: readonly Sample[] = DELIMITERS.map((delimiter) => ({
     delimiter,
     rows: sampleOf(text, { delimiter, usesBackslashes }),
   })).filter(({ rows }) => rows.length > 0);
-  const firstLine = Math.min(...samples.map(({ rows }) => rows[0]?.line ?? 0));
+  const samples = all.filter((one) => !all.some((other) => continuesCell(other, firstLineOf(one))));
+  const firstLine = Math.min(...samples.map(firstLineOf));
   const tests: readonly ((rows: readonly Row[]) => boolean)[] = [
     ([first]) => isHeader(first?.cells ?? []),
     (rows) =>
@@ -94,7 +118,9 @@ function detectDelimiter(text: string, usesBackslashes: boolean): string {
     () => true,
   ];
   const best = tests.map((fits) => samples.filter(({ rows }) => fits(rows))).find((fit) => fit.length > 0);
-  const [delimiter, ...others] = (best ?? []).map((one) => one.delimiter);
+  const pipes = best?.find((one) => one.delimiter === "|");
+  const choices = samples.filter((one) => best?.includes(one) || (pipes && rivalsPipes(one, pipes)));
+  const [delimiter, ...others] = choices.map((one) => one.delimiter);
   if (delimiter === undefined) throw new UnreadableFile("unknown");
   if (others.length > 0) throw new AmbiguousFile("delimiter", [delimiter, ...others]);
   return delimiter;

@@ -63,3 +63,21 @@ test("a table with pipes is not split at a comma inside a value", async () => {
     ]);
   }
 });
+
+test("a table inside a quoted value does not decide the delimiter", async () => {
+  for (const delimiter of ["|", ";", "\t"]) {
+    const NOTES = `Logins:\nuser${delimiter}password\nroot${delimiter}Hx81kkq`;
+    const { secrets } = await read(`DB_PASS,abc123\nNOTES,"${NOTES}"\n`);
+    assert.deepEqual(secrets, [{ path: "a", data: { DB_PASS: "abc123", NOTES } }]);
+  }
+});
+
+test("pipes in a title and in values do not rule out the comma", async () => {
+  for (const text of ["Tokens | prod\nAPI_TOKEN,12|AbC\n", "# name | user | password\ndb,root,Ab|cd|1\n"])
+    await assert.rejects(read(text), { option: "delimiter", choices: [",", "|"] });
+});
+
+test("a single column of secrets is not split", async () => {
+  for (const text of ["Token\n12|AbCd1234\n", "Password\nab,cd12\n"])
+    await assert.rejects(read(text), { message: "unknown" });
+});
