@@ -9,6 +9,7 @@ import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/l
 import type { Response } from "#sdk/logical/response.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { services } from "../services/service.ts";
+import { displayNameOf } from "../use/use.ts";
 import { APPROVAL_FOLDER, type Approval, findApproval, writeApproval } from "./approval.ts";
 
 const fields = {
@@ -78,7 +79,7 @@ function decide(_mount: BrokerMount, call: WriteCall<typeof fields>): undefined 
   const isOnce = ttlSeconds === 0;
   // A one-time decision expires with its approval request.
   const untilMs = isOnce ? approval.untilMs : nowMs + ttlSeconds * 1000;
-  const by = own.caller.displayName;
+  const by = displayNameOf(own.caller);
   writeApproval(storage, id, {
     ...approval,
     untilMs,

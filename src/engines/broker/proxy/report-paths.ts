@@ -5,6 +5,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { integer, json, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { BrokerMount } from "../broker-mount.ts";
+import { truncated } from "../use/use.ts";
 import { noteUse } from "../use/used.ts";
 
 const listFields = {
@@ -57,14 +58,10 @@ function useIn(given: unknown): Readonly<Record<string, string>> {
   return texts;
 }
 
-/** `uses` returns 1,000 records at once. Values are truncated, since a rejection would lose the report. */
-function truncated(value: string, maxLength: number): string {
-  return value.length > maxLength ? `${value.slice(0, maxLength).toWellFormed()}…` : value;
-}
-
 function reportOne(_mount: BrokerMount, { storage, fields }: WriteCall<typeof useFields>): undefined {
   const { name: service = "", accessor = "", host = "", method = "", path = "", status = 0 } = fields;
   if (!/^[\w.-]{1,256}$/.test(accessor)) throwInvalid("accessor is required");
+  // Rejecting long values would lose the report.
   const request = { host: truncated(host, 261), method: truncated(method, 32), path: truncated(path, 8192) };
   noteUse(storage, { accessor, name: "", entityId: "" }, { service, ...request, status });
 }

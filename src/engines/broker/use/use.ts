@@ -31,8 +31,16 @@ export function programOf(caller: Caller | undefined): Program {
     throwInvalid(
       "a batch token has no accessor for tracking and revoking its uses: give the application a service token",
     );
-  const { accessor, displayName: name, entityId } = caller;
-  return { accessor, name, entityId };
+  return { accessor: caller.accessor, name: displayNameOf(caller), entityId: caller.entityId };
+}
+
+export function displayNameOf({ displayName }: Pick<Caller, "displayName">): string {
+  return truncated(displayName, 256);
+}
+
+/** For stored uses and approvals, which are listed 1,000 at a time. */
+export function truncated(value: string, maxLength: number): string {
+  return value.length > maxLength ? `${value.slice(0, maxLength).toWellFormed()}…` : value;
 }
 
 export function rememberedSeconds({ expiresAtMs }: Caller, nowMs: number): number {

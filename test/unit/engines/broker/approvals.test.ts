@@ -156,3 +156,18 @@ test("expired approval requests do not count toward the mount's limit before the
   assert.match((await fetch(next)).errors.join(), /waits for approval/);
   assert.equal(stored().length, 1000);
 });
+
+test("long display names are truncated in approvals and uses", async () => {
+  const { core, fetch, token } = await aBroker();
+  await done(core.post("broker/services/github", { approve: ["POST /repos/*/merges"] }));
+  const named = { display_name: "a".repeat(300) };
+  const request = { ...MERGE, token: await token("program", named) };
+  await fetch(request);
+  const path = `broker/approvals/${(await done(core.list("broker/approvals"))).data.keys[0]}`;
+  await done(core.post(path, { decision: "allow" }, await token("approver", named)));
+  await done(fetch(request));
+  const { data } = await done(core.get(path));
+  const [use] = (await done(core.get("broker/uses"))).data.uses;
+  const shown = `token-${"a".repeat(250)}…`;
+  assert.deepEqual([data.display_name, data.decided_by, use.display_name], [shown, shown, shown]);
+});
