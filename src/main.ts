@@ -8,6 +8,15 @@ const program = process.env.COFFER_PROGRAM || "coffer";
 // Also hides the arguments from `ps`: they may hold secrets.
 process.title = program;
 
+// bin/coffer passes on the variables that its shell would drop.
+for (const entry of Buffer.from(process.env.COFFER_OTHER_VARIABLES ?? "", "base64")
+  .toString()
+  .split("\0")) {
+  const at = entry.indexOf("=");
+  if (at > 0) process.env[entry.slice(0, at)] ??= entry.slice(at + 1);
+}
+delete process.env.COFFER_OTHER_VARIABLES;
+
 process.exitCode = await runCli({
   program,
   terminal: new ProcessTerminal(),

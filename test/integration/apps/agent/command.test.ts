@@ -1,9 +1,11 @@
 // The command as a process: its files, signals and exit codes.
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { promisify } from "node:util";
 import { Secret } from "#lib/base/secret.ts";
 import { VaultClient } from "#lib/client/vault-client.ts";
 import { FakeVault } from "#test/fakes/fake-vault.ts";
@@ -121,4 +123,12 @@ test("signals that programs use to open their logs anew reach the program of exe
     await agent.end("SIGTERM");
   }
   assert.doesNotMatch(agent.output, /Debugger/);
+});
+
+test("the child process inherits variables whose names are not valid in a shell", async () => {
+  configure('env_template "URL" { contents = "x" } exec { command = ["printenv", "app.profile", "a-b"] }');
+  const env = { PATH: process.env.PATH, "app.profile": "prod\nA=é", "a-b": "1" };
+  const words = ["agent", `-config=${config}`, `-address=${vault.address}`];
+  const { stdout } = await promisify(execFile)(LAUNCHER, words, { env, timeout: START_MS });
+  assert.match(stdout, /^prod\nA=é\n1$/m);
 });
