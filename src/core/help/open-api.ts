@@ -143,7 +143,14 @@ function property(field: Field<unknown>, byDefault: JsonValue | undefined = fiel
     description: field.description,
     ...(byDefault !== undefined && { default: byDefault }),
     ...(field.sensitive === true && { "x-vault-displayAttrs": { sensitive: true } }),
+    ...(splitsItems(field) && { "x-coffer-splitsItems": true }),
   };
+}
+
+/** Whether a comma separates values even within an item of a JSON array, so that it cannot be data. */
+function splitsItems(field: Field<unknown>): boolean {
+  const items = field.type === "array" && field.parse(["a,b"]);
+  return Array.isArray(items) && items.length > 1;
 }
 
 function typeOf({ type }: Field<unknown>): JsonObject {

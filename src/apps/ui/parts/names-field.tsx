@@ -88,6 +88,7 @@ export function NamesField(props: NamesFieldProps) {
             ))}
         </datalist>
       )}
+      {props.keepsCommas && hasComma([...names, typed]) && <p class="hint">{t.commaIsKept}</p>}
       <Hints id={`${id}-hint`} hint={hint} error={error} />
     </div>
   );

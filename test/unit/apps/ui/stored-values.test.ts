@@ -11,12 +11,12 @@ import {
   storedIn,
   type Typed,
   typedOf,
-  WITH_COMMAS,
 } from "#apps/ui/screens/api/field-values.ts";
 import { type ApiField, pathsIn } from "#apps/ui/screens/api/open-api.ts";
 import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
 import { openApiOf } from "#core/help/open-api.ts";
-import type { AnyPath } from "#sdk/logical/path.ts";
+import { nameList, objects, textList, wholeTexts } from "#sdk/logical/fields/collections.ts";
+import { type AnyPath, writes } from "#sdk/logical/path.ts";
 
 function field(name: string, type: string, more: Partial<ApiField> = {}): ApiField {
   const plain = { description: "", isDuration: false, isSensitive: false, options: [], byDefault: undefined };
@@ -84,12 +84,14 @@ test("the labels of a Google Cloud auth role are saved as a list", () => {
   });
 });
 
-test("a comma separates items only in lists whose items cannot contain one", () => {
-  const whole = ["service_identities", "allowed_common_names", "policy_identifiers", "ocsp_servers", "args"];
-  const split = ["token_policies", "allowed_sts_header_values", "allowed_domains"];
+test("a comma separates items only in lists that the server splits too", () => {
+  const fields = { names: nameList(""), texts: textList(""), whole: wholeTexts(""), objects: objects("") };
+  const operations = { update: writes(() => undefined) };
+  const path: AnyPath<unknown> = { pattern: "a", summary: "", fields, operations };
+  const [form] = pathsIn(openApiOf([{ base: "/", parameters: [], paths: [path] }]));
   assert.deepEqual(
-    [...whole, ...split].filter((name) => WITH_COMMAS.test(name)),
-    whole,
+    form?.fields.filter(({ splitsItems }) => splitsItems).map(({ name }) => name),
+    ["names"],
   );
 });
 

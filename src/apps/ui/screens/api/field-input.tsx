@@ -10,7 +10,7 @@ import { fill, t } from "../../texts/texts.ts";
 import { SourceField } from "../mounts/broker-source.tsx";
 import type { FieldGroup } from "./arranged-fields.ts";
 import { databaseKind } from "./database-kinds.ts";
-import { KEPT, linesOf, STATEMENTS, type Typed, WITH_COMMAS } from "./field-values.ts";
+import { KEPT, linesOf, STATEMENTS, type Typed } from "./field-values.ts";
 import type { ApiField } from "./open-api.ts";
 
 interface FieldInputProps {
@@ -88,7 +88,7 @@ function FieldInput({ mount, type: engine, field, value, error, onValue }: Field
         onNames={(names) => onValue(names.join("\n"))}
         options={known}
         isWide={WIDE.test(name)}
-        keepsCommas={WITH_COMMAS.test(name)}
+        keepsCommas={!field.splitsItems}
       />
     );
   }

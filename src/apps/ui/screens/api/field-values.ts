@@ -23,10 +23,6 @@ export function durationText(seconds: number): string {
 /** Multiline values that are sent unchanged, since the server splits them. */
 export const STATEMENTS = /_statements$/;
 
-/** Lists whose items can contain commas, such as subjects, DNs, URLs, JSON objects and arguments. */
-export const WITH_COMMAS =
-  /organization|ocsp_servers|^(args|env|values)$|(^|_)(ou|locality|province|street_address|postal_code|common_names|dns?|ur[il]s?|uri_sans|other_sans|points|issuing_certificates|extensions|policy_identifiers|revoked_certs|paths|approve|remote_policies|service_identities)$/;
-
 /** A semicolon after a line comment would be part of the comment. */
 function terminated(statement: string): string {
   const text = statement.trimEnd();

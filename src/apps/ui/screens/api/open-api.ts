@@ -61,6 +61,7 @@ function fieldsOf(operation: JsonObject): readonly ApiField[] {
       options: field.type === "string" && OPEN_ENDED.test(description) ? [] : optionsOf(description),
       byDefault: field.default,
       hasKeepFlag: `${name}_set` in all,
+      ...(field["x-coffer-splitsItems"] === true && { splitsItems: true }),
       ...(objectOf(all[oldName]).description === `Deprecated alias of ${name}.` && { oldName }),
     };
   });
@@ -96,6 +97,8 @@ export interface ApiField {
   readonly byDefault: unknown;
   /** A write that omits this secret deletes it, unless it sends `NAME_set`. */
   readonly hasKeepFlag: boolean;
+  /** The server splits the items of this list at commas. In other lists, a comma is data. */
+  readonly splitsItems?: boolean;
   /** The deprecated alias of a `token_*` field. */
   readonly oldName?: string;
 }
