@@ -18,6 +18,7 @@ import { labelOf } from "../texts/api-name.tsx";
 import { fill, t } from "../texts/texts.ts";
 import { durationText } from "./api/field-values.ts";
 import {
+  confirmLimit,
   VersionFields,
   type VersionSettings,
   versionSettingsBody,
@@ -72,6 +73,7 @@ export function MountSettings({ mount, to, onClose }: MountSettingsProps) {
   const partOf = fieldsFor(now, set);
   const save = (): Promise<void> =>
     run(async () => {
+      if (!(await confirmLimit(mount.path, before.versions?.maxVersions, now.versions?.maxVersions))) return;
       await saveTuning(mount, now, before, () => {
         // The second write may still fail, and only its changes remain to be saved.
         setTyped(({ versions }) => (versions ? { versions } : {}));

@@ -6,7 +6,8 @@ import { test } from "node:test";
 import {
   isDestructive,
   isStored,
-  replacesServiceAccount,
+  lossOf,
+  overwritesUnread,
   rotatedAccounts,
 } from "#apps/ui/screens/api/destructive.ts";
 import { pathsIn } from "#apps/ui/screens/api/open-api.ts";
@@ -44,6 +45,10 @@ test("it also asks before replacing keys or moving data, but not before creating
     "seal",
     "site/take-over",
     "leases/release",
+    "library/:name*/check-in",
+    "keys/:name/set-certificate",
+    "rekey-recovery-key/update",
+    "rekey/verify",
   ])
     assert.ok(asked.has(pattern), pattern);
   for (const pattern of ["issue/:role", "encrypt/:name", "role/:role_name/secret-id", "unseal", "create"])
@@ -112,12 +117,40 @@ test("a new static role asks first in every engine", () => {
   for (const [type, names] of asking) assert.deepEqual(names, ["robot"], type);
 });
 
-test("only new bindings of an existing Google Cloud roleset ask first", () => {
-  const paths = ENGINES.flatMap((one) => (one.type === "gcp" ? one.paths : [])) as AnyPath<unknown>[];
-  const forms = pathsIn(openApiOf([{ base: "/", parameters: [], paths }]));
-  const asking = (bindings: string, stored?: Record<string, unknown>) => {
-    const input = { fields: [], typed: { bindings }, before: { bindings: "old" }, stored };
-    return forms.filter((path) => replacesServiceAccount("gcp", path, input)).map(({ template }) => template);
-  };
-  assert.deepEqual([asking("new", {}), asking("old", {}), asking("new")], [["roleset/{name}"], [], []]);
+const FORMS = declared.flatMap((path) => pathsIn(openApiOf([{ base: "/", parameters: [], paths: [path] }])));
+
+test("a change that destroys something as a side effect asks first", () => {
+  for (const [type, template, name, from, to, expected] of [
+    ["gcp", "roleset/{name}", "bindings", "old", "new", "replaceAccountQuestion"],
+    ["gcp", "roleset/{name}", "bindings", "old", "old", undefined],
+    ["gcp", "static-account/{name}", "bindings", "old", "new", undefined],
+    ["identity", "oidc/key/{name}", "algorithm", "RS256", "ES256", "rotateSigningKeyQuestion"],
+    ["ldap", "library/{name}", "service_account_names", "a\nb", "a", "forgetAccountsQuestion"],
+    ["ldap", "library/{name}", "service_account_names", "a", "a\nb", undefined],
+    ["kv", "config", "max_versions", "0", "3", "fewerVersionsQuestion"],
+    ["kv", "config", "max_versions", "20", "", "fewerVersionsQuestion"],
+    ["kv", "config", "max_versions", "0", "20", undefined],
+  ] as const) {
+    const form = FORMS.find((one) => one.template === template);
+    assert.ok(form, template);
+    const input = { fields: [], typed: { [name]: to }, before: { [name]: from } };
+    assert.equal(lossOf(type, form, { ...input, stored: {} }), expected, `${template} ${from} ${to}`);
+    assert.equal(lossOf(type, form, input), undefined);
+  }
+});
+
+test("a form that overwrites what it cannot read asks first", () => {
+  const silent = FORMS.filter(
+    (form) =>
+      form.read === undefined &&
+      /\b(set|change|update|store|manage)\b/i.test(form.write ?? "") &&
+      !isDestructive(form) &&
+      !overwritesUnread(form),
+  );
+  // A new password is all that the form contains, a key's `config` is read at the key, and ACME clients sign
+  // their own requests.
+  assert.deepEqual(
+    silent.map(({ template }) => template).filter((template) => !template.includes("acme/")),
+    ["users/{username}/password", "keys/{name}/config"],
+  );
 });

@@ -5,17 +5,18 @@ import type { ApiPath } from "./open-api.ts";
 const VERBS =
   /\b(delete|destroy|revoke|remove|rotate|tidy|trim|seal|restore|merge|remount|replace|rollback|rekey|promote|demote|take-over|step-down|lock)\b(?!-)|\b(revoke|rotate|remove)-/i;
 
-/** Destructive actions whose status can be read. */
-const WITH_STATUS = /(take-over|leases\/release|keyid\/.*)$/;
+/** Destructive actions that have no such verb, or whose status can be read. */
+const OTHERS =
+  /(take-over|leases\/release|keyid\/.*|check-in|set-certificate|(rekey(-recovery-key)?|rotate\/(root|recovery))\/(update|verify))$/;
 
 /** @param text a path or the summary of an operation */
 export function namesDestruction(text: string): boolean {
-  return VERBS.test(text) || WITH_STATUS.test(text);
+  return VERBS.test(text) || OTHERS.test(text);
 }
 
 /** Other paths that can be read store settings, and their forms list the changes instead. */
 export function isDestructive({ template, write = "", read }: ApiPath): boolean {
-  return WITH_STATUS.test(template) || (read === undefined && namesDestruction(`${template} ${write}`));
+  return OTHERS.test(template) || (read === undefined && namesDestruction(`${template} ${write}`));
 }
 
 /** Engines whose static roles rotate access keys. */
@@ -32,10 +33,40 @@ export function rotatedAccounts(type: string, { template }: ApiPath, input: Sent
   return linesOf(typed.service_account_names ?? "").filter((name) => !known.includes(name));
 }
 
-/** New bindings replace the service account of a Google Cloud roleset. */
-export function replacesServiceAccount(type: string, { template }: ApiPath, input: Sent): boolean {
-  const isRoleset = type === "gcp" && template === "roleset/{name}";
-  return isRoleset && input.stored !== undefined && input.typed.bindings !== input.before.bindings;
+/** Paths that overwrite settings, but cannot be read. */
+const WRITE_ONLY =
+  /^(config\/connection|users\/\{username\}\/policies|(entity|group)(-alias)?|alias|persona|mfa\/method\/\w+)$/;
+
+export function overwritesUnread({ template, read }: ApiPath): boolean {
+  return read === undefined && WRITE_ONLY.test(template);
+}
+
+/** KV v2 keeps this many versions if neither the secret nor its mount has a limit. */
+const DEFAULT_VERSIONS = 10;
+
+/** With 0, another limit applies, which may be lower. */
+export function lowersVersionLimit(from: number, to: number): boolean {
+  return to !== from && to < (from || DEFAULT_VERSIONS);
+}
+
+type LossQuestion = `${"replaceAccount" | "rotateSigningKey" | "forgetAccounts" | "fewerVersions"}Question`;
+
+/** The text that names what a change of stored settings destroys as a side effect. */
+export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQuestion | undefined {
+  const { typed, before, stored } = input;
+  if (!stored) return undefined;
+  if (type === "gcp" && template === "roleset/{name}" && typed.bindings !== before.bindings)
+    return "replaceAccountQuestion";
+  if (template === "oidc/key/{name}" && typed.algorithm !== before.algorithm)
+    return "rotateSigningKeyQuestion";
+  const kept = linesOf(typed.service_account_names ?? "");
+  if (
+    template === "library/{name}" &&
+    linesOf(before.service_account_names ?? "").some((one) => !kept.includes(one))
+  )
+    return "forgetAccountsQuestion";
+  const [from = 0, to = 0] = [before, typed].map(({ max_versions }) => Number(max_versions ?? 0));
+  return lowersVersionLimit(from, to) ? "fewerVersionsQuestion" : undefined;
 }
 
 /** Matches templates, not paths: a role may be named "backup". */

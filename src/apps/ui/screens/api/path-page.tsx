@@ -88,6 +88,7 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
       {path.delete !== undefined && stored.value && (
         <DeleteButton
           path={`${mount}${address ?? ""}`}
+          effect={path.delete === path.summary ? "" : path.delete}
           to={`${base}${address?.slice(0, address.lastIndexOf("/") + 1) ?? ""}`}
         />
       )}
@@ -208,10 +209,11 @@ function ReadButton({ path }: { path: string }) {
   );
 }
 
-function DeleteButton({ path, to }: { path: string; to: string }) {
+/** @param effect the summary of the operation, which names what else it deletes */
+function DeleteButton({ path, effect, to }: { path: string; effect: string; to: string }) {
   const redirect = useRedirect();
   const remove = async (): Promise<void> => {
-    if (!(await confirmed(fill(t.deleteQuestion, { path }), t.delete))) return;
+    if (!(await confirmed(`${fill(t.deleteQuestion, { path })}\n${effect}`.trim(), t.delete))) return;
     await send({ method: "DELETE", path });
     redirect(to);
   };

@@ -9,7 +9,7 @@ import { type Change, Changes } from "../../parts/changes.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
 import { Failure, messageOf, Notice } from "../../parts/notice.tsx";
-import { mayCreate } from "../../parts/safe-write.ts";
+import { confirmUnread, mayCreate } from "../../parts/safe-write.ts";
 import { usePlannedRequest } from "../../parts/shell.tsx";
 import { SubmitRow } from "../../parts/submit-form.tsx";
 import { addShownOnce } from "../../state/shown-once.ts";
@@ -22,7 +22,8 @@ import { withApiSource } from "../mounts/broker-source.tsx";
 import {
   isDestructive,
   isStored,
-  replacesServiceAccount,
+  lossOf,
+  overwritesUnread,
   rotatedAccounts,
   WITH_ACCESS_KEYS,
 } from "./destructive.ts";
@@ -213,8 +214,9 @@ async function confirmLoss(
   // A TOTP key cannot be edited: every write replaces its secret.
   if (type === "totp" && input.stored)
     return confirmed(fill(t.replaceAppQuestion, { name: mount + address }), t.replaceValue);
-  if (replacesServiceAccount(type, path, input))
-    return confirmed(fill(t.replaceAccountQuestion, { name: mount + address }), t.replaceValue);
+  if (overwritesUnread(path)) return confirmUnread(mount + address);
+  const loss = lossOf(type, path, input);
+  if (loss && !(await confirmed(fill(t[loss], { name: mount + address }), t.save))) return false;
   const name = rotatedAccounts(type, path, input).join(", ");
   const rotation = WITH_ACCESS_KEYS.includes(type) ? t.rotateAccessKeyQuestion : t.rotateQuestion;
   if (name !== "") return confirmed(fill(rotation, { name }), t.rotateNow);

@@ -14,6 +14,7 @@ import { dataOf, type Entry, entriesOf, newEntry } from "./entries.ts";
 import type { Metadata } from "./kv.ts";
 import { Rows } from "./rows.tsx";
 import {
+  confirmLimit,
   VersionFields,
   type VersionSettings,
   versionSettingsBody,
@@ -102,6 +103,7 @@ function DetailsForm({ mount, path, metadata, onDone }: Omit<DetailsProps, "onCh
   const [isChanged, setChanged] = useState(false);
   useUnsaved(isChanged);
   const submit = async (): Promise<void> => {
+    if (!(await confirmLimit(mount.path + path, shown.max_versions, versions.maxVersions))) return;
     await saveMetadata(`${mount.path}metadata/${path}`, shown, fieldsOf(rows, versions));
     onDone();
   };

@@ -134,6 +134,7 @@ function Buttons({ mount, path, found, open, onOpen }: ButtonsProps) {
           mount={mount}
           path={path}
           data={secret.value.data}
+          version={secret.value.version}
           onTransfer={() => onOpen("transfer")}
           onDeleted={mount.version === 2 && found.editing.isCurrent ? found.reload : undefined}
         />
@@ -251,12 +252,13 @@ interface SecretMenuProps {
   mount: Mount;
   path: string;
   data: JsonObject | undefined;
+  version: number;
   onTransfer(): void;
   /** `undefined` unless the latest version of a KV v2 secret is shown. */
   onDeleted: (() => void) | undefined;
 }
 
-function SecretMenu({ mount, path, data, onTransfer, onDeleted }: SecretMenuProps) {
+function SecretMenu({ mount, path, data, version, onTransfer, onDeleted }: SecretMenuProps) {
   const redirect = useRedirect();
   const { error, run } = useAction();
   const [isCopied, copyNow] = useCopied();
@@ -269,7 +271,13 @@ function SecretMenu({ mount, path, data, onTransfer, onDeleted }: SecretMenuProp
     });
   const deleteLatest = (): Promise<void> =>
     run(async () => {
-      if (!(await confirmed(fill(t.deleteLatestQuestion, { path: mount.path + path }), t.delete))) return;
+      const question = fill(t.deleteLatestQuestion, { path: mount.path + path, version });
+      if (!(await confirmed(question, t.delete))) return;
+      // The request names no version, so it would delete one that the user has not seen.
+      if ((await readSecret(mount, path))?.version !== version) {
+        onDeleted?.();
+        throw new Error(fill(t.changedMeanwhile, { name }));
+      }
       await deleteSecret(mount, path);
       onDeleted?.();
     });

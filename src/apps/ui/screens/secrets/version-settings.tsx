@@ -1,7 +1,9 @@
 // How many versions are kept, and for how long: of one secret, or of all secrets of a mount.
 import { type JsonObject, numberOf, textOf } from "../../api/json.ts";
+import { confirmed } from "../../parts/confirm.tsx";
 import { Check, Field, fieldsFor } from "../../parts/field.tsx";
-import { t } from "../../texts/texts.ts";
+import { fill, t } from "../../texts/texts.ts";
+import { lowersVersionLimit } from "../api/destructive.ts";
 
 export interface VersionSettings {
   readonly maxVersions: string;
@@ -24,6 +26,12 @@ export function versionSettingsBody({ maxVersions, deleteAfter, casRequired }: V
     delete_version_after: deleteAfter || "0s",
     cas_required: casRequired,
   };
+}
+
+/** Asks before a limit that destroys versions. */
+export async function confirmLimit(name: string, from: unknown, to: unknown): Promise<boolean> {
+  const isLower = lowersVersionLimit(Number(from ?? 0), Number(to ?? 0));
+  return !isLower || confirmed(fill(t.fewerVersionsQuestion, { name }), t.save);
 }
 
 interface VersionFieldsProps {
