@@ -85,13 +85,14 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
       <OfferedSettings {...{ mount, type, path, paths, values, stored }} />
       {(stored.value || path.read === undefined) && next}
       {address !== undefined && <Related paths={paths} found={found} base={base} />}
-      {path.delete !== undefined && stored.value && (
-        <DeleteButton
-          path={`${mount}${address ?? ""}`}
-          effect={path.delete === path.summary ? "" : path.delete}
-          to={`${base}${address?.slice(0, address.lastIndexOf("/") + 1) ?? ""}`}
-        />
-      )}
+      {path.delete !== undefined &&
+        (stored.value || (address && !readsAtOnce && path.write === undefined)) && (
+          <DeleteButton
+            path={`${mount}${address ?? ""}`}
+            effect={path.delete === path.summary ? "" : path.delete}
+            to={`${base}${address?.slice(0, address.lastIndexOf("/") + 1) ?? ""}`}
+          />
+        )}
     </>
   );
 }
