@@ -33,7 +33,7 @@ const GUARDED =
 const FIELDS = {
   header: text("Name of the header."),
   values: wholeTexts("Values of the header. Each is sent as a separate header line."),
-  multivalue: boolean("Return all values, not only the first."),
+  multivalue: boolean("GET: return all values, not only the first."),
 };
 type ReadCall = SystemReadCall<typeof FIELDS>;
 type WriteCall = SystemWriteCall<typeof FIELDS>;

@@ -38,9 +38,6 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
     "secret ssh config/ca",
     "secret totp keys/:name",
   ],
-  "is read in another shape than it is written: saving without new values is rejected": [
-    "secret sys config/ui/headers/:header",
-  ],
   "is one list of a role: saving it unchanged is rejected if it is empty": [
     "auth approle role/:role_name/bound-cidr-list",
     "auth approle role/:role_name/secret-id-bound-cidrs",

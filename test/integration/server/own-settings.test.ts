@@ -23,8 +23,9 @@ const NO_SETTINGS =
 
 function clientOf({ root }: UnsealedServer): Client & FormClient {
   return {
-    async request({ method, path, body }) {
-      const response = await root.send({ method, path: `/v1/${path}`, body });
+    async request({ method, path, query, body }) {
+      const search = query ? `?${new URLSearchParams(query as Record<string, string>)}` : "";
+      const response = await root.send({ method, path: `/v1/${path}${search}`, body });
       const { data, secrets_set, errors = [] } = response.text === "" ? {} : response.json;
       return { status: response.status, data, errors, body: { data, secrets_set } };
     },
@@ -76,6 +77,7 @@ async function faultsOf(check: (client: Client & FormClient, subject: EngineSubj
     await service("duo", { secret_key: "s", integration_key: "i", api_hostname: "duo.example" }),
     await service("okta", { org_name: "o", api_token: "t" }),
     await service("pingid", { settings_file_base64: btoa(pingid) }),
+    ["config/ui/headers/:header", { body: { values: ["a, b", "c"] } }],
     [
       "storage/raft/snapshot-auto/config/:name",
       { body: { storage_type: "local", interval: "24h", path_prefix: folder.path, local_max_space: 1e9 } },

@@ -182,6 +182,15 @@ export function fieldNamedBy(message: string, fields: readonly ApiField[]): ApiF
   return found.sort((a, b) => a.at - b.at)[0]?.field;
 }
 
+/** The request for the stored settings. By default, a UI header returns only its first value. */
+export function readOf(path: string): { method: "GET"; path: string; query?: Record<string, string> } {
+  return {
+    method: "GET",
+    path,
+    ...(path.startsWith("sys/config/ui/headers/") && { query: { multivalue: "true" } }),
+  };
+}
+
 /** The stored settings as a write takes them, with `NAME_set` for each write-only secret. */
 export function storedIn({ data, body }: { data: JsonObject; body: JsonObject }): JsonObject {
   const secrets = Object.fromEntries(textsOf(body.secrets_set).map((name) => [`${name}_set`, true]));

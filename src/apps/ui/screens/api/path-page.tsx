@@ -18,7 +18,7 @@ import { fill, t } from "../../texts/texts.ts";
 import { isKv } from "../secrets/kv.ts";
 import { Collection } from "./collection.tsx";
 import { isStored } from "./destructive.ts";
-import { storedIn } from "./field-values.ts";
+import { readOf, storedIn } from "./field-values.ts";
 import { filled, itemOf, knownPart, type Match } from "./match.ts";
 import type { ApiPath } from "./open-api.ts";
 import { ResponseView } from "./response-view.tsx";
@@ -49,7 +49,7 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
     paths.some((one) => `${one.template}/config` === path.template && isStored(one));
   const stored = useLoaded(async () => {
     // A 404 means that it does not exist yet: the form creates it.
-    if (readsAtOnce) return unless([404], send({ method: "GET", path: mount + address }));
+    if (readsAtOnce) return unless([404], send(readOf(mount + address)));
     if (!isConfig || !address) return undefined;
     return unless(
       [403, 404],

@@ -37,6 +37,7 @@ import {
   fieldNamedBy,
   type Sent as Input,
   InputError,
+  readOf,
   rebased,
   secretsAtRisk,
   storedIn,
@@ -242,7 +243,7 @@ async function current({ read }: ApiPath, written: string, input: Input): Promis
   // A key's `config` is read at the key, and changes only the fields that it gets.
   const path = read === undefined ? written.replace(/\/config$/, "") : written;
   try {
-    const found = await unless([404], send({ method: "GET", path, isQuiet: true }));
+    const found = await unless([404], send({ ...readOf(path), isQuiet: true }));
     if (!found) throw new Error(fill(t.changedMeanwhile, { name: path }));
     return { ...rebased(input, storedIn(found)), ...(read === undefined && { stored: undefined }) };
   } catch (error) {
