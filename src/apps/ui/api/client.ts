@@ -19,6 +19,8 @@ export interface Call extends RepeatableRequest {
   readonly isBackground?: boolean | undefined;
   /** A duplicate is rejected or has no effect, so the write can be retried if its outcome is unknown. */
   readonly isRepeatable?: boolean;
+  /** A policy is known to have a `pagination_limit`, which would deny a larger `limit`. */
+  readonly isPaged?: boolean;
   /** Timeout per node, for callers that poll: each node is tried once. */
   readonly limitMs?: number;
   /** Overrides the current node. */
@@ -151,9 +153,11 @@ async function allPages(call: Call): Promise<ApiResponse> {
   if (method !== "LIST" && method !== "SCAN") return withSession(call);
   const page = (after: string | undefined): Promise<ApiResponse> =>
     withSession({ ...call, query: { ...query, limit: "max", ...(after !== undefined && { after }) } });
-  const first = await withSession(call).catch((error: unknown) => {
-    if (query.limit === undefined || !(error instanceof ApiError) || error.status !== 403) throw error;
-  });
+  const first = call.isPaged
+    ? undefined
+    : await withSession(call).catch((error: unknown) => {
+        if (query.limit === undefined || !(error instanceof ApiError) || error.status !== 403) throw error;
+      });
   if (first && nextPageAfter(first.warnings) === undefined) return first;
   const response = first ?? (await page(undefined));
   if (response.warnings.includes(AWAITS_APPROVAL)) return response;

@@ -94,6 +94,11 @@ export async function sendIfAllowed(call: Call): Promise<ApiResponse> {
   throw new ApiError(403, "permission denied", {}, call);
 }
 
+/** As `dataAt`, with the check of `sendIfAllowed`. */
+export async function dataIfAllowed(path: string): Promise<JsonObject> {
+  return (await sendIfAllowed({ method: "GET", path, isQuiet: true })).data;
+}
+
 /** The path as the session's policies see it. @returns `undefined` outside of their namespace */
 function pathFromHome(path: string, home: string): string | undefined {
   const fromRoot = namespaceFor(path) + path;

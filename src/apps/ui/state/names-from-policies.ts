@@ -28,16 +28,25 @@ async function ownRules(): Promise<{ data: JsonObject; inside: string }> {
   return { data, inside: namespace.value.slice(home.length) };
 }
 
-/** Whether lists at and below an API path are known to have no key filter. */
-export async function listsAllNames(path: string): Promise<boolean> {
+/** The rules for paths at, above and below an API path. */
+async function rulesAround(path: string): Promise<{ isRoot: boolean; rules: readonly JsonObject[] }> {
   const { data, inside } = await ownRules();
   const folder = inside + path;
-  const rules = Object.entries({ ...objectOf(data.exact_paths), ...objectOf(data.glob_paths) }).filter(
-    ([of]) => folder.startsWith(of) || of.startsWith(folder),
+  const rules = Object.entries({ ...objectOf(data.exact_paths), ...objectOf(data.glob_paths) }).flatMap(
+    ([of, rule]) => (folder.startsWith(of) || of.startsWith(folder) ? [objectOf(rule)] : []),
   );
-  const hasFilter = rules.some(([, rule]) => objectOf(rule).list_scan_response_keys_filter_path);
+  return { isRoot: data.root === true, rules };
+}
+
+/** Whether lists at and below an API path are known to have no key filter. */
+export async function listsAllNames(path: string): Promise<boolean> {
+  const { isRoot, rules } = await rulesAround(path);
   // The response omits rules with `+`, so finding no rule proves nothing.
-  return data.root === true || (rules.length > 0 && !hasFilter);
+  return isRoot || (rules.length > 0 && !rules.some((rule) => rule.list_scan_response_keys_filter_path));
+}
+
+export async function hasPaginationLimit(path: string): Promise<boolean> {
+  return (await rulesAround(path)).rules.some((rule) => rule.pagination_limit);
 }
 
 async function load(): Promise<readonly string[]> {

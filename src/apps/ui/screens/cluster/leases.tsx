@@ -12,7 +12,7 @@ import { Failure, Waiting } from "../../parts/notice.tsx";
 import { NAME_COLUMN, type PickItem, PickList, TIME_COLUMNS } from "../../parts/pick-list.tsx";
 import { allMounts } from "../../state/all-mounts.ts";
 import { isAllowed, sendIfAllowed } from "../../state/capabilities.ts";
-import { foldersInPolicies } from "../../state/names-from-policies.ts";
+import { foldersInPolicies, hasPaginationLimit } from "../../state/names-from-policies.ts";
 import { namespace } from "../../state/namespace.ts";
 import { useRedirect } from "../../state/place.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
@@ -37,10 +37,15 @@ const PAGE = 1000;
 
 const COLUMNS = [NAME_COLUMN, { title: t.columnOwner, value: ({ more }: PickItem) => more }, ...TIME_COLUMNS];
 
-async function readPart(path: string, after: string): Promise<PartOfList<PickItem>> {
+function isLimited(path: string): Promise<boolean> {
+  return hasPaginationLimit(LOOKUP + path).catch(() => false);
+}
+
+async function readPart(path: string, after: string, paged = isLimited(path)): Promise<PartOfList<PickItem>> {
+  const isPaged = await paged;
   const query = { limit: String(PAGE), ...(after !== "" && { after }) };
   const read = (method: "SCAN" | "LIST"): Promise<JsonObject> =>
-    fetchList({ method, path: LOOKUP + path, query }, sendIfAllowed);
+    fetchList({ method, path: LOOKUP + path, query, isPaged }, sendIfAllowed);
   // A scan omits the leases of tokens.
   const data = await read(path.startsWith("auth/") ? "LIST" : "SCAN").catch((error: unknown) => {
     // Vault's policies have no `scan` capability, so this lists one prefix at a time.
@@ -94,8 +99,9 @@ async function readAll(
   if (!prefixes[0]) return readPart("", after);
   onPartial(isPartial);
   const items: PickItem[] = [];
+  const paged = isLimited("");
   for (const path of prefixes.filter((one) => one > after || after.startsWith(one))) {
-    const part = await readPart(path, after.startsWith(path) ? after.slice(path.length) : "");
+    const part = await readPart(path, after.startsWith(path) ? after.slice(path.length) : "", paged);
     items.push(...part.items.map((item) => ({ ...item, name: item.key })));
     if (part.next !== undefined) return { items, next: path + part.next };
   }

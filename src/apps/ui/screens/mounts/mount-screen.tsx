@@ -2,13 +2,14 @@
 import type { FunctionComponent } from "preact";
 import { useState } from "preact/hooks";
 import { textOf } from "../../api/json.ts";
-import { dataAt, hasStatus } from "../../api/read.ts";
+import { hasStatus } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { Icon } from "../../parts/icon.tsx";
 import { Link } from "../../parts/link.tsx";
 import { Menu } from "../../parts/menu.tsx";
 import { LoadingOrFailure, Notice } from "../../parts/notice.tsx";
+import { dataIfAllowed } from "../../state/capabilities.ts";
 import type { Mount } from "../../state/mounts.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
@@ -130,7 +131,7 @@ function Setup({ mount, path, text, needs, to }: SetupProps) {
 
 async function isThere(path: string, needs: readonly string[] | undefined): Promise<boolean> {
   try {
-    const data = await dataAt(path);
+    const data = await dataIfAllowed(path);
     return needs === undefined || needs.some((name) => textOf(data[name]) !== "");
   } catch (error) {
     // After a denial, the configuration may exist and be visible only to other users.

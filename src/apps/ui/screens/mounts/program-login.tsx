@@ -10,6 +10,7 @@ import { AddButton } from "../../parts/may.tsx";
 import { Failure, LoadingOrFailure, Notice } from "../../parts/notice.tsx";
 import { ShownOnceSecret } from "../../parts/one-time-secret.tsx";
 import { Panel } from "../../parts/panel.tsx";
+import { isAllowed, sendIfAllowed } from "../../state/capabilities.ts";
 import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { agoText, fill, t } from "../../texts/texts.ts";
 import { ActionForm } from "./action-form.tsx";
@@ -24,11 +25,15 @@ interface SecretIds {
 }
 
 async function secretIds(role: string): Promise<SecretIds> {
-  const accessors = textsOf((await fetchList({ method: "LIST", path: `${role}/secret-id` })).keys);
+  const accessors = textsOf(
+    (await fetchList({ method: "LIST", path: `${role}/secret-id` }, sendIfAllowed)).keys,
+  );
   const path = `${role}/secret-id-accessor/lookup`;
+  const mayLookUp = await isAllowed(path, ["write"]);
   const asked = accessors.slice(0, MAX_SHOWN).map(async (accessor) => {
     const body = { secret_id_accessor: accessor };
-    // It may have expired, or may not be readable.
+    if (!mayLookUp) return body;
+    // It may have expired.
     const response = await send({ method: "POST", path, body, isQuiet: true }).catch(() => undefined);
     return response?.data ?? body;
   });
@@ -38,7 +43,7 @@ async function secretIds(role: string): Promise<SecretIds> {
 export function ProgramLogin({ mount, name }: PartProps) {
   const role = `${mount}role/${name}`;
   const id = useLoaded(
-    async () => textOf((await send({ method: "GET", path: `${role}/role-id` })).data.role_id),
+    async () => textOf((await sendIfAllowed({ method: "GET", path: `${role}/role-id` })).data.role_id),
     [role],
   );
   const ids = useLoaded(() => secretIds(role), [role]);

@@ -1,7 +1,7 @@
 // SSH access: signs a key, or creates a one-time password.
 import { type ApiResponse, send } from "../../api/client.ts";
 import { textOf } from "../../api/json.ts";
-import { dataAt, unless } from "../../api/read.ts";
+import { unless } from "../../api/read.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { IconButton } from "../../parts/button.tsx";
 import { CopyButton } from "../../parts/copy.tsx";
@@ -9,6 +9,7 @@ import { download } from "../../parts/download.ts";
 import { useMay } from "../../parts/may.tsx";
 import { LoadingOrFailure, Notice, Waiting } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
+import { dataIfAllowed } from "../../state/capabilities.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { ActionForm } from "./action-form.tsx";
@@ -16,7 +17,7 @@ import type { MountPageProps, PartProps } from "./part-props.ts";
 
 export function SshLogin({ mount, name }: PartProps) {
   const path = `${mount}roles/${name}`;
-  const role = useLoaded(() => dataAt(path), [path]);
+  const role = useLoaded(() => dataIfAllowed(path), [path]);
   const mayGetPassword = useMay(["write"], `${mount}creds/${name}`);
   if ((!role.value && !role.error) || mayGetPassword === undefined) return <Waiting />;
   // If the role is not readable, the user's permissions suggest its type.
@@ -55,7 +56,7 @@ function PublicText({ text, label, file, isResult }: PublicTextProps) {
 
 /** Empty if there is no CA yet. */
 async function publicKey(mount: string): Promise<string> {
-  return textOf((await unless([400, 404], dataAt(`${mount}config/ca`)))?.public_key);
+  return textOf((await unless([400, 404], dataIfAllowed(`${mount}config/ca`)))?.public_key);
 }
 
 /** The public key of the CA, which hosts must trust. */
