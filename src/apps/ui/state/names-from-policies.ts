@@ -62,12 +62,13 @@ async function load(): Promise<readonly string[]> {
   );
 }
 
-/** The folders below an API path that the policies contain, relative to it. */
+/** The folders below an API path that the policies may allow, relative to it: `a/b*` suggests `a/b/`. */
 export async function foldersInPolicies(base: string): Promise<readonly string[]> {
-  const below = (await paths())
-    .filter((path) => path.startsWith(base))
-    .map((path) => path.slice(base.length));
-  return below.filter((path) => path.endsWith("/"));
+  const { data, inside } = await ownRules();
+  const globs = Object.keys(objectOf(data.glob_paths)).map((path) => path.replace(/\/?$/, "/"));
+  return [...Object.keys(objectOf(data.exact_paths)), ...globs]
+    .filter((path) => path.startsWith(inside + base) && path.endsWith("/"))
+    .map((path) => path.slice((inside + base).length));
 }
 
 function basesOf(mount: Mount): readonly string[] {

@@ -6,10 +6,12 @@ import { fetchList, hasStatus } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { crumbsOf, Head } from "../../parts/crumbs.tsx";
+import { Field } from "../../parts/field.tsx";
 import { Link } from "../../parts/link.tsx";
 import { May } from "../../parts/may.tsx";
 import { Failure, Waiting } from "../../parts/notice.tsx";
 import { NAME_COLUMN, type PickItem, PickList, TIME_COLUMNS } from "../../parts/pick-list.tsx";
+import { SubmitForm } from "../../parts/submit-form.tsx";
 import { allMounts } from "../../state/all-mounts.ts";
 import { isAllowed, sendIfAllowed } from "../../state/capabilities.ts";
 import { foldersInPolicies, hasPaginationLimit } from "../../state/names-from-policies.ts";
@@ -95,9 +97,9 @@ async function readAll(
   onPartial: (isPartial: boolean) => void,
 ): Promise<PartOfList<PickItem>> {
   const { prefixes, isPartial } = await allowedPrefixes();
+  onPartial((isPartial && prefixes[0] !== "") || prefixes.length === 0);
   // Without any prefix, this reports the denial.
   if (!prefixes[0]) return readPart("", after);
-  onPartial(isPartial);
   const items: PickItem[] = [];
   const paged = isLimited("");
   for (const path of prefixes.filter((one) => one > after || after.startsWith(one))) {
@@ -154,7 +156,7 @@ function LeaseFolder({ path }: { path: string }) {
         )}
       </Head>
       <Failure error={ending.error} />
-      {isPartial && <p class="hint">{t.leasesPartial}</p>}
+      {isPartial && <PrefixForm />}
       <Folders path={path} items={found.items ?? []} />
       {/* All of them may be in folders below. */}
       {!(leases.items?.length === 0 && found.items?.length) && (
@@ -168,6 +170,26 @@ function LeaseFolder({ path }: { path: string }) {
         />
       )}
     </>
+  );
+}
+
+/** Rules with `+` or part of a name allow prefixes that the UI cannot find. */
+function PrefixForm() {
+  const redirect = useRedirect();
+  const [prefix, setPrefix] = useState("");
+  const open = async (): Promise<void> => redirect(`cluster/leases/${prefix.trim().replace(/\/?$/, "/")}`);
+  return (
+    <SubmitForm submit={t.show} onSubmit={open}>
+      <Field
+        label={t.leasePrefix}
+        hint={t.leasesPartial}
+        value={prefix}
+        onValue={setPrefix}
+        placeholder="aws/creds/deploy/"
+        required
+        isCode
+      />
+    </SubmitForm>
   );
 }
 
