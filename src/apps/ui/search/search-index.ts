@@ -297,6 +297,15 @@ function areaOf({ kind }: Mount): string {
   return kind === "auth" ? "access/" : "secrets/";
 }
 
+/** The labels and API names in "Settings of this mount". */
+function tuningTerms({ kind, version }: Mount): string {
+  const terms = [t.defaultTtl, t.maxTtl, "default_lease_ttl max_lease_ttl"];
+  if (kind === "auth") terms.push(t.listed, "listing_visibility");
+  if (version === 2)
+    terms.push(t.maxVersions, t.deleteAfter, t.casRequired, "max_versions delete_version_after cas_required");
+  return terms.join(" ").toLowerCase();
+}
+
 function mountGroup(all: readonly Mount[], kind: Mount["kind"]): NameGroup {
   const above = kind === "auth" ? "auth/" : "";
   const shown = all.filter((mount) => mount.kind === kind && !/^(system|identity)$/.test(mount.type));
@@ -307,6 +316,7 @@ function mountGroup(all: readonly Mount[], kind: Mount["kind"]): NameGroup {
     more: new Map(
       shown.map((mount) => [mount.path.slice(above.length), `${mount.type} ${aboutMount(mount)}`]),
     ),
+    terms: new Map(shown.map((mount) => [mount.path.slice(above.length), tuningTerms(mount)])),
     toOf: (name) => (kind === "auth" ? `access/auth/${name}` : `secrets/${name}`),
   };
 }
