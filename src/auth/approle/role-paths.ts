@@ -128,6 +128,7 @@ function settingPath({ pattern, names, operations }: SettingOptions): AnyPath<Ap
   };
   return definePath<Approle>()(fields, {
     pattern: `role/:role_name/${pattern}`,
+    changesAccess: true,
     takesBounds: true,
     caseless: ["role_name"],
     summary: `The setting ${today} of a role.`,

@@ -41,6 +41,7 @@ export const revocationListsPath = definePath<Cert>()({
 
 export const revocationListPath = definePath<Cert>()(listFields, {
   pattern: "crls/:name",
+  changesAccess: true,
   caseless: ["name"],
   summary: "Manage a certificate revocation list (CRL).",
   operations: {

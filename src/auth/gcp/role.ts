@@ -191,6 +191,7 @@ export const listEditPaths = [
 ].map(({ list, type, edit }) =>
   definePath<GcpLogin>()(editFields, {
     pattern: `role/:name/${list}`,
+    changesAccess: true,
     takesBounds: true,
     caseless: ["name"],
     summary: `Some of the ${list} of a role.`,

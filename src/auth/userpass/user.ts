@@ -96,6 +96,7 @@ export const userPath = definePath<Userpass>()(userFields, {
 
 export const passwordPath = definePath<Userpass>()(newPasswordFields, {
   pattern: "users/:username/password",
+  changesAccess: true,
   caseless: ["username"],
   summary: "A user's password.",
   operations: { update: writes(savePassword, { summary: "Change the password." }) },

@@ -8,7 +8,7 @@ import type { ActivityEvent } from "./activity-event.ts";
 export type AccessPaths = Readonly<Record<string, readonly string[]>>;
 
 /** The secrets engines that have such paths. They are listed so that a search need not load every engine. */
-export const ENGINES_GRANTING_ACCESS: readonly string[] = ["broker", "config"];
+export const ENGINES_GRANTING_ACCESS: readonly string[] = ["broker", "config", "kmip"];
 
 export function rightsPatterns(paths: readonly AnyPath<unknown>[]): readonly string[] {
   const grantsAccess = (fields: Fields) => Object.values(fields).some((field) => field.grantsAccess);

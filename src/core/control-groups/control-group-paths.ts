@@ -59,6 +59,7 @@ export function controlGroupPaths(groups: ControlGroups): AnyPath<unknown>[] {
 
 export const controlGroupSettingsPath: AnyPath<unknown> = systemPath(SETTINGS, {
   pattern: "config/control-group",
+  changesAccess: true,
   takesBounds: true,
   summary: "Settings for all control groups.",
   operations: {

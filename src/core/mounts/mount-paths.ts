@@ -77,6 +77,7 @@ function pathsOf(kind: Kind, options: MountPathOptions): AnyPath<unknown>[] {
     systemPath(FIELDS, {
       dataAtTop: true,
       pattern: `${route}/:path*`,
+      ...(kind === "auth" && { changesAccess: true }),
       takesBounds: true,
       access,
       enablesMount: kind,

@@ -64,6 +64,7 @@ export const instancePaths: AnyPath<AwsLogin>[] = ["identity-accesslist", "ident
     }),
     definePath<AwsLogin>()(fields, {
       pattern: `${list}/:instance_id`,
+      changesAccess: true,
       summary: "An instance that has logged in.",
       operations: {
         read: reads(showInstance, { summary: "Read its nonce and the time of its logins." }),

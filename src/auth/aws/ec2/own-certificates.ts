@@ -41,6 +41,7 @@ export const certificatePaths: AnyPath<AwsLogin>[] = [
   }),
   definePath<AwsLogin>()(fields, {
     pattern: "config/certificate/:cert_name",
+    changesAccess: true,
     takesBounds: true,
     summary: "A certificate that verifies identity documents of instances, for example of a new AWS region.",
     exists: (_aws, { storage, fields: { cert_name: name = "" } }) => storage.has(CERTIFICATES + name),

@@ -119,6 +119,7 @@ export const deniedTagPaths: AnyPath<AwsLogin>[] = ["roletag-denylist", "roletag
     }),
     definePath<AwsLogin>()(deniedFields, {
       pattern: `${list}/:role_tag*`,
+      changesAccess: true,
       restIsBase64: true,
       summary: "A denied role tag: no instance can log in with it.",
       operations: {

@@ -63,6 +63,7 @@ export function methodPaths(identity: Identity): AnyPath<unknown>[] {
     ...["mfa/method", "mfa/method/totp"].map((pattern) =>
       systemPath(collectionFields, {
         pattern,
+        changesAccess: true,
         takesBounds: true,
         itemPaths: ({ key, info, mount }) => {
           const folders = new Set([pattern, "mfa/method", `mfa/method/${info.type}`]);
@@ -91,6 +92,7 @@ export function methodPaths(identity: Identity): AnyPath<unknown>[] {
 function methodPath(pattern: string): AnyPath<unknown> {
   return systemPath(methodFields, {
     pattern,
+    changesAccess: true,
     takesBounds: true,
     summary: "An MFA method.",
     operations: {
@@ -119,6 +121,7 @@ function userPath(
   }[action];
   return systemPath(userFields, {
     pattern: `mfa/method/totp/${action}`,
+    changesAccess: true,
     summary,
     operations: {
       update: systemWrites((call) => {

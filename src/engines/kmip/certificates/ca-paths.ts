@@ -57,6 +57,7 @@ export const caPaths: readonly AnyPath<KmipMount>[] = [
   }),
   definePath<KmipMount>()(nameField, {
     pattern: "ca/:name",
+    changesAccess: true,
     summary: "A CA.",
     operations: {
       read: reads(showAuthority, { summary: "Read a CA's certificate." }),
@@ -72,6 +73,7 @@ export const caPaths: readonly AnyPath<KmipMount>[] = [
   }),
   definePath<KmipMount>()(importFields, {
     pattern: "ca/:name/import",
+    changesAccess: true,
     takesBounds: true,
     summary: "An external CA for clients that already have certificates.",
     operations: { update: writes(importAuthority, { summary: "Import a CA and accept its clients." }) },

@@ -25,6 +25,7 @@ export const listenerPaths: readonly AnyPath<KmipMount>[] = [
   }),
   definePath<KmipMount>()(fields, {
     pattern: "listener/:name",
+    changesAccess: true,
     takesBounds: true,
     summary: "An additional listener.",
     exists: (_mount, { cachedStorage, fields: { name = "" } }) => cachedStorage.has(FOLDER + name),

@@ -21,6 +21,7 @@ export const rolePaths: readonly AnyPath<KmipMount>[] = [
   }),
   definePath<KmipMount>()(roleFields, {
     pattern: "scope/:scope/role/:role",
+    changesAccess: true,
     takesBounds: true,
     summary: "A role, which defines what its clients may do in the scope.",
     exists: (_mount, { cachedStorage, fields: { scope = "", role = "" } }) =>

@@ -58,6 +58,7 @@ export const scopePaths: readonly AnyPath<KmipMount>[] = [
   }),
   definePath<KmipMount>()(fields, {
     pattern: "scope/:scope",
+    changesAccess: true,
     summary: "A scope: a set of objects that its roles share.",
     exists: (_mount, { cachedStorage, fields: { scope = "" } }) => cachedStorage.has(FOLDER + scope),
     operations: {

@@ -9,12 +9,13 @@ import { shownName } from "#core/identity/entity.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { ENGINES } from "#test/all-engines.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
+import { ownPaths } from "#test/security/written-fields.ts";
 
 test("permission changes are the paths that are declared as such, or that have a field for policies", async () => {
   const { mounts } = (await aCore()).thread;
   const of = (engine: AnyEngine | undefined) => rightsPatterns(engine?.paths ?? []);
   const declared = {
-    sys: ["policies/acl/:name*", "auth/:path*/tune"],
+    sys: rightsPatterns(((await ownPaths()).sys ?? []) as AnyEngine["paths"]),
     identity: of(mounts.engineOf("secret", "identity")),
     "auth/token": of(mounts.engineOf("auth", "token")),
     "auth/userpass": of(userpassEngine),
@@ -44,19 +45,34 @@ test("permission changes are the paths that are declared as such, or that have a
     "auth/token/roles/ci",
     "auth/userpass/users/anna",
     "auth/userpass/users/anna/policies",
+    "auth/userpass/users/anna/password",
     "auth/approle/role/ci/policies",
+    "auth/approle/role/ci/bind-secret-id",
+    "identity/mfa/method/totp/admin-generate",
+    "identity/mfa/method/totp/admin-destroy",
+    "sys/auth/a/b",
     "auth/plugin/anything",
   ];
   const others = [
     "identity/access/own",
     "identity/lookup/entity",
-    "sys/auth/a/b",
+    "sys/mounts/a/b",
     "auth/token/create",
-    "auth/userpass/users/anna/password",
     "auth/approle/role/ci/secret-id",
     "kv/data/a",
   ];
   assert.deepEqual([...counted, ...others].filter(isCounted), counted);
+});
+
+test("every write of an auth method is a permission change, except logins, credentials and cleanup", () => {
+  const others = /login|^oidc\/|tidy|rotate-root|secret-id(-accessor)?($|\/)|\/tag$/;
+  const omitted = ENGINES.filter(({ kind }) => kind === "auth").flatMap(({ type, paths }) =>
+    paths
+      .filter(({ operations }) => operations.update ?? operations.delete)
+      .filter(({ pattern }) => !others.test(pattern) && !rightsPatterns(paths).includes(pattern))
+      .map(({ pattern }) => `${type} ${pattern}`),
+  );
+  assert.deepEqual(omitted, []);
 });
 
 const SECRETS_ENGINES = Object.fromEntries(

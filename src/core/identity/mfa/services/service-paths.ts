@@ -79,6 +79,7 @@ function pathsOf(type: ServiceType): AnyPath<unknown>[] {
   return [
     systemPath(fields, {
       pattern: `mfa/method/${type}`,
+      changesAccess: true,
       takesBounds: true,
       itemPaths: ({ key, mount }) => [`${mount}mfa/method/${type}/${key}`, `${mount}mfa/method/${key}`],
       summary: "Manage the MFA methods of an external provider.",
@@ -96,6 +97,7 @@ function pathsOf(type: ServiceType): AnyPath<unknown>[] {
     }),
     systemPath(fields, {
       pattern: `mfa/method/${type}/:method_id`,
+      changesAccess: true,
       takesBounds: true,
       summary: "Manage an MFA method of an external provider.",
       operations: {
