@@ -85,14 +85,9 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
       <OfferedSettings {...{ mount, type, path, paths, values, stored }} />
       {(stored.value || path.read === undefined) && next}
       {address !== undefined && <Related paths={paths} found={found} base={base} />}
-      {path.delete !== undefined &&
-        (stored.value || (address && !readsAtOnce && path.write === undefined)) && (
-          <DeleteButton
-            path={`${mount}${address ?? ""}`}
-            effect={path.delete === path.summary ? "" : path.delete}
-            to={`${base}${address?.slice(0, address.lastIndexOf("/") + 1) ?? ""}`}
-          />
-        )}
+      {address !== undefined && (stored.value || hasNoForm(path)) && (
+        <DeleteButton {...{ mount, path, address, base }} />
+      )}
     </>
   );
 }
@@ -210,13 +205,30 @@ function ReadButton({ path }: { path: string }) {
   );
 }
 
-/** @param effect the summary of the operation, which names what else it deletes */
-function DeleteButton({ path, effect, to }: { path: string; effect: string; to: string }) {
+function hasNoForm(path: ApiPath): boolean {
+  return path.write === undefined && !isStored(path);
+}
+
+interface DeleteButtonProps extends Pick<PathPageProps, "mount" | "base"> {
+  path: ApiPath;
+  address: string;
+}
+
+function DeleteButton({
+  mount,
+  path: { delete: summary, summary: general },
+  address,
+  base,
+}: DeleteButtonProps) {
   const redirect = useRedirect();
+  if (summary === undefined) return null;
+  const path = mount + address;
   const remove = async (): Promise<void> => {
-    if (!(await confirmed(`${fill(t.deleteQuestion, { path })}\n${effect}`.trim(), t.delete))) return;
+    // The operation's own summary names what else it deletes.
+    const effect = summary === general ? "" : `\n${summary}`;
+    if (!(await confirmed(fill(t.deleteQuestion, { path }) + effect, t.delete))) return;
     await send({ method: "DELETE", path });
-    redirect(to);
+    redirect(base + address.slice(0, address.lastIndexOf("/") + 1));
   };
   return (
     <May to={["delete"]} at={path}>
