@@ -116,7 +116,7 @@ test("a secret gets words of its owners, and a limit of versions", { skip }, asy
   await open("secrets/secret/app/web");
   const details = panel("Metadata");
   await press("Change", details);
-  await fill(details, { Name: "owner", Value: "ann", "Versions to keep": "7" });
+  await fill(details, { Name: "owner", Value: "ann", "Versions to keep": "17" });
   await details.getByLabel("Delete versions after").fill("soon");
   await press("Save", details);
   await details.getByRole("alert").waitFor();
@@ -124,7 +124,7 @@ test("a secret gets words of its owners, and a limit of versions", { skip }, asy
   await press("Save", details);
   await shown("owner: ann", details);
   const { custom_metadata, max_versions, delete_version_after } = await data("secret/metadata/app/web");
-  assert.deepEqual([custom_metadata, max_versions, delete_version_after], [{ owner: "ann" }, 7, "720h0m0s"]);
+  assert.deepEqual([custom_metadata, max_versions, delete_version_after], [{ owner: "ann" }, 17, "720h0m0s"]);
 });
 
 async function transfer(how: "Copy" | "Move", to: string): Promise<void> {

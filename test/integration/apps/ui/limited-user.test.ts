@@ -187,6 +187,9 @@ test("the latest version is deleted with a rule for data/ only", { skip }, async
   const policy = 'path "secret/data/shop/*" { capabilities = ["read", "delete"] }';
   await visitWith("deleter", policy, "secrets/secret/shop/prod/db");
   await choose("Delete the latest version");
+  await page()
+    .getByText(/^Delete version \d+ of/)
+    .waitFor();
   const deleted = page().waitForResponse((one) => one.request().method() === "DELETE");
   await agree("Delete");
   assert.equal((await deleted).status(), 204);

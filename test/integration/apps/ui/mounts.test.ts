@@ -60,6 +60,8 @@ test("a mount of secrets says how many versions it keeps", { skip }, async () =>
   const settings = panel("Settings of this mount");
   await fill(settings, { "Versions to keep": "3", "Delete versions after": "30d" });
   await press("Save", settings);
+  await shown("destroys its versions beyond the limit");
+  await press("Save", page().getByRole("dialog"));
   await shown("Saved.", settings);
   const { max_versions, delete_version_after } = await data("secret/config");
   assert.deepEqual([max_versions, delete_version_after], [3, "720h0m0s"]);

@@ -318,6 +318,18 @@ test("an operator lists and revokes the leases of one prefix", { skip }, async (
   assert.equal((await revoked).status(), 204);
 });
 
+test("leases under a rule with + are listed by their prefix", { skip }, async () => {
+  const user = await userWith(
+    "any-leases",
+    'path "sys/leases/lookup/+/creds/*" { capabilities = ["list", "sudo"] }',
+  );
+  await visit("cluster/leases/", user.client_token);
+  await page().getByLabel("Lease prefix").fill("hosts/creds");
+  const listed = page().waitForResponse(/sys.leases.lookup.hosts.creds/);
+  await press("Show");
+  assert.notEqual((await listed).status(), 403);
+});
+
 test("expiring certificates need only the documented permission", { skip }, async () => {
   await put("sys/mounts/pki", { type: "pki", config: { max_lease_ttl: "87600h" } });
   await put("pki/root/generate/internal", { common_name: "root", key_type: "ec", ttl: "8760h" });

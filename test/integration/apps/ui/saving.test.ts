@@ -216,13 +216,13 @@ test("metadata is saved with a policy that allows only the changed parameter", {
   await using narrow = await pageWith("versions", policy, "secrets/secret/db");
   const form = panel("Metadata", narrow);
   await press("Change", form);
-  await fill(form, { max_versions: "9" });
+  await fill(form, { max_versions: "19" });
   const saved = narrow.waitForResponse(
     (one) => one.request().method() === "POST" && one.url().endsWith("/db") && one.ok(),
   );
   await press("Save", form);
   await saved;
-  assert.equal((await read("secret/metadata/db")).max_versions, 9);
+  assert.equal((await read("secret/metadata/db")).max_versions, 19);
 });
 
 test("a metadata write just before the form's own is not overwritten", { skip }, async () => {
@@ -230,7 +230,7 @@ test("a metadata write just before the form's own is not overwritten", { skip },
   await using editor = await pageWith("metadata", policy, "secrets/secret/db");
   const form = panel("Metadata", editor);
   await press("Change", form);
-  await fill(form, { max_versions: "7" });
+  await fill(form, { max_versions: "27" });
   await editor.route(/metadata\/db$/, async (route) => {
     if (route.request().method() === "POST") await put("secret/metadata/db", { max_versions: 8 });
     await route.continue();
@@ -246,11 +246,11 @@ test("a partly saved mount form lists only the unsaved change", { skip }, async 
   await using narrow = await pageWith("tuner", policy, "secrets/secret/");
   await handsOn(() => narrow).choose(mount.region);
   const form = panel(mount.region, narrow);
-  await fill(form, { description: "partly", max_versions: "3" });
+  await fill(form, { description: "partly", max_versions: "30" });
   await press("Save", form);
   await shown(/do not allow/, form);
   await form.getByText(/partly/).waitFor({ state: "detached" });
-  await shown(/→ 3/, form);
+  await shown(/→ 30/, form);
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
