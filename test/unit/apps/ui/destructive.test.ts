@@ -147,10 +147,10 @@ test("a form that overwrites what it cannot read asks first", () => {
       !isDestructive(form) &&
       !overwritesUnread(form),
   );
-  // A new password is all that the form contains, a key's `config` is read at the key, and ACME clients sign
-  // their own requests.
+  // A new password is all that the form contains, a key's `config` is read at the key, ACME clients sign
+  // their own requests, and a signing test only creates a missing key.
   assert.deepEqual(
-    silent.map(({ template }) => template).filter((template) => !template.includes("acme/")),
+    silent.map(({ template }) => template).filter((template) => !/acme\/|test\/sign/.test(template)),
     ["users/{username}/password", "keys/{name}/config"],
   );
 });
