@@ -1,5 +1,6 @@
 // The description of an engine for the engine contract.
 
+import type { JsonObject } from "#apps/ui/api/json.ts";
 import type { Egress } from "#sdk/logical/egress.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
@@ -16,6 +17,8 @@ export interface EngineSubject {
   settings?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   /** By path: the write that makes a record for its form, where the samples make none. */
   forms?: Readonly<Record<string, { path?: string; body?: Readonly<Record<string, unknown>> }>>;
+  /** Further `VARIANTS` (form-examples.ts), for values that name what `prepare` made. */
+  variants?: readonly JsonObject[];
   /** Answers what the engine asks of other servers. Default: they are unreachable. */
   egress?: () => Egress;
   /** Makes what the samples name. */

@@ -3,7 +3,14 @@
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import type { JsonObject } from "#apps/ui/api/json.ts";
-import { bodyOf, type Sent, secretsAtRisk, storedIn, typedOf } from "#apps/ui/screens/api/field-values.ts";
+import {
+  bodyOf,
+  readOf,
+  type Sent,
+  secretsAtRisk,
+  storedIn,
+  typedOf,
+} from "#apps/ui/screens/api/field-values.ts";
 import { type ApiField, pathsIn } from "#apps/ui/screens/api/open-api.ts";
 import { openApiOf } from "#core/help/open-api.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
@@ -12,6 +19,7 @@ import type { TestRequest } from "#test/core-harness/test-request.ts";
 import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { bodyFields, type Declared, declaredBy, stage } from "./engine-stage.ts";
 import type { EngineCase, EngineSubject } from "./engine-subject.ts";
+import { EXAMPLES, UNFILLED, VARIANTS } from "./form-examples.ts";
 import { isFormException } from "./form-exceptions.ts";
 import { isSetting, VALUES } from "./read-back-cases.ts";
 
@@ -51,6 +59,11 @@ interface Form {
   readonly fields: readonly ApiField[];
   /** The write that made the record. */
   readonly body: JsonObject;
+  /** The path's name in the lists of exceptions. */
+  readonly title: string;
+  readonly variants: readonly JsonObject[];
+  /** A client without the records of earlier checks. */
+  open(): Promise<FormClient>;
   isException(name: string): boolean;
 }
 type FormCheck = (form: Form) => Promise<string[]>;
@@ -62,6 +75,7 @@ export async function formFaults(
   faultsOf: FormCheck,
 ): Promise<string[]> {
   const faults: string[] = [];
+  const variants = [...(subject.variants ?? []), ...VARIANTS];
   for (const sample of declaredBy(subject).filter(isSetting)) {
     const { path } = sample;
     const request = { ...sample.request, ...subject.forms?.[path.pattern] } as TestRequest;
@@ -70,7 +84,9 @@ export async function formFaults(
     if (isException("")) continue;
     const [described] = pathsIn(openApiOf([{ base: "/", parameters: [], paths: [path] }]));
     const body = { ...request.body, ...subject.settings?.[path.pattern] } as JsonObject;
-    const form = { client: await open(), declared, fields: described?.fields ?? [], body, isException };
+    const title = `${subject.engine.kind} ${subject.engine.type} ${path.pattern}`;
+    const fields = described?.fields ?? [];
+    const form = { client: await open(), declared, fields, body, title, variants, open, isException };
     const { errors } = await write(form, body);
     const found = (await read(form))
       ? await faultsOf(form)
@@ -85,7 +101,7 @@ function write({ client, declared }: Form, body: JsonObject) {
 }
 
 async function read({ client, declared }: Form): Promise<JsonObject | undefined> {
-  const { status, body } = await client.request({ method: "GET", path: declared.request.path });
+  const { status, body } = await client.request(readOf(declared.request.path));
   return status === 200 ? storedIn({ body, data: body?.data ?? {} }) : undefined;
 }
 
@@ -108,7 +124,10 @@ async function filled(form: Form, valuesOf: (name: string, field: Field<unknown>
 }
 
 const full = (form: Form) =>
-  filled(form, (name, { sensitive, type }) => (sensitive ? [secretOf(name)] : VALUES[type]));
+  filled(form, (name, { sensitive, type }) => [
+    ...(EXAMPLES[name] ?? []),
+    ...(sensitive ? [secretOf(name)] : VALUES[type]),
+  ]);
 
 /** Values that are easily taken for absent ones. */
 const SPECIAL: Readonly<Record<string, readonly unknown[]>> = {
@@ -130,22 +149,60 @@ async function defaultFaults(form: Form): Promise<string[]> {
 }
 
 export async function unchangedFaults(given: Form): Promise<string[]> {
-  const faults = await defaultFaults(given);
-  for (const fill of [
-    async () => given,
-    () => full(given),
-    () => filled(given, (_, { type }) => SPECIAL[type] ?? []),
-  ]) {
-    const form = await fill();
-    const input = await opened(form);
-    const secrets = storedSecrets(form);
-    for (const name of secrets.filter((one) => !input.before[one] && !form.isException(one)))
-      faults.push(`${name} is stored, but not shown as set`);
-    const { status, errors } = await write(form, bodyOf(input));
-    if (status >= 300) faults.push(`rejected: ${errors}`);
-    faults.push(...(await differences(form, input, secrets)));
+  const faults = [...(await defaultFaults(given)), ...(await savingFaults(given))];
+  const complete = await full(given);
+  faults.push(...(await savingFaults(complete)));
+  faults.push(...(await savingFaults(await filled(given, (_, { type }) => SPECIAL[type] ?? []))));
+  return [...faults, ...(await variantFaults(given, complete.body))];
+}
+
+const EXCUSED = new Set(Object.values(UNFILLED).flat());
+
+/** Checks the fields that `covered` lacks. A field that is never filled would hide its faults. */
+async function variantFaults(given: Form, covered: JsonObject): Promise<string[]> {
+  const { fields } = given.declared.path;
+  const isExcused = (name: string): boolean =>
+    Boolean(fields[name]?.isIgnored || fields[name]?.currentName) ||
+    given.isException(name) ||
+    EXCUSED.has(name) ||
+    EXCUSED.has(`${given.title} ${name}`);
+  const left = new Map(
+    given.fields
+      .filter(({ name }) => !(name in covered) && !isExcused(name))
+      .map(({ name }) => [name, "no example is accepted"]),
+  );
+  const faults: string[] = [];
+  for (const variant of given.variants) {
+    const names = Object.keys(variant).filter((name) => variant[name] !== undefined);
+    if (!names.some((name) => left.has(name)) || !names.every((name) => name in fields)) continue;
+    const entries = Object.entries({ ...given.body, ...variant }).filter(([, value]) => value !== undefined);
+    const form = { ...given, client: await given.open(), body: Object.fromEntries(entries) };
+    // The record may exist as another kind, which a write cannot change.
+    let { status, errors } = await write(form, form.body);
+    if (status >= 300) {
+      await form.client.request({ method: "DELETE", path: form.declared.request.path });
+      ({ status, errors } = await write(form, form.body));
+    }
+    for (const name of names.filter((one) => left.has(one))) {
+      if (status < 300) left.delete(name);
+      else left.set(name, String(errors));
+    }
+    if (status < 300) faults.push(...(await savingFaults(form)));
   }
-  return faults;
+  return [...faults, ...[...left].map(([name, why]) => `${name} is untested (see form-examples.ts): ${why}`)];
+}
+
+async function savingFaults(form: Form): Promise<string[]> {
+  const input = await opened(form);
+  const secrets = storedSecrets(form);
+  const faults = secrets
+    .filter((name) => !input.before[name] && !form.isException(name))
+    .map((name) => `${name} is stored, but not shown as set`);
+  // No provider is reachable, and this parameter is not stored.
+  const unchecked = form.body.skip_jwks_validation === true && { skip_jwks_validation: true };
+  const { status, errors } = await write(form, { ...bodyOf(input), ...unchecked });
+  if (status >= 300) faults.push(`rejected: ${errors}`);
+  return [...faults, ...(await differences(form, input, secrets))];
 }
 
 export async function oneFieldFaults(given: Form): Promise<string[]> {

@@ -30,6 +30,7 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
     "secret database static-roles/:name password",
     "secret database static-roles/:name self_managed_password",
   ],
+  "is stored as the password, which a save keeps": ["auth userpass users/:username password_hash"],
   "rejects every save without a version, which the secret's own screen sends": [
     "secret kv metadata/:path* metadata_cas_required",
   ],

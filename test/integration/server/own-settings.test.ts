@@ -83,6 +83,17 @@ async function faultsOf(check: (client: Client & FormClient, subject: EngineSubj
       { body: { storage_type: "local", interval: "24h", path_prefix: folder.path, local_max_space: 1e9 } },
     ],
   ]);
+  await made("identity/oidc/scope/profile", {});
+  await made("identity/oidc/key/unchanged", {});
+  const variants = [
+    { key: "unchanged", ttl: 60 },
+    { key: "unchanged", id_token_ttl: 60 },
+    { member_group_ids: [group], member_entity_ids: [person] },
+    { auth_method_accessors: [accessor], identity_group_ids: [group] },
+    { scopes_supported: ["profile"] },
+    { options: { version: "1" } },
+    { path: "auth/sample/", role: "web" },
+  ];
   const faults: string[] = [];
   const { sys = [], ...others } = await ownPaths();
   for (const [mount, paths] of Object.entries({ ...others, sys: [...sys, ...schedulePaths("")] })) {
@@ -98,6 +109,7 @@ async function faultsOf(check: (client: Client & FormClient, subject: EngineSubj
       samples,
       settings,
       forms,
+      variants,
       prepare: async () => {},
     };
     faults.push(...(await check(clientOf(server), subject)));

@@ -112,6 +112,7 @@ export class FakeDirectory {
         return { status: 201, json: { id: principal, appId: sent.appId } };
       }
       case "GET groups":
+        if (id === "g1") return { json: { id, displayName: "web" } };
         return query.get("$filter") === "displayName eq 'web'"
           ? { json: { value: [{ id: "g1", displayName: "web" }] } }
           : undefined;

@@ -9,7 +9,12 @@ import { runEngineContract } from "../../../conformance/engine-contract.ts";
 
 const tenant = await FakeTenant.start();
 after(() => tenant[Symbol.asyncDispose]());
-new FakeDirectory(tenant);
+new FakeDirectory(tenant).applications.set("own", {
+  id: "own",
+  appId: "own-app",
+  displayName: "own",
+  passwordCredentials: [],
+});
 
 const config = { tenant_id: TENANT, subscription_id: "sub", ...APPLICATION };
 const role = { azure_roles: JSON.stringify([{ role_id: READER, scope: "/subscriptions/sub" }]) };
@@ -20,6 +25,10 @@ runEngineContract({
   mount: { path: "azure/", type: "azure" },
   egress: () => standIn(ORIGINS, tenant.address),
   samples: { ...config, ...role, name: "main", role: "main" },
+  variants: [
+    { azure_groups: JSON.stringify([{ group_name: "web" }]) },
+    { application_object_id: "own", azure_roles: undefined },
+  ],
   async prepare(core) {
     await core.post("azure/config", config);
     await core.post("azure/roles/main", role);

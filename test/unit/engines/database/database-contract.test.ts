@@ -35,6 +35,7 @@ for (const [path, role] of Object.entries(roles)) {
         "static-roles/:name": { path: "database/static-roles/other", body: roles["static-roles/main"] },
       }),
     },
+    variants: [{ connection_url: "redis://redis.example:6379", host: undefined, port: undefined }],
     async prepare(core) {
       await core.post("database/config/main", connection);
       await core.post(`database/${path}`, role);

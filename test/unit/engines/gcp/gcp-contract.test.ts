@@ -26,6 +26,7 @@ runEngineContract({
   egress: () => standIn(ORIGINS, iam.address),
   samples: { ...config, ...account, name: "main", secret_type: "service_account_key" },
   forms: {
+    config: { body: config },
     "roleset/:name": {
       body: { project: "shop", secret_type: "service_account_key", bindings: BINDINGS },
     },

@@ -31,6 +31,7 @@ runEngineContract({
   mount: { path: "ldap/", type: "ldap" },
   egress: () => ({ ...connectOnlyTo([]), withDirectory: (_server, work) => work(directory) }),
   samples: { ...config, ...role, ...robot, ...library, name: "main" },
+  variants: [{ dn: "cn=found,dc=example,dc=org" }],
   async prepare(core) {
     await core.post("ldap/config", config);
     await core.post("ldap/role/main", role);
