@@ -13,6 +13,7 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Seal, UnwrapOutcome } from "#seals/seal.ts";
 import type { SealSet } from "#seals/seal-set.ts";
 import { copiesIn, encodeCopies, mayOpen } from "#seals/sealed-copies.ts";
+import { SHAMIR } from "#seals/shamir-seal.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { KvReader, StoredValue } from "#storage/kv-store.ts";
 import type { NodeStatus } from "#storage/shared/node-status.ts";
@@ -40,7 +41,8 @@ export async function rootKeyForSites(
 ): Promise<Uint8Array | undefined> {
   const names = new Set(sites.filter((site) => site !== undefined));
   const cluster = await read(ROOT_KEY_KEY);
-  if (!cluster) return undefined;
+  // A Shamir seal reads only a single copy. A seal migration can leave newer site copies behind.
+  if (!cluster || copiesIn(cluster.value).some(({ type }) => type === SHAMIR.type)) return undefined;
   const stored = await Promise.all([...names].map((site) => read(SITE_ROOT_KEYS + site)));
   // An older copy may hold a former root key.
   const added = stored.flatMap((copy) =>

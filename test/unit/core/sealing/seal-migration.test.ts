@@ -4,6 +4,7 @@ import { AutoUnsealer } from "#core/sealing/auto-unsealer.ts";
 import { SealManager } from "#core/sealing/seal-manager.ts";
 import { ROOT_KEY_KEY, SEAL_CONFIG_KEY, sealConfigRecord } from "#core/sealing/seal-records.ts";
 import { SealWatch } from "#core/sealing/seal-watch.ts";
+import { rootKeyForSites, SITE_ROOT_KEYS } from "#core/sealing/site-root-key.ts";
 import { SealSet } from "#seals/seal-set.ts";
 import { GuardedNode } from "./guarded-node.ts";
 
@@ -118,4 +119,19 @@ test("a node on its way from shares waits for its keys without an error, and is 
   await guarded.pass(100_000);
   await Promise.all([unsealer.stop(), watch.stop(), migration.stop()]);
   assert.deepEqual(guarded.node.logger.messages("error"), []);
+});
+
+async function put(guarded: GuardedNode, key: string, value: Uint8Array | undefined): Promise<void> {
+  await guarded.commit({ epoch: guarded.node.status.get("sealEpoch"), checks: [], writes: [{ key, value }] });
+}
+
+test("a snapshot of a Shamir cluster omits the site copy of a node that has not migrated", async () => {
+  await using stage = await onItsWayToShares();
+  const { guarded } = stage;
+  const { store } = guarded.dependencies;
+  const autoUnsealCopy = store.get(ROOT_KEY_KEY)?.value;
+  await stage.enterKeys();
+  await guarded.until("the migration", () => typeOf(guarded) === "shamir");
+  await put(guarded, `${SITE_ROOT_KEYS}zurich`, autoUnsealCopy);
+  assert.equal(await rootKeyForSites(async (key) => store.get(key), ["zurich"]), undefined);
 });
