@@ -30,7 +30,7 @@ import {
   type SealConfig,
   sealConfigRecord,
 } from "./seal-records.ts";
-import { mayOpenAny, openRootKey, wrappedRootKeys } from "./site-root-key.ts";
+import { mayOpenAny, openRootKey, rootKeysForUnseal } from "./site-root-key.ts";
 
 export interface SealManagerOptions extends Pick<CoreThread, "store" | "status" | "logger"> {
   keys: KeyMemory;
@@ -176,7 +176,8 @@ export class SealManager {
     const key = joinShares(shares);
     if (!(key instanceof Secret)) throw this.#invalidKey(key.reason);
     try {
-      const outcome = await openRootKey(seal, this.#store, this.#options.site);
+      const copies = await rootKeysForUnseal(this.#store, this.#options.site);
+      const outcome = await openRootKey(seal, this.#store, copies);
       if (outcome.kind !== "unwrapped") {
         throw new VaultError("upstream_failed", `the ${seal.type} seal: ${describeUnwrapFailure(outcome)}`);
       }
@@ -261,10 +262,11 @@ export class SealManager {
     if (!this.isSealed) return undefined;
     if (!seal) return "it is unsealed manually with unseal keys";
     if (!config) return "it is not initialized";
-    if (config.type === SHAMIR.type || !mayOpenAny(seal, wrappedRootKeys(this.#store, site))) {
+    const copies = await rootKeysForUnseal(this.#store, site);
+    if (config.type === SHAMIR.type || !mayOpenAny(seal, copies)) {
       return `the root key is encrypted by a ${config.type} seal, but the configuration has a ${seal.type} seal`;
     }
-    const outcome = await openRootKey(seal, this.#store, site);
+    const outcome = await openRootKey(seal, this.#store, copies);
     if (outcome.kind !== "unreachable") this.#options.migration.noteForeign(outcome.kind === "wrong-key");
     if (outcome.kind !== "unwrapped") return describeUnwrapFailure(outcome);
     return this.#open(outcome.secret, epoch) ? undefined : "it was sealed in the meantime";

@@ -24,11 +24,31 @@ import { ROOT_KEY_KEY } from "./seal-records.ts";
 
 /** The key prefix of all sites' copies. */
 export const SITE_ROOT_KEYS = clusterKey("site", "root-key/");
+const MAX_SITES = 1000;
 
 /** The wrapped root keys that a node can try: its site's copy, then the last leader's. */
 export function wrappedRootKeys(store: Pick<KvReader, "get">, site: string | undefined): StoredValue[] {
   const own = site === undefined ? undefined : store.get(SITE_ROOT_KEYS + site);
   return [own, store.get(ROOT_KEY_KEY)].filter((copy) => copy !== undefined);
+}
+
+/** The sites that have stored a copy. */
+export async function sitesWithRootKey(store: Pick<KvReader, "keys">): Promise<string[]> {
+  const keys = await store.keys({ prefix: SITE_ROOT_KEYS, limit: MAX_SITES });
+  return keys.map((key) => key.slice(SITE_ROOT_KEYS.length));
+}
+
+/**
+ * As `wrappedRootKeys`, but a new site also tries the other sites' copies. It joins with the current
+ * primary's seal, and the cluster's copy may still belong to a former primary.
+ */
+export async function rootKeysForUnseal(store: KvReader, site: string | undefined): Promise<StoredValue[]> {
+  const isNewSite = site !== undefined && !store.get(SITE_ROOT_KEYS + site);
+  const others = isNewSite ? await sitesWithRootKey(store) : [];
+  return [
+    ...wrappedRootKeys(store, site),
+    ...others.flatMap((other) => store.get(SITE_ROOT_KEYS + other) ?? []),
+  ];
 }
 
 /**
@@ -60,10 +80,10 @@ export function mayOpenAny(seal: Seal, copies: readonly StoredValue[]): boolean 
 export async function openRootKey(
   seal: Seal,
   store: KvReader,
-  site: string | undefined,
+  copies: readonly StoredValue[],
 ): Promise<UnwrapOutcome> {
   let failure: UnwrapOutcome | undefined;
-  for (const { value } of wrappedRootKeys(store, site)) {
+  for (const { value } of copies) {
     const outcome = await seal.unwrap(value, "root-key");
     const current = outcome.kind === "unwrapped" && followingRootKey(store, outcome.secret);
     if (current) return { ...outcome, secret: current };

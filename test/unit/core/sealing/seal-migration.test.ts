@@ -5,7 +5,9 @@ import { SealManager } from "#core/sealing/seal-manager.ts";
 import { ROOT_KEY_KEY, SEAL_CONFIG_KEY, sealConfigRecord } from "#core/sealing/seal-records.ts";
 import { SealWatch } from "#core/sealing/seal-watch.ts";
 import { rootKeyForSites, SITE_ROOT_KEYS } from "#core/sealing/site-root-key.ts";
+import { Secret } from "#lib/base/secret.ts";
 import { SealSet } from "#seals/seal-set.ts";
+import { FakePeer, FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
 import { GuardedNode } from "./guarded-node.ts";
 
 const typeOf = ({ node }: GuardedNode) =>
@@ -134,4 +136,29 @@ test("a snapshot of a Shamir cluster omits the site copy of a node that has not 
   await guarded.until("the migration", () => typeOf(guarded) === "shamir");
   await put(guarded, `${SITE_ROOT_KEYS}zurich`, autoUnsealCopy);
   assert.equal(await rootKeyForSites(async (key) => store.get(key), ["zurich"]), undefined);
+});
+
+/** Zurich's copy belongs to `guarded.seal`, and the cluster's copy to the seal of a former primary. */
+async function afterFailover(): Promise<GuardedNode> {
+  const guarded = await GuardedNode.initialised();
+  await put(guarded, `${SITE_ROOT_KEYS}zurich`, guarded.dependencies.store.get(ROOT_KEY_KEY)?.value);
+  const key = new Secret(new Uint8Array(32).fill(1));
+  const former = await new FakeRemoteSeal(new FakePeer()).wrap(key, "root-key");
+  assert.ok(former.kind === "wrapped");
+  await put(guarded, ROOT_KEY_KEY, former.blob);
+  return guarded;
+}
+
+test("a new site unseals with the seal of the site that took over", async () => {
+  const guarded = await afterFailover();
+  const { seal, dependencies } = guarded;
+  const migration = guarded.migration(seal);
+  const manager = new SealManager({
+    ...dependencies,
+    seal,
+    site: "bern",
+    migration,
+    quiesce: async () => {},
+  });
+  assert.equal(await manager.unsealItself(), undefined);
 });
