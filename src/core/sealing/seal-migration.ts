@@ -21,7 +21,7 @@ import {
   sealConfigRecord,
 } from "./seal-records.ts";
 import type { SealedProposal } from "./seal-watch.ts";
-import { mayOpenAny, wrappedRootKeys } from "./site-root-key.ts";
+import { mayOpenAny, openRootKey, wrappedRootKeys } from "./site-root-key.ts";
 
 export interface SealMigrationOptions extends Pick<CoreThread, "store" | "status" | "logger" | "pause"> {
   /** The configured seal, if it unseals automatically. */
@@ -108,7 +108,7 @@ export class SealMigration {
       const rootKey = await openRecoveryCopy(store, key);
       if (!rootKey) throw this.#wrongKeys("recovery key does not match submitted values");
       logger.warn("unsealed with recovery keys, without the seal");
-      if (await this.#isReplaced(stored.value)) {
+      if (await this.#isReplaced()) {
         await this.#begin(rootKey, key, { config, version: stored.version });
       }
       return rootKey;
@@ -141,13 +141,21 @@ export class SealMigration {
     this.#settling = this.#settling.then(() => this.#settle());
   }
 
-  /** Whether the configured seal is not the one that wrapped the root key. */
-  async #isReplaced(rootKey: Uint8Array): Promise<boolean> {
+  /** Whether the configured seal wrapped neither the site's nor the cluster's copy of the root key. */
+  async #isReplaced(): Promise<boolean> {
     const { seal } = this.#options;
-    if (!seal || !mayOpen(seal, rootKey)) return true;
-    const outcome = await seal.unwrap(rootKey, "root-key");
-    if (outcome.kind === "unwrapped") outcome.secret.wipe();
-    return outcome.kind !== "unwrapped" && outcome.kind !== "unreachable";
+    if (!seal) return true;
+    for (const { value } of this.#copiesFor(seal)) {
+      const outcome = await seal.unwrap(value, "root-key");
+      if (outcome.kind === "unwrapped") outcome.secret.wipe();
+      if (outcome.kind === "unwrapped" || outcome.kind === "unreachable") return false;
+    }
+    return true;
+  }
+
+  #copiesFor(seal: Seal): StoredValue[] {
+    const { store, site } = this.#options;
+    return wrappedRootKeys(store, site).filter(({ value }) => mayOpen(seal, value));
   }
 
   /** Called when the node is sealed. The keys then have to be entered again. */
@@ -171,12 +179,13 @@ export class SealMigration {
       throw this.#wrongKeys(describeUnwrapFailure(outcome));
     }
     const { previousSeal, store } = this.#options;
-    if (!previousSeal || !mayOpen(previousSeal, blob)) {
+    const copies = previousSeal ? this.#copiesFor(previousSeal) : [];
+    if (!previousSeal || copies.length === 0) {
       throwInvalid(
         `the root key is encrypted by a ${config.type} seal: keep its block in the configuration, with disabled = true`,
       );
     }
-    const outcome = await previousSeal.unwrap(blob, "root-key");
+    const outcome = await openRootKey(previousSeal, store, copies);
     if (outcome.kind === "unreachable") throw unusable(previousSeal, outcome.reason);
     if (outcome.kind !== "unwrapped")
       throwInvalid(`the disabled seal cannot decrypt the root key: ${describeUnwrapFailure(outcome)}`);

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { AutoUnsealer } from "#core/sealing/auto-unsealer.ts";
 import { SealManager } from "#core/sealing/seal-manager.ts";
+import { SealMigration } from "#core/sealing/seal-migration.ts";
 import { ROOT_KEY_KEY, SEAL_CONFIG_KEY, sealConfigRecord } from "#core/sealing/seal-records.ts";
 import { SealWatch } from "#core/sealing/seal-watch.ts";
 import { rootKeyForSites, SITE_ROOT_KEYS } from "#core/sealing/site-root-key.ts";
@@ -161,4 +162,14 @@ test("a new site unseals with the seal of the site that took over", async () => 
     quiesce: async () => {},
   });
   assert.equal(await manager.unsealItself(), undefined);
+});
+
+test("a site with its own seal migrates without the former primary's seal", async (t) => {
+  const guarded = await afterFailover();
+  const options = { ...guarded.dependencies, seal: undefined, site: "zurich" };
+  const migration = new SealMigration({ ...options, previousSeal: guarded.seal });
+  t.after(() => migration.stop());
+  const manager = new SealManager({ ...options, migration, quiesce: async () => {} });
+  for (const key of guarded.recoveryKeys) await manager.submit(key, "migrate");
+  assert.equal(manager.isSealed, false);
 });
