@@ -7,7 +7,10 @@ import { configuredSeals } from "#apps/maintenance/drill/configured-seals.ts";
 import { drill } from "#apps/maintenance/drill/drill.ts";
 import { encodeHex } from "#lib/base/bytes.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
+import { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { startNodes } from "#test/cluster/start-cluster.ts";
+import { runCommand } from "#test/run-command.ts";
+import { freePort } from "#test/server/free-port.ts";
 import { until } from "#test/until.ts";
 
 const KEYS = { geneva: encodeHex(secureRandom.bytes(32)), zurich: encodeHex(secureRandom.bytes(32)) };
@@ -55,6 +58,24 @@ test("a secondary's seal opens a snapshot of the primary", async () => {
   await writeFile(file, await snapshot.bytes());
   const sealOf = configuredSeals([far.configPath], {}).seal;
   assert.deepEqual((await drill({ file, parent, sealOf, monotonicMs: () => 0 })).damaged, []);
+});
+
+test("a secondary's seal unseals after a migration to storage without sites", async (t) => {
+  const { folder } = cluster;
+  const storage = `"file" { path = "${join(folder, "migrated-storage")}" }`;
+  const file = join(folder, "migrate.hcl");
+  await writeFile(
+    file,
+    `storage_source "raft" { path = "${main.dataDirectory}" }\nstorage_destination ${storage}`,
+  );
+  await main.end("SIGTERM");
+  await runCommand(`operator migrate -config=${file}`);
+  await main.start();
+  const options = { name: "migrated", folder, port: await freePort(), config: seal("zurich"), storage: "" };
+  const node = new ClusterNode({ ...options, sharedStorage: `storage ${storage}` });
+  t.after(() => node.end("SIGKILL"));
+  await node.start();
+  await node.printed(/vault is unsealed/);
 });
 
 test("a changed root key reaches the site's seal, also when it was away", async () => {

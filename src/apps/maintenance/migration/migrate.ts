@@ -7,9 +7,12 @@ import { readConfigSources } from "#config/files/config-sources.ts";
 import { nodeFiles } from "#config/files/file-access.ts";
 import { decideMigration } from "#config/migration.ts";
 import type { StorageOptions } from "#config/storage.ts";
+import { rootKeyForSites, sitesWithRootKey } from "#core/sealing/site-root-key.ts";
+import { ROOT_KEY_KEY } from "#core/state/seal-keys.ts";
 import { formatProblem, ProblemList } from "#lib/config-reader/config-problem.ts";
 import type { EnvironmentVariables } from "#lib/config-reader/read-context.ts";
 import { encodePayload, stampLogTime } from "#storage/entry-payload.ts";
+import type { Write } from "#storage/kv-store.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import type { SharedStore } from "#storage/shared-log/shared-store.ts";
 import { StateMachine } from "#storage/state/state-machine.ts";
@@ -81,7 +84,7 @@ export async function migrateStorage({ source, destination, progress }: Migratio
   if (isCopied) progress("Resuming the interrupted migration");
   else {
     progress(`Reading storage ${source.type}`);
-    await forgetMembers(await named("storage_source", () => from.copyTo(copy, work)), copy);
+    await detachFromCluster(await named("storage_source", () => from.copyTo(copy, work)), copy);
     await copy.flush();
     work.copyIsWhole(from.mark);
   }
@@ -95,10 +98,15 @@ export async function migrateStorage({ source, destination, progress }: Migratio
   isDone = true;
 }
 
-/** Their addresses and certificates belong to the old storage. */
-async function forgetMembers(machine: StateMachine, copy: LevelStore): Promise<void> {
+/**
+ * Removes the members, whose addresses and certificates belong to the old storage. The new node may have no
+ * site, so the cluster's copy of the root key gets the sites' copies.
+ */
+async function detachFromCluster(machine: StateMachine, copy: LevelStore): Promise<void> {
   const keys = await Promise.all(MEMBER_AREAS.map((prefix) => copy.keys({ prefix, limit: MAX_MEMBERS })));
-  const writes = keys.flat().map((key) => ({ key, value: undefined }));
+  const writes: Write[] = keys.flat().map((key) => ({ key, value: undefined }));
+  const rootKey = await rootKeyForSites(async (key) => copy.get(key), await sitesWithRootKey(copy));
+  if (rootKey) writes.push({ key: ROOT_KEY_KEY, value: rootKey });
   const { index, term, logTimeMs } = machine.applied;
   const data = encodePayload({ origin: 1, sequence: index + 1, sentAtMs: logTimeMs }, writes);
   stampLogTime(data, logTimeMs);
