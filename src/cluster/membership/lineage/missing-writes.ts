@@ -62,16 +62,20 @@ export async function saveMissingWrites(
   let count = 0;
   let head = `${JSON.stringify({ atMs: end.atMs, isComplete } satisfies MissingHead)}\n`;
   await rm(temporary, { force: true });
+  const append = async (lines: readonly MissingLine[]): Promise<void> => {
+    await using file = await open(temporary, "a", 0o600);
+    await file.appendFile(head + lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+    await file.datasync();
+    count += lines.length;
+    head = "";
+  };
+  // Even without entries, the operator must learn that writes are missing from the list.
+  if (!isComplete) await append([]);
   for (const page of entries) {
     const written = page.flatMap((entry) => lineOf(entry, options) ?? []);
-    if (written.length === 0) continue;
-    await using file = await open(temporary, "a", 0o600);
-    await file.appendFile(head + written.map((line) => `${JSON.stringify(line)}\n`).join(""));
-    await file.datasync();
-    count += written.length;
-    head = "";
+    if (written.length > 0) await append(written);
   }
-  if (count > 0) await rename(temporary, path);
+  if (count > 0 || !isComplete) await rename(temporary, path);
   return count;
 }
 

@@ -49,3 +49,13 @@ test("restores, imports, rekeys and seal migrations are listed, and the server's
     ["snapshot-restore", "import", "rekey", "rekey-recovery-key", "seal-migration"],
   );
 });
+
+test("an incomplete list is reported even if the log has none of the lost writes", async (t) => {
+  const dataDirectory = mkdtempSync(join(tmpdir(), "coffer-lost-"));
+  t.after(() => rmSync(dataDirectory, { recursive: true }));
+  const end = { id: "old", atMs: 1 } as ReplacedLineage;
+  const reencrypt = (note: Uint8Array) => note;
+  await saveMissingWrites([], { dataDirectory, end, committed: 9, isComplete: false, reencrypt });
+  const [list] = await readMissingWrites(dataDirectory, () => undefined);
+  assert.equal(list?.head.isComplete, false);
+});
