@@ -10,7 +10,7 @@ import type { CoreThread } from "../state/core-thread.ts";
 import { describeUnwrapFailure } from "./pending-join.ts";
 import { opensStoredKeyring } from "./private-barrier.ts";
 import { ROOT_KEY_KEY, SEAL_CONFIG_KEY, sealConfigRecord } from "./seal-records.ts";
-import { wrappedRootKeys } from "./site-root-key.ts";
+import { SITE_ROOT_KEYS, wrappedRootKeys } from "./site-root-key.ts";
 
 /** Ciphertext that is ready to be stored. */
 export interface SealedProposal {
@@ -105,6 +105,18 @@ export class SealWatch {
     this.#isHealthy = health.healthy;
     const stored = this.#options.store.get(ROOT_KEY_KEY);
     if (health.healthy && stored && (await this.#mayWrap(stored))) await this.#wrapAgain(stored);
+    if (health.healthy) await this.#checkSiteCopy();
+  }
+
+  /**
+   * Lets `SiteRootKeyTask` notice a replaced key. Runs last, because the seal's status reflects its latest
+   * decryption, and the cluster's copy may belong to another site's seal.
+   */
+  async #checkSiteCopy(): Promise<void> {
+    const { seal, store, site } = this.#options;
+    const own = site === undefined ? undefined : store.get(SITE_ROOT_KEYS + site);
+    const outcome = own && (await seal.unwrapByEach(own.value, "root-key"));
+    if (outcome?.kind === "unwrapped") outcome.secret.wipe();
   }
 
   /** With `generate_key`, the health check creates a missing HSM key unless the seal knows it is in use. */
