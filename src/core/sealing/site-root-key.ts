@@ -185,7 +185,8 @@ export class SiteRootKeyTask {
     try {
       // After a root key change, the record may arrive before this node has the new key.
       if (!opensStoredKeyring(store, rootKey)) return undefined;
-      const made = await seal.wrap(rootKey, "root-key", before?.value);
+      // An unreachable seal keeps its part of a current copy. An older copy may hold a former root key.
+      const made = await seal.wrap(rootKey, "root-key", isCurrent ? before.value : undefined);
       if (made.kind !== "wrapped") return made.reason;
       await write({ site, copy: made.blob, version: cluster.version });
       logger.info("stored the root key for this site's seal", { site, seal: seal.type });

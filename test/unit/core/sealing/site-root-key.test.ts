@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Barrier } from "#core/barrier/barrier.ts";
+import { ROOT_KEY_UPGRADE_KEY } from "#core/barrier/root-key-upgrade.ts";
+import { changeRootKey } from "#core/sealing/root-key-change.ts";
 import { SealManager } from "#core/sealing/seal-manager.ts";
 import { SealWatch } from "#core/sealing/seal-watch.ts";
 import { SITE_ROOT_KEYS, type SiteRootKey, SiteRootKeyTask } from "#core/sealing/site-root-key.ts";
@@ -40,5 +43,23 @@ test("a site rewraps its copy when its KMS key is recreated", async (t) => {
   peer.keys[0] = new Uint8Array(32).fill(1);
   watch.start();
   await site.stored(2);
+  assert.equal(await site.unsealAgain(), undefined);
+});
+
+test("a seal that is down during a root key rotation does not keep the former key", async () => {
+  const first = new FakePeer();
+  await using site = await siteWithOwnSeals(first, new FakePeer());
+  const { guarded, options } = site;
+  const config = guarded.sealManager().config();
+  assert.ok(config);
+  first.isDown = true;
+  await changeRootKey(
+    { ...options, barrier: new Barrier(options), logTimeMs: () => 0 },
+    { seal: guarded.seal, config, writes: [] },
+  );
+  await site.stored(2);
+  const writes = [{ key: ROOT_KEY_UPGRADE_KEY, value: undefined }];
+  await guarded.commit({ epoch: options.status.get("sealEpoch"), checks: [], writes });
+  first.isDown = false;
   assert.equal(await site.unsealAgain(), undefined);
 });
