@@ -12,7 +12,7 @@ import { decodeKeyBytes, decodeKeyText } from "#seals/key-text.ts";
 import type { Seal } from "#seals/seal.ts";
 import { joinShares, openShamirSeal, SHAMIR, shamirSealUnder } from "#seals/shamir-seal.ts";
 import { ShareProgress } from "#seals/shares.ts";
-import type { KvReader } from "#storage/kv-store.ts";
+import type { KvReader, StoredValue } from "#storage/kv-store.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import {
   describeUnwrapFailure,
@@ -30,7 +30,7 @@ import {
   type SealConfig,
   sealConfigRecord,
 } from "./seal-records.ts";
-import { mayOpenAny, openRootKey, rootKeysForUnseal } from "./site-root-key.ts";
+import { mayOpenAny, openRootKey, rootKeysForUnseal, wrappedRootKeys } from "./site-root-key.ts";
 
 export interface SealManagerOptions extends Pick<CoreThread, "store" | "status" | "logger"> {
   keys: KeyMemory;
@@ -176,7 +176,7 @@ export class SealManager {
     const key = joinShares(shares);
     if (!(key instanceof Secret)) throw this.#invalidKey(key.reason);
     try {
-      const copies = await rootKeysForUnseal(this.#store, this.#options.site);
+      const copies = await this.#rootKeyCopies();
       const outcome = await openRootKey(seal, this.#store, copies);
       if (outcome.kind !== "unwrapped") {
         throw new VaultError("upstream_failed", `the ${seal.type} seal: ${describeUnwrapFailure(outcome)}`);
@@ -256,13 +256,13 @@ export class SealManager {
 
   async #unsealItself(): Promise<string | undefined> {
     await this.#sealing;
-    const { seal, site } = this.#options;
+    const { seal } = this.#options;
     const { epoch } = this;
     const config = this.config();
     if (!this.isSealed) return undefined;
     if (!seal) return "it is unsealed manually with unseal keys";
     if (!config) return "it is not initialized";
-    const copies = await rootKeysForUnseal(this.#store, site);
+    const copies = await this.#rootKeyCopies();
     if (config.type === SHAMIR.type || !mayOpenAny(seal, copies)) {
       return `the root key is encrypted by a ${config.type} seal, but the configuration has a ${seal.type} seal`;
     }
@@ -270,6 +270,12 @@ export class SealManager {
     if (outcome.kind !== "unreachable") this.#options.migration.noteForeign(outcome.kind === "wrong-key");
     if (outcome.kind !== "unwrapped") return describeUnwrapFailure(outcome);
     return this.#open(outcome.secret, epoch) ? undefined : "it was sealed in the meantime";
+  }
+
+  /** Another site's copy must not unseal a migrating node, which would then never move the root key. */
+  async #rootKeyCopies(): Promise<StoredValue[]> {
+    const { store, site, migration } = this.#options;
+    return migration.hasPreviousSeal ? wrappedRootKeys(store, site) : await rootKeysForUnseal(store, site);
   }
 
   #wrappedRootKey(): Uint8Array {

@@ -39,12 +39,11 @@ export async function sitesWithRootKey(store: Pick<KvReader, "keys">): Promise<s
 }
 
 /**
- * As `wrappedRootKeys`, but a new site also tries the other sites' copies. It joins with the current
+ * As `wrappedRootKeys`, followed by the other sites' copies. A new or rebuilt site joins with the current
  * primary's seal, and the cluster's copy may still belong to a former primary.
  */
 export async function rootKeysForUnseal(store: KvReader, site: string | undefined): Promise<StoredValue[]> {
-  const isNewSite = site !== undefined && !store.get(SITE_ROOT_KEYS + site);
-  const others = isNewSite ? await sitesWithRootKey(store) : [];
+  const others = site === undefined ? [] : (await sitesWithRootKey(store)).filter((other) => other !== site);
   return [
     ...wrappedRootKeys(store, site),
     ...others.flatMap((other) => store.get(SITE_ROOT_KEYS + other) ?? []),

@@ -173,3 +173,12 @@ test("a site with its own seal migrates without the former primary's seal", asyn
   for (const key of guarded.recoveryKeys) await manager.submit(key, "migrate");
   assert.equal(manager.isSealed, false);
 });
+
+test("a rebuilt site unseals with the seal of the site that took over", async () => {
+  const guarded = await afterFailover();
+  const { seal, dependencies } = guarded;
+  await put(guarded, `${SITE_ROOT_KEYS}geneva`, dependencies.store.get(ROOT_KEY_KEY)?.value);
+  const options = { ...dependencies, seal, site: "geneva", quiesce: async () => {} };
+  const manager = new SealManager({ ...options, migration: guarded.migration(seal) });
+  assert.equal(await manager.unsealItself(), undefined);
+});
