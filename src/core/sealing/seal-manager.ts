@@ -10,6 +10,7 @@ import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { decodeKeyBytes, decodeKeyText } from "#seals/key-text.ts";
 import type { Seal } from "#seals/seal.ts";
+import { mayOpen } from "#seals/sealed-copies.ts";
 import { joinShares, openShamirSeal, SHAMIR, shamirSealUnder } from "#seals/shamir-seal.ts";
 import { ShareProgress } from "#seals/shares.ts";
 import type { KvReader, StoredValue } from "#storage/kv-store.ts";
@@ -30,7 +31,7 @@ import {
   type SealConfig,
   sealConfigRecord,
 } from "./seal-records.ts";
-import { mayOpenAny, openRootKey, rootKeysForUnseal, wrappedRootKeys } from "./site-root-key.ts";
+import { openRootKey, rootKeysForUnseal, wrappedRootKeys } from "./site-root-key.ts";
 
 export interface SealManagerOptions extends Pick<CoreThread, "store" | "status" | "logger"> {
   keys: KeyMemory;
@@ -262,8 +263,8 @@ export class SealManager {
     if (!this.isSealed) return undefined;
     if (!seal) return "it is unsealed manually with unseal keys";
     if (!config) return "it is not initialized";
-    const copies = await this.#rootKeyCopies();
-    if (config.type === SHAMIR.type || !mayOpenAny(seal, copies)) {
+    const copies = (await this.#rootKeyCopies()).filter(({ value }) => mayOpen(seal, value));
+    if (config.type === SHAMIR.type || copies.length === 0) {
       return `the root key is encrypted by a ${config.type} seal, but the configuration has a ${seal.type} seal`;
     }
     const outcome = await openRootKey(seal, this.#store, copies);

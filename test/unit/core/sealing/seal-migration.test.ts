@@ -7,7 +7,9 @@ import { ROOT_KEY_KEY, SEAL_CONFIG_KEY, sealConfigRecord } from "#core/sealing/s
 import { SealWatch } from "#core/sealing/seal-watch.ts";
 import { rootKeyForSites, SITE_ROOT_KEYS } from "#core/sealing/site-root-key.ts";
 import { Secret } from "#lib/base/secret.ts";
+import { LocalSeal } from "#seals/local-seal.ts";
 import { SealSet } from "#seals/seal-set.ts";
+import { STATIC } from "#seals/static-seal.ts";
 import { FakePeer, FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
 import { GuardedNode } from "./guarded-node.ts";
 
@@ -181,4 +183,17 @@ test("a rebuilt site unseals with the seal of the site that took over", async ()
   const options = { ...dependencies, seal, site: "geneva", quiesce: async () => {} };
   const manager = new SealManager({ ...options, migration: guarded.migration(seal) });
   assert.equal(await manager.unsealItself(), undefined);
+});
+
+test("a site can migrate to the seal type of the cluster's copy", async () => {
+  const guarded = await afterFailover();
+  const previousSeal = new LocalSeal(STATIC, [{ id: "zurich", key: new Secret(new Uint8Array(32).fill(2)) }]);
+  const made = await previousSeal.wrap(new Secret(new Uint8Array(32).fill(3)), "root-key");
+  assert.ok(made.kind === "wrapped");
+  await put(guarded, `${SITE_ROOT_KEYS}zurich`, made.blob);
+  const options = { ...guarded.dependencies, seal: guarded.seal, site: "zurich" };
+  const migration = new SealMigration({ ...options, previousSeal });
+  const manager = new SealManager({ ...options, migration, quiesce: async () => {} });
+  await manager.unsealItself();
+  assert.equal(manager.progress.isMigrating, true);
 });
