@@ -14,7 +14,10 @@ export interface Table {
 
 interface Sample {
   readonly delimiter: string;
+  /** The first rows of the table, as they would be with this delimiter. */
   readonly rows: readonly Row[];
+  /** Below a lone `Password`, a delimiter may be part of a password. */
+  readonly mayBeOneColumn: boolean;
 }
 
 const DELIMITERS = [",", ";", "\t", "|"];
@@ -76,15 +79,18 @@ function hasHeader({ cells }: Row, below: readonly Row[]): boolean {
   throw new AmbiguousFile("header", [true, false]);
 }
 
-/** The first rows of the table, as they would be with this dialect. */
-function sampleOf(text: string, dialect: Dialect): readonly Row[] {
+function sampleOf(text: string, dialect: Dialect): Sample {
   const rows: Row[] = [];
   for (const row of csvRows(text, dialect)) if (rows.push(row) === SAMPLE_ROWS) break;
   const start = startOf(rows);
-  // Below a lone `Password`, a delimiter is part of the password.
-  const [title = "", ...others] = rows[start - 1]?.cells ?? [];
-  const isOneColumn = others.length === 0 && isSecretColumn(title) && !isHeader(rows[start]?.cells ?? []);
-  return start < 0 || isOneColumn ? [] : rows.slice(start);
+  const hasSecretTitle = rows
+    .slice(0, start)
+    .some(({ cells: [title = "", ...others] }) => others.length === 0 && isSecretColumn(title));
+  return {
+    delimiter: dialect.delimiter,
+    rows: start < 0 ? [] : rows.slice(start),
+    mayBeOneColumn: hasSecretTitle && !isHeader(rows[start]?.cells ?? []),
+  };
 }
 
 function firstLineOf({ rows }: Sample): number {
@@ -96,18 +102,21 @@ function continuesCell({ rows }: Sample, line: number): boolean {
   return rows.some((row) => row.line < line && line < row.line + row.cells.join("").split("\n").length);
 }
 
-/** Titles, notes and tokens often contain pipes, which can make another table look like one with pipes. */
-function rivalsPipes(other: Sample, pipes: Sample): boolean {
-  const isInName = pipes.rows.some(({ cells }) => cells[0]?.includes(other.delimiter));
-  return isInName || firstLineOf(other) <= firstLineOf(pipes);
+/** Whether `best` may fit only because values of the other table contain its delimiter. */
+function isRival(other: Sample, best: Sample): boolean {
+  // Titles, notes and tokens often contain pipes, so even a header with pipes proves little.
+  const isPipes = best.delimiter === "|";
+  if (isPipes && firstLineOf(other) <= firstLineOf(best)) return true;
+  const first = best.rows[0]?.cells ?? [];
+  const names = !isPipes && isHeader(first) ? first : best.rows.map(({ cells }) => cells[0] ?? "");
+  return names.some((name) => name.includes(other.delimiter));
 }
 
 /** Judges each delimiter by the table that it yields, since values may contain any of them. */
 function detectDelimiter(text: string, usesBackslashes: boolean): string {
-  const all: readonly Sample[] = DELIMITERS.map((delimiter) => ({
-    delimiter,
-    rows: sampleOf(text, { delimiter, usesBackslashes }),
-  })).filter(({ rows }) => rows.length > 0);
+  const all = DELIMITERS.map((delimiter) => sampleOf(text, { delimiter, usesBackslashes })).filter(
+    ({ rows }) => rows.length > 0,
+  );
   const samples = all.filter((one) => !all.some((other) => continuesCell(other, firstLineOf(one))));
   const firstLine = Math.min(...samples.map(firstLineOf));
   const tests: readonly ((rows: readonly Row[]) => boolean)[] = [
@@ -118,10 +127,10 @@ function detectDelimiter(text: string, usesBackslashes: boolean): string {
     () => true,
   ];
   const best = tests.map((fits) => samples.filter(({ rows }) => fits(rows))).find((fit) => fit.length > 0);
-  const pipes = best?.find((one) => one.delimiter === "|");
-  const choices = samples.filter((one) => best?.includes(one) || (pipes && rivalsPipes(one, pipes)));
+  const choices = samples.filter((one) => best?.some((fit) => fit === one || isRival(one, fit)));
   const [delimiter, ...others] = choices.map((one) => one.delimiter);
   if (delimiter === undefined) throw new UnreadableFile("unknown");
-  if (others.length > 0) throw new AmbiguousFile("delimiter", [delimiter, ...others]);
+  if (others.length > 0 || choices[0]?.mayBeOneColumn)
+    throw new AmbiguousFile("delimiter", [delimiter, ...others]);
   return delimiter;
 }

@@ -1,7 +1,7 @@
 // An unquoted CSV value of several lines is rejected, not cut or displayed.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readSecretFile } from "#lib/secret-files/read-secret-file.ts";
+import { type AmbiguousFile, readSecretFile } from "#lib/secret-files/read-secret-file.ts";
 
 const read = (text: string, shortRows = false) =>
   readSecretFile({ name: "a.csv", shortRows, bytes: new TextEncoder().encode(text) });
@@ -77,7 +77,19 @@ test("pipes in a title and in values do not rule out the comma", async () => {
     await assert.rejects(read(text), { option: "delimiter", choices: [",", "|"] });
 });
 
-test("a single column of secrets is not split", async () => {
-  for (const text of ["Token\n12|AbCd1234\n", "Password\nab,cd12\n"])
-    await assert.rejects(read(text), { message: "unknown" });
+test("a single column of secrets is not split without the option", async () => {
+  for (const text of ["Token\n12|AbCd1234\n", "Password\nab,cd12\n", "Password\nhunter2\nab;cd12\n"])
+    await assert.rejects(read(text), { option: "delimiter" });
+});
+
+test("column names in a value or title do not rule out the file's delimiter", async () => {
+  for (const start of [
+    "REDACT;user,password,token",
+    "Password\nAPI_TOKEN;abc123",
+    "Secrets, prod",
+    "A;1\nAcme, Inc.;user,password,token",
+  ])
+    await assert.rejects(read(`${start}\nSMTP_PASS;Zr8w,Q91m\n`), (error: AmbiguousFile) =>
+      error.choices.includes(";"),
+    );
 });
