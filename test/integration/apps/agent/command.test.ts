@@ -132,3 +132,14 @@ test("the child process inherits variables whose names are not valid in a shell"
   const { stdout } = await promisify(execFile)(LAUNCHER, words, { env, timeout: START_MS });
   assert.match(stdout, /^prod\nA=é\n1$/m);
 });
+
+test("the launcher does not overwrite variables that the child process inherits", async () => {
+  const names = ["version", "root", "cache", "program", "self", "node", "package", "folder"];
+  configure(
+    `env_template "URL" { contents = "x" } exec { command = ${JSON.stringify(["printenv", ...names])} }`,
+  );
+  const env = { PATH: process.env.PATH, ...Object.fromEntries(names.map((name) => [name, name])) };
+  const words = ["agent", `-config=${config}`, `-address=${vault.address}`];
+  const { stdout } = await promisify(execFile)(LAUNCHER, words, { env, timeout: START_MS });
+  assert.ok(stdout.includes(names.join("\n")), stdout);
+});
