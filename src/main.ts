@@ -16,6 +16,12 @@ for (const entry of Buffer.from(process.env.COFFER_OTHER_VARIABLES ?? "", "base6
   if (at > 0) process.env[entry.slice(0, at)] ??= entry.slice(at + 1);
 }
 delete process.env.COFFER_OTHER_VARIABLES;
+// Node reads these only at startup, so they now affect only child processes.
+for (const name of ["NODE_OPTIONS", "NODE_DEBUG"]) {
+  const value = process.env[`COFFER_CHILD_${name}`];
+  if (value) process.env[name] = value;
+  delete process.env[`COFFER_CHILD_${name}`];
+}
 
 process.exitCode = await runCli({
   program,

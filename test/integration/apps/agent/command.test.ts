@@ -143,3 +143,14 @@ test("the launcher does not overwrite variables that the child process inherits"
   const { stdout } = await promisify(execFile)(LAUNCHER, words, { env, timeout: START_MS });
   assert.ok(stdout.includes(names.join("\n")), stdout);
 });
+
+test("NODE_OPTIONS and NODE_DEBUG apply only to the child process", async () => {
+  configure(
+    'env_template "URL" { contents = "x" } exec { command = ["printenv", "NODE_OPTIONS", "NODE_DEBUG"] }',
+  );
+  const env = { PATH: process.env.PATH, NODE_OPTIONS: "--require ./missing.js", NODE_DEBUG: "net" };
+  const words = ["agent", `-config=${config}`, `-address=${vault.address}`];
+  const { stdout, stderr } = await promisify(execFile)(LAUNCHER, words, { env, timeout: START_MS });
+  assert.match(stdout, /^--require \.\/missing\.js\nnet$/m);
+  assert.doesNotMatch(stderr, /^NET /m);
+});
