@@ -2,7 +2,7 @@
 
 /** Per-namespace paths under `sys/`. The rest are cluster-wide. */
 const OWN_SETTINGS =
-  /^sys\/(?:auth|mounts|polic|capabilities|leases|renew|revoke|remount|internal\/(?:ui|specs)|namespaces|wrapping|tools|events|locked-users|mfa|control-group\/|plugins\/(?:catalog$|reload\/))/;
+  /^sys\/(?:auth|mounts|polic|capabilities|leases|renew|revoke|remount|internal\/(?:ui|specs)|namespaces|wrapping|tools|events|locked-users|managed-keys|mfa|control-group\/|plugins\/(?:catalog$|reload\/))/;
 
 /** Paths about the session itself, which policies allow only in the token's namespace. */
 const OF_SESSION = /^(?:sys\/(?:wrapping|tools|capabilities-self$)|auth\/token\/[a-z]+-self$)/;

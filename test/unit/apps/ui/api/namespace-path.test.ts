@@ -8,6 +8,7 @@ for (const [path, namespace] of [
   ["sys/plugins/catalog", "team/"],
   ["sys/plugins/reload/backend", "team/"],
   ["sys/plugins/catalog/secret/ledger", ""],
+  ["sys/managed-keys/pkcs11/ca", "team/"],
   ["sys/control-group/request", "team/"],
   ["sys/config/control-group", ""],
   ["sys/audit", ""],
