@@ -1,7 +1,7 @@
 // Selects audit log entries for an activity query.
 import { isKvType } from "#sdk/logical/kv-type.ts";
 import type { ActivityEvent, FoundEvent } from "./activity-event.ts";
-import { type AccessPaths, changesAccess } from "./permission-paths.ts";
+import { type AccessPaths, changesAccess, ENGINES_GRANTING_ACCESS } from "./permission-paths.ts";
 
 /** `secrets`: changes of kv secrets. `rights`: writes to the paths of `permission-paths.ts`. */
 export const ACTIVITY_KINDS = {
@@ -102,7 +102,12 @@ const NEEDLES: Partial<Record<ActivityKind, readonly string[]>> = {
   delete: ['"operation":"delete"'],
   login: ['"path":"auth/'],
   refused: ['"error":"'],
-  rights: ['"path":"sys/', '"path":"identity/', '"path":"auth/'],
+  rights: [
+    '"path":"sys/',
+    '"path":"identity/',
+    '"path":"auth/',
+    ...ENGINES_GRANTING_ACCESS.map((type) => `"mount_type":"${type}"`),
+  ],
   "root-tokens": ['"path":"auth/', '"path":"sys/generate-root/'],
 };
 

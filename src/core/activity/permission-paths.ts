@@ -26,7 +26,9 @@ export function changesAccess(
   const isCore = first === "sys" || first === "identity";
   const key = isCore ? first : `${first === "auth" ? "auth" : "secret"}/${mountType}`;
   if (key.startsWith("secret/") && !declared[key]) return false;
-  const rest = path.slice(isCore ? first.length + 1 : mountPoint.length).split("/");
+  // The vault CLI tunes auth methods at sys/mounts/auth/.
+  const own = path.replace(/^sys\/mounts\/auth\//, "sys/auth/");
+  const rest = own.slice(isCore ? first.length + 1 : mountPoint.length).split("/");
   // A plugin declares nothing here. Listing too many changes is safer than hiding one.
   return declared[key]?.some((pattern) => matches(pattern.split("/"), rest)) ?? true;
 }

@@ -42,6 +42,7 @@ test("permission changes are the paths that are declared as such, or that have a
     "auth/jwt/config",
     "sys/policies/acl/team/ops",
     "sys/auth/a/b/tune",
+    "sys/mounts/auth/a/b/tune",
     "auth/token/roles/ci",
     "auth/userpass/users/anna",
     "auth/userpass/users/anna/policies",

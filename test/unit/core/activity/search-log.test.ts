@@ -136,6 +136,13 @@ test("logins, root tokens and, without declarations, all possible permission cha
   assert.deepEqual(await pathsOf("rights"), ["auth/token/create", "sys/policies/acl/ops"]);
 });
 
+test("permission changes in a secrets engine are found without a path filter", async () => {
+  const request = { operation: "update", mount_point: "keys/", mount_type: "kmip", path: "keys/scope/a" };
+  const log = aLog([{ at: NOON, path: "-", more: { request } }]);
+  const found = await search(log, { kinds: ["rights"], rightsPaths: { "secret/kmip": ["scope/:scope"] } });
+  assert.equal(found.events.length, 1);
+});
+
 test("an AppRole is found by its role name", async () => {
   const auth = { display_name: "approle", metadata: { role_name: "ci" } };
   const log = aLog([
