@@ -100,7 +100,7 @@ function isChange({ deed, errorCode }: ActivityEvent): boolean {
 /** Every entry of a kind contains one of these strings. */
 const NEEDLES: Partial<Record<ActivityKind, readonly string[]>> = {
   delete: ['"operation":"delete"'],
-  login: ['"path":"auth/'],
+  login: ['"path":"auth/', '"path":"sys/mfa/validate'],
   refused: ['"error":"'],
   rights: [
     '"path":"sys/',

@@ -143,6 +143,11 @@ test("permission changes in a secrets engine are found without a path filter", a
   assert.equal(found.events.length, 1);
 });
 
+test("an MFA validation is found among the logins", async () => {
+  const log = aLog([{ at: NOON, path: "sys/mfa/validate", operation: "update" }]);
+  assert.equal((await search(log, { kinds: ["login"] })).events.length, 1);
+});
+
 test("an AppRole is found by its role name", async () => {
   const auth = { display_name: "approle", metadata: { role_name: "ci" } };
   const log = aLog([
