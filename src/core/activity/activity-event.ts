@@ -122,7 +122,7 @@ function foundNoSecret({ operation, mount_type }: Members, { data, wrap_info }: 
 function makesRootToken(path: string, { auth, data }: Members): boolean {
   const { policies } = membersOf(auth);
   if (Array.isArray(policies) && policies.includes("root")) return true;
-  return path === "sys/generate-root/update" && membersOf(data).complete === true;
+  return /^sys\/generate-root(-token)?\/update$/.test(path) && membersOf(data).complete === true;
 }
 
 const TOKEN = /\b(?:hv[sbr]\.[\w-]{20,}|[sbr]\.[A-Za-z\d]{24})(?:\.\w+)?/g;

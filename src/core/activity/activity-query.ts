@@ -108,7 +108,7 @@ const NEEDLES: Partial<Record<ActivityKind, readonly string[]>> = {
     '"path":"auth/',
     ...ENGINES_GRANTING_ACCESS.map((type) => `"mount_type":"${type}"`),
   ],
-  "root-tokens": ['"path":"auth/', '"path":"sys/generate-root/'],
+  "root-tokens": ['"path":"auth/', '"path":"sys/generate-root'],
 };
 
 /**

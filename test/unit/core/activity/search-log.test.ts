@@ -148,6 +148,13 @@ test("an MFA validation is found among the logins", async () => {
   assert.equal((await search(log, { kinds: ["login"] })).events.length, 1);
 });
 
+test("a generated root token is found on both of its routes", async () => {
+  const more = { response: { data: { complete: true } } };
+  const paths = ["sys/generate-root/update", "sys/generate-root-token/update"];
+  const log = aLog(paths.map((path) => ({ at: NOON, path, operation: "update", more })));
+  assert.equal((await search(log, { kinds: ["root-tokens"] })).events.length, 2);
+});
+
 test("an AppRole is found by its role name", async () => {
   const auth = { display_name: "approle", metadata: { role_name: "ci" } };
   const log = aLog([
