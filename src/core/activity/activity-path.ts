@@ -29,8 +29,8 @@ export interface ActivityPathOptions {
   search(query: ActivityQuery): Promise<readonly NodeFindings[]>;
   /** The API paths of one item, such as `kv/data/a` and `kv/metadata/a` for `kv/a`. */
   placeOf(request: Request, path: string): ActivityPlace;
-  /** The entity ID of the user with this name, who may belong to an ancestor namespace. */
-  entityNamed(transaction: Transaction, namespacePath: string, name: string): string | undefined;
+  /** The entity IDs of the users who are shown by this name, also those of ancestor namespaces. */
+  entitiesNamed(transaction: Transaction, namespacePath: string, name: string): Promise<readonly string[]>;
   nameOfEntity(transaction: Transaction, namespacePath: string, id: string): string | undefined;
   rightsPaths(): AccessPaths;
   wallMs(): number;
@@ -62,7 +62,7 @@ export function activityPath(options: ActivityPathOptions): AnyPath<unknown> {
 }
 
 async function readActivity(options: ActivityPathOptions, call: Call): Promise<Response> {
-  const query = { ...queryOf(options, call), tenancy: await tenancyOf(call) };
+  const query = { ...(await queryOf(options, call)), tenancy: await tenancyOf(call) };
   const found = await options.search(query);
   const { events, completeFromMs } = mergeFindings(found, query.limit);
   const isOver = completeFromMs === undefined || completeFromMs <= query.sinceMs;
@@ -96,21 +96,21 @@ async function tenancyOf({ transaction, request }: Call): Promise<ActivityQuery[
   };
 }
 
-function queryOf(
-  { placeOf, entityNamed, rightsPaths, wallMs }: ActivityPathOptions,
+async function queryOf(
+  { placeOf, entitiesNamed, rightsPaths, wallMs }: ActivityPathOptions,
   call: Call,
-): ActivityQuery {
+): Promise<ActivityQuery> {
   const { path = "", person = "", kind = [], since = "", before = "", limit = 0 } = call.fields;
   const { request, transaction } = call;
   const { namespacePath = "" } = request;
   const unknown = kind.find((one) => !Object.hasOwn(ACTIVITY_KINDS, one));
   if (unknown !== undefined) throwInvalid(`kind must be one of ${KINDS.join(", ")}`);
-  const entity = person === "" ? undefined : entityNamed(transaction, namespacePath, person);
+  const entities = person === "" ? [] : await entitiesNamed(transaction, namespacePath, person);
   return {
     namespacePath,
     place: path === "" ? undefined : placeOf(request, path),
     // Events name an AppRole "ci (approle)".
-    people: [person.replace(/ \(approle\)$/, ""), entity ?? ""].filter((one) => one !== ""),
+    people: [person.replace(/ \(approle\)$/, ""), ...entities].filter((one) => one !== ""),
     kinds: kind as readonly ActivityKind[],
     rightsPaths: kind.includes("rights") ? rightsPaths() : undefined,
     sinceMs: since === "" ? 0 : timeOf("since", since, wallMs()),

@@ -41,6 +41,18 @@ test("a leader whose audit disk is gone lets another node lead, and does not lea
   }
 });
 
+test("a user is found by the alias name that the events show", async () => {
+  const root = cluster.root(await cluster.leader());
+  (await root.put("/v1/auth/token/roles/staff", { allowed_entity_aliases: ["carla"] })).expect(204);
+  const created = await root.put("/v1/auth/token/create/staff", {
+    entity_alias: "carla",
+    policies: ["default"],
+  });
+  await root.with({ token: created.expect(200).json.auth.client_token }).get("/v1/cubbyhole/a");
+  const { events } = (await root.get("/v1/sys/internal/ui/activity?person=carla")).expect(200).json.data;
+  assert.equal(events[0]?.name, "carla");
+});
+
 test("one question finds what happened on all nodes, and names those that could not answer it", async () => {
   const leader = await cluster.leader();
   (await cluster.root(leader).put("/v1/sys/mounts/kv", { type: "kv" })).expect(204);

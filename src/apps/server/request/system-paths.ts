@@ -301,8 +301,18 @@ function activitySources(
       const others = mount && name ? (searchedNamesOf(mounts, mount)?.pathsOf?.(name) ?? []) : [];
       return { namespacePath, paths: [own, ...others.map((one) => `${mount?.path}${one}`)] };
     },
-    entityNamed: (transaction, at, name) =>
-      findEntity(transaction, at, (records) => records.entityByName(name))?.id,
+    async entitiesNamed(transaction, at, name) {
+      const found = [findEntity(transaction, at, (records) => records.entityByName(name))];
+      for (const { namespace } of namespacesDownTo(transaction, at)) {
+        const records = identity.records(transaction, namespace);
+        for (const { uuid } of await mounts.list(transaction, namespace, "auth")) {
+          const entity = records.entityByAlias(uuid, name);
+          // Only by the name that events show, so that a search cannot confirm a role ID.
+          if (entity && shownName(entity) === name) found.push(entity);
+        }
+      }
+      return found.flatMap((entity) => entity?.id ?? []);
+    },
     nameOfEntity(transaction, at, id) {
       const entity = findEntity(transaction, at, (records) => records.entities.byId(id));
       return entity && shownName(entity);
