@@ -7,6 +7,7 @@ import {
   bodyOf,
   changedFields,
   droppedSecrets,
+  namesAclPolicies,
   rebased,
   storedIn,
   type Typed,
@@ -126,3 +127,10 @@ for (const [description, options] of [
     const [path] = pathsIn({ paths: { "/a": { post: { requestBody: { content: { json: { schema } } } } } } });
     assert.deepEqual(path?.fields[0]?.options, options);
   });
+
+test("the policies of a Nomad role are not compared with ACL policies", () => {
+  assert.deepEqual(
+    ["nomad", "ldap"].filter((type) => namesAclPolicies(type, "policies")),
+    ["ldap"],
+  );
+});

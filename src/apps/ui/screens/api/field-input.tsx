@@ -10,7 +10,7 @@ import { fill, t } from "../../texts/texts.ts";
 import { SourceField } from "../mounts/broker-source.tsx";
 import type { FieldGroup } from "./arranged-fields.ts";
 import { databaseKind } from "./database-kinds.ts";
-import { KEPT, linesOf, STATEMENTS, type Typed } from "./field-values.ts";
+import { KEPT, linesOf, namesAclPolicies, STATEMENTS, type Typed } from "./field-values.ts";
 import type { ApiField } from "./open-api.ts";
 
 interface FieldInputProps {
@@ -28,7 +28,6 @@ interface TextInputProps extends Omit<FieldInputProps, "mount"> {
 }
 
 const LONG = /PEM|HCL|\btemplate\b|statement|document/i;
-const POLICIES = /^(token_)?policies$/;
 /** For fields that name an item, the list in the mount that contains it. */
 const LISTS: Readonly<Record<string, string>> = {
   "database db_name": "config",
@@ -50,17 +49,13 @@ function formOfList({ name, description }: ApiField): string {
 function listFor(field: string, mount: string, type: string): string | undefined {
   if (type === "database" && field === "plugin_name") return "sys/plugins/catalog/database";
   const list = LISTS[`${type} ${field}`];
-  return POLICIES.test(field) ? POLICY_NAMES : list && mount + list;
+  return namesAclPolicies(type, field) ? POLICY_NAMES : list && mount + list;
 }
 
 /** Warns about missing policies, since the server accepts them without a warning. */
-function unknownPolicies(
-  field: string,
-  known: readonly string[] | undefined,
-  names: readonly string[],
-): string | undefined {
+function unknownPolicies(known: readonly string[] | undefined, names: readonly string[]): string | undefined {
   const unknown = names.filter((name) => known && !known.concat("root").includes(name.toLowerCase()));
-  if (!POLICIES.test(field) || unknown.length === 0) return undefined;
+  if (unknown.length === 0) return undefined;
   return fill(t.unknownPolicies, { names: unknown.join(", ") });
 }
 
@@ -83,7 +78,7 @@ function FieldInput({ mount, type: engine, field, value, error, onValue }: Field
     return (
       <NamesField
         {...shared}
-        hint={unknownPolicies(name, names, linesOf(value)) ?? description}
+        hint={(namesAclPolicies(engine, name) && unknownPolicies(names, linesOf(value))) || description}
         names={linesOf(value)}
         onNames={(names) => onValue(names.join("\n"))}
         options={known}

@@ -23,6 +23,11 @@ export function durationText(seconds: number): string {
 /** Multiline values that are sent unchanged, since the server splits them. */
 export const STATEMENTS = /_statements$/;
 
+/** The policies of Consul and Nomad roles belong to those systems. */
+export function namesAclPolicies(type: string, field: string): boolean {
+  return /^(token_)?policies$/.test(field) && type !== "consul" && type !== "nomad";
+}
+
 /** A semicolon after a line comment would be part of the comment. */
 function terminated(statement: string): string {
   const text = statement.trimEnd();
