@@ -9,7 +9,7 @@ import type { NomadMount } from "./access.ts";
 
 export const roleFields = {
   name: text("Name of the role."),
-  policies: setting("policies", textList("Consul policies to attach to tokens."), { show: orNull }),
+  policies: setting("policies", textList("Nomad policies to attach to tokens."), { show: orNull }),
   type: setting("type", text('"client" (default), or "management" for unrestricted tokens.'), {
     first: "client",
     take: typeOf,
