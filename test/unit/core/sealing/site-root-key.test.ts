@@ -14,6 +14,7 @@ import { GuardedNode } from "./guarded-node.ts";
 async function siteWithOwnSeals(...peers: FakePeer[]) {
   const guarded = await GuardedNode.initialised();
   await guarded.sealManager().unsealItself();
+  guarded.node.status.set("leader", 1);
   const members = peers.map((peer, at) => ({ name: `seal${at}`, seal: new FakeRemoteSeal(peer) }));
   const seal = new SealSet(members, guarded.dependencies.pause);
   const options = { ...guarded.dependencies, seal, site: "zurich" };
