@@ -93,3 +93,11 @@ test("column names in a value or title do not rule out the file's delimiter", as
       error.choices.includes(";"),
     );
 });
+
+test("punctuation in a name does not make the delimiter ambiguous", async () => {
+  for (const text of [
+    "Service;Username;Password;Notes (owner, expiry)\nJira;bob;abc123;x\n",
+    "Acme, Inc. VPN;abc123\nDB_PASSWORD;tok456\n",
+  ])
+    assert.match(JSON.stringify((await read(text)).secrets), /:"abc123"/);
+});
