@@ -108,7 +108,7 @@ function isRival(other: Sample, best: Sample): boolean {
   const isPipes = best.delimiter === "|";
   if (isPipes && firstLineOf(other) <= firstLineOf(best)) return true;
   const first = best.rows[0]?.cells ?? [];
-  // A comma in a name, as in `Acme, Inc.`, is only punctuation if other rows have none and the table is regular.
+  // A comma in a name is only punctuation if other rows have none and the table is regular.
   const isRegular =
     firstLineOf(best) <= firstLineOf(other) && best.rows.every(({ cells }) => cells.length === first.length);
   const lacksDelimiter = ({ cells }: Row): boolean => cells.length === 1 && !cells[0]?.startsWith("#");
