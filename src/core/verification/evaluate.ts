@@ -47,7 +47,7 @@ export function evaluate(verification: Verification, facts: ClusterFacts): reado
   const repair = hasIntactCopy ? REPLACE_NODE : KEEP_NODE;
   return [
     ...reports.flatMap(([node, report]) => ofNode(node, report, facts.nowMs, repair)),
-    ...ofDifferences(reports),
+    ...ofDifferences(reports, facts.members),
     ...reports.flatMap(([, report]) => ofMissingSnapshots(report)),
     ...ofSecrets(reports, facts.nowMs),
     ...ofCluster(facts),
@@ -109,8 +109,8 @@ function expiryText(leftMs: number): string {
   return days === 0 ? "expires within a day" : `expires in ${days} ${days === 1 ? "day" : "days"}`;
 }
 
-function ofDifferences(reports: Reports): readonly Check[] {
-  return [...ofAudit(reports), ...ofStates(reports), ...ofClocks(reports), ...ofSettings(reports)];
+function ofDifferences(reports: Reports, members: ClusterFacts["members"]): readonly Check[] {
+  return [...ofAudit(reports), ...ofStates(reports), ...ofClocks(reports), ...ofSettings(reports, members)];
 }
 
 /** Audit devices are cluster-wide, unless a node's configuration declares them. */
@@ -152,16 +152,19 @@ function ofClocks(reports: Reports): readonly Check[] {
   });
 }
 
-function ofSettings(reports: Reports): readonly Check[] {
+function ofSettings(reports: Reports, members: ClusterFacts["members"]): readonly Check[] {
   const [first, ...others] = reports;
   if (!first) return [];
   const [reference, { settings, version }] = first;
   return others.flatMap(([node, report]) => {
     const names = Object.keys({ ...settings, ...report.settings });
-    const differing = names.filter((name) => settings[name] !== report.settings[name]);
+    // Each DR site may have its own seals.
+    const ofSite = reports.find(([other]) => members.get(other)?.site === members.get(node)?.site) ?? first;
+    const referenceFor = (name: string) => (name === "seals" ? ofSite : first);
+    const differing = names.filter((name) => referenceFor(name)[1].settings[name] !== report.settings[name]);
     const checks: Check[] = [];
-    if (differing.length > 0) {
-      const message = `configured differently from ${reference}: ${differing.join(", ")}`;
+    for (const [other, ofOther] of Map.groupBy(differing, (name) => referenceFor(name)[0])) {
+      const message = `configured differently from ${other}: ${ofOther.join(", ")}`;
       checks.push(
         found("warn", node, message, "Give all nodes the same settings, and restart the changed ones."),
       );

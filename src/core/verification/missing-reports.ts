@@ -7,6 +7,7 @@ import type { Verification } from "./verification-record.ts";
 export interface CheckedMember {
   /** As last reported, so outdated while it is not connected. */
   readonly isSealed: boolean;
+  readonly site?: string | undefined;
   readonly isConnected?: boolean;
   readonly isFailoverPending?: boolean;
   readonly featureLevel?: number | undefined;

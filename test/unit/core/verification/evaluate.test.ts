@@ -99,6 +99,18 @@ test("settings and versions that differ are named", () => {
   ]);
 });
 
+test("seals are compared within each DR site", () => {
+  const members = new Map([
+    ["one", { isSealed: false, site: "geneva" }],
+    ["two", { isSealed: false, site: "zurich" }],
+    ["three", { isSealed: false, site: "zurich" }],
+  ]);
+  const seals = (type: string) => ({ settings: { seals: type } });
+  assert.deepEqual(judged({ one: seals("a"), two: seals("b"), three: seals("a") }, { ...facts, members }), [
+    "warn three: configured differently from two: seals",
+  ]);
+});
+
 test("certificates are named before they end, and fail in the last week", () => {
   const certificateEnds = {
     "the listener :8200": NOW_MS + 20 * DAY_MS,
