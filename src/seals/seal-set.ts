@@ -14,6 +14,16 @@ export interface SealMember {
   readonly seal: Seal;
 }
 
+/** Which copies of a blob the members can decrypt. */
+export interface CopySurvey {
+  /** How many members have a copy under their newest key. */
+  readonly freshCount: number;
+  /** A reachable member has no such copy. */
+  readonly lacksCopy: boolean;
+  /** The copies that no member decrypted. */
+  readonly others: readonly SealedCopy[];
+}
+
 /** How long an unresponsive seal delays trying the next one. */
 const HEAD_START_MS = 1000;
 const NO_MEMBERS: Unreachable = { kind: "unreachable", reason: "the seal is closed" };
@@ -104,6 +114,32 @@ export class SealSet implements Seal {
     };
     await Promise.all(withCopy.map(openAny));
     return opening.done;
+  }
+
+  /** Decides by decrypting, because a name or type does not tell another node's seal from a member. */
+  async survey(blob: Uint8Array, purpose: SealPurpose): Promise<CopySurvey> {
+    const copies = copiesIn(blob);
+    const opened = new Set<SealedCopy>();
+    const stateOf = async (member: SealMember): Promise<"fresh" | "down" | "lacking"> => {
+      // Read first: a KMS that denies access to another seal's key looks unreachable.
+      const isDown = this.#down.has(member.seal);
+      const isStale = (copy: SealedCopy) => member.seal.needsRewrap(copy.blob);
+      const tried = copiesFor(member, copies).toSorted((a, b) => Number(isStale(b)) - Number(isStale(a)));
+      for (const copy of tried) {
+        const outcome = await this.#open(member, copy, purpose);
+        if (outcome.kind !== "unwrapped") continue;
+        outcome.secret.wipe();
+        opened.add(copy);
+        if (!isStale(copy)) return "fresh";
+      }
+      return isDown ? "down" : "lacking";
+    };
+    const states = await Promise.all(this.#members.map(stateOf));
+    return {
+      freshCount: states.filter((state) => state === "fresh").length,
+      lacksCopy: states.includes("lacking"),
+      others: copies.filter((copy) => !opened.has(copy)),
+    };
   }
 
   /** Whether a reachable member has no copy yet while another member has one. */

@@ -20,8 +20,14 @@ import {
   type SealConfig,
   sealConfigRecord,
 } from "./seal-records.ts";
-import type { SealedProposal } from "./seal-watch.ts";
-import { mayOpenAny, openRootKey, wrappedRootKeys } from "./site-root-key.ts";
+import { MIGRATION_COMPLETE, type SealedProposal } from "./seal-watch.ts";
+import {
+  mayOpenAny,
+  openRootKey,
+  SITE_ROOT_KEYS,
+  sitesWithRootKey,
+  wrappedRootKeys,
+} from "./site-root-key.ts";
 
 export interface SealMigrationOptions extends Pick<CoreThread, "store" | "status" | "logger" | "pause"> {
   /** The configured seal, if it unseals automatically. */
@@ -211,6 +217,9 @@ export class SealMigration {
     const isToShamir = type === SHAMIR.type;
     if (isToShamir) {
       writes.push({ key: RECOVERY_KEY_KEY, value: undefined }, { key: RECOVERY_COPY_KEY, value: undefined });
+      // Otherwise the former KMS could still decrypt the root key.
+      for (const site of await sitesWithRootKey(store))
+        writes.push({ key: SITE_ROOT_KEYS + site, value: undefined });
     } else if (config.type === SHAMIR.type) {
       const value = withStoredKeyring(store, rootKey, (barrier) =>
         barrier.encrypt(RECOVERY_KEY_KEY, key.reveal()),
@@ -257,7 +266,7 @@ export class SealMigration {
     const { checks, writes, type } = pending;
     const outcome = await commit({ epoch: status.get("sealEpoch"), checks, writes });
     if (outcome === "committed") {
-      logger.info("seal migration complete: moved the root key to the new seal", { seal: type });
+      logger.info(MIGRATION_COMPLETE, { seal: type });
       this.#pending = undefined;
     } else if (outcome === "conflict") {
       logger.error(

@@ -2,6 +2,7 @@
 // would stay sealed after a restart. Rewraps the root key after a change of keys or seals.
 import type { KeyMemory } from "#core/barrier/key-memory.ts";
 import { Secret } from "#lib/base/secret.ts";
+import type { Seal } from "#seals/seal.ts";
 import type { SealSet } from "#seals/seal-set.ts";
 import { mayOpen } from "#seals/sealed-copies.ts";
 import type { Check, Outcome } from "#storage/consensus.ts";
@@ -10,7 +11,7 @@ import type { CoreThread } from "../state/core-thread.ts";
 import { describeUnwrapFailure } from "./pending-join.ts";
 import { opensStoredKeyring } from "./private-barrier.ts";
 import { ROOT_KEY_KEY, SEAL_CONFIG_KEY, sealConfigRecord } from "./seal-records.ts";
-import { SITE_ROOT_KEYS, wrappedRootKeys } from "./site-root-key.ts";
+import { wrappedRootKeys } from "./site-root-key.ts";
 
 /** Ciphertext that is ready to be stored. */
 export interface SealedProposal {
@@ -27,7 +28,13 @@ export interface SealWatchOptions extends Pick<CoreThread, "store" | "status" | 
   site?: string | undefined;
   /** The root key is being migrated to this seal. */
   isMigrating?(): boolean;
+  /** The seal that is disabled in the configuration. */
+  previousSeal?: Seal | undefined;
+  /** Called after each successful health check. */
+  checkSiteCopy?(): Promise<void> | undefined;
 }
+
+export const MIGRATION_COMPLETE = "seal migration complete: moved the root key to the new seal";
 
 /** First health check after the start, which also returns the newest key version. */
 const FIRST_MS = 2000;
@@ -104,19 +111,30 @@ export class SealWatch {
     if (health.healthy && !this.#isHealthy) logger.info("the seal is available again", { seal: seal.type });
     this.#isHealthy = health.healthy;
     const stored = this.#options.store.get(ROOT_KEY_KEY);
-    if (health.healthy && stored && (await this.#mayWrap(stored))) await this.#wrapAgain(stored);
-    if (health.healthy) await this.#checkSiteCopy();
+    if (!health.healthy) return;
+    if (stored) await this.#checkClusterCopy(stored);
+    // Last, because the seal's status reflects its latest decryption, and the cluster's copy may belong to
+    // another site's seal.
+    await this.#options.checkSiteCopy?.();
   }
 
-  /**
-   * Lets `SiteRootKeyTask` notice a replaced key. Runs last, because the seal's status reflects its latest
-   * decryption, and the cluster's copy may belong to another site's seal.
-   */
-  async #checkSiteCopy(): Promise<void> {
-    const { seal, store, site } = this.#options;
-    const own = site === undefined ? undefined : store.get(SITE_ROOT_KEYS + site);
-    const outcome = own && (await seal.unwrapByEach(own.value, "root-key"));
-    if (outcome?.kind === "unwrapped") outcome.secret.wipe();
+  async #checkClusterCopy(stored: StoredValue): Promise<void> {
+    const { seal, logger } = this.#options;
+    if (await this.#mayWrap(stored)) {
+      if (seal.needsRewrap(stored.value) && (await this.#wrapAgain(stored)))
+        logger.info("wrapped the root key with the seal's latest key", { seal: seal.type });
+    } else if ((await this.#mustCompleteMigration(stored)) && (await this.#wrapAgain(stored))) {
+      logger.info(MIGRATION_COMPLETE, { seal: seal.type });
+    }
+  }
+
+  /** A migrating node that unsealed with its site's copy got no keys, so `SealMigration` has nothing to do. */
+  async #mustCompleteMigration({ value }: StoredValue): Promise<boolean> {
+    const { previousSeal, status, isMigrating } = this.#options;
+    if (!previousSeal || !status.isOpenLeader || isMigrating?.()) return false;
+    const outcome = await previousSeal.unwrap(value, "root-key");
+    if (outcome.kind === "unwrapped") outcome.secret.wipe();
+    return outcome.kind === "unwrapped";
   }
 
   /** With `generate_key`, the health check creates a missing HSM key unless the seal knows it is in use. */
@@ -162,27 +180,26 @@ export class SealWatch {
     return false;
   }
 
-  /** Runs only on the leader, since it writes. */
-  async #wrapAgain(stored: StoredValue): Promise<void> {
+  /** Runs only on the leader, since it writes. @returns whether it did */
+  async #wrapAgain(stored: StoredValue): Promise<boolean> {
     const { seal, store, status, keys, logger, commit } = this.#options;
-    if (!seal.needsRewrap(stored.value)) return;
     const epoch = status.get("sealEpoch");
-    if (!status.isOpenLeader || status.get("unsealed") === 0) return;
+    if (!status.isOpenLeader || status.get("unsealed") === 0) return false;
     const config = this.#renamedConfig();
     const rootKey = new Secret(keys.rootKey.slice());
     try {
       // After a rotation, this node may see the new record slightly before it has the new root key.
-      if (!opensStoredKeyring(store, rootKey)) return;
+      if (!opensStoredKeyring(store, rootKey)) return false;
       const made = await seal.wrap(rootKey, "root-key", stored.value);
-      if (made.kind !== "wrapped") return;
+      if (made.kind !== "wrapped") return false;
       const outcome = await commit({
         epoch,
         checks: [{ key: ROOT_KEY_KEY, version: stored.version }, ...config.checks],
         writes: [{ key: ROOT_KEY_KEY, value: made.blob }, ...config.writes],
       });
-      if (outcome === "committed")
-        logger.info("wrapped the root key with the seal's latest key", { seal: seal.type });
-      else logger.warn("cannot wrap the root key with the seal's latest key; will retry", { outcome });
+      if (outcome !== "committed")
+        logger.warn("cannot wrap the root key with the seal's latest key; will retry", { outcome });
+      return outcome === "committed";
     } finally {
       rootKey.wipe();
     }

@@ -1,22 +1,17 @@
 // Each DR site's copy of the root key, wrapped by that site's seals. The leader may lack those seals, so each
 // site maintains its own copy, and a lost KMS keeps only that site sealed. After a root key change, the
 // upgrade records lead from an outdated copy to the new key.
-import type { KeyMemory } from "#core/barrier/key-memory.ts";
 import { openUpgrade, ROOT_KEY_UPGRADE_KEY, upgradesOf } from "#core/barrier/root-key-upgrade.ts";
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
-import type { Pause } from "#lib/base/clock.ts";
-import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Seal, UnwrapOutcome } from "#seals/seal.ts";
-import type { SealSet } from "#seals/seal-set.ts";
 import { copiesIn, encodeCopies, mayOpen } from "#seals/sealed-copies.ts";
 import { SHAMIR } from "#seals/shamir-seal.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { KvReader, StoredValue } from "#storage/kv-store.ts";
-import type { NodeStatus } from "#storage/shared/node-status.ts";
 import { systemPath, systemWrites } from "../model/system-path.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { opensStoredKeyring } from "./private-barrier.ts";
@@ -120,80 +115,6 @@ export interface SiteRootKey {
   readonly copy: Uint8Array;
   /** Version of the cluster's own copy. If that changes, the root key may have changed too. */
   readonly version: number;
-}
-
-export interface SiteRootKeyTaskOptions {
-  /** `undefined`: the node has no site, and the task does nothing. */
-  readonly site: string | undefined;
-  readonly seal: SealSet;
-  readonly store: KvReader;
-  readonly keys: KeyMemory;
-  readonly status: NodeStatus;
-  /** @throws Error when the leader has not stored it */
-  readonly write: (made: SiteRootKey) => Promise<void>;
-  readonly pause: Pause;
-  readonly logger: Logger;
-}
-
-const LOOK_MS = 1000;
-const RETRY_MS = 10_000;
-
-/** Runs on every node, and rewraps the root key as soon as the site's copy is missing or outdated. */
-export class SiteRootKeyTask {
-  readonly #options: SiteRootKeyTaskOptions;
-  readonly #stopping = new AbortController();
-  #running: Promise<void> = Promise.resolve();
-  #logged = "";
-
-  constructor(options: SiteRootKeyTaskOptions) {
-    this.#options = options;
-  }
-
-  start(): void {
-    const { site } = this.#options;
-    if (site !== undefined) this.#running = this.#run(site);
-  }
-
-  async stop(): Promise<void> {
-    this.#stopping.abort();
-    await this.#running;
-  }
-
-  async #run(site: string): Promise<void> {
-    const { signal } = this.#stopping;
-    const { pause, logger } = this.#options;
-    while (!signal.aborted) {
-      const reason = await this.#look(site).catch((error: Error) => error.message);
-      if (reason !== undefined && reason !== this.#logged) {
-        logger.warn("the root key could not be stored for this site's seal; will retry", { site, reason });
-      }
-      this.#logged = reason ?? "";
-      await pause(reason === undefined ? LOOK_MS : RETRY_MS, signal);
-    }
-  }
-
-  /** @returns why it failed */
-  async #look(site: string): Promise<string | undefined> {
-    const { seal, store, keys, status, write, logger } = this.#options;
-    const cluster = store.get(ROOT_KEY_KEY);
-    if (status.get("unsealed") === 0 || status.get("leader") === 0 || !cluster) return undefined;
-    const before = store.get(SITE_ROOT_KEYS + site);
-    const isCurrent = before !== undefined && before.version > cluster.version;
-    if (isCurrent && mayOpen(seal, before.value) && !seal.needsRewrap(before.value)) return undefined;
-    const rootKey = new Secret(keys.rootKey.slice());
-    try {
-      // After a root key change, the record may arrive before this node has the new key.
-      if (!opensStoredKeyring(store, rootKey)) return undefined;
-      // An unreachable seal keeps its part of a current copy. An older copy may hold a former root key.
-      const made = await seal.wrap(rootKey, "root-key", isCurrent ? before.value : undefined);
-      if (made.kind !== "wrapped") return made.reason;
-      await write({ site, copy: made.blob, version: cluster.version });
-      logger.info("stored the root key for this site's seal", { site, seal: seal.type });
-      return undefined;
-    } finally {
-      rootKey.wipe();
-    }
-  }
 }
 
 const FIELDS = {

@@ -6,7 +6,8 @@ import type { SealBackend, SealCondition } from "#core/sealing/node-port.ts";
 import type { SealManager } from "#core/sealing/seal-manager.ts";
 import { SealMigration } from "#core/sealing/seal-migration.ts";
 import { type SealedProposal, SealWatch } from "#core/sealing/seal-watch.ts";
-import { type SiteRootKey, SiteRootKeyTask, wrappedRootKeys } from "#core/sealing/site-root-key.ts";
+import { type SiteRootKey, wrappedRootKeys } from "#core/sealing/site-root-key.ts";
+import { SiteRootKeyTask } from "#core/sealing/site-root-key-task.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Meter } from "#lib/metrics/meter.ts";
 import { type GaugeReading, gauge, type Labels } from "#lib/metrics/reading.ts";
@@ -71,6 +72,8 @@ export class NodeSeal {
     const { store, site, formerSeals } = this.#options;
     const rootKeys = wrappedRootKeys(store, site);
     const isForeign = this.#members.some((member) => member.seal.isForeign);
+    const isWrapped =
+      this.#siteRootKey?.isFullyWrapped || rootKeys.some(({ value }) => seal.hasWrappedAll(value));
     const former = formerSeals.map(({ name }) => ({
       name,
       failingForMs: undefined,
@@ -85,7 +88,7 @@ export class NodeSeal {
         })),
         ...former,
       ],
-      hasWrappedAll: !isForeign && rootKeys.some(({ value }) => seal.hasWrappedAll(value)),
+      hasWrappedAll: !isForeign && isWrapped,
     };
   }
 
@@ -102,7 +105,7 @@ export class NodeSeal {
   /** Unseals the node as soon as possible, and checks the seal from now on. */
   async begin(sealManager: SealManager): Promise<void> {
     if (!this.seal) return;
-    const { memory, logger, writeSiteRootKey: write } = this.#options;
+    const { memory, logger, site, writeSiteRootKey: write } = this.#options;
     this.#unsealer = new AutoUnsealer({ sealManager, logger, pause });
     const first = this.#unsealer.start();
     const guarding = {
@@ -112,11 +115,15 @@ export class NodeSeal {
       status: new NodeStatus(memory.status),
       pause,
     };
-    this.#siteRootKey = new SiteRootKeyTask({ ...guarding, write });
-    this.#siteRootKey.start();
+    const hasDisabledSeal = this.#previous !== undefined;
+    if (site !== undefined)
+      this.#siteRootKey = new SiteRootKeyTask({ ...guarding, site, hasDisabledSeal, write });
+    this.#siteRootKey?.start();
     this.#watch = new SealWatch({
       ...guarding,
       isMigrating: () => this.migration.isInProgress,
+      previousSeal: this.#previous,
+      checkSiteCopy: () => this.#siteRootKey?.recheck(),
     });
     this.#watch.start();
     await Promise.race([first, pause(START_WAIT_MS)]);
@@ -181,6 +188,7 @@ export class NodeSeal {
     }
     this.#members = members;
     this.seal?.replace(members);
+    this.#siteRootKey?.noteReload({ hasRemovedSeal: gone.length > 0 });
     for (const { seal } of gone) void seal.close();
   }
 }

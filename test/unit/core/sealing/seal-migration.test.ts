@@ -197,3 +197,26 @@ test("a site can migrate to the seal type of the cluster's copy", async () => {
   await manager.unsealItself();
   assert.equal(manager.progress.isMigrating, true);
 });
+
+test("a migration to Shamir deletes the sites' copies of the root key", async () => {
+  await using stage = await onItsWayToShares();
+  const { guarded } = stage;
+  const { store } = guarded.dependencies;
+  await put(guarded, `${SITE_ROOT_KEYS}zurich`, store.get(ROOT_KEY_KEY)?.value);
+  await stage.enterKeys();
+  await guarded.until("the migration", () => typeOf(guarded) === "shamir");
+  assert.equal(store.get(`${SITE_ROOT_KEYS}zurich`), undefined);
+});
+
+test("a leader that unsealed without keys completes the migration", async (t) => {
+  const guarded = await GuardedNode.initialised();
+  await guarded.sealManager().unsealItself();
+  const next = new LocalSeal(STATIC, [{ id: "next", key: new Secret(new Uint8Array(32).fill(2)) }]);
+  const seal = new SealSet([{ name: "next", seal: next }], guarded.dependencies.pause);
+  const watch = new SealWatch({ ...guarded.dependencies, seal, previousSeal: guarded.seal });
+  t.after(() => watch.stop());
+  watch.start();
+  await guarded.until("the migration", () => typeOf(guarded) === "static");
+  guarded.node.seal();
+  assert.equal(await guarded.sealManager(seal).unsealItself(), undefined);
+});

@@ -5,41 +5,65 @@ import { ROOT_KEY_UPGRADE_KEY } from "#core/barrier/root-key-upgrade.ts";
 import { changeRootKey } from "#core/sealing/root-key-change.ts";
 import { SealManager } from "#core/sealing/seal-manager.ts";
 import { SealWatch } from "#core/sealing/seal-watch.ts";
-import { SITE_ROOT_KEYS, type SiteRootKey, SiteRootKeyTask } from "#core/sealing/site-root-key.ts";
+import { SITE_ROOT_KEYS, type SiteRootKey } from "#core/sealing/site-root-key.ts";
+import { SiteRootKeyTask } from "#core/sealing/site-root-key-task.ts";
 import { SealSet } from "#seals/seal-set.ts";
 import { FakePeer, FakeRemoteSeal } from "#test/fakes/fake-remote-seal.ts";
 import { GuardedNode } from "./guarded-node.ts";
 
-/** An unsealed node of zurich, with a seal for each peer. The cluster's copy belongs to another seal. */
-async function siteWithOwnSeals(...peers: FakePeer[]) {
+/** Zurich, whose nodes share one store here. The cluster's copy belongs to another seal. */
+async function zurich() {
   const guarded = await GuardedNode.initialised();
   await guarded.sealManager().unsealItself();
   guarded.node.status.set("leader", 1);
-  const members = peers.map((peer, at) => ({ name: `seal${at}`, seal: new FakeRemoteSeal(peer) }));
-  const seal = new SealSet(members, guarded.dependencies.pause);
-  const options = { ...guarded.dependencies, seal, site: "zurich" };
+  const { store, status, pause } = guarded.dependencies;
+  const tasks: SiteRootKeyTask[] = [];
+  const sealOf = (peers: FakePeer[]) =>
+    new SealSet(
+      peers.map((peer, at) => ({ name: `seal${at}`, seal: new FakeRemoteSeal(peer) })),
+      pause,
+    );
   const write = async ({ site, copy }: SiteRootKey): Promise<void> => {
     const writes = [{ key: SITE_ROOT_KEYS + site, value: copy }];
-    await guarded.commit({ epoch: options.status.get("sealEpoch"), checks: [], writes });
+    await guarded.commit({ epoch: status.get("sealEpoch"), checks: [], writes });
   };
-  const task = new SiteRootKeyTask({ ...options, write });
-  task.start();
+  const writeCount = () => guarded.said(/stored the root key/);
+  /** Starts a node with a seal for each peer, and waits until the site's nodes have reacted. */
+  const start = async (peers: FakePeer[], { hasDisabledSeal = false } = {}) => {
+    const options = { ...guarded.dependencies, seal: sealOf(peers), site: "zurich" };
+    const task = new SiteRootKeyTask({ ...options, hasDisabledSeal, write });
+    tasks.push(task);
+    task.start();
+    await guarded.pass(5000);
+    return { task, options };
+  };
+  const opens = async (peer: FakePeer): Promise<boolean> => {
+    const { value } = store.get(`${SITE_ROOT_KEYS}zurich`) ?? assert.fail("the site has no copy");
+    return (await sealOf([peer]).unwrap(value, "root-key")).kind === "unwrapped";
+  };
+  const stop = async () => void (await Promise.all(tasks.map((task) => task.stop())));
+  return { guarded, start, opens, writeCount, [Symbol.asyncDispose]: stop };
+}
+
+async function siteWithOwnSeals(...peers: FakePeer[]) {
+  const site = await zurich();
+  const { guarded } = site;
+  const { task, options } = await site.start(peers);
   const stored = (times: number): Promise<void> =>
-    guarded.until(`copy ${times}`, () => guarded.said(/stored the root key/) >= times);
-  await stored(1);
+    guarded.until(`copy ${times}`, () => site.writeCount() >= times);
   /** @returns why the node stays sealed */
   const unsealAgain = (): Promise<string | undefined> => {
     guarded.node.seal();
-    const migration = guarded.migration(seal);
+    const migration = guarded.migration(options.seal);
     return new SealManager({ ...options, migration, quiesce: async () => {} }).unsealItself();
   };
-  return { guarded, options, stored, unsealAgain, [Symbol.asyncDispose]: () => task.stop() };
+  return { ...site, task, options, stored, unsealAgain };
 }
 
 test("a site rewraps its copy when its KMS key is recreated", async (t) => {
   const peer = new FakePeer();
   await using site = await siteWithOwnSeals(peer);
-  const watch = new SealWatch(site.options);
+  const watch = new SealWatch({ ...site.options, checkSiteCopy: () => site.task.recheck() });
   t.after(() => watch.stop());
   peer.keys[0] = new Uint8Array(32).fill(1);
   watch.start();
@@ -63,4 +87,60 @@ test("a seal that is down during a root key rotation does not keep the former ke
   await guarded.commit({ epoch: options.status.get("sealEpoch"), checks: [], writes });
   first.isDown = false;
   assert.equal(await site.unsealAgain(), undefined);
+});
+
+test("a site's copy stays decryptable by the disabled seal, so that a migration can be canceled", async () => {
+  const [old, next] = [new FakePeer(), new FakePeer()];
+  await using site = await zurich();
+  await (await site.start([old])).task.stop();
+  await site.start([next], { hasDisabledSeal: true });
+  assert.deepEqual([await site.opens(old), await site.opens(next)], [true, true]);
+});
+
+test("a node that starts without a former seal removes it from the site's copy", async () => {
+  const [old, next] = [new FakePeer(), new FakePeer()];
+  await using site = await zurich();
+  await (await site.start([old])).task.stop();
+  await (await site.start([next], { hasDisabledSeal: true })).task.stop();
+  await site.start([next]);
+  assert.deepEqual([await site.opens(old), await site.opens(next)], [false, true]);
+});
+
+test("a reload that removes a seal removes it from the site's copy", async () => {
+  const [old, next] = [new FakePeer(), new FakePeer()];
+  await using site = await zurich();
+  const { task, options } = await site.start([old, next], { hasDisabledSeal: true });
+  options.seal.replace([{ name: "seal1", seal: new FakeRemoteSeal(next) }]);
+  task.noteReload({ hasRemovedSeal: true });
+  await site.guarded.pass(5000);
+  assert.equal(await site.opens(old), false);
+});
+
+const [a, b] = [new FakePeer(), new FakePeer()];
+for (const [name, first, second] of [
+  ["different seals", [a], [b]],
+  ["an added seal", [a], [a, b]],
+  ["a removed seal", [a, b], [b]],
+] as const) {
+  test(`nodes with ${name} settle on a copy that each of their seals decrypts`, async () => {
+    await using site = await zurich();
+    const nodes = [await site.start([...first]), await site.start([...second])];
+    const settled = site.writeCount();
+    await site.guarded.pass(10_000);
+    assert.deepEqual(
+      { writes: site.writeCount(), isFullyWrapped: nodes.map(({ task }) => task.isFullyWrapped) },
+      { writes: settled, isFullyWrapped: [true, true] },
+    );
+  });
+}
+
+test("a rotation of the KMS key replaces the copy under the old key version", async () => {
+  const peer = new FakePeer();
+  await using site = await siteWithOwnSeals(peer);
+  peer.rotate();
+  await site.options.seal.checkHealth();
+  await site.task.recheck();
+  await site.stored(2);
+  const { value } = site.options.store.get(`${SITE_ROOT_KEYS}zurich`) ?? assert.fail("the site has no copy");
+  assert.equal(site.options.seal.needsRewrap(value), false);
 });
