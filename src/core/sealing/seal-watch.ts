@@ -128,7 +128,7 @@ export class SealWatch {
     }
   }
 
-  /** A migrating node that unsealed with its site's copy got no keys, so `SealMigration` has nothing to do. */
+  /** A migrating node that unsealed with its site's copy got no keys, so `SealMigration` is idle. */
   async #mustCompleteMigration({ value }: StoredValue): Promise<boolean> {
     const { previousSeal, status, isMigrating } = this.#options;
     if (!previousSeal || !status.isOpenLeader || isMigrating?.()) return false;
