@@ -46,6 +46,37 @@ const DEEDS: Readonly<Record<string, Deed>> = {
   delete: "delete",
 };
 
+/** Only requests whose path starts with one of these can be logins. */
+const LOGIN_PREFIXES = ["auth/", "sys/mfa/validate"];
+const REJECTIONS: ReadonlySet<string> = new Set(["permission_denied", "invalid_credentials"]);
+
+interface Trait {
+  holds(event: ActivityEvent): boolean;
+  /** The line of each such event contains one of them. Empty: any line may be such an event. */
+  readonly needles: readonly string[];
+}
+
+function deedTrait(deed: Deed, needles: readonly string[]): Trait {
+  return { holds: (event) => event.deed === deed, needles };
+}
+
+function operationNeedles(deed: Deed): readonly string[] {
+  return Object.keys(DEEDS).flatMap((name) => (DEEDS[name] === deed ? `"operation":"${name}"` : []));
+}
+
+/** What a byte search can recognize. The needles come from the tables that `readEvent` classifies with. */
+export const TRAITS = {
+  read: deedTrait("read", []),
+  write: deedTrait("write", operationNeedles("write")),
+  delete: deedTrait("delete", operationNeedles("delete")),
+  login: deedTrait(
+    "login",
+    LOGIN_PREFIXES.map((prefix) => `"path":"${prefix}`),
+  ),
+  // These codes come only from `errorCodeOf`, which requires an `error`.
+  rejected: { holds: ({ errorCode }) => REJECTIONS.has(errorCode), needles: ['"error":"'] },
+} as const satisfies Record<string, Trait>;
+
 /** @returns undefined for a line that is not an entry, or is the redundant one of a request's two */
 export function readEvent(line: string): FoundEvent | undefined {
   const entry = parsed(line);
@@ -56,8 +87,9 @@ export function readEvent(line: string): FoundEvent | undefined {
   const path = textOf(request.path);
   if (Number.isNaN(timeMs) || path === "" || !isLastEntry(textOf(entry.type), path)) return undefined;
   const errorCode = errorCodeOf(entry) || unservedCodeOf(request, response);
+  const mayBeLogin = LOGIN_PREFIXES.some((prefix) => path.startsWith(prefix));
   const event: ActivityEvent = {
-    deed: isLogin(request, response, errorCode) ? "login" : deedOf(request),
+    deed: mayBeLogin && isLogin(request, response, errorCode) ? "login" : deedOf(request),
     path: withoutSecrets(path),
     namespacePath: textOf(membersOf(request.namespace).path),
     mountType: textOf(request.mount_type),
@@ -133,8 +165,11 @@ const TOKEN = /\b(?:hv[sbr]\.[\w-]{20,}|[sbr]\.[A-Za-z\d]{24})(?:\.\w+)?/g;
 const SECRET_REST =
   /^(auth\/token\/(?:lookup|renew|revoke|revoke-orphan)|cubbyhole|auth\/.+\/verify|sys\/locked-users\/auth_approle_[^/]+\/unlock)\/.+/;
 
+/** Replaces a secret in a path. */
+export const REDACTED = "…";
+
 export function withoutSecrets(path: string): string {
-  return path.replace(SECRET_REST, "$1/…").replace(TOKEN, "…");
+  return path.replace(SECRET_REST, `$1/${REDACTED}`).replace(TOKEN, REDACTED);
 }
 
 function parsed(line: string): Members {

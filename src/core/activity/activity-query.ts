@@ -1,22 +1,32 @@
 // Selects audit log entries for an activity query.
 import { isKvType } from "#sdk/logical/kv-type.ts";
-import type { ActivityEvent, FoundEvent } from "./activity-event.ts";
-import { type AccessPaths, changesAccess, ENGINES_GRANTING_ACCESS } from "./permission-paths.ts";
+import { type ActivityEvent, type FoundEvent, REDACTED, TRAITS } from "./activity-event.ts";
+import { type AccessPaths, changesAccess } from "./permission-paths.ts";
+
+interface KindDefinition {
+  /** An event must have one of them. The byte search is derived from this list alone. */
+  readonly traits: readonly (keyof typeof TRAITS)[];
+  /** Narrows the kind further. */
+  where?(event: ActivityEvent, query: { rightsPaths?: AccessPaths | undefined }): boolean;
+}
 
 /** `secrets`: changes of kv secrets. `rights`: writes to the paths of `permission-paths.ts`. */
 export const ACTIVITY_KINDS = {
-  read: ({ deed }) => deed === "read",
-  write: ({ deed }) => deed === "write",
-  delete: ({ deed }) => deed === "delete",
-  login: ({ deed }) => deed === "login",
-  refused: ({ errorCode }) => REJECTIONS.has(errorCode),
-  secrets: (event) => isChange(event) && isKvType(event.mountType),
-  rights: (event, { rightsPaths }) => isChange(event) && changesAccess(event, rightsPaths),
-  "root-tokens": ({ makesRootToken }) => makesRootToken,
-} as const satisfies Record<
-  string,
-  (event: ActivityEvent, query: { rightsPaths?: AccessPaths | undefined }) => boolean
->;
+  read: { traits: ["read"] },
+  write: { traits: ["write"] },
+  delete: { traits: ["delete"] },
+  login: { traits: ["login"] },
+  refused: { traits: ["rejected"] },
+  secrets: {
+    traits: ["write", "delete"],
+    where: ({ errorCode, mountType }) => errorCode === "" && isKvType(mountType),
+  },
+  rights: {
+    traits: ["write", "delete"],
+    where: (event, { rightsPaths }) => event.errorCode === "" && changesAccess(event, rightsPaths),
+  },
+  "root-tokens": { traits: ["write", "login"], where: ({ makesRootToken }) => makesRootToken },
+} as const satisfies Record<string, KindDefinition>;
 
 export type ActivityKind = keyof typeof ACTIVITY_KINDS;
 
@@ -47,8 +57,6 @@ export interface ActivityPlace {
   readonly paths: readonly string[];
 }
 
-const REJECTIONS: ReadonlySet<string> = new Set(["permission_denied", "invalid_credentials"]);
-
 /**
  * Routine requests that clients and the web UI send about themselves, including this search. They appear only
  * when the query names their path.
@@ -62,10 +70,14 @@ export function isAsked(found: FoundEvent, query: ActivityQuery, accessors: read
   if (isOfFormerTenant(found, query)) return false;
   const { namespacePath, place, people, kinds, sinceMs, beforeMs } = query;
   if (timeMs < sinceMs || timeMs >= beforeMs || !event.namespacePath.startsWith(namespacePath)) return false;
-  if (kinds.length > 0 && !kinds.some((kind) => ACTIVITY_KINDS[kind](event, query))) return false;
+  if (kinds.length > 0 && !kinds.some((kind) => isOfKind(event, ACTIVITY_KINDS[kind], query))) return false;
   const isCaller = (one: string) => one === roleName || isOf(event, one);
   if (people.length > 0 && !accessors.includes(accessor) && !people.some(isCaller)) return false;
   return place ? isAt(event, place) : !OWN_AFFAIRS.test(event.path);
+}
+
+function isOfKind(event: ActivityEvent, { traits, where }: KindDefinition, query: ActivityQuery): boolean {
+  return traits.some((trait) => TRAITS[trait].holds(event)) && (where?.(event, query) ?? true);
 }
 
 /** A deleted namespace may have had the same path. Entries of deleted children are attributed by time. */
@@ -93,24 +105,6 @@ function isOf({ entityId, displayName, deed, path }: ActivityEvent, person: stri
   return deed === "login" && path.endsWith(`/login/${person}`);
 }
 
-function isChange({ deed, errorCode }: ActivityEvent): boolean {
-  return errorCode === "" && (deed === "write" || deed === "delete");
-}
-
-/** Every entry of a kind contains one of these strings. */
-const NEEDLES: Partial<Record<ActivityKind, readonly string[]>> = {
-  delete: ['"operation":"delete"'],
-  login: ['"path":"auth/', '"path":"sys/mfa/validate'],
-  refused: ['"error":"'],
-  rights: [
-    '"path":"sys/',
-    '"path":"identity/',
-    '"path":"auth/',
-    ...ENGINES_GRANTING_ACCESS.map((type) => `"mount_type":"${type}"`),
-  ],
-  "root-tokens": ['"path":"auth/', '"path":"sys/generate-root'],
-};
-
 /**
  * Strings of which each matching line contains one: a byte search is many times faster than parsing all
  * entries. Empty: any line may match.
@@ -120,10 +114,16 @@ export function needlesOf(
   accessors: readonly string[],
 ): readonly string[] {
   const end = place && commonEnd(place.paths);
-  if (end) return [inJson(end)];
-  if (people.length > 0) return [...new Set([...people, ...accessors])].map((one) => `${inJson(one)}"`);
-  const ofKinds = kinds.map((kind) => NEEDLES[kind]);
-  return ofKinds.includes(undefined) ? [] : [...new Set(ofKinds.flatMap((needles = []) => needles))];
+  if (end && isVerbatim(end)) return [inJson(end)];
+  if (people.length > 0 && people.every(isVerbatim))
+    return [...new Set([...people, ...accessors])].map((one) => `${inJson(one)}"`);
+  const ofKinds = kinds.flatMap((kind) => ACTIVITY_KINDS[kind].traits.map((trait) => TRAITS[trait].needles));
+  return ofKinds.some((needles) => needles.length === 0) ? [] : [...new Set(ofKinds.flat())];
+}
+
+/** Whether a line spells this part of an event the same way. Vault escapes more characters than we do. */
+function isVerbatim(text: string): boolean {
+  return !text.includes(REDACTED) && !/[<>&\u2028\u2029]/.test(text);
 }
 
 function commonEnd(texts: readonly string[]): string {
