@@ -8,7 +8,7 @@ import { activityPaths } from "#core/telemetry/activity-paths.ts";
 import { counterPaths } from "#core/telemetry/counter-paths.ts";
 import { nodeTelemetryPaths } from "#core/telemetry/node-telemetry-paths.ts";
 import { versionHistoryPath } from "#core/telemetry/version-history.ts";
-import { tokenEngine } from "#core/tokens/tokens.ts";
+import { tokenPaths } from "#core/tokens/token-paths.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { ENGINES } from "#test/all-engines.ts";
@@ -35,7 +35,7 @@ const anything: never = new Proxy(function nothing() {}, {
 export function declaredMounts(): readonly DeclaredMount[] {
   return [
     { path: "sys/", type: "system", paths: systemPaths() },
-    { path: "auth/token/", type: "token", paths: tokenEngine(anything).paths },
+    { path: "auth/token/", type: "token", paths: tokenPaths(anything) },
     { path: "identity/", type: "identity", paths: identityEngine(anything).paths },
     ...ENGINES.map(({ kind, type, paths }) => ({
       path: kind === "auth" ? `auth/${type}/` : `${type}/`,
