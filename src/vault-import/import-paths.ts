@@ -24,6 +24,7 @@ export function importPaths(service: ImportService): AnyPath<unknown>[] {
       // The body is ignored. Large imports need more time than the usual request limit.
       rawBody: {},
       pattern: "import/:id",
+      changesAccess: true,
       access: "sudo",
       summary: "Apply or discard converted data, or read the progress.",
       operations: {

@@ -34,6 +34,8 @@ export interface FoundEvent {
   readonly namespaceId?: string;
   /** Of an AppRole token. Only compared. */
   readonly roleName?: string;
+  /** Of a request that may seal the node. Its request entry counts only if there is no response entry. */
+  readonly sealing?: { readonly requestId: string; readonly isResponse: boolean };
 }
 
 type Members = Readonly<Record<string, unknown>>;
@@ -85,7 +87,7 @@ export function readEvent(line: string): FoundEvent | undefined {
   const response = membersOf(entry.response);
   const timeMs = Date.parse(textOf(entry.time));
   const path = textOf(request.path);
-  if (Number.isNaN(timeMs) || path === "" || !isLastEntry(textOf(entry.type), path)) return undefined;
+  if (Number.isNaN(timeMs) || path === "" || !mayBeLastEntry(entry, path)) return undefined;
   const errorCode = errorCodeOf(entry) || unservedCodeOf(request, response);
   const mayBeLogin = LOGIN_PREFIXES.some((prefix) => path.startsWith(prefix));
   const event: ActivityEvent = {
@@ -108,6 +110,11 @@ export function readEvent(line: string): FoundEvent | undefined {
     namespaceId,
     accessor: textOf(auth.accessor),
     ...(roleName !== "" && { roleName }),
+    // Anyone can send rejected requests, so the search must not hold them in memory.
+    ...(SEALING_PATHS.has(path) &&
+      !REJECTIONS.has(errorCode) && {
+        sealing: { requestId: textOf(request.id), isResponse: entry.type === "response" },
+      }),
   };
 }
 
@@ -115,17 +122,24 @@ function deedOf({ operation, comparison }: Members): Deed {
   return comparison === true ? "compare" : (DEEDS[textOf(operation)] ?? "read");
 }
 
+/** Below the mount of an auth method. */
+const LOGIN_ROUTE = /^(?:(?:cel\/)?login(?:\/|$)|oidc\/)/;
+
 /** Clients may send a token with a login, which is ignored: only an authenticated one has an accessor. */
-function isLogin(request: Members, { auth }: Members, errorCode: string): boolean {
+function isLogin(request: Members, { auth, wrap_info }: Members, errorCode: string): boolean {
   if (request.path === "sys/mfa/validate") return true;
-  if (!textOf(request.path).startsWith("auth/") || request.client_token_accessor !== undefined) return false;
-  if (auth !== undefined || errorCode === "invalid_credentials") return true;
-  return errorCode !== "" && request.client_token === undefined;
+  if (request.client_token_accessor !== undefined) return false;
+  if (auth !== undefined || wrap_info !== undefined || errorCode === "invalid_credentials") return true;
+  const route = textOf(request.path).slice(textOf(request.mount_point).length);
+  // The login route of a plugin can have any name.
+  return errorCode !== "" && (LOGIN_ROUTE.test(route) || request.client_token === undefined);
 }
 
-/** After sealing, the node has no device left to record the response. */
-function isLastEntry(type: string, path: string): boolean {
-  return type === "response" || (type === "request" && path === "sys/seal");
+/** If such a request seals the node, no device is left to record the response. */
+const SEALING_PATHS: ReadonlySet<string> = new Set(["sys/seal", "sys/storage/raft/snapshot-force"]);
+
+function mayBeLastEntry({ type, error }: Members, path: string): boolean {
+  return type === "response" || (type === "request" && SEALING_PATHS.has(path) && textOf(error) === "");
 }
 
 /** Vault's entries have no error code. */
@@ -151,7 +165,10 @@ function foundNoSecret({ operation, mount_type }: Members, { data, wrap_info }: 
   return data === undefined || (value === null && "deletion_time" in membersOf(metadata));
 }
 
-function makesRootToken(path: string, { auth, data }: Members): boolean {
+function makesRootToken(path: string, { auth, data, wrap_info }: Members): boolean {
+  // The response to a renewal also has `auth`.
+  if (path.startsWith("auth/token/renew")) return false;
+  if (membersOf(wrap_info).wrapped_root_token === true) return true;
   const { policies } = membersOf(auth);
   if (Array.isArray(policies) && policies.includes("root")) return true;
   return /^sys\/generate-root(-token)?\/update$/.test(path) && membersOf(data).complete === true;
@@ -174,7 +191,8 @@ export function withoutSecrets(path: string): string {
 
 function parsed(line: string): Members {
   try {
-    return membersOf(JSON.parse(line));
+    // A device may write a prefix before each entry.
+    return membersOf(JSON.parse(line.slice(line.indexOf('{"'))));
   } catch {
     // The line was truncated by a full disk or a power loss.
     return {};

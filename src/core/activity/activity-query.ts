@@ -14,7 +14,7 @@ interface KindDefinition {
 export const ACTIVITY_KINDS = {
   read: { traits: ["read"] },
   write: { traits: ["write"] },
-  delete: { traits: ["delete"] },
+  delete: { traits: ["delete", "write"], where: (event) => event.deed === "delete" || deletesByWrite(event) },
   login: { traits: ["login"] },
   refused: { traits: ["rejected"] },
   secrets: {
@@ -78,6 +78,11 @@ export function isAsked(found: FoundEvent, query: ActivityQuery, accessors: read
 
 function isOfKind(event: ActivityEvent, { traits, where }: KindDefinition, query: ActivityQuery): boolean {
   return traits.some((trait) => TRAITS[trait].holds(event)) && (where?.(event, query) ?? true);
+}
+
+function deletesByWrite({ path, mountPoint, mountType }: ActivityEvent): boolean {
+  if (isKvType(mountType)) return /^(?:delete|destroy)\//.test(path.slice(mountPoint.length));
+  return path === "identity/entity/batch-delete";
 }
 
 /** A deleted namespace may have had the same path. Entries of deleted children are attributed by time. */

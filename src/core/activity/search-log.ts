@@ -3,7 +3,7 @@
 import { closeSync, constants, openSync, readdirSync, statSync } from "node:fs";
 import { hostname } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { readEvent } from "./activity-event.ts";
+import { type FoundEvent, readEvent } from "./activity-event.ts";
 import { type ActivityQuery, isAsked, needlesOf } from "./activity-query.ts";
 import { FoundEvents, type LogFindings, type LogGap } from "./found-events.ts";
 import { endAtTime, type LongLine, linesOf, piecesBack, piecesOfArchive, timeOfFirst } from "./read-lines.ts";
@@ -61,6 +61,8 @@ class LogSearch {
   readonly #needles: readonly string[];
   readonly #found: FoundEvents;
   readonly #gaps: LogGap[] = [];
+  /** The last entry of each request that may have sealed the node, by request ID. */
+  readonly #sealing = new Map<string, FoundEvent>();
   readonly #monotonicMs: () => number;
   readonly #startedAtMs: number;
   /** The time of the oldest entry read. */
@@ -76,13 +78,18 @@ class LogSearch {
 
   async run(): Promise<LogFindings> {
     for (const file of this.#files()) {
-      if (this.#isDoneBefore(file.modifiedMs)) return this.#found.conclude(this.#gaps);
+      if (this.#isDoneBefore(file.modifiedMs)) return this.#conclude();
       if (file.format === "plain") this.#readBack(file);
       else if (file.format === "gzip") await this.#readArchive(file);
       else this.#gaps.push({ reason: "unknown_format", file: file.path });
     }
     const isWhole = Number.isFinite(this.#oldestMs) && !this.#isDoneBefore(this.#oldestMs);
-    return this.#found.conclude(this.#gaps, isWhole ? this.#oldestMs : undefined);
+    return this.#conclude(isWhole ? this.#oldestMs : undefined);
+  }
+
+  #conclude(beginsMs?: number): LogFindings {
+    for (const found of this.#sealing.values()) this.#addIfAsked(found);
+    return this.#found.conclude(this.#gaps, beginsMs);
   }
 
   #files(): readonly LogFile[] {
@@ -161,8 +168,16 @@ class LogSearch {
   #take(piece: Buffer): void {
     for (const line of linesOf(piece, this.#needles)) {
       const found = readEvent(line);
-      if (found && isAsked(found, this.#asked.query, this.#asked.accessors)) this.#found.add(found);
+      if (!found) continue;
+      const { sealing } = found;
+      if (!sealing) this.#addIfAsked(found);
+      else if (sealing.isResponse || !this.#sealing.has(sealing.requestId))
+        this.#sealing.set(sealing.requestId, found);
     }
+  }
+
+  #addIfAsked(found: FoundEvent): void {
+    if (isAsked(found, this.#asked.query, this.#asked.accessors)) this.#found.add(found);
   }
 
   /** All events since the oldest entry read are found, except those written out of order before it. */

@@ -37,6 +37,7 @@ export function lockoutPaths(lockout: Locks, hasMount: HasMount): AnyPath<unknow
     }),
     systemPath(FIELDS, {
       pattern: "locked-users/:mount_accessor/unlock/:alias_identifier*",
+      changesAccess: true,
       summary: "Unlock a user. Has no effect if the user is not locked out.",
       operations: {
         update: systemWrites((call) => unlock(lockout, hasMount, call)),

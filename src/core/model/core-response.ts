@@ -33,6 +33,8 @@ export interface WrapInfo {
   creationPath: string;
   /** Accessor of the token or secret id in the response. */
   wrappedAccessor: string | undefined;
+  /** For the audit log, which does not see the wrapped token's policies. */
+  wrapsRootToken?: boolean;
 }
 
 export interface GrantedLease {

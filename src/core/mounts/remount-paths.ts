@@ -44,6 +44,8 @@ export function remountPaths(options: RemountPathOptions): AnyPath<unknown>[] {
     systemPath(MOVE, {
       dataAtTop: true,
       pattern: "remount",
+      // Policies name paths, so moving a secrets engine also changes who can use it.
+      changesAccess: true,
       access: "sudo",
       summary: "Move a mount to another path.",
       operations: { update: systemWrites((call) => remount(options, call)) },

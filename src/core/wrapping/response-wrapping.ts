@@ -97,6 +97,7 @@ export class ResponseWrapping {
         createdAtMs: entry.createdAtMs,
         creationPath,
         wrappedAccessor,
+        ...(result.auth?.policies.includes("root") && { wrapsRootToken: true }),
       },
     }));
   }

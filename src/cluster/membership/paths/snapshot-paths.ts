@@ -42,6 +42,7 @@ export function snapshotPaths(snapshots: SnapshotPort): AnyPath<unknown>[] {
     systemPath(SAVE, {
       rawBody: {},
       pattern: SNAPSHOT,
+      changesAccess: true,
       summary: "Save or restore an encrypted snapshot of all data.",
       operations: {
         read: systemReads(async ({ fields }) => {
@@ -56,6 +57,7 @@ export function snapshotPaths(snapshots: SnapshotPort): AnyPath<unknown>[] {
     systemPath({
       rawBody: {},
       pattern: "storage/raft/snapshot-force",
+      changesAccess: true,
       access: "sudo",
       seals: true,
       summary: "Restore a snapshot that was saved under other unseal keys.",

@@ -106,6 +106,7 @@ export class AuthText {
       `"creation_path":${JSON.stringify(creationPath)}`,
     ];
     if (wrappedAccessor !== undefined) parts.push(`"wrapped_accessor":${this.#accessor(wrappedAccessor)}`);
+    if (wrap.wrapsRootToken) parts.push('"wrapped_root_token":true');
     return `{${parts.join(",")}}`;
   }
 

@@ -47,6 +47,7 @@ export function keyPaths(keyWork: KeyWork): AnyPath<unknown>[] {
     listPath("oidc/key", KEYS, [DEFAULT_KEY.name]),
     systemPath(KEY_FIELDS, {
       pattern: "oidc/key/:name",
+      changesAccess: true,
       takesBounds: true,
       summary: "A key that signs identity tokens and rotates automatically.",
       exists: (_engine, { storage, fields }) => storage.has(KEYS + fields.name),
@@ -83,6 +84,7 @@ export function rolePaths(keyWork: KeyWork): AnyPath<unknown>[] {
     listPath("oidc/role", ROLES, []),
     systemPath(ROLE_FIELDS, {
       pattern: "oidc/role/:name",
+      changesAccess: true,
       takesBounds: true,
       summary: "A role for identity tokens: key, audience, claims and TTL.",
       exists: (_engine, { storage, fields }) => storage.has(ROLES + fields.name),

@@ -74,6 +74,7 @@ export function namespacePaths(options: NamespacePathOptions): AnyPath<unknown>[
     }),
     systemPath(DELETE_FIELDS, {
       pattern: "namespaces/:path*",
+      changesAccess: true,
       takesBounds: true,
       summary: "Manage a namespace, which has its own mounts, policies, tokens and identities.",
       operations: {
@@ -90,12 +91,14 @@ export function namespacePaths(options: NamespacePathOptions): AnyPath<unknown>[
     ...["", "/:path*"].flatMap((path) => [
       systemPath(LOCK_FIELDS, {
         pattern: `namespaces/api-lock/lock${path}`,
+        changesAccess: true,
         access: "sudo",
         summary: "Lock the API of a namespace and its descendants.",
         operations: { update: systemWrites(lock) },
       }),
       systemPath(LOCK_FIELDS, {
         pattern: `namespaces/api-lock/unlock${path}`,
+        changesAccess: true,
         access: "sudo",
         summary: "Unlock the API of a namespace.",
         operations: { update: systemWrites(unlock, { freesSpace: true }) },

@@ -26,6 +26,7 @@ export const approvalPaths = [
   }),
   definePath<BrokerMount>()(fields, {
     pattern: "approvals/:id",
+    changesAccess: true,
     summary: "An application's request that needs approval.",
     description: "Neither the application's token nor a token that it created can decide.",
     operations: {

@@ -135,3 +135,11 @@ test("a mount's settings are told apart from a secret named config", { skip }, a
   await row(/Write mount settings secret\/config OK/);
   await row(/Write secret\/config OK/);
 });
+
+test("a root token is listed also if its response was wrapped", { skip }, async () => {
+  const headers = { "X-Vault-Wrap-TTL": "60" };
+  const path = "/v1/auth/token/create-orphan";
+  (await device().send({ method: "POST", path, headers, body: { policies: ["root"] } })).expect(200);
+  const { events } = (await device().get("/v1/sys/internal/ui/activity?kind=root-tokens")).data;
+  assert.equal(events[0]?.path, "auth/token/create-orphan");
+});

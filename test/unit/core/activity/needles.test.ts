@@ -24,7 +24,7 @@ const CALLERS = [{}, { client_token: "stale" }, { client_token: "t", client_toke
 const OUTCOMES = [
   { response: { data: { complete: true } } },
   { response: { auth: { policies: ["root"] } } },
-  { response: { wrap_info: { ttl: 60 } } },
+  { response: { wrap_info: { wrapped_root_token: true } } },
   { error: "…", error_code: "invalid_credentials" },
   { error: "permission denied" },
 ];

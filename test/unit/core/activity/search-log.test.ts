@@ -155,6 +155,28 @@ test("a generated root token is found on both of its routes", async () => {
   assert.equal((await search(log, { kinds: ["root-tokens"] })).events.length, 2);
 });
 
+test("the entries of a device with a prefix are found", async () => {
+  const log = aLog([]);
+  writeFileSync(log, `@cee: ${entryLine({ at: NOON, path: "kv/data/a" })}`);
+  assert.equal((await search(log)).events.length, 1);
+});
+
+test("a forced restore counts by its response, or by its request if it sealed the node", async () => {
+  const path = "sys/storage/raft/snapshot-force";
+  const entry = (id: string, type: string, more = {}) => ({
+    at: NOON,
+    path,
+    type,
+    more: { request: { id, operation: "update", path }, ...more },
+  });
+  const log = aLog([entry("1", "request"), entry("1", "response", { error: "…" }), entry("2", "request")]);
+  const { events } = await search(log);
+  assert.deepEqual(events.map(({ event, times }) => [event.errorCode, times.length]).sort(), [
+    ["", 1],
+    ["failed", 1],
+  ]);
+});
+
 test("an AppRole is found by its role name", async () => {
   const auth = { display_name: "approle", metadata: { role_name: "ci" } };
   const log = aLog([

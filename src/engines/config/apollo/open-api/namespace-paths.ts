@@ -84,6 +84,7 @@ export const openNamespacePaths = [
   }),
   definePath<ConfigMount>()(newFields, {
     pattern: `${ROOT}/apps/:application/appnamespaces`,
+    changesAccess: true,
     summary: "Create a namespace (Apollo Open API).",
     operations: {
       update: writes(createNamespace),
