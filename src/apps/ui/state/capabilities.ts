@@ -133,10 +133,10 @@ function forListing(ofFolder: readonly string[]): readonly string[] {
   return listing.length > 0 && ofFolder.includes("sudo") ? [...listing, "sudo"] : listing;
 }
 
-/** Some users may enable mounts only with certain names. */
+/** Some users may enable mounts only with certain names, or list the leases of certain prefixes. */
 async function rulesByPath(home: string): Promise<JsonObject> {
   const path = "sys/internal/ui/resultant-acl";
-  const { data } = await send({ method: "GET", path, at: home, ...MANNER });
+  const { data } = await send({ method: "GET", path, query: { wildcards: "true" }, at: home, ...MANNER });
   return { ...objectOf(data.exact_paths), ...objectOf(data.glob_paths) };
 }
 

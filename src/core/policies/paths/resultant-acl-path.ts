@@ -1,5 +1,6 @@
 // sys/internal/ui/resultant-acl: the rules of the caller, for user interfaces.
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import { boolean } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Acl } from "../../model/acl.ts";
 import { LimitedAcl } from "../../model/limited-acl.ts";
@@ -25,24 +26,26 @@ const ORDER = [
   "deny",
 ];
 
+const FIELDS = { wildcards: boolean("Also list rules with a `+` segment, in `glob_paths`.") };
+
 export function resultantAclPath(): AnyPath<unknown> {
-  return systemPath({
+  return systemPath(FIELDS, {
     pattern: "internal/ui/resultant-acl",
     summary: "The caller's own rules.",
-    operations: { read: systemReads(({ acl }) => acl && { data: describe(acl) }) },
+    operations: { read: systemReads(({ acl, fields }) => acl && { data: describe(acl, fields.wildcards) }) },
   });
 }
 
-function describe(acl: Acl): JsonObject {
+function describe(acl: Acl, withWildcards = false): JsonObject {
   if (acl.isRoot) return { root: true };
   const exact: Record<string, JsonValue> = Object.create(null);
   const glob: Record<string, JsonValue> = Object.create(null);
   const add = (part: Acl, isShown: (grant: Grant) => boolean = () => true): void => {
     if (!(part instanceof CompiledAcl)) return;
     for (const [path, grant] of part.rules.exact) if (isShown(grant)) exact[path] = describeGrant(grant);
-    // As in Vault, rules with `+` are left out.
+    // As in Vault, rules with `+` are omitted by default.
     for (const { pieces, text, grant } of part.rules.wildcards) {
-      if (pieces.length === 0 && isShown(grant)) glob[text] = describeGrant(grant);
+      if ((withWildcards || pieces.length === 0) && isShown(grant)) glob[text] = describeGrant(grant);
     }
   };
   if (acl instanceof AclWithGrants) {

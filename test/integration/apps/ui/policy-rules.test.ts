@@ -323,7 +323,9 @@ test("leases under a rule with + are listed by their prefix", { skip }, async ()
     "any-leases",
     'path "sys/leases/lookup/+/creds/*" { capabilities = ["list", "sudo"] }',
   );
-  await visit("cluster/leases/", user.client_token);
+  await visit("", user.client_token);
+  const sidebar = page().getByRole("navigation", { name: "Areas" });
+  for (const name of ["Cluster", "Leases"]) await sidebar.getByRole("link", { name, exact: true }).click();
   await page().getByLabel("Lease prefix").fill("hosts/creds");
   const listed = page().waitForResponse(/sys.leases.lookup.hosts.creds/);
   await press("Show");
