@@ -32,6 +32,8 @@ export interface ActivityPathOptions {
   /** The entity IDs of the users who are shown by this name, also those of ancestor namespaces. */
   entitiesNamed(transaction: Transaction, namespacePath: string, name: string): Promise<readonly string[]>;
   nameOfEntity(transaction: Transaction, namespacePath: string, id: string): string | undefined;
+  /** @param namespace an ID */
+  hasEntity(transaction: Transaction, namespace: string, id: string): boolean;
   rightsPaths(): AccessPaths;
   wallMs(): number;
 }
@@ -129,7 +131,7 @@ function timeOf(name: string, given: string, nowMs: number): number {
 }
 
 function shownEvent(
-  { nameOfEntity }: ActivityPathOptions,
+  { nameOfEntity, hasEntity }: ActivityPathOptions,
   { transaction, request }: Call,
   { event, times }: RepeatedEvent,
 ): JsonObject {
@@ -145,6 +147,7 @@ function shownEvent(
     mount_type: mountType,
     name: name ?? displayName,
     entity_id: entityId,
+    ...(entityId !== "" && !hasEntity(transaction, request.namespace, entityId) && { entity_missing: true }),
     remote_address: remoteAddress,
     error_code: errorCode,
   };

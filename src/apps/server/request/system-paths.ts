@@ -317,6 +317,7 @@ function activitySources(
       const entity = findEntity(transaction, at, (records) => records.entities.byId(id));
       return entity && shownName(entity);
     },
+    hasEntity: (transaction, at, id) => identity.records(transaction, at).entities.byId(id) !== undefined,
     rightsPaths: () => permissionPaths(mounts),
     wallMs: () => thread.clock.wallMs(),
   };

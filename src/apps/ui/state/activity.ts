@@ -27,6 +27,8 @@ export interface Activity {
   /** Empty: not known. */
   readonly who: string;
   readonly entityId: string;
+  /** The entity exists in the current namespace, so it has a page. */
+  readonly hasEntity: boolean;
   /** The display path, without segments such as `data/`. */
   readonly path: string;
   /** Only a secret's metadata was accessed, not its values. */
@@ -88,6 +90,7 @@ function activityOf(event: ReturnType<typeof objectOf>, mounts: readonly Mount[]
     kind: textOf(event.kind) as Activity["kind"],
     who: textOf(event.name),
     entityId: textOf(event.entity_id),
+    hasEntity: textOf(event.entity_id) !== "" && event.entity_missing !== true,
     path,
     to: namespace === "" && !path.includes("…") ? to : undefined,
     isAboutDetails,

@@ -143,3 +143,15 @@ test("a root token is listed also if its response was wrapped", { skip }, async 
   const { events } = (await device().get("/v1/sys/internal/ui/activity?kind=root-tokens")).data;
   assert.equal(events[0]?.path, "auth/token/create-orphan");
 });
+
+test("a user of another namespace links to their activity, not to a missing entity", { skip }, async () => {
+  (await root.put("/v1/sys/namespaces/child", {})).expect(200);
+  (await root.put("/v1/child/sys/auth/staff", { type: "userpass" })).expect(204);
+  (await root.put("/v1/child/auth/staff/users/cleo", { password: "pw" })).expect(204);
+  const { auth } = (await root.put("/v1/child/auth/staff/login/cleo", { password: "pw" })).expect(200).json;
+  await open("");
+  await open("cluster/activity/");
+  await page().getByRole("link", { name: "cleo", exact: true }).click();
+  await page().waitForURL(new RegExp(`activity/.*person=${auth.entity_id}`));
+  await row(/cleo Login .*child\/auth\/staff\/login\/cleo/);
+});

@@ -38,11 +38,11 @@ function resultText({ errorCode, isRejected }: Activity): string {
   return isRejected ? t.resultDenied : t.resultFailed;
 }
 
-function User({ who, entityId }: Activity) {
+function User({ who, entityId, hasEntity }: Activity) {
   if (who === "") return t.unknownUser;
-  if (entityId !== "") return <Link to={`access/identity/entity/id/${entityId}`}>{who}</Link>;
+  if (hasEntity) return <Link to={`access/identity/entity/id/${entityId}`}>{who}</Link>;
   return (
-    <Link to="cluster/activity/" query={{ person: who }}>
+    <Link to="cluster/activity/" query={{ person: entityId || who }}>
       {who}
     </Link>
   );
