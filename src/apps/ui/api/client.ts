@@ -212,13 +212,19 @@ async function sendWithRetries(call: Call, token: string | undefined): Promise<A
  * A 503 means that nothing was executed. Without a response, or after a 409 of a node that lost the leader,
  * the outcome is unknown.
  */
-function mayRepeat(call: Call, { status }: ApiResponse): boolean {
+function mayRepeat(call: Call, { status, body }: ApiResponse): boolean {
+  if (isNamespaceLocked(body)) return false;
   if (status === 0) return isReading(call) || call.isRepeatable === true;
   return status === 503 || (status === 409 && call.isRepeatable === true);
 }
 
 function isReading({ method }: Call): boolean {
   return method === "GET" || method === "LIST" || method === "SCAN";
+}
+
+/** Whether the response is about a locked namespace, which stays locked until an administrator acts. */
+export function isNamespaceLocked(body: JsonObject): boolean {
+  return textsOf(body.errors).some((text) => text.includes("has locked the API"));
 }
 
 function isSealed(body: JsonObject): boolean {

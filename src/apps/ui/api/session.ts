@@ -4,7 +4,7 @@ import { chooseNamespace, loadNamespace, namespace, suggestNamespace } from "../
 import { clearTabStorage, shownOnce } from "../state/shown-once.ts";
 import { Store } from "../state/store.ts";
 import { hasUnsaved } from "../state/unsaved.ts";
-import { send, useSessionForRequests } from "./client.ts";
+import { isNamespaceLocked, send, useSessionForRequests } from "./client.ts";
 import { type JsonObject, numberOf, objectOf, textOf, textsOf } from "./json.ts";
 import { hasStatus } from "./read.ts";
 
@@ -203,7 +203,13 @@ async function follow(token: string): Promise<void> {
 
 /** @param at the namespace of the token, or one below it */
 async function lookUp(token: string, at: string = namespace.value): Promise<JsonObject> {
-  return (await send({ method: "GET", path: "auth/token/lookup-self", token, at, isQuiet: true })).data;
+  try {
+    return (await send({ method: "GET", path: "auth/token/lookup-self", token, at, isQuiet: true })).data;
+  } catch (error) {
+    // The token may belong to a parent of the locked namespace. The server finds it from the root.
+    if (at !== "" && hasStatus(error, 503) && isNamespaceLocked(error.body)) return lookUp(token, "");
+    throw error;
+  }
 }
 
 export async function renew(): Promise<void> {

@@ -236,4 +236,19 @@ test("a namespace that is not there is not opened, and the page stays as it is",
   await page().waitForURL(/\/ui\/policies\/\?namespace=team-7$/);
 });
 
+test("a locked namespace shows the reason and keeps the session", { skip }, async () => {
+  await put("sys/namespaces/frozen", {});
+  await put("sys/namespaces/api-lock/lock/frozen", {});
+  await page().goto(`${address}/ui/access/namespaces/`);
+  await logIn(page(), "root");
+  await page().getByRole("main").getByRole("link", { name: "frozen/" }).click();
+  await shown(/has locked the API of the namespace/);
+  assert.equal(
+    await page()
+      .getByLabel(/^Account of/)
+      .count(),
+    1,
+  );
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
