@@ -95,8 +95,10 @@ export class LoadedSnapshots {
   problemOf(loaded: LoadedSnapshot): string {
     const { dataDirectory, record } = this.#options;
     if (loaded.node !== record.nodeId)
-      return `it is on ${loaded.node}, which is no longer the active node: load it again`;
-    return existsSync(copyDirectory(dataDirectory, loaded)) ? "" : "its files are missing: load it again";
+      return `the snapshot was loaded on ${loaded.node}, which is no longer the active node: load it again`;
+    return existsSync(copyDirectory(dataDirectory, loaded))
+      ? ""
+      : "the files of the loaded snapshot are missing: load it again";
   }
 
   /** @throws VaultError */
@@ -104,8 +106,7 @@ export class LoadedSnapshots {
     const { present } = this;
     if (present?.id !== id) throw new VaultError("invalid_request", `there is no loaded snapshot ${id}`);
     const problem = this.problemOf(present);
-    if (problem !== "")
-      throw new VaultError("invalid_request", `the loaded snapshot cannot be used: ${problem}`);
+    if (problem !== "") throw new VaultError("invalid_request", problem);
     if (this.#opened?.id !== id) {
       this.forget();
       const directory = copyDirectory(this.#options.dataDirectory, present);

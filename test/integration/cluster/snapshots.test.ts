@@ -114,7 +114,7 @@ test("a loaded snapshot answers through any node, until another one leads: then 
     const response = await readBy(leader, id);
     return response.status === 400 ? response : undefined;
   });
-  assertRejected(rejected, 400, /is no longer the active node: load it again/);
+  assertRejected(rejected, 400, /^the snapshot was loaded on .+ no longer the active node: load it again/);
   assert.equal((await readBy(follower, await load())).expect(200).data.value, "of the snapshot");
 });
 
