@@ -202,4 +202,14 @@ test("the built-in engines are offered without access to the plugin catalog", { 
   assert.equal(await page().locator('option[value="cubbyhole"]').count(), 0);
 });
 
+test("a version that was written during the confirmation is not deleted", { skip }, async () => {
+  await put("secret/data/raced", { data: { pin: "1" } });
+  const policy = 'path "secret/data/raced" { capabilities = ["read", "delete"] }';
+  await visitWith("racer", policy, "secrets/secret/raced");
+  await choose("Delete the latest version");
+  await put("secret/data/raced", { data: { pin: "2" } });
+  await agree("Delete");
+  await shown("Another user changed raced in the meantime, so nothing was deleted.");
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -276,7 +276,7 @@ function SecretMenu({ mount, path, data, version, onTransfer, onDeleted }: Secre
       // The request names no version, so it would delete one that the user has not seen.
       if ((await readSecret(mount, path))?.version !== version) {
         onDeleted?.();
-        throw new Error(fill(t.changedMeanwhile, { name }));
+        throw new Error(fill(t.changedBeforeDelete, { name }));
       }
       await deleteSecret(mount, path);
       onDeleted?.();
