@@ -2,10 +2,11 @@
 
 import type { ComponentChildren } from "preact";
 import { isPlainDenial } from "#lib/base/permission-denied.ts";
-import { ApiError, HELD } from "../api/client.ts";
+import { ApiError, HELD, namespaceFor } from "../api/client.ts";
 import type { RepeatableRequest } from "../api/repeatable-request.ts";
 import { session } from "../api/session.ts";
 import { clearWarnings, warnings } from "../api/warnings.ts";
+import { namespace } from "../state/namespace.ts";
 import { ownRequests, requestFor } from "../state/own-requests.ts";
 import { rejected } from "../state/rejected.ts";
 import { useStore } from "../state/store.ts";
@@ -36,6 +37,8 @@ export function WayOn({ error }: { error: unknown }) {
   if (!(error instanceof ApiError) || error.status !== 403 || !isPlainDenial(error.message)) return null;
   const { call: request } = error;
   if (!request || session.value?.isOver !== false) return null;
+  // Both work on the paths of the current namespace, so they do not apply to a cluster-wide one.
+  if (namespaceFor(request.path) !== namespace.value) return null;
   const isPending = requestFor(own, request.path, capabilityOf(request))?.state === "open";
   return (
     <p class="row">

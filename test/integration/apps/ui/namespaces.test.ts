@@ -251,4 +251,13 @@ test("a locked namespace shows the reason and keeps the session", { skip }, asyn
   );
 });
 
+test("a denial of a cluster-wide path offers no access request in a namespace", { skip }, async () => {
+  const his = await place.anotherPage();
+  await his.goto(`${address}/ui/cluster/audit/?namespace=team-a`);
+  await enter(his, "adam");
+  await shown(/do not allow “read” at sys\/audit/, his);
+  assert.equal(await his.getByRole("button", { name: "Request access" }).count(), 0);
+  await his.close();
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
