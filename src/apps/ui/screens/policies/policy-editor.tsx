@@ -98,13 +98,13 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
 
 /** Warns about rules that are valid but have no effect. */
 function IneffectiveRules({ text }: { text: string }) {
-  const { value = [] } = useLoaded(async () => lostRules(text, await allMounts("secret")), [text]);
-  if (value.length === 0) return null;
+  const rules = lostRules(text, useLoaded(() => allMounts("secret"), []).value ?? []);
+  if (rules.length === 0) return null;
   return (
     <Notice kind="bad">
       <p>{t.lostRules}</p>
       <ul>
-        {value.map(({ line, path, better }) => (
+        {rules.map(({ line, path, better }) => (
           <li key={line}>{fill(t.lostRule, { line, path, better })}</li>
         ))}
       </ul>
