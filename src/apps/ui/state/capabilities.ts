@@ -12,7 +12,7 @@ interface CapabilitiesResponse {
 }
 
 /** Policies can change during a session. */
-const FRESH_MS = 60_000;
+export const FRESH_MS = 60_000;
 /** Without a response the buttons are shown, and the server checks the request. */
 const TIMEOUT_MS = 2500;
 const ANYTHING = ["root"];

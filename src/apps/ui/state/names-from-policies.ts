@@ -2,30 +2,26 @@
 import { isObject, type JsonObject, objectOf, textsOf } from "../api/json.ts";
 import { dataAt } from "../api/read.ts";
 import { session } from "../api/session.ts";
+import { FRESH_MS } from "./capabilities.ts";
 import type { Mount } from "./mounts.ts";
 import { namespace } from "./namespace.ts";
 
-/** The token that they belong to, since another user may log in without a reload. */
-let loaded: { readonly token: string | undefined; readonly paths: Promise<readonly string[]> } | undefined;
-
-function paths(): Promise<readonly string[]> {
-  const token = session.value?.token;
-  if (loaded?.token !== token || !loaded) {
-    const current = { token, paths: load() };
-    loaded = current;
-    // Does not cache failures, such as those during an election.
-    current.paths.catch(() => {
-      if (loaded === current) loaded = undefined;
-    });
-  }
-  return loaded.paths;
-}
+/** With its token, since another user may log in without a reload. */
+let loaded: { token: string | undefined; atMs: number; data: Promise<JsonObject> } | undefined;
 
 /** Policy paths are relative to the token's namespace. `inside` is the current namespace, relative to it. */
 async function ownRules(): Promise<{ data: JsonObject; inside: string }> {
-  const home = session.value?.home ?? "";
-  const data = await dataAt("sys/internal/ui/resultant-acl", { at: home });
-  return { data, inside: namespace.value.slice(home.length) };
+  const { token, home = "" } = session.value ?? {};
+  const atMs = performance.now();
+  if (!loaded || loaded.token !== token || atMs - loaded.atMs >= FRESH_MS) {
+    const current = { token, atMs, data: dataAt("sys/internal/ui/resultant-acl", { at: home }) };
+    loaded = current;
+    // Does not cache failures, such as those during an election.
+    current.data.catch(() => {
+      if (loaded === current) loaded = undefined;
+    });
+  }
+  return { data: await loaded.data, inside: namespace.value.slice(home.length) };
 }
 
 /** The rules for paths at, above and below an API path. */
@@ -49,7 +45,7 @@ export async function hasPaginationLimit(path: string): Promise<boolean> {
   return (await rulesAround(path)).rules.some((rule) => rule.pagination_limit);
 }
 
-async function load(): Promise<readonly string[]> {
+async function paths(): Promise<readonly string[]> {
   const { data, inside } = await ownRules();
   const open = (rules: unknown): [string, unknown][] =>
     Object.entries(objectOf(rules)).filter(

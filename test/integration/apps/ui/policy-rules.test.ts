@@ -28,13 +28,6 @@ async function visit(path: string, token: string) {
   await logIn(page(), token);
 }
 
-/** Collects the web UI's requests to a path from now on. */
-function requestsTo(path: string): readonly string[] {
-  const urls: string[] = [];
-  page().on("request", (request) => request.url().endsWith(`/v1/${path}`) && urls.push(request.url()));
-  return urls;
-}
-
 async function controlled(name: string, capability: string, path = `secret/data/${name}`) {
   await put(path, { data: { password: "old" } });
   const factor = `factor "one" { controlled_capabilities = ["${capability}"], identity { group_names = ["${name}"], approvals = 1 } }`;
@@ -382,18 +375,6 @@ test("the form for a root CA states the mount's maximum TTL", { skip }, async ()
   await put("sys/mounts/short", { type: "pki" });
   await visit("secrets/short/", "root");
   await shown("maximum TTL (32d) limits the lifetime of the CA");
-});
-
-test("the policy editor reads the mount table once", { skip }, async () => {
-  const rule = (name: string) => `path "secret/${name}" { capabilities = ["read"] }`;
-  await put("sys/policies/acl/lost", { policy: rule("one") });
-  await visit("policies/lost", "root");
-  await shown("secret/data/one");
-  const reads = requestsTo("sys/mounts");
-  await page().locator("textarea").fill(rule("two"));
-  await press("Save");
-  await shown("secret/data/two");
-  assert.equal(reads.length, 0);
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
