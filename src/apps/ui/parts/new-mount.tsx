@@ -3,8 +3,8 @@ import { useState } from "preact/hooks";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { send } from "../api/client.ts";
 import { textsOf } from "../api/json.ts";
-import { orEmpty } from "../api/read.ts";
-import { sendIfAllowed } from "../state/capabilities.ts";
+import { unless } from "../api/read.ts";
+import { dataIfAllowed } from "../state/capabilities.ts";
 import { loadMounts, type Mount, mounts } from "../state/mounts.ts";
 import { useRedirect } from "../state/place.ts";
 import { useLoaded } from "../state/use-loaded.ts";
@@ -23,12 +23,12 @@ interface NewMountProps {
 }
 
 async function typesOf(kind: Mount["kind"]): Promise<readonly string[]> {
-  const data = await orEmpty(sendIfAllowed({ method: "GET", path: "sys/plugins/catalog", isQuiet: true }));
+  const data = await unless([403, 404], dataIfAllowed("sys/plugins/catalog"));
   // The cubbyhole is always mounted, and cannot be enabled.
   const builtIn = CATALOG.filter((one) => one.kind === kind && one.type !== "cubbyhole").map(
     ({ type }) => type,
   );
-  return data[kind] ? textsOf(data[kind]) : builtIn;
+  return data?.[kind] ? textsOf(data[kind]) : builtIn;
 }
 
 export function NewMount({ kind, first, onClose }: NewMountProps) {

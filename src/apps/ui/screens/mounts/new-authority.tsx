@@ -2,13 +2,13 @@
 import { useEffect, useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { numberOf, textOf, textsOf } from "../../api/json.ts";
-import { orEmpty } from "../../api/read.ts";
+import { unless } from "../../api/read.ts";
 import { Choice, Field, optionsOf, Switch } from "../../parts/field.tsx";
 import { Link } from "../../parts/link.tsx";
 import { Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { SubmitForm } from "../../parts/submit-form.tsx";
-import { isAllowedNow, sendIfAllowed } from "../../state/capabilities.ts";
+import { dataIfAllowed, isAllowedNow } from "../../state/capabilities.ts";
 import { mounts } from "../../state/mounts.ts";
 import { useStore } from "../../state/store.ts";
 import { announceChange, useLoaded } from "../../state/use-loaded.ts";
@@ -60,7 +60,7 @@ const ROOT_TTL_SECONDS = 3650 * 86_400;
 /** The server shortens a longer TTL, and warns only after it has created the CA. */
 function LifetimeLimit({ mount }: { mount: string }) {
   const { value: tuning, reload } = useLoaded(
-    () => orEmpty(sendIfAllowed({ method: "GET", path: `sys/mounts/${mount}tune`, isQuiet: true })),
+    async () => (await unless([403, 404], dataIfAllowed(`sys/mounts/${mount}tune`))) ?? {},
     [mount],
   );
   // Saving the mount's settings reloads the mounts.
