@@ -33,7 +33,7 @@ function tableOf(paths: Paths): string {
   return madeTable(["Path", "Methods", "Description"], rows);
 }
 
-function methodsOf({ operations, access = "token" }: AnyPath<never>): string {
+function methodsOf({ operations, access = "token" }: Paths[number]): string {
   return METHODS.flatMap(([name, method]) => {
     const operation = operations[name];
     return operation ? [method + ACCESS_NOTES[operation.access ?? access]] : [];
