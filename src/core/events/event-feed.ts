@@ -32,6 +32,8 @@ export interface EventFeedOptions {
 
 interface Following {
   readonly subscriber: Subscriber;
+  /** The cluster epoch whose log `next` refers to. A DR failover reuses its indexes. */
+  readonly lineage: string;
   position: number;
   next: Cursor;
   isBlocked: boolean;
@@ -99,7 +101,8 @@ export class EventFeed {
     if (position === undefined) throw tooOld();
     const next = from ?? { index: end.index + 1, skip: 0 };
     const sentAtMs = this.#options.clock.monotonicMs();
-    const following: Following = { subscriber, position, next, isBlocked: false, sentAtMs };
+    const { lineage } = this.#options.origin();
+    const following: Following = { subscriber, lineage, position, next, isBlocked: false, sentAtMs };
     this.#all.add(following);
     void this.#run();
     this.#wake.abort();
@@ -196,7 +199,7 @@ export class EventFeed {
     const { subscriber, position, sentAtMs } = following;
     const { ring, clock } = this.#options;
     try {
-      if (!ring.holds(position)) throw tooOld();
+      if (!ring.holds(position) || following.lineage !== this.#options.origin().lineage) throw tooOld();
       const isWaiting = !isBehind(following, until);
       if (isWaiting && clock.monotonicMs() - sentAtMs < IDLE_MS) return false;
       const acl = subscriber.rights();
@@ -272,10 +275,10 @@ export class EventFeed {
   }
 
   /** Advances when the subscriber is caught up, so that an idle subscriber's cursor does not expire. */
-  #cursorOf({ position, next }: Following): string {
+  #cursorOf({ lineage, position, next }: Following): string {
     const { end } = this.#options.ring;
     const isAtEnd = end.position === position && end.index >= next.index;
-    return writeCursor(isAtEnd ? { index: end.index + 1, skip: 0 } : next, this.#options.origin().lineage);
+    return writeCursor(isAtEnd ? { index: end.index + 1, skip: 0 } : next, lineage);
   }
 
   #end(following: Following, error: unknown): void {

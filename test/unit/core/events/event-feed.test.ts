@@ -30,8 +30,9 @@ class World implements Disposable {
     ring: new EventRingReader(this.#memory),
     pause: (ms, signal) => delay(ms > 1000 ? ms : 1, undefined, signal ? { signal } : {}).catch(() => {}),
     clock: { monotonicMs: () => this.#nowMs() },
-    origin: () => ({ source: "vault://test", lineage: LINEAGE }),
+    origin: () => ({ source: "vault://test", lineage: this.lineage }),
   });
+  lineage = LINEAGE;
   #index = 0;
   /** Time that passes with each reading of the clock. */
   tickMs = 0;
@@ -199,4 +200,13 @@ test("a filter still applies when the checks are slow", async () => {
   world.write("a", "b", "c", "d");
   const listener = await world.listener("*", { index: 1, skip: 1 }, 'path != "secret/data/c"');
   assert.deepEqual(await listener.has(2), ["b", "d"]);
+});
+
+test("the close cursor of a subscription from before a DR failover cannot be resumed", async () => {
+  using world = new World();
+  const listener = await world.listener();
+  world.lineage = "fedc3210-0000";
+  world.writer.reset(5);
+  const { cursor } = await until("the close", async () => listener.ended);
+  assert.throws(() => readCursor(cursor, world.lineage), { code: "gone" });
 });
