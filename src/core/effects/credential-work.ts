@@ -82,6 +82,12 @@ export class CredentialWork implements ExternalWorker {
           ? await this.#next(credentials, work, entry)
           : { ...entry, isDoubtful: true };
       if (started?.next === undefined) return undefined;
+      // Only this write stores the new password: the new primary can repeat the later ones.
+      if (entry.next === undefined)
+        transaction.note?.attributeRotation(
+          mount.entry,
+          credentials.kindOf(kind)?.describedAt?.(name)[0] ?? "",
+        );
       // Due again, in case this node fails in the meantime.
       const stored = { ...started, dueAtMs: transaction.nowMs + ABANDONED_AFTER_MS };
       credentials.change(kind, name, stored);

@@ -174,6 +174,7 @@ export class EngineTasks extends PeriodicLeaderTask {
       ...viewsOfMount(transaction, at, this.#options.cache),
       beginJob: (name: string, state: JsonObject = {}) => beginMountJob(transaction, owner, name, state),
       memory,
+      noteRotation: (path) => transaction.note?.attributeRotation(entry, path),
       emitEvent(type, details) {
         const path = entry.path + details.dataPath;
         transaction.emitEvent(eventOfRequest({ path }, mount.entry, { type, ...details }));

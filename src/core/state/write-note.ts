@@ -4,6 +4,7 @@ import type { Fields } from "#sdk/logical/fields/field.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { KeyArea } from "#storage/key-areas.ts";
+import type { MountEntry } from "./mount-entry.ts";
 import { type TokenEntry, tokenKey, tokenRecord } from "./token-entry.ts";
 
 /** The path that the barrier authenticates with an encrypted note. */
@@ -80,6 +81,14 @@ export class WriteNote {
   attribute(origin: WriteOrigin): void {
     this.#origin = origin;
     for (const { type, id } of origin.targets ?? []) this.add(type, id);
+  }
+
+  /** Lists an automatic rotation, whose key or password the new primary cannot reproduce. */
+  attributeRotation(
+    { namespacePath = "", path: mountPath }: Pick<MountEntry, "namespacePath" | "path">,
+    path: string,
+  ): void {
+    this.attribute({ request: { namespacePath, path: mountPath + path, operation: "rotate" } });
   }
 
   add(type: string, id: string): void {

@@ -96,6 +96,8 @@ export function defineEngine<E>(engine: Engine<E>): Engine<E> {
 export interface TaskViews extends MountViews, JobStarter {
   /** Kept between runs, until the leader or the mount changes or a snapshot is restored. */
   readonly memory: Map<string, string>;
+  /** Names the key at `path` in the list of lost writes, in case a DR failover loses its new version. */
+  noteRotation(path: string): void;
   /** Sends an event once the step's writes are committed. */
   emitEvent(type: string, details: EventDetails & { readonly dataPath: string }): void;
 }

@@ -1,4 +1,5 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import type { TaskViews } from "#sdk/logical/engine.ts";
 import type { ManagedKeyReference } from "#sdk/logical/managed-keys.ts";
 import type { StorageView } from "#sdk/logical/storage-view.ts";
 import type { TransitMount } from "../transit-mount.ts";
@@ -44,7 +45,7 @@ const STEP_KEYS = 64;
  */
 export async function rotateDue(
   mount: TransitMount,
-  input: RotationInput,
+  input: RotationInput & Pick<TaskViews, "noteRotation">,
   after?: string,
 ): Promise<string | undefined> {
   const names = await input.cachedStorage.list(ROTATING_KEYS, { limit: STEP_KEYS, after });
@@ -52,6 +53,7 @@ export async function rotateDue(
     const key = readKey(input.cachedStorage, name);
     if (!key || input.nowMs < (nextRotationMs(key) ?? Number.POSITIVE_INFINITY)) continue;
     await rotate(mount, input, key);
+    input.noteRotation(`keys/${name}`);
     return name;
   }
   return names.length < STEP_KEYS ? undefined : names.at(-1);

@@ -49,3 +49,14 @@ test("secrets, undeclared values, path segments and alias names are not recorded
 test("a note has at most 100 targets", () => {
   assert.equal(targets({ entity_ids: Array.from({ length: 500 }, (_, at) => `e${at}`) }).length, 100);
 });
+
+test("an automatic rotation is recorded with its namespace and path", () => {
+  const note = new WriteNote({});
+  note.attributeRotation({ namespacePath: "team/", path: "transit/" }, "keys/orders");
+  assert.deepEqual(note.of({ after: new Map(), before: () => undefined }), {
+    path: "team/transit/keys/orders",
+    accessor: "",
+    operation: "rotate",
+    namespace: "team/",
+  });
+});
