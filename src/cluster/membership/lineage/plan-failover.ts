@@ -80,7 +80,7 @@ export function participants(nodes: readonly SiteNode[], { lost, force }: Failov
   const missing = nodes.filter(({ state, nodeId }) => state === undefined && !lost.includes(nodeId));
   if (missing.length > 0) {
     const names = missing.map(({ nodeId }) => nodeId).join(", ");
-    reject(`no response from ${names}: it may have newer data. Start it, or name it as lost`);
+    reject(`no response from ${names}: it may have newer data. Start or unseal it, or name it as lost`);
   }
   const hearing = responding.filter(({ state }) => hearsLeader(state));
   if (hearing.length > 0 && !force) {

@@ -26,7 +26,10 @@ test("of the nodes that answer, the latest term and then the highest index leads
 
 test("a node that does not answer must be named as lost, and one that answers must not", () => {
   const nodes: SiteNode[] = [node(4), { incarnation: 5, nodeId: "node5", state: undefined }];
-  assert.throws(() => participants(nodes, WISHES), /no response from node5: it may have newer data/);
+  assert.throws(
+    () => participants(nodes, WISHES),
+    /no response from node5: it may have newer data. Start or unseal it/,
+  );
   assert.deepEqual(
     participants(nodes, { ...WISHES, lost: ["node5"] }).map(({ nodeId }) => nodeId),
     ["node4"],
