@@ -91,6 +91,7 @@ test("a tidy that began automatically and was cancelled waits for the next inter
       nowMs,
       beginJob: () => true,
       memory: new Map(),
+      noteRotation: () => {},
       emitEvent() {},
     };
     await tidyStep({ wallMs: () => nowMs } as PkiMount, views);
