@@ -27,6 +27,8 @@ export interface RequestNote {
   readonly operation?: string;
   readonly namespace?: string;
   readonly targets?: readonly WriteTarget[];
+  /** The end of the request's ID, which tells several commits of one request from repeated requests. */
+  readonly requestId?: string;
 }
 
 /** A transaction's writes, decrypted; `undefined` deletes. */
@@ -37,7 +39,10 @@ export interface NotedWrites {
 
 export interface WriteOrigin {
   /** Absent: the server's own work. */
-  readonly request?: Pick<Request, "namespacePath" | "path"> & { readonly operation: string };
+  readonly request?: Pick<Request, "namespacePath" | "path"> & {
+    readonly operation: string;
+    readonly id?: string;
+  };
   readonly accessor?: string | undefined;
   readonly targets?: readonly WriteTarget[];
 }
@@ -120,6 +125,7 @@ export class WriteNote {
       operation: this.#operation ?? request.operation,
       ...(namespace !== "" && { namespace }),
       ...(targets.length > 0 && { targets }),
+      ...(request.id && { requestId: request.id.slice(-8) }),
     };
   }
 }

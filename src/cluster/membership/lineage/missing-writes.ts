@@ -127,12 +127,19 @@ export async function readMissingWrites(dataDirectory: string, decrypt: Decrypt)
     const snapshot = replacedStateName(name.slice(PREFIX.length));
     return {
       head: { atMs: 0, isComplete: false, ...parsed<MissingHead>(head) },
-      writes,
+      writes: withoutDuplicates(writes),
       unreadable: lines.length - writes.length,
       snapshot: files.includes(snapshot) ? join(dataDirectory, snapshot) : undefined,
     };
   });
   return (await Promise.all(lists)).toSorted((a, b) => a.head.atMs - b.head.atMs);
+}
+
+/** A request that changes an external system commits twice. Its last commit decides the acknowledgment. */
+function withoutDuplicates(writes: readonly MissingWrite[]): MissingWrite[] {
+  const keyOf = ({ requestId, path, targets }: MissingWrite, at: number): string | number =>
+    requestId === undefined ? at : JSON.stringify([requestId, path, targets]);
+  return [...new Map(writes.map((write, at) => [keyOf(write, at), write])).values()];
 }
 
 function writeOf(text: string, decrypt: Decrypt): MissingWrite | undefined {

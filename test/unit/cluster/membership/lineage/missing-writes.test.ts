@@ -59,3 +59,18 @@ test("an incomplete list is reported even if the log has none of the lost writes
   const [list] = await readMissingWrites(dataDirectory, () => undefined);
   assert.equal(list?.head.isComplete, false);
 });
+
+test("two commits of one request are listed once, and a repeated request again", async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), "coffer-lost-"));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const lines = ["a", "b", "a"].map((requestId) => {
+    const request = btoa(JSON.stringify({ path: "db/rotate-role/app", requestId }));
+    return JSON.stringify({ atMs: 2, isCommitted: true, request });
+  });
+  writeFileSync(join(directory, "missing-writes-old"), ['{"atMs":1}', ...lines].join("\n"));
+  const [list] = await readMissingWrites(directory, (_, note) => note);
+  assert.deepEqual(
+    list?.writes.map(({ requestId }) => requestId),
+    ["a", "b"],
+  );
+});
