@@ -186,15 +186,25 @@ export function deniesSomeReading(patterns: readonly string[], path: string): bo
   return [...new Set(rules)].some((rule) => rule !== "*" && readings.some((one) => matchesAtEnds(rule, one)));
 }
 
+/**
+ * Repeated decoding, a parameter or a leading host lets a server treat only some encoded slashes as
+ * separators. Such a path has too many interpretations to list.
+ */
+function hasAmbiguousSlashes(path: string): boolean {
+  const hasEncodedSlash = (fullyDecoded(path) ?? path).split("/").length > path.split("/").length;
+  return hasEncodedSlash && /%25|%(?![\da-f]{2})|%3b|;|^\/(?:\/|%2f)/i.test(path);
+}
+
 /** Whether any server might route the request to a pattern: `POST /merges`, or a path for all methods. */
 export function namesRequest(patterns: readonly string[], { method, path }: NamedRequest): boolean {
   if (patterns.length === 0) return false;
   if (pathProblem(path) !== undefined) return true;
   const readings = looseReadingsOf(path).map((reading) => reading.split("/"));
+  const isAmbiguous = hasAmbiguousSlashes(path);
   return patterns.some((pattern) => {
     const [, wanted = "*", named = ""] = /^\s*(?:(\S+)\s+)?(\S+)\s*$/.exec(pattern) ?? [];
     if (wanted !== "*" && !coversMethod(wanted.toUpperCase(), method)) return false;
-    return readings.some(matcherOf(loosely(beforeDelimiter(asUnicode(decodedOnce(named))))));
+    return isAmbiguous || readings.some(matcherOf(loosely(beforeDelimiter(asUnicode(decodedOnce(named))))));
   });
 }
 

@@ -134,3 +134,12 @@ it("UTF-8 sequences of every length are decoded", () => {
   const path = "/é\u0800€\ud7ff\ufffd😀\u{10ffff}";
   assert.ok(allowsRequest({ methods: [], paths: [path] }, asks("GET", encodeURI(path))));
 });
+
+describe("encoded slashes", () => {
+  const approve = ["POST /projects/*/merge"];
+  for (const path of ["/projects/a%252Fb%2Fmerge", "/projects;a%2Fb/7%2Fmerge", "/projects/a%2Fb/%256Derge"])
+    it(`${path} needs approval`, () => assert.ok(namesRequest(approve, asks("POST", path))));
+
+  it("need no approval on another route", () =>
+    assert.ok(!namesRequest(approve, asks("POST", "/projects/a%2Fb/notes"))));
+});
