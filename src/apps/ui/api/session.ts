@@ -11,7 +11,7 @@ import { hasStatus } from "./read.ts";
 export interface Session {
   readonly token: string;
   readonly name: string;
-  /** Unchanged if the same user logs in again. */
+  /** Unchanged if the same user logs in again with the same token policies. */
   readonly identity: string;
   /** The path of the login, such as "auth/userpass/login/ann". */
   readonly createdAt: string;
@@ -66,16 +66,19 @@ function sessionOf(token: string, data: JsonObject): Session {
   const ttl = numberOf(data.ttl);
   const entityId = textOf(data.entity_id);
   const name = textOf(data.display_name) || "token";
+  const home = textOf(data.namespace_path);
+  // Child tokens inherit the entity, and unrelated tokens share the name "token".
+  const user = entityId || `${name} ${textOf(data.path)}`;
   return {
     token,
     name,
-    identity: entityId || `${name} ${textOf(data.path)}`,
+    identity: JSON.stringify([user, home, textsOf(data.policies).toSorted()]),
     createdAt: textOf(data.path),
     username: textOf(objectOf(data.meta).username),
     policies: [...textsOf(data.policies), ...textsOf(data.identity_policies)],
     accessor: textOf(data.accessor),
     entityId,
-    home: textOf(data.namespace_path),
+    home,
     endsAtMs: ttl > 0 ? performance.now() + ttl * 1000 : undefined,
     isRenewable: data.renewable === true,
     isOver: false,

@@ -233,10 +233,9 @@ test("what a session may do is not taken from the one before it", { skip }, asyn
   await put("sys/policies/acl/all", {
     policy: 'path "secret/*" { capabilities = ["read", "list", "update"] }',
   });
-  await put("sys/policies/acl/look", { policy: 'path "secret/*" { capabilities = ["read", "list"] }' });
   const tokenWith = async (policy: string): Promise<string> =>
     (await put("auth/token/create", { policies: [policy] })).auth.client_token;
-  const [first, next] = [await tokenWith("all"), await tokenWith("look")];
+  const [first, next] = [await tokenWith("all"), await tokenWith("all")];
   const hers = await served.anotherPage();
   await hers.clock.install();
   // The page would not wait so long for this response.
@@ -249,6 +248,7 @@ test("what a session may do is not taken from the one before it", { skip }, asyn
   await hers.clock.fastForward("16:00");
   await hers.getByRole("heading", { name: "Locked after inactivity" }).waitFor();
   const response = await late.fetch();
+  await put("sys/policies/acl/all", { policy: 'path "secret/*" { capabilities = ["read", "list"] }' });
   const received = hers.waitForResponse(/capabilities-self$/);
   await logIn(hers, next);
   await received;
@@ -299,5 +299,26 @@ for (const [button, others] of [
     assert.equal(status, others === "is revoked" ? 403 : 200);
   });
 }
+
+test("a token with other policies does not get the locked screen", { skip }, async () => {
+  await put("secret/data/locked", { data: { password: "loaded" } });
+  await put("sys/policies/acl/reader", { policy: 'path "secret/*" { capabilities = ["read"] }' });
+  const tokenWith = async (policy: string): Promise<string> =>
+    (await put("auth/token/create", { policies: [policy] })).auth.client_token;
+  const tab = await served.anotherPage();
+  await tab.clock.install();
+  await tab.goto(at("secrets/secret/locked"));
+  await logIn(tab, await tokenWith("reader"));
+  const reveal = tab.getByRole("button", { name: "Show password" });
+  await reveal.waitFor();
+  await tab.clock.fastForward("16:00");
+  const locked = tab.getByRole("heading", { name: "Locked after inactivity" });
+  await locked.waitFor();
+  await logIn(tab, await tokenWith("default"));
+  await locked.waitFor({ state: "hidden" });
+  await tab.getByLabel(/^Account of/).waitFor();
+  assert.equal(await reveal.count(), 0);
+  await tab.close();
+});
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
