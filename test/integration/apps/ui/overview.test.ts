@@ -234,6 +234,20 @@ test("whoever does not look after the nodes reads why they are not shown, withou
   await hers.close();
 });
 
+test("the first steps are hidden if the token list may omit root tokens", { skip }, async () => {
+  const tab = await place.anotherPage();
+  const keys = Array.from({ length: 1000 }, (_, at) => `accessor${at}`);
+  await tab.route("**/auth/token/accessors?*", (route) => route.fulfill({ json: { data: { keys } } }));
+  await tab.goto(`${address}/ui/`);
+  const listed = tab.waitForResponse(/auth.token.accessors/);
+  await logIn(tab, "root");
+  await listed;
+  await tab.getByText("Waiting for approval").waitFor();
+  await tab.getByLabel(/^Account of/).click();
+  assert.equal(await tab.locator(".first-steps").count(), 0);
+  await tab.close();
+});
+
 test("the first steps are ticked one by one, until the root token is revoked", { skip }, async () => {
   await open("");
   const steps = page().locator(".first-steps");

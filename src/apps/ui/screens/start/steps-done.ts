@@ -24,7 +24,7 @@ export function recordSnapshot(): void {
   window.localStorage.setItem(SNAPSHOT, new Date().toISOString());
 }
 
-/** Root tokens are among the first tokens of a new cluster. */
+/** A cluster with this many tokens is not new, and a partial list could omit root tokens. */
 const MAX_TOKENS = 1000;
 
 const ADMINISTRATOR = "administrator";
@@ -45,8 +45,11 @@ async function hasAdministrator(methods: readonly Mount[]): Promise<boolean> {
     .some(({ kind, path }) => kind !== "login" || methods.some((one) => textOf(path).startsWith(one.path)));
 }
 
-/** @throws ApiError if the user lacks the permission to check these steps */
-export async function stepsDone(): Promise<StepsDone> {
+/**
+ * @returns `undefined` if the cluster has too many tokens to check
+ * @throws ApiError if the user lacks the permission to check these steps
+ */
+export async function stepsDone(): Promise<StepsDone | undefined> {
   const methods = (await knownMounts()).filter(
     ({ kind, type }) => kind === "auth" && descriptionOf(type, kind)?.login?.isForUsers === true,
   );
@@ -56,6 +59,7 @@ export async function stepsDone(): Promise<StepsDone> {
     fetchList({ method: "GET", path: "sys/audit", isQuiet: true }, sendIfAllowed),
     hasAdministrator(methods),
   ]);
+  if (textsOf(tokens.keys).length >= MAX_TOKENS) return undefined;
   return {
     hasLogin,
     isAudited: Object.keys(audit).length > 0,
