@@ -98,7 +98,10 @@ test("LDAP is tested with a login and with a role, and neither leaves a credenti
     deletion_ldif: `${ACCOUNT}changetype: delete\n`,
   });
   await openMount("secrets/ldap/config");
+  const revocation = page().waitForRequest(/sys.leases.revoke$/);
   await press("Test", panel("Connection test"));
+  // A policy that limits `lease_id` denies other parameters.
+  assert.deepEqual(Object.keys((await revocation).postDataJSON()), ["lease_id"]);
   await shown("The connection works.");
   (await root.get("/v1/sys/leases/lookup/ldap/creds/app?list=true")).expect(404);
 });

@@ -120,7 +120,8 @@ function CredentialsTest({ mount, roles, base }: { mount: Mount; roles: string; 
   const test = async (): Promise<void> => {
     setWorks(undefined);
     const { lease_id } = (await send(await credentialsRequest(mount, `${roles}/${role}`, role))).body;
-    if (lease_id) await send({ method: "POST", path: REVOKE, body: { lease_id, sync: true } });
+    // Revocation is synchronous by default, and `allowed_parameters` may not include `sync`.
+    if (lease_id) await send({ method: "POST", path: REVOKE, body: { lease_id } });
     setWorks(true);
   };
   return (
