@@ -5,6 +5,7 @@ import type { Destination } from "../state/destination.ts";
 import { findMount } from "../state/find-mount.ts";
 import { IDLE_MINUTES, idleMinutes, setIdleMinutes } from "../state/idle-lock.ts";
 import { mounts } from "../state/mounts.ts";
+import { namespace } from "../state/namespace.ts";
 import { useStore } from "../state/store.ts";
 import { setTheme, type Theme, theme } from "../state/theme.ts";
 import { useAction } from "../state/use-loaded.ts";
@@ -67,6 +68,8 @@ function AccountMenu({ person, left }: { person: Session; left: number | undefin
   const { isBusy, error, run } = useAction();
   const [idle, setIdle] = useState(idleMinutes);
   const [method, way = ""] = findMount(useStore(mounts) ?? [], person.createdAt) ?? [];
+  // In a child namespace, the same path belongs to another user.
+  const isAtHome = useStore(namespace) === person.home;
   return (
     <div class="menu-body">
       <p class="muted">
@@ -85,7 +88,7 @@ function AccountMenu({ person, left }: { person: Session; left: number | undefin
         <span>{t.copyToken}</span>
         <CopyButton text={person.token} label={t.token} isSecret />
       </div>
-      {method?.type === "userpass" && way.startsWith("login/") && (
+      {isAtHome && method?.type === "userpass" && way.startsWith("login/") && (
         <Link to={`access/${method.path}users/${person.username}/password`}>{t.newPassword}</Link>
       )}
       <Choice label={t.theme} value={theme.value} options={THEMES} onValue={setTheme} />

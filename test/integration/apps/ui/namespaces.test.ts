@@ -260,4 +260,19 @@ test("a denial of a cluster-wide path offers no access request in a namespace", 
   await his.close();
 });
 
+test("a child namespace does not offer its user's password as the own one", { skip }, async () => {
+  await put("sys/namespaces/team-c", {});
+  await put("team-c/sys/auth/office", { type: "userpass" });
+  await put("sys/policies/acl/team-c", { policy: `path "team-c/*" { capabilities = ${EVERYTHING} }` });
+  await put("auth/office/users/cleo", { password: "cleo-1234", token_policies: ["team-c"] });
+  const { json } = await put("auth/office/login/cleo", { password: "cleo-1234" });
+  const tab = await place.anotherPage();
+  await tab.goto(`${address}/ui/access/auth/office/?namespace=team-c`);
+  await logIn(tab, json.auth.client_token);
+  await shown("All other API paths", tab);
+  await tab.getByLabel(/^Account of/).click();
+  assert.equal(await tab.getByRole("link", { name: "Change my password" }).count(), 0);
+  await tab.close();
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
