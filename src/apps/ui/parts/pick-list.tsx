@@ -1,6 +1,7 @@
 // A table of tokens or leases, several of which can be revoked at once.
 import { useMemo, useRef, useState } from "preact/hooks";
 import { forEachParallel } from "../api/concurrency.ts";
+import { session } from "../api/session.ts";
 import { useKept } from "../state/screen-memory.ts";
 import { useAction } from "../state/use-loaded.ts";
 import { type Pages, useAllPages } from "../state/use-pages.ts";
@@ -55,7 +56,7 @@ export function PickList<T extends PickItem>(props: PickListProps<T>) {
     run(async () => {
       const names = chosen.map(({ name, fullName = name }) => fullName);
       if (!(await confirmed(withNames(fill(question, { count }), names), t.revoke))) return;
-      await forEachParallel(chosen, ({ key }) => revoke(key)).finally(found.reload);
+      await revokeAll(chosen, revoke).finally(found.reload);
       pick(chosen, false);
       // The button is now disabled and loses the focus.
       filter.current?.focus();
@@ -96,6 +97,17 @@ export function PickList<T extends PickItem>(props: PickListProps<T>) {
       )}
     </>
   );
+}
+
+/** The session's token is revoked last, since the other requests need it. */
+async function revokeAll(
+  items: readonly PickItem[],
+  revoke: (key: string) => Promise<unknown>,
+): Promise<void> {
+  const own = items.find(({ key }) => key === session.value?.accessor);
+  const others = items.filter((one) => one !== own);
+  await forEachParallel(others, ({ key }) => revoke(key));
+  if (own) await revoke(own.key);
 }
 
 /** Shorter words occur by chance in random keys, such as accessors. */

@@ -209,4 +209,25 @@ test("a use limit is not dropped from a batch token", { skip }, async () => {
   await shown('batch tokens cannot have "num_uses" set', form);
 });
 
+test("a selection that includes the own token is revoked completely", { skip }, async () => {
+  await put("sys/policies/acl/revoker", {
+    policy: 'path "auth/token/*" { capabilities = ["read", "list", "update", "sudo"] }',
+  });
+  const create = async (display_name: string): Promise<string> =>
+    (await put("auth/token/create", { display_name, policies: ["revoker"] })).auth.client_token;
+  const own = await create("bulk-a");
+  const others = await Promise.all(Array.from({ length: 20 }, () => create("bulk-b")));
+  const tab = await place.anotherPage();
+  await tab.goto(at("access/tokens"));
+  await logIn(tab, own);
+  const tokens = panel("Active tokens", tab);
+  await tokens.getByLabel(/^Filter/).fill("bulk-");
+  await tokens.getByLabel("Choose all that are shown").check();
+  await press("Revoke 21", tokens);
+  await press("Revoke", tab.getByRole("dialog"));
+  await tab.getByRole("heading", { name: "Your session has expired" }).waitFor();
+  for (const token of others) (await root.put("/v1/auth/token/lookup", { token })).expect(403);
+  await tab.close();
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
