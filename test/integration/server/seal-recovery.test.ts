@@ -91,6 +91,7 @@ test("the peer is lost while the node runs: a second seal takes over without the
   await reload(STATIC, /the seals were not changed: none of the remaining seals has wrapped the root key/);
   const [first, second] = [lost, STATIC].map((seal, at) => seal.replace("{", `{\n  priority = ${at + 1}`));
   await reload(`${first}\n${second}`, /wrapped the root key with the seal's latest key/);
+  await reload(lost, /the seals were not changed: none of the remaining seals is available/);
   await reload(STATIC, /the seals were changed: seals=static/);
   await node.restart("SIGKILL");
   await cluster.whole();

@@ -6,7 +6,7 @@ import type { SealBackend, SealCondition } from "#core/sealing/node-port.ts";
 import type { SealManager } from "#core/sealing/seal-manager.ts";
 import { SealMigration } from "#core/sealing/seal-migration.ts";
 import { type SealedProposal, SealWatch } from "#core/sealing/seal-watch.ts";
-import { type SiteRootKey, wrappedRootKeys } from "#core/sealing/site-root-key.ts";
+import { openRootKey, type SiteRootKey, wrappedRootKeys } from "#core/sealing/site-root-key.ts";
 import { SiteRootKeyTask } from "#core/sealing/site-root-key-task.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import type { Meter } from "#lib/metrics/meter.ts";
@@ -34,6 +34,8 @@ export interface NodeSealOptions extends OpenedSeals {
 /** A node listens after its first auto-unseal attempt, or after this timeout. */
 const START_WAIT_MS = 3000;
 const SHARES: SealBackend = { name: "shamir", failingForMs: undefined, isDisabled: false };
+const NOT_WRAPPED =
+  "none of the remaining seals has wrapped the root key. Add a seal first, and remove others once sys/seal-backend-status reports fully_wrapped";
 
 export class NodeSeal {
   /** `undefined`: Shamir seal. */
@@ -142,18 +144,16 @@ export class NodeSeal {
     const { logger } = this.#options;
     if (!this.seal || configured.some(({ options }) => options.type === "shamir")) return;
     const kept = configured.map((seal) => this.#members.find((member) => member.isFor(seal)));
-    if (!this.#canUnsealBy(kept.filter((member) => member !== undefined))) {
-      logger.error(
-        "the seals were not changed: none of the remaining seals has wrapped the root key. Add a seal first, and remove others once sys/seal-backend-status reports fully_wrapped",
-      );
-      return;
-    }
     try {
-      const members = configured.map(async (seal, at) => {
-        kept[at]?.reload(seal.options);
-        return kept[at] ?? this.#memberOf(await openSeal(seal, logger));
-      });
-      this.#replace(await Promise.all(members));
+      const rejection = await this.#whyNotUnsealableBy(kept.filter((member) => member !== undefined));
+      if (rejection) logger.error(`the seals were not changed: ${rejection}`);
+      else {
+        const members = configured.map(async (seal, at) => {
+          kept[at]?.reload(seal.options);
+          return kept[at] ?? this.#memberOf(await openSeal(seal, logger));
+        });
+        this.#replace(await Promise.all(members));
+      }
     } catch (error) {
       logger.error("the seals were not changed", { reason: (error as Error).message });
     }
@@ -173,11 +173,18 @@ export class NodeSeal {
     return new NodeSealMember(opened, { ...this.#options, isAlone: () => this.#members.length === 1 });
   }
 
-  #canUnsealBy(members: readonly NodeSealMember[]): boolean {
-    if (members.length === this.#members.length) return true;
-    const rootKeys = wrappedRootKeys(this.#options.store, this.#options.site);
-    if (members.length === 0 || rootKeys.length === 0) return members.length > 0;
-    return rootKeys.some(({ value }) => this.seal?.hasCopyOfAny(value, members));
+  /** Decides by decrypting, because another site's seal can have the same name and type. */
+  async #whyNotUnsealableBy(members: readonly NodeSealMember[]): Promise<string | undefined> {
+    if (members.length === this.#members.length) return undefined;
+    if (members.length === 0) return NOT_WRAPPED;
+    const { store, site } = this.#options;
+    const rootKeys = wrappedRootKeys(store, site);
+    if (rootKeys.length === 0) return undefined;
+    const outcome = await openRootKey(new SealSet(members, pause), store, rootKeys);
+    if (outcome.kind === "unreachable") return `none of the remaining seals is available: ${outcome.reason}`;
+    if (outcome.kind !== "unwrapped") return NOT_WRAPPED;
+    outcome.secret.wipe();
+    return undefined;
   }
 
   #replace(members: readonly NodeSealMember[]): void {
