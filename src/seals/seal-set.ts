@@ -20,7 +20,7 @@ export interface CopySurvey {
   readonly freshCount: number;
   /** A reachable member has no such copy. */
   readonly lacksCopy: boolean;
-  /** The copies that no member decrypted. */
+  /** All other copies. One under an older key may be another node's newest. */
   readonly others: readonly SealedCopy[];
 }
 
@@ -32,7 +32,10 @@ export class SealSet implements Seal {
   readonly unsealsBy = "itself";
   readonly #pause: Pause;
   #members: readonly SealMember[];
-  /** Members that were unreachable at their last call. */
+  /**
+   * Members that failed their last wrap or health check. A failed unwrap does not count: a healthy KMS also
+   * denies access to a disabled key or to another site's key.
+   */
   readonly #down = new Set<Seal>();
   /** The copy that each member failed to unwrap: its key was replaced, so the copy must be rewrapped. */
   readonly #rejected = new WeakMap<Seal, Uint8Array>();
@@ -121,18 +124,15 @@ export class SealSet implements Seal {
     const copies = copiesIn(blob);
     const opened = new Set<SealedCopy>();
     const stateOf = async (member: SealMember): Promise<"fresh" | "down" | "lacking"> => {
-      // Read first: a KMS that denies access to another seal's key looks unreachable.
-      const isDown = this.#down.has(member.seal);
-      const isStale = (copy: SealedCopy) => member.seal.needsRewrap(copy.blob);
-      const tried = copiesFor(member, copies).toSorted((a, b) => Number(isStale(b)) - Number(isStale(a)));
-      for (const copy of tried) {
+      for (const copy of copiesFor(member, copies)) {
+        if (member.seal.needsRewrap(copy.blob)) continue;
         const outcome = await this.#open(member, copy, purpose);
         if (outcome.kind !== "unwrapped") continue;
         outcome.secret.wipe();
         opened.add(copy);
-        if (!isStale(copy)) return "fresh";
+        return "fresh";
       }
-      return isDown ? "down" : "lacking";
+      return this.#down.has(member.seal) ? "down" : "lacking";
     };
     const states = await Promise.all(this.#members.map(stateOf));
     return {
@@ -164,14 +164,6 @@ export class SealSet implements Seal {
   hasWrappedAll(blob: Uint8Array): boolean {
     const copies = copiesIn(blob);
     return this.#members.every((member) => this.#hasFreshCopy(member, copies));
-  }
-
-  /** Whether one of these members could open `blob`. */
-  hasCopyOfAny(blob: Uint8Array, members: readonly SealMember[]): boolean {
-    const copies = copiesIn(blob);
-    return members.some((member) =>
-      copies.some((copy) => this.#isOwn(member, copy) && !this.#isRejected(member, copy)),
-    );
   }
 
   /** Healthy while any member is. */
@@ -206,8 +198,9 @@ export class SealSet implements Seal {
   async #open(member: SealMember, copy: SealedCopy, purpose: SealPurpose): Promise<UnwrapOutcome> {
     const { seal } = member;
     const outcome = await seal.unwrap(copy.blob, purpose);
-    this.#note(seal, outcome.kind !== "unreachable");
-    if (outcome.kind === "unreachable" || !this.#isOwn(member, copy)) return outcome;
+    if (outcome.kind === "unreachable") return outcome;
+    this.#down.delete(seal);
+    if (!this.#isOwn(member, copy)) return outcome;
     if (outcome.kind === "unwrapped") this.#rejected.delete(seal);
     else this.#rejected.set(seal, copy.blob);
     return outcome;

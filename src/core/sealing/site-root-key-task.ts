@@ -1,5 +1,6 @@
 // Maintains this site's copy of the root key. During a rolling change, the site's nodes have different seals,
-// so a node adds its own seals and keeps the others. It removes those only once after a start or a reload.
+// so a node adds its own seals and keeps the others. It removes those only once after a start, a reload or a
+// change of its own KMS key.
 import type { KeyMemory } from "#core/barrier/key-memory.ts";
 import type { Pause } from "#lib/base/clock.ts";
 import type { Logger } from "#lib/base/logger.ts";
@@ -73,7 +74,10 @@ export class SiteRootKeyTask {
   /** Decrypts the site's copy again, to detect a replaced or rotated KMS key. */
   async recheck(): Promise<void> {
     const stored = this.#stored;
-    if (stored) await this.#surveyOf(stored);
+    if (!stored) return;
+    const wasComplete = this.#survey?.version === stored.version && !this.#survey.result.lacksCopy;
+    const { lacksCopy } = await this.#surveyOf(stored);
+    this.#mustPrune ||= wasComplete && lacksCopy && !this.#options.hasDisabledSeal;
   }
 
   get #stored(): StoredValue | undefined {

@@ -18,6 +18,8 @@ const WRAPPED_KEY_BYTES = DATA_KEY_BYTES + 28;
 export class FakePeer {
   readonly keys: Uint8Array[] = [randomBytes(32)];
   isDown = false;
+  /** A KMS rejects requests for these key versions like those of an unauthorized caller. */
+  readonly disabledVersions = new Set<number>();
 
   rotate(): void {
     this.keys.push(randomBytes(32));
@@ -67,6 +69,7 @@ export class FakeRemoteSeal implements Seal {
     const lost = await this.#lost();
     if (lost) return lost;
     const version = Number(parts.header.keyId);
+    if (this.#peer.disabledVersions.has(version)) return { kind: "unreachable", reason: "access denied" };
     const dataKey = this.#peer.decrypt(version, parts.body.subarray(0, WRAPPED_KEY_BYTES));
     const plaintext =
       dataKey && open(dataKey, parts.body.subarray(WRAPPED_KEY_BYTES), associatedData(parts.header));

@@ -117,10 +117,8 @@ test("the seal is lost: another one that is added wraps the root key, and unseal
   const unsealsByAdded = () =>
     guarded.sealManager(new SealSet([added], guarded.dependencies.pause)).unsealItself();
   seals.replace([{ name: "a", seal }, added]);
-  assert.equal(seals.hasCopyOfAny(wrapped(guarded), [added]), false, "the lost one must stay until then");
   watch.check();
   await stage.looks(3);
-  assert.equal(seals.hasCopyOfAny(wrapped(guarded), [added]), true);
   seals.replace([added]);
   watch.check();
   await guarded.until("it stands alone", () => seals.hasWrappedAll(wrapped(guarded)));
@@ -135,6 +133,17 @@ test("the peer was set up anew with another key: the root key is wrapped by that
   guarded.peer.keys[0] = new Uint8Array(32).fill(1);
   await stage.looks(2);
   assert.equal(guarded.said(/seal's latest key/), 1);
+  guarded.node.seal();
+  assert.equal(await guarded.sealManager().unsealItself(), undefined);
+});
+
+test("the root key is rewrapped with a new key when the KMS denies access to the old one", async () => {
+  await using stage = await watched();
+  const { guarded } = stage;
+  await stage.looks(1);
+  guarded.peer.disabledVersions.add(1);
+  guarded.peer.rotate();
+  await stage.looks(2);
   guarded.node.seal();
   assert.equal(await guarded.sealManager().unsealItself(), undefined);
 });

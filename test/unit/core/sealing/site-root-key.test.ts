@@ -42,7 +42,7 @@ async function zurich() {
     return (await sealOf([peer]).unwrap(value, "root-key")).kind === "unwrapped";
   };
   const stop = async () => void (await Promise.all(tasks.map((task) => task.stop())));
-  return { guarded, start, opens, writeCount, [Symbol.asyncDispose]: stop };
+  return { guarded, tasks, start, opens, writeCount, [Symbol.asyncDispose]: stop };
 }
 
 async function siteWithOwnSeals(...peers: FakePeer[]) {
@@ -143,4 +143,39 @@ test("a rotation of the KMS key replaces the copy under the old key version", as
   await site.stored(2);
   const { value } = site.options.store.get(`${SITE_ROOT_KEYS}zurich`) ?? assert.fail("the site has no copy");
   assert.equal(site.options.seal.needsRewrap(value), false);
+});
+
+test("a site rewraps its copy with a new key when the KMS denies access to the old one", async (t) => {
+  const peer = new FakePeer();
+  await using site = await siteWithOwnSeals(peer);
+  const watch = new SealWatch({ ...site.options, checkSiteCopy: () => site.task.recheck() });
+  t.after(() => watch.stop());
+  peer.disabledVersions.add(1);
+  peer.rotate();
+  watch.start();
+  await site.stored(2);
+  assert.equal(await site.unsealAgain(), undefined);
+});
+
+test("nodes that can decrypt each other's KMS key settle on a copy for both keys", async () => {
+  await using site = await zurich();
+  const peer = new FakePeer();
+  // Each seal treats the blobs of the other as outdated, like two nodes with different `kms_key_id`s.
+  for (const { options } of [await site.start([peer]), await site.start([peer])]) {
+    const seal = new FakeRemoteSeal(peer);
+    const wrap = seal.wrap.bind(seal);
+    const own = new Set<string>();
+    seal.wrap = async (secret, purpose) => {
+      const made = await wrap(secret, purpose);
+      if (made.kind === "wrapped") own.add(made.blob.join());
+      return made;
+    };
+    seal.needsRewrap = (blob) => !own.has(blob.join());
+    options.seal.replace([{ name: "seal0", seal }]);
+  }
+  for (const task of site.tasks) task.noteReload({ hasRemovedSeal: false });
+  await site.guarded.pass(5000);
+  const settled = site.writeCount();
+  await site.guarded.pass(10_000);
+  assert.equal(site.writeCount(), settled);
 });
