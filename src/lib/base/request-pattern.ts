@@ -177,6 +177,7 @@ export function allowsEveryReading(patterns: readonly string[], path: string): b
 /** @param patterns of a policy's `denied_parameters`: as sent or decoded, with `*` at either end */
 export function deniesSomeReading(patterns: readonly string[], path: string): boolean {
   if (pathProblem(path) !== undefined) return true;
+  if (hasAmbiguousSlashes(path)) return patterns.length > 0;
   const readings = looseReadingsOf(path);
   const rules = patterns.flatMap(readingsOf).flatMap((rule) => {
     const lower = rule.toLowerCase();

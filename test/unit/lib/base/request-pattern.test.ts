@@ -140,6 +140,12 @@ describe("encoded slashes", () => {
   for (const path of ["/projects/a%252Fb%2Fmerge", "/projects;a%2Fb/7%2Fmerge", "/projects/a%2Fb/%256Derge"])
     it(`${path} needs approval`, () => assert.ok(namesRequest(approve, asks("POST", path))));
 
+  for (const path of ["/projects;a%2Fb/7%2Fmerge", "//a%2Fb/projects/7%2Fmerge"])
+    it(`${path} matches a denied path`, () => assert.ok(deniesSomeReading(["/projects/7/*"], path)));
+
+  it("are not denied on another route", () =>
+    assert.ok(!deniesSomeReading(["/projects/7/*"], "/projects/a%2Fb/notes")));
+
   it("need no approval on another route", () =>
     assert.ok(!namesRequest(approve, asks("POST", "/projects/a%2Fb/notes"))));
 });
