@@ -25,6 +25,9 @@ export interface AwsScope {
  */
 const derivedKeys = new WeakMap<AwsCredentials, Map<string, ArrayBuffer>>();
 
+/** These sign a path as S3 does: encoded once, and with repeated slashes kept. */
+const S3_VARIANTS: readonly string[] = ["s3-object-lambda", "s3-outposts", "s3express"];
+
 /** The signed parts of a request. */
 interface Signable extends Pick<EgressExchangeRequest, "url" | "headers" | "body"> {
   readonly method: string;
@@ -52,6 +55,15 @@ export async function signedRequest<Request extends Signable>(
     cache,
     datetime: new Date(nowMs).toISOString().replace(/[:-]|\.\d{3}/g, ""),
   });
+  // aws4fetch applies S3's path rules only to the service `s3`.
+  if (S3_VARIANTS.includes(service))
+    signer.encodedPath = new AwsV4Signer({
+      url,
+      accessKeyId,
+      secretAccessKey,
+      service: "s3",
+      region,
+    }).encodedPath;
   const signed = await signer.sign();
   return { ...request, headers: Object.fromEntries(signed.headers) };
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { resigned } from "#apps/broker/credentials/fill-in.ts";
+import { signedRequest } from "#integrations/clouds/aws/aws-request.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { signatureFault } from "#test/aws/verify-signature.ts";
 
@@ -54,3 +55,19 @@ test("signatures that cannot be made anew are refused", async () => {
     await assert.rejects(signing, { name: "BrokerRejection", status: 400 });
   }
 });
+
+// The expected signatures were computed with botocore's S3 signer.
+for (const [service, signature] of [
+  ["s3-object-lambda", "06260610a669f527bc65be20c867bec9f38b32c4f99feeb3c8bd5ae2a2024e77"],
+  ["s3-outposts", "b79beaa4d58fb148c8184bbfad9387aa5f1305d0b6ef3ce47be63d1b5e383494"],
+  ["s3express", "3d42e00c7d18fd2c90205c66b42d2a361386548ab86c1a252bd01f9489e212d6"],
+] as const)
+  test(`${service} signs an object key as S3 does`, async () => {
+    const request = {
+      method: "GET",
+      url: `${origin}/a%20b//c%3Dd`,
+      headers: { "x-amz-content-sha256": "UNSIGNED-PAYLOAD" },
+    };
+    const { headers } = await signedRequest(request, { service, region: "eu-west-1" }, KEYS, 0);
+    assert.equal(headers.authorization?.slice(-64), signature);
+  });
