@@ -1,6 +1,8 @@
+import { pemBlocks } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { readCertificates } from "#lib/crypto/x509/certificate.ts";
+import { requireCertificateSize } from "#lib/crypto/x509/submitted-certificates.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { withSent } from "#sdk/framework/setting.ts";
 import { describeTokens, NEW_ROLE_TOKENS, tokensAfter } from "#sdk/framework/token-settings.ts";
@@ -93,6 +95,7 @@ function deleteRole(
 }
 
 function requireTrustworthy(pem: string): void {
+  for (const { der } of pemBlocks(pem)) requireCertificateSize("certificate", der.length);
   const certificates = readCertificates(pem);
   if (certificates.length === 0)
     throwInvalid("failed to parse certificate: expected PEM that begins with -----BEGIN CERTIFICATE-----");

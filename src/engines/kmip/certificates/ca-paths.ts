@@ -4,6 +4,7 @@ import { sameBytes } from "#lib/base/bytes.ts";
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { requireChainSize } from "#lib/crypto/x509/submitted-certificates.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -128,6 +129,7 @@ async function importAuthority(
   const { name = "", ca_pem: pem = "" } = sent;
   const before = readAuthority(cachedStorage, name);
   if (before && !before.clients) requireFree(before);
+  requireChainSize("ca_pem", pem);
   const parsed = readCertificate(pem) ?? throwInvalid("ca_pem must be one PEM-encoded certificate");
   const scope = sourceOf("scope", sent.scope_name, sent.scope_field);
   const role = sourceOf("role", sent.role_name, sent.role_field);

@@ -1,4 +1,5 @@
 // <mount>/scope/:scope/role/:role/credential: client certificates.
+
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { pemOf, readPem } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
@@ -6,6 +7,7 @@ import { readCertificate, readCertificates } from "#lib/crypto/x509/certificate.
 import { hasWeakNumbers } from "#lib/crypto/x509/new-key.ts";
 import { readCertificateRequest } from "#lib/crypto/x509/request.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
+import { requireChainSize } from "#lib/crypto/x509/submitted-certificates.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -180,6 +182,7 @@ async function revoke(_mount: KmipMount, call: WriteCall<typeof revokeFields>): 
     throwInvalid("exactly one of serial_number and certificate is required");
   if (certificate.split("-----BEGIN ").length - 1 > MAX_CHAIN)
     throwInvalid(`certificate: contains more than ${MAX_CHAIN} certificates`);
+  requireChainSize("certificate", certificate);
   const shown = certificate === "" ? undefined : readCertificate(certificate);
   if (certificate !== "" && !shown) throwInvalid("certificate must be a PEM-encoded client certificate");
   const isOwn = (name: RoleName | undefined): boolean => name?.scope === scope && name.role === role;

@@ -1,10 +1,12 @@
 // new-account, account, key-change (RFC 8555 §7.3).
+
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { plainJwk, thumbprintOf } from "#lib/crypto/jws.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { MAX_CERTIFICATE_KIB } from "#lib/crypto/x509/submitted-certificates.ts";
 import { parsedIssuers } from "../issuers/stored-issuers.ts";
 import { revokeCertificate } from "../revocation/revoke-paths.ts";
 import { findRevocation } from "../revocation/revoked.ts";
@@ -144,7 +146,10 @@ export async function revokeByClient(call: AcmeCall): Promise<AcmeResponse> {
   const { certificate: text, reason } = signed.payload ?? {};
   if (!REASONS.includes(reason))
     throw new AcmeProblem("badRevocationReason", "reason must be 0, 1, 3, 4, 5 or 9");
-  const certificate = readCertificate(Buffer.from(typeof text === "string" ? text : "", "base64url"));
+  const der = Buffer.from(typeof text === "string" ? text : "", "base64url");
+  if (der.length > MAX_CERTIFICATE_KIB * 1024)
+    throw new AcmeProblem("malformed", `certificate is larger than ${MAX_CERTIFICATE_KIB} KiB`);
+  const certificate = readCertificate(der);
   if (!certificate) throw new AcmeProblem("malformed", "certificate must be a base64url-encoded certificate");
   const { account, jwk } = signed;
   const names = namesIn(certificate);

@@ -1,10 +1,12 @@
 // root/sign-intermediate, issuer/:ref/sign-intermediate
+
 import { pemOf } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { type Certificate, EXTENSIONS, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { NO_NAMES } from "#lib/crypto/x509/general-names.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
+import { requireChainSize } from "#lib/crypto/x509/submitted-certificates.ts";
 import { sequence } from "#lib/crypto/x509/write-der.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -167,6 +169,7 @@ export const signSelfIssuedPaths = [
 );
 
 async function signSelfIssued(mount: PkiMount, { cachedStorage, fields }: SelfIssuedCall): Promise<Response> {
+  requireChainSize("certificate", fields.certificate ?? "");
   const root =
     readCertificate(fields.certificate ?? "") ?? throwInvalid("certificate must be one certificate in PEM");
   if (!root.isCa) throwInvalid("certificate is not a CA certificate");

@@ -1,9 +1,11 @@
 // Imports CA certificates and keys.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { type PemBlock, pemBlocks, pemOf, readPem } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { requireCertificateSize } from "#lib/crypto/x509/submitted-certificates.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, writes } from "#sdk/logical/path.ts";
@@ -85,6 +87,7 @@ async function importBundle(
     (block) => importKey(mount, cachedStorage, block, ""),
   );
   const certificates = await mapInSlices(blocks.filter(isCertificate), ({ der }, at) => {
+    requireCertificateSize(`certificate ${at + 1}`, der.length);
     const certificate = readCertificate(der) ?? throwInvalid(`certificate ${at + 1} cannot be read`);
     if (!certificate.isCa) throwInvalid(`certificate ${at + 1} is not a CA certificate`);
     return certificate;

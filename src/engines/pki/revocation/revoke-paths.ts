@@ -1,9 +1,11 @@
 // revoke, revoke-with-key, issuer/:issuer_ref/revoke, certs/revoked.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { requireSerialSize } from "#lib/crypto/x509/submitted-certificates.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { defineStoredSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
@@ -85,7 +87,12 @@ type RevokeCall = WriteCall<typeof revokeFields>;
 function certificateFor({ storage, fields }: RevokeCall): Certificate {
   const { serial_number: serial = "", certificate: pem = "" } = fields;
   if ((serial === "") === (pem === "")) throwInvalid("set either serial_number or certificate");
-  if (pem !== "") return readCertificate(pem) ?? throwInvalid("certificate must be one certificate in PEM");
+  if (pem !== "") {
+    // No limit on the size: every certificate that the mount can issue must be revocable.
+    const given = readCertificate(pem) ?? throwInvalid("certificate must be one certificate in PEM");
+    requireSerialSize(given);
+    return given;
+  }
   const plain = plainSerial(serial) ?? throwInvalid("serial_number must be hexadecimal, like 17:a4:0c");
   const stored =
     findCertificate(storage, plain) ?? throwInvalid("certificate with this serial number not found");

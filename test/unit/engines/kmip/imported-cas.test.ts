@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { pemOf } from "#lib/base/pem.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { aKey, aKmipCore, ask, done, id } from "#test/kmip/kmip-stage.ts";
@@ -39,4 +40,12 @@ test("a private key in ca_pem is not returned", async () => {
   const core = await aKmipCore();
   await done(importCa(core, "a", root.own.keyPem + root.own.pem));
   assert.equal((await done(core.get("kmip/ca/a"))).ca_pem, root.own.pem.trim());
+});
+
+test("an oversized certificate chain is rejected before it is parsed", async () => {
+  const core = await aKmipCore();
+  const certificate = `${pemOf("CERTIFICATE", new Uint8Array(70_000))}\n`.repeat(2);
+  assert.match((await importCa(core, "a", certificate)).errors.join(), /ca_pem is larger than 128 KiB/);
+  const { errors } = await core.post("kmip/scope/storage/role/array/credential/revoke", { certificate });
+  assert.match(errors.join(), /certificate is larger than 128 KiB/);
 });

@@ -359,3 +359,9 @@ test("a certificate is revoked by its account, and known when to renew", async (
   assert.equal(problem(await client.send("revoke-cert", { certificate })), "alreadyRevoked");
   assert.equal((await core.list("pki/certs/revoked")).data.keys.length, 1);
 });
+
+test("revoke-cert rejects an oversized certificate before it is parsed", async () => {
+  const client = await registered(await withAcme(hosts));
+  const certificate = Buffer.alloc(128 * 1024 + 1).toString("base64url");
+  assert.match((await client.send("revoke-cert", { certificate })).body.detail, /larger than 128 KiB/);
+});

@@ -11,6 +11,7 @@ import { makeKey } from "#lib/crypto/x509/new-key.ts";
 import { writeCertificateRequest } from "#lib/crypto/x509/request.ts";
 import { signerOf } from "#lib/crypto/x509/signer.ts";
 import { objectId, sequence, writeDer } from "#lib/crypto/x509/write-der.ts";
+import { TestAuthority } from "#test/certificates/test-authority.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { done, withPki, withRole } from "./pki-stage.ts";
 
@@ -222,4 +223,15 @@ test("CVE-2021-29653: a tidy leaves revoked certificates in the list until they 
   own.clock.advanceSeconds(11 * 86_400);
   await done(own.post("pki/tidy", all));
   assert.equal((await own.list("pki/certs/revoked")).status, 404);
+});
+
+test("an oversized certificate is rejected before it is parsed", async () => {
+  const pem = pemOf("CERTIFICATE", new Uint8Array(128 * 1024 + 1));
+  assert.match(await rejection("pki/issuers/import/cert", { pem_bundle: pem }), /larger than 128 KiB/);
+  assert.match(await rejection("pki/root/sign-self-issued", { certificate: pem }), /larger than 128 KiB/);
+});
+
+test("revoke rejects a certificate with an oversized serial number", async () => {
+  const { pem } = await (await TestAuthority.root()).issue({ serialNumber: "11".repeat(129) });
+  assert.match(await rejection("pki/revoke", { certificate: pem }), /longer than 128 bytes/);
 });
