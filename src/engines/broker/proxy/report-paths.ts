@@ -1,11 +1,11 @@
 // broker/proxy/uses: for proxies of version 0.1.0, which cache credentials and report their uses afterward.
 // Each use becomes a separate request, so that it gets its own audit entry.
+
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { integer, json, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { BrokerMount } from "../broker-mount.ts";
-import { truncated } from "../use/use.ts";
 import { noteUse } from "../use/used.ts";
 
 const listFields = {
@@ -53,6 +53,8 @@ function useIn(given: unknown): Readonly<Record<string, string>> {
   const members = Object.entries(
     typeof given === "object" && given && !(given instanceof RawJson) ? given : {},
   );
+  if (members.some(([, value]) => typeof value === "object" && value && !(value instanceof RawJson)))
+    throwInvalid("uses: the values of a use must be strings or numbers");
   const texts = Object.fromEntries(members.map(([name, value]) => [name, String(value)]));
   if (!/^[^/]+$/.test(texts.service ?? "")) throwInvalid("uses: each use needs a service");
   return texts;
@@ -61,7 +63,5 @@ function useIn(given: unknown): Readonly<Record<string, string>> {
 function reportOne(_mount: BrokerMount, { storage, fields }: WriteCall<typeof useFields>): undefined {
   const { name: service = "", accessor = "", host = "", method = "", path = "", status = 0 } = fields;
   if (!/^[\w.-]{1,256}$/.test(accessor)) throwInvalid("accessor is required");
-  // Rejecting long values would lose the report.
-  const request = { host: truncated(host, 261), method: truncated(method, 32), path: truncated(path, 8192) };
-  noteUse(storage, { accessor, name: "", entityId: "" }, { service, ...request, status });
+  noteUse(storage, { accessor, name: "", entityId: "" }, { service, host, method, path, status });
 }

@@ -7,7 +7,7 @@ import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/l
 import { deleteApprovalsOf } from "../approvals/approval.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { storedCredential } from "../use/credential.ts";
-import { type Settings, serviceFields, serviceSettings, services } from "./service.ts";
+import { MAX_NAME_LENGTH, type Settings, serviceFields, serviceSettings, services } from "./service.ts";
 import { TEMPLATES } from "./templates.ts";
 
 // A placeholder has the service's key prefix, which applications check, and the real key's length, which
@@ -72,7 +72,10 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   const { cachedStorage, fields: sent } = call;
   // First, because validating oversized rules would stall the thread.
   requireBounded(sent);
-  const before: Settings = services.find(cachedStorage, nameOf(call)) ?? serviceSettings.first;
+  const stored = services.find(cachedStorage, nameOf(call));
+  if (!stored && nameOf(call).length > MAX_NAME_LENGTH)
+    throwInvalid(`name: at most ${MAX_NAME_LENGTH} characters`);
+  const before: Settings = stored ?? serviceSettings.first;
   const service = serviceSettings.after(withTemplate(before, sent.template), sent);
   requireWhole(service);
   if (service.place === "header" && sent.place_name && !HEADER_NAMES.test(sent.place_name))

@@ -13,6 +13,7 @@ import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type Place, TEMPLATES } from "./templates.ts";
 
+export const MAX_NAME_LENGTH = 256;
 const HOST = /^(\*\.[a-z0-9-]+\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?(:\d{1,5})?$/;
 const METHOD = /^[A-Za-z]{1,20}$/;
 const PLACES: readonly string[] = ["header", "basic", "query", "path", "aws"] satisfies Place[];

@@ -4,7 +4,8 @@ import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
-import type { Program, Use } from "./use.ts";
+import { MAX_NAME_LENGTH } from "../services/service.ts";
+import { type Program, truncated, type Use } from "./use.ts";
 
 interface Used extends Use {
   readonly program: Program;
@@ -26,8 +27,15 @@ const dayOf = (ms: number) => `${new Date(ms).toISOString().slice(0, 10)}/`;
 export function noteUse(
   storage: StorageView,
   program: Program,
-  { status = 0, ...use }: Use & { status?: number },
+  { status = 0, service, host, method, path }: Use & { status?: number },
 ): void {
+  // Rejecting long values would lose a proxy's report.
+  const use = {
+    service: truncated(service, MAX_NAME_LENGTH),
+    host: truncated(host, 261),
+    method: truncated(method, 32),
+    path: truncated(path, 1024),
+  };
   const key = `${FOLDER}${dayOf(storage.nowMs)}${use.service}/${program.accessor}`;
   const before = storage.read(usedRecord, key);
   // A proxy that reports cached uses knows only the accessor.

@@ -113,12 +113,24 @@ test("people are told that a program waits, by an event without any value", asyn
 
 test("the long values of a reported use are truncated", async () => {
   const { core, proxy } = await aBroker();
-  const long = "a".repeat(9000);
-  const use = { service: "github", accessor: "a", host: long, method: long, path: long };
+  const long = "a".repeat(60_000);
+  const use = { service: long, accessor: "a", host: long, method: long, path: long };
   await done(core.post("broker/proxy/uses", { uses: [use] }, proxy));
-  const [{ host, method, path }] = (await done(core.get("broker/uses"))).data.uses;
+  const [{ service, host, method, path }] = (await done(core.get("broker/uses"))).data.uses;
   assert.deepEqual(
-    [host, method, path],
-    [261, 32, 8192].map((length) => `${"a".repeat(length)}…`),
+    [service, host, method, path],
+    [256, 261, 32, 1024].map((length) => `${"a".repeat(length)}…`),
   );
+});
+
+test("a reported use with a nested value is a bad request", async () => {
+  const { core, proxy } = await aBroker();
+  const uses = [{ service: "github", accessor: { toString: 1 } }];
+  assert.equal((await core.post("broker/proxy/uses", { uses }, proxy)).status, 400);
+});
+
+test("the name of a new service is limited", async () => {
+  const { core } = await aBroker();
+  const { errors } = await core.post(`broker/services/${"a".repeat(257)}`, { template: "github" });
+  assert.match(errors.join(), /name: at most 256 characters/);
 });
