@@ -30,6 +30,7 @@ import {
   managedKeySettings,
   requireUsages,
   requireWhole,
+  withoutRedactedPin,
 } from "./managed-key-record.ts";
 import type { ManagedKeys } from "./managed-keys.ts";
 
@@ -105,7 +106,8 @@ function showKey(call: NameCall): Response | undefined {
 }
 
 function saveKey(call: SystemWriteCall<typeof MANAGED_KEY>): undefined {
-  const { transaction, request, fields } = call;
+  const { transaction, request } = call;
+  const fields = withoutRedactedPin(call.fields);
   const { name = "" } = fields;
   const stored = storedKey(call);
   // Mounts refer to a key by its ID, so reusing it repairs the issuers and transit keys of a deleted one.

@@ -14,6 +14,8 @@ export type Scheme = (typeof SCHEMES)[keyof typeof SCHEMES];
 const CURVES = { P256: "P-256", P384: "P-384", P521: "P-521" } as const;
 const SIZES = [2048, 3072, 4096];
 
+const REDACTED_PIN = "redacted";
+
 export const MANAGED_KEY = {
   type: text('Only "pkcs11".'),
   name: text("Name of the managed key."),
@@ -26,7 +28,7 @@ export const MANAGED_KEY = {
     "pin",
     secretText("User PIN of the token. Required again to change the library, token, key or mechanism."),
     // `pin=@file` includes the file's final newline, and every wrong PIN brings the token closer to locking.
-    { take: (pin) => pin.replace(/\r?\n$/, ""), show: () => "redacted" },
+    { take: (pin) => pin.replace(/\r?\n$/, ""), show: () => REDACTED_PIN },
   ),
   key_label: setting("keyLabel", text("Label of the key.")),
   key_id: setting("keyId", text("ID of an existing key, in hexadecimal."), { take: idOf }),
@@ -100,6 +102,11 @@ export function requireUsages(record: Pick<ManagedKeyRecord, "mechanism" | "usag
   const needed = schemeOf(record) === "oaep" ? ["encrypt", "decrypt"] : ["sign", "verify"];
   if (usages.length > 0 && !needed.every((usage) => usages.includes(usage)))
     throwInvalid(`usages must include ${needed.join(" and ")} for this mechanism: use a policy to deny one`);
+}
+
+/** A client that writes back what it read must not replace the PIN. */
+export function withoutRedactedPin<Sent extends { readonly pin?: string | undefined }>(sent: Sent): Sent {
+  return sent.pin === REDACTED_PIN ? { ...sent, pin: undefined } : sent;
 }
 
 /** The parameters that select a key and its use. */

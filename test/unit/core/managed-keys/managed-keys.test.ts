@@ -1,7 +1,11 @@
 // What a managed key asks of its token; the answers come from keys in this process.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { managedKeySettings, requireUsages } from "#core/managed-keys/managed-key-record.ts";
+import {
+  managedKeySettings,
+  requireUsages,
+  withoutRedactedPin,
+} from "#core/managed-keys/managed-key-record.ts";
 import { type CallHsm, ManagedKeys } from "#core/managed-keys/managed-keys.ts";
 import type { KeyUse, OperationName } from "#integrations/pkcs11/token-work.ts";
 import { utf8 } from "#lib/base/bytes.ts";
@@ -149,4 +153,11 @@ test("usages still apply after the mechanism changes", () => {
 test("the final newline of a PIN file is not part of the PIN", () => {
   const pinOf = (pin: string) => managedKeySettings.after(managedKeySettings.first, { pin }).pin;
   assert.deepEqual(["1234\n", "1234\r\n", "12 34 "].map(pinOf), ["1234", "1234", "12 34 "]);
+});
+
+test("writing back the PIN that a read shows keeps the stored PIN", () => {
+  const { first, after, describe } = managedKeySettings;
+  const stored = after(first, { pin: "1234" });
+  const written = (pin: string) => after(stored, withoutRedactedPin({ pin })).pin;
+  assert.deepEqual([String(describe(stored).pin), "5678"].map(written), ["1234", "5678"]);
 });
