@@ -1,4 +1,5 @@
 // HSM keys: a version stores the public key and a reference to the private one.
+
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { curveOf } from "#lib/crypto/ecdsa/digest-signature.ts";
@@ -6,6 +7,7 @@ import { verifyEcdsa } from "#lib/crypto/ecdsa/ecdsa.ts";
 import { decodeDer, encodeFixed } from "#lib/crypto/ecdsa/rs-signature.ts";
 import { describeHash, digestOf } from "#lib/crypto/hash-function.ts";
 import { encryptOaep, longestOaepMessage } from "#lib/crypto/rsa/oaep.ts";
+import { modulusBits } from "#lib/crypto/rsa/rsa-numbers.ts";
 import { verifyRsa } from "#lib/crypto/rsa/signature.ts";
 import { rejectChangedKey } from "#sdk/framework/managed-key-fields.ts";
 import type { ManagedKey } from "#sdk/logical/managed-keys.ts";
@@ -62,6 +64,7 @@ const signer: Signer = {
       throwInvalid(
         `salt_length: a managed key signs only with the hash's length, ${describeHash(hash).bytes}`,
       );
+    if (isRsa && isDigest) requireRsaDigest(use, input, hash);
     const digest = isDigest || hash === "none" ? input : digestOf(hash, input);
     const signature = await managed.sign(digest, hash);
     const numbers = managed.scheme === "ecdsa" && marshaling === "jws" ? decodeDer(signature) : undefined;
@@ -71,6 +74,20 @@ const signer: Signer = {
   },
   verify,
 };
+
+/** RFC 8017 §9.2. */
+const MIN_PADDING_BYTES = 11;
+
+/** The HSM would return a generic error, or a signature that does not verify. */
+function requireRsaDigest({ version }: KeyUse, input: Uint8Array, hash: SignatureScheme["hash"]): void {
+  if (hash === "none") {
+    const capacity = Math.ceil(modulusBits(keyOf(version)) / 8) - MIN_PADDING_BYTES;
+    if (input.length > capacity) throwInvalid(`input is too long for the key: at most ${capacity} bytes`);
+    return;
+  }
+  const { bytes } = describeHash(hash);
+  if (input.length !== bytes) throwInvalid(`prehashed input must be a ${hash} digest of ${bytes} bytes`);
+}
 
 function verify(use: KeyUse, input: Uint8Array, signature: Uint8Array, scheme: SignatureScheme) {
   const key = keyOf(use.version);

@@ -23,3 +23,10 @@ test("a managed PSS key accepts the hash's length as salt length", async () => {
   for (const saltLength of [32, "hash", "auto"] as const)
     await assert.rejects(sign(saltLength), /reached the HSM/);
 });
+
+test("a managed RSA key rejects prehashed input of the wrong length", async () => {
+  const scheme = { hash: "sha2-256", padding: "pss", isDigest: true } as SignatureScheme;
+  const signDigest = async (bytes: number) => managedKey(0).signer?.sign(use, new Uint8Array(bytes), scheme);
+  await assert.rejects(signDigest(5), /sha2-256 digest of 32 bytes/);
+  await assert.rejects(signDigest(32), /reached the HSM/);
+});
