@@ -153,5 +153,7 @@ export function hostsPastProxy(
 ): readonly string[] {
   const names = NO_PROXY.split(",").map((name) => name.trim().replace(/^\*?\./, ""));
   const isNamed = (host: string) => names.some((name) => name !== "" && `.${host}`.endsWith(`.${name}`));
-  return services.flatMap(({ hosts }) => hosts).filter((host) => isNamed(host.replace(/:\d+$/, "")));
+  return [...new Set(services.flatMap(({ hosts }) => hosts))].filter((host) =>
+    isNamed(host.replace(/:\d+$/, "")),
+  );
 }

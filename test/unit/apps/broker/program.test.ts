@@ -50,7 +50,13 @@ test("credentials of other services that the program gets from the shell are nam
 test("hosts that programs ask without the proxy are named", () => {
   const hosts = ["localhost:8443", "*.corp.example", "api.github.com", "notcorp.example"];
   const environment = programEnvironment({ no_proxy: ".corp.example" }, [{ ...github, hosts }], access);
-  assert.deepEqual(hostsPastProxy(environment, [{ ...github, hosts }]), ["localhost:8443", "*.corp.example"]);
+  assert.deepEqual(
+    hostsPastProxy(environment, [
+      { ...github, hosts },
+      { ...github, hosts },
+    ]),
+    ["localhost:8443", "*.corp.example"],
+  );
 });
 
 test("settings of git that are there already stay", () => {
