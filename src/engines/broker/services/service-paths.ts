@@ -78,6 +78,7 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   const before: Settings = stored ?? serviceSettings.first;
   const service = serviceSettings.after(withTemplate(before, sent.template), sent);
   requireWhole(service);
+  sent.hosts?.forEach(requireValidPort);
   if (service.place === "header" && sent.place_name && !HEADER_NAMES.test(sent.place_name))
     throwInvalid("place_name: expected a header name, such as X-Api-Key");
   const others = call.subRequests();
@@ -108,6 +109,11 @@ async function saveService(_mount: BrokerMount, call: WriteCall<typeof serviceFi
   if (!others.outlivesToken({ gives: { paths: [service.source], capabilities: ["read"] } }))
     call.warn(TOKEN_BOUND);
   services.write(cachedStorage, nameOf(call), { ...service, placeholder, author: others.delegator() });
+}
+
+function requireValidPort(host: string): void {
+  const port = Number(host.split(":")[1] ?? 443);
+  if (port < 1 || port > 65_535) throwInvalid("hosts: a port must be between 1 and 65535");
 }
 
 function requireSafeVariables(names: readonly string[], placeholder: string): void {

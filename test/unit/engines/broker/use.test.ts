@@ -163,6 +163,13 @@ test("the rules of a service are limited in number and length", async () => {
   assert.match(await errorsOf({ paths: Array(20).fill("/a".repeat(4000)) }), /100000 characters in total/);
 });
 
+test("hosts takes only valid ports", async () => {
+  const { core } = await aBroker();
+  for (const hosts of ["example.com:0", "example.com:65536"])
+    assert.match((await core.post("broker/services/github", { hosts })).errors.join(), /between 1 and 65535/);
+  await done(core.post("broker/services/github", { hosts: "example.com:65535" }));
+});
+
 test("allowed_addresses takes only IP addresses and networks", async () => {
   const { core } = await aBroker();
   const write = (allowed_addresses: string) => core.post("broker/services/github", { allowed_addresses });
