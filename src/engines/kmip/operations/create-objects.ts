@@ -190,6 +190,7 @@ export async function importObject(payload: Item, batch: Batch): Promise<Content
   const object = objectIn(payload);
   const attributes = withEmbedded(supported(attributesIn(payload)), object.body);
   requireStorable(attributes);
+  requireMatchingLength(object.body, attributes);
   const state = stateOf({ attributes });
   if (state < STATE.preActive || state > STATE.compromised)
     rejectKmip("invalidField", "State must be Pre-Active, Active, Deactivated or Compromised");

@@ -220,9 +220,11 @@ test("a failed operation clears the ID placeholder only if it would have set it"
   assert.deepEqual(await after(OPERATION.activate), [0, 1, 0]);
 });
 
-test("Register rejects an AES key whose Cryptographic Length does not match", async () => {
+test("Register and Import reject an AES key whose Cryptographic Length does not match", async () => {
   const client = await aClient();
   const bytes = new Uint8Array(16);
   const block = keyBlock({ format: KEY_FORMAT.raw, bytes, algorithm: ALGORITHM.aes, bits: 256 });
-  await assert.rejects(ask(client, "register", [item.structure("symmetricKey", block)]), /has 128 bits/);
+  const key = item.structure("symmetricKey", block);
+  await assert.rejects(ask(client, "register", [key]), /has 128 bits/);
+  await assert.rejects(ask(client, "import", [id("new"), key]), /has 128 bits/);
 });
