@@ -71,7 +71,8 @@ export async function verifyEcdsaDigest(
   const curve = { "P-256": p256, "P-384": p384, "P-521": p521 }[name];
   // OpenSSL signs with any s, not only with the lower of the two that fit.
   const options = { prehash: false, lowS: false };
-  return curve.verify(encodeFixed(signature, bytes), digest, publicPoint(key), options);
+  // Only the leftmost bits count, and the library rejects very long input.
+  return curve.verify(encodeFixed(signature, bytes), digest.subarray(0, bytes), publicPoint(key), options);
 }
 
 function publicPoint(key: AsymmetricKey): Uint8Array {
