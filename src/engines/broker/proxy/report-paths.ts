@@ -1,6 +1,5 @@
 // broker/proxy/uses: for proxies of version 0.1.0, which cache credentials and report their uses afterward.
 // Each use becomes a separate request, so that it gets its own audit entry.
-
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { integer, json, text } from "#sdk/logical/fields/scalars.ts";

@@ -1,5 +1,4 @@
 // <mount>/scope/:scope/role/:role/credential: client certificates.
-
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import { pemOf, readPem } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";

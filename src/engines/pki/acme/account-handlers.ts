@@ -1,5 +1,4 @@
 // new-account, account, key-change (RFC 8555 §7.3).
-
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";

@@ -1,5 +1,4 @@
 // root/sign-intermediate, issuer/:ref/sign-intermediate
-
 import { pemOf } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";

@@ -1,5 +1,4 @@
 // Imports CA certificates and keys.
-
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { type PemBlock, pemBlocks, pemOf, readPem } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";

@@ -1,5 +1,4 @@
 // revoke, revoke-with-key, issuer/:issuer_ref/revoke, certs/revoked.
-
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";

@@ -1,5 +1,4 @@
 // HSM keys: a version stores the public key and a reference to the private one.
-
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { curveOf } from "#lib/crypto/ecdsa/digest-signature.ts";
