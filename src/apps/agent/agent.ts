@@ -23,6 +23,7 @@ export class Agent {
   #templates: readonly LiveTemplate[];
   readonly #heap = new HeapLimiter();
   readonly #logins: LoginCount = { successes: 0, failures: 0 };
+  readonly #credentials = new Map<string, string>();
   readonly #environment = new Map<string, string>();
   readonly #listeners: Listeners;
   readonly #stateFile: StateFile;
@@ -72,8 +73,11 @@ export class Agent {
 
   /** Keeps the token if the login settings are the same. @throws as the constructor; nothing changes then */
   async reload(settings: AgentSettings): Promise<void> {
-    const keepsSession = sessionPart(settings) === sessionPart(this.#settings);
-    const session = keepsSession ? this.#session : this.#openSession(settings);
+    const keepsMethod = methodPart(settings) === methodPart(this.#settings);
+    const keepsSession =
+      keepsMethod && JSON.stringify(settings.vault) === JSON.stringify(this.#settings.vault);
+    const previousToken = keepsMethod ? this.#session.lastToken : undefined;
+    const session = keepsSession ? this.#session : this.#openSession(settings, previousToken);
     const templates = await this.#prepare(settings, session).catch((error) => {
       if (!keepsSession) session[Symbol.dispose]();
       throw error;
@@ -146,11 +150,13 @@ export class Agent {
     this.#forgetUnused();
   }
 
-  #openSession(settings: AgentSettings): Session {
+  #openSession(settings: AgentSettings, previousToken?: string): Session {
     return new Session({
       settings,
       logger: this.#logger,
       logins: this.#logins,
+      credentials: this.#credentials,
+      previousToken,
       onTokenWritten: () => {
         this.#isTokenWritten = true;
         this.#endIfDone();
@@ -238,8 +244,8 @@ export class Agent {
   }
 }
 
-function sessionPart({ vault, autoAuth }: AgentSettings): string {
-  return JSON.stringify([vault, autoAuth?.method, [...(autoAuth?.method.config ?? [])]]);
+function methodPart({ autoAuth }: AgentSettings): string {
+  return JSON.stringify([autoAuth?.method, [...(autoAuth?.method.config ?? [])]]);
 }
 
 async function closeAll(templates: readonly LiveTemplate[]): Promise<void> {

@@ -13,6 +13,7 @@ export class FakeSecrets {
   #listener: ServerResponse | undefined;
   token = "";
   logins = 0;
+  rejectsLogins = false;
   /** Made at `db/creds/app`, each with a lease. */
   accounts = 0;
   leaseSeconds = 3600;
@@ -44,6 +45,7 @@ export class FakeSecrets {
   ): FakeResponse | "hang up" | undefined => {
     if (this.isAway) return "hang up";
     if (url.endsWith("/login/app")) {
+      if (this.rejectsLogins) return { status: 400, json: { errors: ["invalid credentials"] } };
       this.token = `token-${++this.logins}`;
       return { json: { auth: { client_token: this.token, lease_duration: 3600, renewable: true } } };
     }

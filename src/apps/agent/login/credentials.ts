@@ -18,10 +18,14 @@ export class CredentialReader {
   readonly #settings: LoginSettings;
   readonly #client: VaultClient;
   readonly #logger: Logger;
-  readonly #earlier = new Map<string, string>();
+  readonly #earlier: Map<string, string>;
 
-  /** @param client without a token */
-  constructor(settings: LoginSettings, client: VaultClient, logger: Logger) {
+  /**
+   * @param client without a token
+   * @param earlier values that were read or unwrapped, including before a reload; the reader adds to it
+   */
+  constructor(settings: LoginSettings, client: VaultClient, logger: Logger, earlier: Map<string, string>) {
+    this.#earlier = earlier;
     this.#settings = settings;
     this.#client = client;
     this.#logger = logger;
@@ -57,9 +61,10 @@ export class CredentialReader {
     const text = this.#file(key, defaultPath, removeKey, removeTargetKey);
     const wrappedAt = wrappedAtKey && config.get(wrappedAtKey);
     if (!wrappedAt) return text;
-    const unwrapped = this.#earlier.get(text) ?? (await this.#unwrap(text, wrappedAt));
+    const name = JSON.stringify([wrappedAt, text]);
+    const unwrapped = this.#earlier.get(name) ?? (await this.#unwrap(text, wrappedAt));
     // A wrapping token can be unwrapped only once.
-    this.#earlier.set(text, unwrapped);
+    this.#earlier.set(name, unwrapped);
     return unwrapped;
   }
 
@@ -76,15 +81,17 @@ export class CredentialReader {
   }
 
   #file(key: string, defaultPath = "", removeKey?: string, removeTargetKey?: string): string {
-    const { config } = this.#settings;
+    const { type, config } = this.#settings;
     const path = config.get(key) ?? defaultPath;
+    // After a reload, a value must not stand in for another file or go to another auth method.
+    const name = JSON.stringify([type, key, path]);
     const text = this.#readNow(path);
     if (text === undefined || text === "") {
-      const earlier = this.#earlier.get(key);
+      const earlier = this.#earlier.get(name);
       if (earlier !== undefined) return earlier;
       throw new Error(`${key}: ${path} ${text === undefined ? "cannot be read" : "is empty"}`);
     }
-    this.#earlier.set(key, text);
+    this.#earlier.set(name, text);
     if (removeKey !== undefined && config.get(removeKey) !== "false")
       this.#remove(path, removeKey, removeTargetKey);
     return text;

@@ -16,6 +16,10 @@ export interface SessionOptions {
   readonly settings: AgentSettings;
   readonly logger: Logger;
   readonly logins: LoginCount;
+  /** Credentials whose files may be deleted, over all reloads. */
+  readonly credentials: Map<string, string>;
+  /** The token from before a reload, in case the first login fails. */
+  readonly previousToken: string | undefined;
   /** Called when all sinks contain the token. */
   readonly onTokenWritten: () => void;
   /** Called after a new token, or a created or renewed lease. */
@@ -67,7 +71,8 @@ export class Session implements Disposable {
         logger,
         count: logins,
         onToken: (token) => this.#take(token),
-        tokenInSink: () => this.#sinks.earlier(autoAuth.sinks),
+        credentials: options.credentials,
+        previousToken: () => options.previousToken ?? this.#sinks.earlier(autoAuth.sinks),
       });
     const onDenied = (): void => this.#renewer?.recheck();
     this.#watch = new ChangeWatch({
@@ -101,6 +106,11 @@ export class Session implements Disposable {
 
   get token(): string | undefined {
     return this.#token;
+  }
+
+  /** For the session that replaces this one, even if this one never logged in. */
+  get lastToken(): string | undefined {
+    return this.#token ?? this.#options.previousToken;
   }
 
   /** Leases for the next agent of the pod, including those that no template has requested yet. */

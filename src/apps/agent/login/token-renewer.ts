@@ -30,8 +30,10 @@ export interface TokenRenewerOptions {
   readonly count: LoginCount;
   /** Called with the token of a new login, but not after a renewal. */
   readonly onToken: (token: string) => void;
-  /** The token that the previous agent has written to a sink. */
-  readonly tokenInSink?: () => string | undefined;
+  /** Credentials whose files may be deleted, over all reloads. */
+  readonly credentials: Map<string, string>;
+  /** The token from before a reload or restart, in case the first login fails. */
+  readonly previousToken?: () => string | undefined;
 }
 
 interface ActiveToken {
@@ -66,7 +68,7 @@ export class TokenRenewer {
     const { client, settings, logger } = options;
     this.#options = options;
     this.#client = this.#inNamespace(client);
-    this.#credentials = new CredentialReader(settings, this.#client, logger);
+    this.#credentials = new CredentialReader(settings, this.#client, logger, options.credentials);
     this.#backoff = new Backoff(settings.minBackoffMs, settings.maxBackoffMs);
   }
 
@@ -142,7 +144,7 @@ export class TokenRenewer {
       return active;
     } catch (error) {
       count.failures++;
-      const left = await this.#takeFromSink(error as Error);
+      const left = await this.#fallBack(error as Error);
       if (left !== undefined) return left;
       if (settings.exitsOnError) throw error;
       const hasResponse = error instanceof ApiError;
@@ -174,20 +176,20 @@ export class TokenRenewer {
   }
 
   /**
-   * After a restart the credentials may be used up, since a wrapped secret id works only once, but the
+   * After a restart or reload the credentials may be used up, since a secret ID may work only once, but the
    * previous token is often still valid. A login is tried first, because it applies the current policies of
    * the role.
    */
-  async #takeFromSink(failure: Error): Promise<ActiveToken | undefined> {
-    const { settings, logger, tokenInSink } = this.#options;
+  async #fallBack(failure: Error): Promise<ActiveToken | undefined> {
+    const { settings, logger, previousToken } = this.#options;
     if (this.#hasHadToken || settings.wrapMs !== undefined || failure instanceof TransportError)
       return undefined;
-    const token = tokenInSink?.();
+    const token = previousToken?.();
     if (token === undefined || !/^[\x21-\x7e]+$/.test(token)) return undefined;
     const active = await this.#lookUp(token).catch(() => undefined);
     if (active === undefined) return undefined;
     const life = active.ttlMs === 0 ? "forever" : formatDurationShort(active.ttlMs);
-    logger.warn(`login failed; still using the token in the sink, which is valid: ${failure.message}`, {
+    logger.warn(`login failed; still using the previous token, which is valid: ${failure.message}`, {
       token_ttl: life,
     });
     this.#backoff.reset();

@@ -163,6 +163,38 @@ test("a reload takes other templates and keeps the token; a broken one changes n
   await ended;
 });
 
+test("a reload that changes the vault block logs in with the password whose file was deleted", async () => {
+  await using place = await Place.open();
+  const agent = place.agent("");
+  const ended = agent.run();
+  try {
+    await place.holds("token", "token-1");
+    const settings = place.settings("");
+    await agent.reload({ ...settings, vault: { ...settings.vault, retries: 3 } });
+    await place.holds("token", "token-2");
+  } finally {
+    await agent.stop("SIGTERM");
+    await ended;
+  }
+});
+
+test("a reload that changes the vault block keeps the token if the credentials are used up", async () => {
+  await using place = await Place.open();
+  const agent = place.agent("");
+  const ended = agent.run();
+  try {
+    await place.holds("token", "token-1");
+    place.secrets.rejectsLogins = true;
+    rmSync(join(place.folder, "token"));
+    const settings = place.settings("");
+    await agent.reload({ ...settings, vault: { ...settings.vault, retries: 3 } });
+    await place.holds("token", "token-1");
+  } finally {
+    await agent.stop("SIGTERM");
+    await ended;
+  }
+});
+
 test("a template that fails is rendered again when a secret or a file that it reads has changed", async () => {
   await using place = await Place.open();
   place.secrets.secrets.set("a", { url: "one" });

@@ -22,6 +22,7 @@ function keeperWith(client: VaultClient, onToken: (token: string) => void): Toke
       config: new Map([["token_file_path", testFile("test-ca.pem")]]),
     },
     logger: recordingLogger(),
+    credentials: new Map(),
     count: { successes: 0, failures: 0 },
     onToken,
   });
