@@ -3,6 +3,7 @@
 import { isUtf8 } from "node:buffer";
 import type { Logger } from "#lib/base/logger.ts";
 import { lacksField, MISSING_FIELD, TemplateFile } from "./files/template-file.ts";
+import { WriteBatches } from "./files/write-batches.ts";
 import { Listeners } from "./listener/listeners.ts";
 import { Session } from "./login/session.ts";
 import type { LoginCount } from "./login/token-renewer.ts";
@@ -22,6 +23,7 @@ export class Agent {
   #supervisor: Supervisor | undefined;
   #templates: readonly LiveTemplate[];
   readonly #heap = new HeapLimiter();
+  readonly #batches = new WriteBatches();
   readonly #logins: LoginCount = { successes: 0, failures: 0 };
   readonly #credentials = new Map<string, string>();
   readonly #environment = new Map<string, string>();
@@ -178,7 +180,7 @@ export class Agent {
     });
     const files = settings.templates.map((template) => {
       const { source, destination, wait } = template;
-      const file = new TemplateFile(template, settings.vault, this.#logger);
+      const file = new TemplateFile(template, settings.vault, this.#logger, this.#batches);
       const onRendered = async (output: Uint8Array): Promise<void> => {
         await file.write(output);
         this.#finished.add(template);

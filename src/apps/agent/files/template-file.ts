@@ -6,6 +6,7 @@ import { readYaml } from "#lib/templates/encodings/yaml-reader.ts";
 import { type CommandServer, runCommand } from "../process/run-command.ts";
 import type { TemplateSettings } from "../settings/template-blocks.ts";
 import { replaceFile } from "./replace-file.ts";
+import type { WriteBatches } from "./write-batches.ts";
 
 /** Go prints this text for a field that does not exist. */
 const NO_VALUE = "<no value>";
@@ -19,17 +20,34 @@ export class TemplateFile {
   readonly #settings: TemplateSettings;
   readonly #logger: Logger;
   readonly #server: CommandServer;
+  readonly #batches: WriteBatches;
 
-  /** @param server for the template's command */
-  constructor(settings: TemplateSettings, server: CommandServer, logger: Logger) {
+  /**
+   * @param server for the template's command
+   * @param batches shared by all templates
+   */
+  constructor(settings: TemplateSettings, server: CommandServer, logger: Logger, batches: WriteBatches) {
     this.#settings = settings;
     this.#server = server;
     this.#logger = logger;
+    this.#batches = batches;
   }
 
   /** Runs the command after a change. @throws Error that names the file */
   async write(output: Uint8Array): Promise<void> {
     const { destination, command } = this.#settings;
+    const batch = this.#batches.current();
+    const hasChanged = await batch.add(this.#replace(output));
+    if (!hasChanged || command === undefined) return;
+    const run = (): Promise<void> => runCommand(command, this.#server);
+    await batch.runAfterWrites(JSON.stringify(command), run).catch((error) => {
+      throw new Error(`${destination}: its command failed: ${(error as Error).message}`, { cause: error });
+    });
+  }
+
+  /** @returns whether the content changed */
+  async #replace(output: Uint8Array): Promise<boolean> {
+    const { destination } = this.#settings;
     const fault = formatProblem(destination, output);
     if (fault !== undefined && (await this.#isGoodNow())) {
       throw new Error(`${destination}: the new content ${fault}; the previous file is kept`);
@@ -38,13 +56,10 @@ export class TemplateFile {
     const hasChanged = await replaceFile(destination, output, this.#settings).catch((error) => {
       throw new Error(`${destination} cannot be written: ${(error as Error).message}`, { cause: error });
     });
-    if (!hasChanged) return;
+    if (!hasChanged) return false;
     this.#logger.info("wrote", { file: destination });
     if (lacksField(output)) this.#logger.warn(`${destination} ${MISSING_FIELD}`);
-    if (command === undefined) return;
-    await runCommand(command, this.#server).catch((error) => {
-      throw new Error(`${destination}: its command failed: ${(error as Error).message}`, { cause: error });
-    });
+    return true;
   }
 
   async #isGoodNow(): Promise<boolean> {

@@ -51,8 +51,10 @@ class Place implements AsyncDisposable {
     return new Agent(this.settings(more, login), this.log);
   }
 
-  template(name: string, contents: string): string {
-    return `template { destination = "${this.folder}/${name}" contents = ${JSON.stringify(contents)} }\n`;
+  template(name: string, contents: string, script?: string): string {
+    const exec = script ? `exec { command = ["/bin/sh", "-c", "cd ${this.folder}; ${script}"] }` : "";
+    const destination = `destination = "${this.folder}/${name}"`;
+    return `template { ${destination} contents = ${JSON.stringify(contents)} ${exec} }\n`;
   }
 
   read(name: string): string | undefined {
@@ -83,6 +85,24 @@ test("in init mode it logs in, writes token and files, and ends", async () => {
   assert.equal(place.read("password"), undefined, "the password's file is deleted once it was read");
   const login = place.vault.requests.find(({ url }) => url === "/v1/auth/userpass/login/app");
   assert.equal(login?.body, '{"password":"correct-horse"}');
+});
+
+test("a command runs after the files of all templates with the same secret are written", async () => {
+  await using place = await Place.open();
+  place.secrets.secrets.set("a", { url: "one" });
+  // Writes to one path take turns, so the key is written late.
+  const keys = place.template("key", `old ${URL_OF("a")}`).repeat(50) + place.template("key", URL_OF("a"));
+  const certificate = place.template("cert", URL_OF("a"), "cat key > seen");
+  await place.agent(`exit_after_auth = true ${certificate}${keys}`).run();
+  assert.equal(place.read("seen"), "one");
+});
+
+test("a command that templates share runs once when they change together", async () => {
+  await using place = await Place.open();
+  place.secrets.secrets.set("a", { url: "one" });
+  const templates = ["cert", "key"].map((name) => place.template(name, URL_OF("a"), "echo run >> runs"));
+  await place.agent(`exit_after_auth = true ${templates.join("")}`).run();
+  assert.equal(place.read("runs"), "run\n");
 });
 
 test("a changed secret reaches the file; the previous file is kept while the server is away", async () => {

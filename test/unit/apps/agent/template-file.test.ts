@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { TemplateFile } from "#apps/agent/files/template-file.ts";
+import { WriteBatches } from "#apps/agent/files/write-batches.ts";
 import type { CommandSettings, EnvironmentRules } from "#apps/agent/settings/template-command.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
 
@@ -40,7 +41,7 @@ function inFolder(name: string, changes: object = {}) {
     ...changes,
   };
   const log = recordingLogger();
-  const file = new TemplateFile(settings, { address: "http://vault", tls: {} }, log);
+  const file = new TemplateFile(settings, { address: "http://vault", tls: {} }, log, new WriteBatches());
   return { folder, destination, file, log, [Symbol.dispose]: () => rmSync(folder, { recursive: true }) };
 }
 
