@@ -108,13 +108,15 @@ function isRival(other: Sample, best: Sample): boolean {
   const isPipes = best.delimiter === "|";
   if (isPipes && firstLineOf(other) <= firstLineOf(best)) return true;
   const first = best.rows[0]?.cells ?? [];
-  // A comma in a name is only punctuation if other rows have none and the table is regular.
+  // A comma in a name is only punctuation if a space follows, other rows have none and the table is regular.
   const isRegular =
     firstLineOf(best) <= firstLineOf(other) && best.rows.every(({ cells }) => cells.length === first.length);
   const lacksDelimiter = ({ cells }: Row): boolean => cells.length === 1 && !cells[0]?.startsWith("#");
-  if (!isPipes && isRegular && other.rows.some(lacksDelimiter)) return false;
+  const mayBePunctuation = !isPipes && isRegular && other.rows.some(lacksDelimiter);
   const names = !isPipes && isHeader(first) ? first : best.rows.map(({ cells }) => cells[0] ?? "");
-  return names.some((name) => name.includes(other.delimiter));
+  return names.some((name) =>
+    (mayBePunctuation ? name.replaceAll(`${other.delimiter} `, "") : name).includes(other.delimiter),
+  );
 }
 
 /** Judges each delimiter by the table that it yields, since values may contain any of them. */

@@ -101,3 +101,11 @@ test("punctuation in a name does not make the delimiter ambiguous", async () => 
   ])
     assert.match(JSON.stringify((await read(text)).secrets), /:"abc123"/);
 });
+
+test("a remark with a comma does not make the commas in passwords the delimiter", async () => {
+  for (const text of [
+    "Jira;bob;pa,ss1\nTotal, 1 entry\n",
+    "HOSTS;a1,b2\n// old, unused\nDB_PASS;Zr8w,Q91m\n",
+  ])
+    await assert.rejects(read(text), { option: "delimiter", choices: [",", ";"] });
+});
