@@ -135,9 +135,12 @@ export class Session implements Disposable {
 
   /** Applies settings that need no new login: sinks, and settings for all templates. */
   use(settings: AgentSettings): void {
+    const startsWatching = needsEvents(settings) && !needsEvents(this.#settings);
     this.#settings = settings;
     this.responses.useRules(settings.templateConfig);
-    if (this.#token !== undefined) void this.#writeSinks(this.#token);
+    if (this.#token === undefined) return;
+    void this.#writeSinks(this.#token);
+    if (startsWatching) void this.#subscribe(this.#token);
   }
 
   [Symbol.dispose](): void {
@@ -158,18 +161,25 @@ export class Session implements Disposable {
 
   /** Subscribes to events first, so that no change between a read and the first event is missed. */
   async #read(token: string): Promise<void> {
-    const { exitAfterAuth, templates, envTemplates } = this.#settings;
-    if (!exitAfterAuth && templates.length + envTemplates.length > 0)
-      await this.#watch.use(this.#client.with({ token: Secret.ofText(token), retries: 0 }));
+    if (needsEvents(this.#settings)) await this.#subscribe(token);
     if (this.#stop.signal.aborted || this.#token !== token) return;
     this.responses.useToken(token, this.#earlier?.token === token ? this.#earlier.secrets : []);
     this.#earlier = undefined;
+  }
+
+  async #subscribe(token: string): Promise<void> {
+    if (this.#stop.signal.aborted) return;
+    await this.#watch.use(this.#client.with({ token: Secret.ofText(token), retries: 0 }));
   }
 
   async #writeSinks(token: string): Promise<void> {
     const isWritten = await this.#sinks.write(token, this.#settings.autoAuth?.sinks ?? []);
     if (isWritten) this.#options.onTokenWritten();
   }
+}
+
+function needsEvents({ exitAfterAuth, templates, envTemplates }: AgentSettings): boolean {
+  return !exitAfterAuth && templates.length + envTemplates.length > 0;
 }
 
 /** Presents the auth method's client certificate, if any. @throws Error for an unusable file */

@@ -215,6 +215,22 @@ test("a reload that changes the vault block keeps the token if the credentials a
   }
 });
 
+test("a reload that adds the first template subscribes to events", async () => {
+  await using place = await Place.open();
+  place.secrets.hasEvents = true;
+  place.secrets.secrets.set("a", { url: "one" });
+  const agent = place.agent("");
+  const ended = agent.run();
+  try {
+    await place.holds("token", "token-1");
+    await agent.reload(place.settings(place.template("a", URL_OF("a"))));
+    await until("it subscribes", () => place.secrets.isListenedTo || undefined);
+  } finally {
+    await agent.stop("SIGTERM");
+    await ended;
+  }
+});
+
 test("a template that fails is rendered again when a secret or a file that it reads has changed", async () => {
   await using place = await Place.open();
   place.secrets.secrets.set("a", { url: "one" });
