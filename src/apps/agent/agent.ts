@@ -31,6 +31,8 @@ export class Agent {
   readonly #stateFile: StateFile;
   #isTokenWritten = false;
   #isEnding = false;
+  /** During a reload, the new templates have no dependencies yet. */
+  #isReplacingTemplates = false;
   /** The settings of templates whose files were written at least once. */
   readonly #finished = new WeakSet<object>();
 
@@ -89,7 +91,9 @@ export class Agent {
     this.#settings = settings;
     this.#session = session;
     this.#templates = templates;
+    this.#isReplacingTemplates = true;
     await closeAll(before.templates);
+    this.#isReplacingTemplates = false;
     if (hasNewProgram) {
       await this.#supervisor?.stop();
       if (!this.#isEnding) this.#supervisor = this.#openSupervisor(settings);
@@ -231,6 +235,7 @@ export class Agent {
   }
 
   #forgetUnused(): void {
+    if (this.#isReplacingTemplates) return;
     this.#session.responses.keepOnly(
       new Set(this.#templates.flatMap(({ dependencies }) => [...dependencies])),
     );

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { setTimeout as delay } from "node:timers/promises";
+import { setTimeout as delay, setImmediate } from "node:timers/promises";
 import { Agent } from "#apps/agent/agent.ts";
 import { agentSettings } from "#test/agent-settings.ts";
 import { FakeVault } from "#test/fakes/fake-vault.ts";
@@ -225,6 +225,26 @@ test("a reload that adds the first template subscribes to events", async () => {
     await place.holds("token", "token-1");
     await agent.reload(place.settings(place.template("a", URL_OF("a"))));
     await until("it subscribes", () => place.secrets.isListenedTo || undefined);
+  } finally {
+    await agent.stop("SIGTERM");
+    await ended;
+  }
+});
+
+test("a reload while a template's command runs keeps the leases", async () => {
+  await using place = await Place.open();
+  const leased = `{{ (secret "db/creds/app").LeaseID }}`;
+  const script = "printf yes > started; until test -e done; do sleep 0.02; done";
+  const agent = place.agent(place.template("a", leased, script));
+  const ended = agent.run();
+  try {
+    await place.holds("started", "yes");
+    const reloaded = agent.reload(place.settings(place.template("b", leased)));
+    await setImmediate();
+    writeFileSync(join(place.folder, "done"), "");
+    await reloaded;
+    await until("the new template is rendered", () => place.read("b"));
+    assert.equal(place.secrets.accounts, 1);
   } finally {
     await agent.stop("SIGTERM");
     await ended;
