@@ -15,6 +15,8 @@ import { LiveTemplate } from "./secrets/live-template.ts";
 import type { AgentSettings } from "./settings/agent-settings.ts";
 import type { TemplateText } from "./settings/template-blocks.ts";
 
+const EXITING = "the agent is exiting";
+
 export class Agent {
   readonly #logger: Logger;
   readonly #end = Promise.withResolvers<number>();
@@ -77,6 +79,8 @@ export class Agent {
 
   /** Keeps the token if the login settings are the same. @throws as the constructor; nothing changes then */
   async reload(settings: AgentSettings): Promise<void> {
+    // New listeners or a new login would keep the process alive.
+    if (this.#isEnding) throw new Error(EXITING);
     const keepsMethod = methodPart(settings) === methodPart(this.#settings);
     const keepsSession =
       keepsMethod && JSON.stringify(settings.vault) === JSON.stringify(this.#settings.vault);
@@ -113,7 +117,9 @@ export class Agent {
   async #prepare(settings: AgentSettings, session: Session): Promise<readonly LiveTemplate[]> {
     const templates = this.#openTemplates(settings, session);
     await this.#listeners.use(settings);
-    return templates;
+    if (!this.#isEnding) return templates;
+    await this.#listeners.close();
+    throw new Error(EXITING);
   }
 
   signal(signal: NodeJS.Signals): void {
@@ -133,6 +139,7 @@ export class Agent {
   }
 
   async #finish(code: number): Promise<void> {
+    this.#isEnding = true;
     await this.#stateFile.close();
     this.#session[Symbol.dispose]();
     await this.#listeners.close();
@@ -143,7 +150,7 @@ export class Agent {
   #fail(error: Error): void {
     if (this.#isEnding) return;
     this.#isEnding = true;
-    this.#logger.error(`the agent is exiting: ${error.message}`);
+    this.#logger.error(`${EXITING}: ${error.message}`);
     void (this.#supervisor?.stop("SIGTERM") ?? Promise.resolve()).then(() => this.#finish(1));
   }
 

@@ -251,6 +251,16 @@ test("a reload while a template's command runs keeps the leases", async () => {
   }
 });
 
+test("a reload during shutdown is rejected", async () => {
+  await using place = await Place.open();
+  const agent = place.agent("");
+  const ended = agent.run();
+  await place.holds("token", "token-1");
+  const stopped = agent.stop("SIGTERM");
+  await assert.rejects(agent.reload(place.settings("")), /the agent is exiting/);
+  await Promise.all([stopped, ended]);
+});
+
 test("a template that fails is rendered again when a secret or a file that it reads has changed", async () => {
   await using place = await Place.open();
   place.secrets.secrets.set("a", { url: "one" });
