@@ -5,7 +5,7 @@ import type { Logger } from "#lib/base/logger.ts";
 import { lacksField, MISSING_FIELD, TemplateFile } from "./files/template-file.ts";
 import { WriteBatches } from "./files/write-batches.ts";
 import { Listeners } from "./listener/listeners.ts";
-import { Session } from "./login/session.ts";
+import { Session, type SessionOptions } from "./login/session.ts";
 import type { LoginCount } from "./login/token-renewer.ts";
 import type { AgentState } from "./persist/agent-state.ts";
 import { StateFile } from "./persist/state-file.ts";
@@ -85,7 +85,7 @@ export class Agent {
     const keepsSession =
       keepsMethod && JSON.stringify(settings.vault) === JSON.stringify(this.#settings.vault);
     const previousToken = keepsMethod ? this.#session.lastToken : undefined;
-    const session = keepsSession ? this.#session : this.#openSession(settings, previousToken);
+    const session = keepsSession ? this.#session : this.#openSession(settings, this.#session, previousToken);
     const templates = await this.#prepare(settings, session).catch((error) => {
       if (!keepsSession) session[Symbol.dispose]();
       throw error;
@@ -163,8 +163,8 @@ export class Agent {
     this.#forgetUnused();
   }
 
-  #openSession(settings: AgentSettings, previousToken?: string): Session {
-    return new Session({
+  #openSession(settings: AgentSettings, before?: Session, previousToken?: string): Session {
+    const options: SessionOptions = {
       settings,
       logger: this.#logger,
       logins: this.#logins,
@@ -176,7 +176,8 @@ export class Agent {
       },
       onGranted: () => this.#stateFile.changed(),
       onFatal: (error) => this.#fail(error),
-    });
+    };
+    return new Session(options, before);
   }
 
   #openTemplates(settings: AgentSettings, session: Session): readonly LiveTemplate[] {

@@ -41,7 +41,8 @@ export class Session implements Disposable {
   #token: string | undefined;
   #earlier: AgentState | undefined;
 
-  constructor(options: SessionOptions) {
+  /** @param before the session that this one replaces after a reload */
+  constructor(options: SessionOptions, before?: Session) {
     const { settings, logger, logins, onFatal } = options;
     const { vault, autoAuth, templateConfig } = settings;
     this.#options = options;
@@ -59,7 +60,7 @@ export class Session implements Disposable {
       headers: vault.headers,
     };
     this.#client = new VaultClient(connection);
-    this.#sinks = new TokenSinks(this.#client, logger);
+    this.#sinks = new TokenSinks(this.#client, logger, before === undefined ? undefined : before.#sinks);
     this.#renewer =
       autoAuth &&
       new TokenRenewer({

@@ -20,13 +20,17 @@ const FILE = { newPermissions: NEW_TOKEN_MODE, keepsBackup: false, makesFolders:
 export class TokenSinks {
   readonly #client: VaultClient;
   readonly #logger: Logger;
-  readonly #encryptions = new Map<string, TokenEncryption>();
+  readonly #encryptions: Map<string, TokenEncryption>;
   #stop = new AbortController();
 
-  /** @param client without a token */
-  constructor(client: VaultClient, logger: Logger) {
+  /**
+   * @param client without a token
+   * @param before the sinks before a reload, whose readers' keys stay in use
+   */
+  constructor(client: VaultClient, logger: Logger, before?: TokenSinks) {
     this.#client = client;
     this.#logger = logger;
+    this.#encryptions = before === undefined ? new Map() : before.#encryptions;
   }
 
   /** Retries. @returns whether all sinks have it; false if another call or `stop` came first */

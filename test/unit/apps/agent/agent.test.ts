@@ -261,6 +261,29 @@ test("a reload during shutdown is rejected", async () => {
   await Promise.all([stopped, ended]);
 });
 
+test("an encrypted sink keeps its reader's key across a reload that changes the vault block", async () => {
+  await using place = await Place.open();
+  const keyFile = join(place.folder, "reader.json");
+  writeFileSync(keyFile, JSON.stringify({ curve25519_public_key: Buffer.alloc(32, 9).toString("base64") }));
+  const settings = place.settings("");
+  assert.ok(settings.autoAuth);
+  const encryption = { keyFile, derivesKey: false, associatedData: "" };
+  const sinks = settings.autoAuth.sinks.map((sink) => ({ ...sink, encryption }));
+  const encrypted = { ...settings, autoAuth: { ...settings.autoAuth, sinks } };
+  const agent = new Agent(encrypted, place.log);
+  const ended = agent.run();
+  try {
+    await until("the sink is written", () => place.read("token"));
+    rmSync(keyFile);
+    rmSync(join(place.folder, "token"));
+    await agent.reload({ ...encrypted, vault: { ...settings.vault, retries: 3 } });
+    await until("the sink is written again", () => place.read("token"));
+  } finally {
+    await agent.stop("SIGTERM");
+    await ended;
+  }
+});
+
 test("a template that fails is rendered again when a secret or a file that it reads has changed", async () => {
   await using place = await Place.open();
   place.secrets.secrets.set("a", { url: "one" });
