@@ -172,7 +172,12 @@ function SessionOver() {
       {isOver && (
         <>
           <h2 id="over-title">{person.isLocked ? t.pageLocked : t.sessionOver}</h2>
-          <p>{person.name === "token" ? t.sessionOverAny : fill(t.sessionOverHint, { name: person.name })}</p>
+          {/* Without an entity, only the same token can continue. */}
+          {(person.isLocked || person.entityId !== "") && (
+            <p>
+              {person.name === "token" ? t.sessionOverAny : fill(t.sessionOverHint, { name: person.name })}
+            </p>
+          )}
           <Login />
         </>
       )}

@@ -67,11 +67,12 @@ function sessionOf(token: string, data: JsonObject): Session {
   const entityId = textOf(data.entity_id);
   const name = textOf(data.display_name) || "token";
   const home = textOf(data.namespace_path);
-  // Child tokens inherit the entity, and unrelated tokens share the name "token".
-  const user = entityId || `${name} ${textOf(data.path)}`;
+  // Without an entity, nothing shows that two tokens have the same user. Batch tokens have no accessor.
+  const user = entityId || textOf(data.accessor) || `${name} ${textOf(data.issue_time)}`;
   return {
     token,
     name,
+    // Child tokens inherit the entity, but may have fewer policies.
     identity: JSON.stringify([user, home, textsOf(data.policies).toSorted()]),
     createdAt: textOf(data.path),
     username: textOf(objectOf(data.meta).username),

@@ -123,9 +123,10 @@ test("a user sees only what is hers, also where she may not list; an ended sessi
 });
 
 test("tabs share a session: its renewal, its end, and the next log-in", { skip }, async () => {
-  const { json } = (await root.put("/v1/auth/token/create", { ttl: "1h", policies: ["root"] })).expect(200);
-  assert.ok(browser);
-  const context = await browser.newContext();
+  await put("auth/token/roles/tabs", { allowed_entity_aliases: "tabs" });
+  const create = () => root.put("/v1/auth/token/create/tabs", { ttl: "1h", entity_alias: "tabs" });
+  const { json } = (await create()).expect(200);
+  const context = await (browser ?? assert.fail("no browser")).newContext();
   context.setDefaultTimeout(60_000);
   const first = await context.newPage();
   await first.goto(`${server.address}/ui/`);
@@ -149,8 +150,7 @@ test("tabs share a session: its renewal, its end, and the next log-in", { skip }
   // A dialog may stand before the links already.
   await first.evaluate('history.pushState(null, "", "/ui/policies/"); dispatchEvent(new Event("popstate"))');
   await first.getByRole("heading", { name: "Your session has expired" }).waitFor();
-  const next = (await root.put("/v1/auth/token/create", { ttl: "1h", policies: ["root"] })).expect(200).json;
-  await logIn(first, next.auth.client_token, true);
+  await logIn(first, (await create()).expect(200).json.auth.client_token, true);
   await ended.waitFor({ state: "hidden" });
   assert.equal(await second.getByLabel("Path").inputValue(), "typed");
   await context.close();

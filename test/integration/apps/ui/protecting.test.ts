@@ -22,6 +22,13 @@ async function data(path: string): Promise<HttpResponse["json"]> {
   return (await root.get(`/v1/${path}`)).expect(200).json.data;
 }
 
+/** All of these tokens have the same entity. */
+async function tokenOfUser(policy: string): Promise<string> {
+  await put("auth/token/roles/user", { allowed_entity_aliases: "user" });
+  return (await put("auth/token/create/user", { policies: [policy], entity_alias: "user" })).auth
+    .client_token;
+}
+
 test("a mistyped token is not blamed on policies", { skip }, async () => {
   await page().clock.install();
   await page().goto(at(""));
@@ -233,9 +240,7 @@ test("what a session may do is not taken from the one before it", { skip }, asyn
   await put("sys/policies/acl/all", {
     policy: 'path "secret/*" { capabilities = ["read", "list", "update"] }',
   });
-  const tokenWith = async (policy: string): Promise<string> =>
-    (await put("auth/token/create", { policies: [policy] })).auth.client_token;
-  const [first, next] = [await tokenWith("all"), await tokenWith("all")];
+  const [first, next] = [await tokenOfUser("all"), await tokenOfUser("all")];
   const hers = await served.anotherPage();
   await hers.clock.install();
   // The page would not wait so long for this response.
@@ -300,25 +305,31 @@ for (const [button, others] of [
   });
 }
 
-test("a token with other policies does not get the locked screen", { skip }, async () => {
-  await put("secret/data/locked", { data: { password: "loaded" } });
-  await put("sys/policies/acl/reader", { policy: 'path "secret/*" { capabilities = ["read"] }' });
-  const tokenWith = async (policy: string): Promise<string> =>
-    (await put("auth/token/create", { policies: [policy] })).auth.client_token;
-  const tab = await served.anotherPage();
-  await tab.clock.install();
-  await tab.goto(at("secrets/secret/locked"));
-  await logIn(tab, await tokenWith("reader"));
-  const reveal = tab.getByRole("button", { name: "Show password" });
-  await reveal.waitFor();
-  await tab.clock.fastForward("16:00");
-  const locked = tab.getByRole("heading", { name: "Locked after inactivity" });
-  await locked.waitFor();
-  await logIn(tab, await tokenWith("default"));
-  await locked.waitFor({ state: "hidden" });
-  await tab.getByLabel(/^Account of/).waitFor();
-  assert.equal(await reveal.count(), 0);
-  await tab.close();
-});
+async function tokenWithoutEntity(policy: string): Promise<string> {
+  return (await put("auth/token/create", { policies: [policy] })).auth.client_token;
+}
+
+for (const [what, tokenWith, policy] of [
+  ["a token with other policies", tokenOfUser, "default"],
+  ["another token without an entity", tokenWithoutEntity, "reader"],
+] as const) {
+  test(`${what} does not get the locked screen`, { skip }, async () => {
+    await put("secret/data/locked", { data: { password: "loaded" } });
+    await put("sys/policies/acl/reader", { policy: 'path "secret/*" { capabilities = ["read"] }' });
+    const tab = await served.anotherPage();
+    await tab.clock.install();
+    await tab.goto(at("secrets/secret/locked"));
+    await logIn(tab, await tokenWith("reader"));
+    await press("Show password", tab);
+    await tab.clock.fastForward("16:00");
+    const locked = tab.getByRole("heading", { name: "Locked after inactivity" });
+    await locked.waitFor();
+    await logIn(tab, await tokenWith(policy));
+    await locked.waitFor({ state: "hidden" });
+    await tab.getByLabel(/^Account of/).waitFor();
+    assert.equal(await tab.getByText("loaded", { exact: true }).count(), 0);
+    await tab.close();
+  });
+}
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
