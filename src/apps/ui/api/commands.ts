@@ -19,8 +19,8 @@ function hidden(value: unknown): unknown {
   return isObject(value) ? Object.fromEntries(Object.keys(value).map((key) => [key, "…"])) : "…";
 }
 
-/** Whether a URL contains a password, and not just a placeholder for it. */
-const WITH_PASSWORD = /:\/\/[^\s/@]*:[^\s/@{]+@/;
+/** Whether a URL or connection string contains a password, and not just a placeholder for it. */
+const WITH_PASSWORD = /[\w/}]:[^\s/@{]+@|\b(password|pwd)\s*=(?!\s*['"]?\{\{)/i;
 
 function shownBody({ body, open }: Pick<RepeatableRequest, "body" | "open">): JsonObject {
   const entries = Object.entries(objectOf(body)).map(([name, value]) => {

@@ -68,4 +68,18 @@ test("a mount of secrets says how many versions it keeps", { skip }, async () =>
   assert.equal((await data("sys/mounts"))["secret/"].config.max_lease_ttl, 0);
 });
 
+async function runCommand(command: string): Promise<void> {
+  const line = page().getByRole("textbox", { name: "Command" });
+  if (!(await line.isVisible())) await page().getByText("Command line", { exact: true }).click();
+  await line.fill(command);
+  await line.press("Enter");
+}
+
+test("shell commands omit the values that were typed in the command line", { skip }, async () => {
+  await open("tools/");
+  await runCommand("write cubbyhole/aws secret_key=hunter2");
+  await page().getByText("As shell commands").click();
+  assert.doesNotMatch(await page().getByText("vault write cubbyhole/aws").innerText(), /hunter2/);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

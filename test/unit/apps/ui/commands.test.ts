@@ -13,3 +13,14 @@ test("a value that the CLI would read from a file or standard input is sent as J
 test("a query that the CLI would read from a file has no CLI command", () => {
   assert.equal(asCommand({ method: "GET", path: "sys/internal/ui/secrets", query: { text: "@team" } }), "");
 });
+
+test("a connection string is masked only if it contains a password", () => {
+  const open = ["connection_url"];
+  for (const form of ["postgres://u:PW@db/app", "u:PW@tcp(db)/", "host=db password=PW", "server=db;Pwd=PW"]) {
+    const shown = (password: string): boolean => {
+      const body = { connection_url: form.replace("PW", password) };
+      return asCommand({ method: "POST", path: "database/config/a", body, open }).includes(password);
+    };
+    assert.deepEqual([shown("hunter2"), shown("{{password}}")], [false, true], form);
+  }
+});

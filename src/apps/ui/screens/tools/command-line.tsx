@@ -79,7 +79,8 @@ function Lines() {
       back.current = 0;
       const { request } = command;
       if (request && !(await confirmLoss(command, mounts))) return;
-      const response = request && (await send(request));
+      // Any typed value may be secret, whatever its name.
+      const response = request && (await send({ ...request, open: [] }));
       const number = (done.value.at(-1)?.number ?? 0) + 1;
       const one = { number, command, response, isSecret: isSecret(mounts, request?.path ?? "") };
       done.set([...done.value, one].slice(-MAX_LINES));
