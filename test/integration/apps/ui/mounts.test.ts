@@ -82,4 +82,23 @@ test("shell commands omit the values that were typed in the command line", { ski
   assert.doesNotMatch(await page().getByText("vault write cubbyhole/aws").innerText(), /hunter2/);
 });
 
+test("a token that was looked up is masked", { skip }, async () => {
+  const { auth } = (await root.put("/v1/auth/token/create", {})).expect(200).json;
+  await runCommand(`write auth/token/lookup token=${auth.client_token}`);
+  await shown(auth.accessor);
+  assert.equal(await page().getByText(auth.client_token).count(), 0);
+});
+
+test("the command line masks unwrapped values", { skip }, async () => {
+  const response = await fetch(`${place.address}/v1/sys/wrapping/wrap`, {
+    method: "POST",
+    headers: { "X-Vault-Token": "root", "X-Vault-Wrap-TTL": "5m" },
+    body: JSON.stringify({ wifi: "hunter2" }),
+  });
+  const { wrap_info }: HttpResponse["json"] = await response.json();
+  await runCommand(`write sys/wrapping/unwrap token=${wrap_info.token}`);
+  await shown("wifi");
+  assert.equal(await page().getByText("hunter2").count(), 0);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -13,7 +13,8 @@ import type { ApiField } from "./open-api.ts";
 
 const SECRET =
   /(password|passphrase|secret|private|token$|plaintext|credential|_key$|jwt$|^(key|otp|code|barcode|backup|bindpass)$)/i;
-const SECRET_TEXT = /PRIVATE KEY-----|^otpauth:/;
+/** A token lookup returns the token as `id`. */
+const SECRET_TEXT = /PRIVATE KEY-----|^otpauth:|^(hv)?[sbr]\.[\w-]{24}/;
 /** Exported keys and key shares. Lists of names and of key versions are also called `keys`. */
 const KEYS = /^(recovery_)?keys(_base64)?$/;
 const ENCODED = /^[\w+/=]{24,}$/;

@@ -148,7 +148,8 @@ function ResponseText({ command: { request, field }, response, isSecret }: Respo
   if (Object.keys(body).length === 0) return <p>{t.isDone}</p>;
   const shown = chosen(isObject(body.auth) ? body.auth : data, field);
   // A single field was requested by name.
-  if (isSecret && request?.method === "GET") return <ValueList data={shown} isShown={field !== ""} />;
+  if ((isSecret && request?.method === "GET") || request?.path === "sys/wrapping/unwrap")
+    return <ValueList data={shown} isShown={field !== ""} />;
   return <ValuesView data={shown} isPlain />;
 }
 
