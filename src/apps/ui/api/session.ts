@@ -25,6 +25,8 @@ export interface Session {
   /** By `performance.now()`; `undefined` if the token does not expire. */
   readonly endsAtMs: number | undefined;
   readonly isRenewable: boolean;
+  /** Whether it survives the revocation of any other token. */
+  readonly isOrphan: boolean;
   /** Whether the token has expired. The screen is kept until the user logs in again. */
   readonly isOver: boolean;
   /** Locked by the idle timeout. */
@@ -82,6 +84,7 @@ function sessionOf(token: string, data: JsonObject): Session {
     home,
     endsAtMs: ttl > 0 ? performance.now() + ttl * 1000 : undefined,
     isRenewable: data.renewable === true,
+    isOrphan: data.orphan === true,
     isOver: false,
     isLocked: false,
   };

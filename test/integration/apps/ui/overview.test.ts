@@ -257,6 +257,13 @@ test("the first steps are ticked one by one, until the root token is revoked", {
   await press("Create the user", steps);
   await steps.locator("li.done", { hasText: "Create an administrator" }).waitFor();
   assert.deepEqual(await axeFindings(page()), []);
+  // Revoking its parent would leave the remaining root tokens valid.
+  const child = await place.anotherPage();
+  await child.goto(`${address}/ui/`);
+  await logIn(child, (await root.put("/v1/auth/token/create", {})).expect(200).json.auth.client_token);
+  await child.getByText("First steps").click();
+  await child.getByText("your token has a parent").waitFor();
+  await child.close();
   await put("sys/audit/file", { type: "file", options: { file_path: "discard" } });
   await open("cluster/");
   const loading = page().waitForEvent("download");

@@ -127,6 +127,8 @@ function OwnLogin({ onDone }: { onDone(): void }) {
 }
 
 function RevokeRoot({ accessors, onDone }: { accessors: readonly string[]; onDone(): void }) {
+  // The parent may be one of the root tokens, and the remaining requests would fail without it.
+  if (!session.value?.isOrphan) return <p>{t.stepRootOrphan}</p>;
   const isOwn = session.value !== undefined && accessors.includes(session.value.accessor);
   const revoke = async (): Promise<void> => {
     const question = `${t.revokeRootQuestion} ${isOwn ? t.revokeOwnRoot : ""}`;
