@@ -25,7 +25,9 @@ export const serviceFields = {
   name: text("Name of the service."),
   template: setting(
     "template",
-    text("Template that supplies default settings, such as github. `LIST templates` lists them."),
+    text(
+      "Template that supplies default settings, such as github. Changing it resets the hosts and the other settings that it supplies. `LIST templates` lists them.",
+    ),
     {
       take: (name) =>
         name === "" || Object.hasOwn(TEMPLATES, name) ? name : throwInvalid("template: unknown"),

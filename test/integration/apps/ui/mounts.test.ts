@@ -101,4 +101,18 @@ test("the command line masks unwrapped values", { skip }, async () => {
   assert.equal(await page().getByText("hunter2").count(), 0);
 });
 
+test("a new template of a broker service replaces its hosts", { skip }, async () => {
+  await put("sys/mounts/broker", { type: "broker" });
+  await put("broker/services/api", { template: "github", source: "secret/data/api" });
+  await open("tools/");
+  await page().reload();
+  await logIn(page(), "root");
+  await open("secrets/broker/services/api");
+  await press("Change");
+  await page().getByRole("combobox", { name: "Template", exact: true }).selectOption("openai");
+  await press("Save");
+  await shown("Saved.");
+  assert.deepEqual((await data("broker/services/api")).hosts, ["api.openai.com"]);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -237,15 +237,19 @@ function isOpen({ name, isSensitive }: ApiField): boolean {
   return !isSensitive && !HOLDS_SECRETS.test(name);
 }
 
+/** Paths that keep omitted fields. Unchanged ones would override the settings of a new broker template. */
+const PARTIAL = /^services\/\{name\}$/;
+
 /** Reads the object again, since it may have changed while the form was open. */
-async function current({ read }: ApiPath, written: string, input: Input): Promise<Input> {
+async function current({ read, template }: ApiPath, written: string, input: Input): Promise<Input> {
   if (!input.stored) return input;
   // A key's `config` is read at the key, and changes only the fields that it gets.
   const path = read === undefined ? written.replace(/\/config$/, "") : written;
   try {
     const found = await unless([404], send({ ...readOf(path), isQuiet: true }));
     if (!found) throw new Error(fill(t.changedMeanwhile, { name: path }));
-    return { ...rebased(input, storedIn(found)), ...(read === undefined && { stored: undefined }) };
+    const isPartial = read === undefined || PARTIAL.test(template);
+    return { ...rebased(input, storedIn(found)), ...(isPartial && { stored: undefined }) };
   } catch (error) {
     // The next form starts with the current values.
     if (error instanceof InputError) announceChange();
