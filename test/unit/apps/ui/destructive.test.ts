@@ -49,6 +49,7 @@ test("it also asks before replacing keys or moving data, but not before creating
     "keys/:name/set-certificate",
     "rekey-recovery-key/update",
     "rekey/verify",
+    "releases/:application/:cluster/:namespace",
   ])
     assert.ok(asked.has(pattern), pattern);
   for (const pattern of ["issue/:role", "encrypt/:name", "role/:role_name/secret-id", "unseal", "create"])

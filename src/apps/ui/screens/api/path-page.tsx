@@ -17,7 +17,7 @@ import { announceChange, type Loaded, useChanges, useLoaded } from "../../state/
 import { fill, t } from "../../texts/texts.ts";
 import { isKv } from "../secrets/kv.ts";
 import { Collection } from "./collection.tsx";
-import { isStored } from "./destructive.ts";
+import { isDestructive, isStored } from "./destructive.ts";
 import { readOf, storedIn } from "./field-values.ts";
 import { filled, itemOf, knownPart, type Match } from "./match.ts";
 import type { ApiPath } from "./open-api.ts";
@@ -156,7 +156,7 @@ function Stored(props: StoredProps) {
       path={changing}
       values={values}
       stored={data}
-      {...((data || isStored(path)) && { title: t.settings, action: t.save })}
+      {...((data || isStored(path)) && !isDestructive(path) && { title: t.settings, action: t.save })}
       {...(data && { onCancel: () => setChanging(false) })}
       onSent={({ status }) => {
         announceChange();
