@@ -55,3 +55,11 @@ test("settings show where they come from; a change is compared, released and tak
   await shown("Nothing has changed since the last release.");
   assert.deepEqual(complaints, []);
 });
+
+test("a canary release is marked", { skip }, async () => {
+  await write("items/shop/default/database/pool", { value: "90" });
+  await write("releases/shop/default/database", { addresses: "10.0.0.0/28" });
+  await page().getByLabel("Application", { exact: true }).selectOption("platform");
+  await page().getByLabel("Application", { exact: true }).selectOption("shop");
+  await shown("canary", panel("Releases"));
+});

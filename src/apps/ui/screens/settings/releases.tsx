@@ -122,10 +122,11 @@ export function HistoryPart({ mount, place, changes, onChange }: SettingsPartPro
     <Panel title={t.settingsHistory}>
       <Failure error={action.error} />
       <dl class="values">
-        {releases.map(({ release, title, comment, author, created_time: time, active }) => (
+        {releases.map(({ release, kind, title, comment, author, created_time: time, active }) => (
           <div key={numberOf(release)}>
             <dt>
-              {numberOf(release)} {active === true && <span class="tag good">{t.settingsInUse}</span>}
+              {numberOf(release)} {active === true && <span class="tag good">{t.settingsInUse}</span>}{" "}
+              {kind === "canary" && <span class="tag">{t.settingsCanary}</span>}
             </dt>
             <dd>
               <div class="panel-head">
