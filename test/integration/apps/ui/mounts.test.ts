@@ -115,4 +115,12 @@ test("a new template of a broker service replaces its hosts", { skip }, async ()
   assert.deepEqual((await data("broker/services/api")).hosts, ["api.openai.com"]);
 });
 
+test("an unchanged save in the API explorer keeps inherited TTLs", { skip }, async () => {
+  await open("tools/api/sys/mounts/secret/tune");
+  await press("Change");
+  await press("Save");
+  await shown("Saved.");
+  assert.equal((await data("sys/mounts"))["secret/"].config.max_lease_ttl, 0);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -237,8 +237,11 @@ function isOpen({ name, isSensitive }: ApiField): boolean {
   return !isSensitive && !HOLDS_SECRETS.test(name);
 }
 
-/** Paths that keep omitted fields. Unchanged ones would override the settings of a new broker template. */
-const PARTIAL = /^services\/\{name\}$/;
+/**
+ * Paths that keep omitted fields. Unchanged ones would override the settings of a new broker template, or
+ * store the TTLs that a mount inherits.
+ */
+const PARTIAL = /^services\/\{name\}$|\/tune$/;
 
 /** Reads the object again, since it may have changed while the form was open. */
 async function current({ read, template }: ApiPath, written: string, input: Input): Promise<Input> {
