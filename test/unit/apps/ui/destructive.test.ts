@@ -155,3 +155,10 @@ test("a form that overwrites what it cannot read asks first", () => {
     ["users/{username}/password", "keys/{name}/config"],
   );
 });
+
+test("keeping fewer snapshots asks first", () => {
+  const [form = assert.fail("no forms")] = FORMS;
+  const lossAt = (retain: string) =>
+    lossOf("system", form, { fields: [], typed: { retain }, before: { retain: "9" }, stored: {} });
+  assert.deepEqual([lossAt("1"), lossAt("10")], ["fewerSnapshotsQuestion", undefined]);
+});

@@ -49,7 +49,8 @@ export function lowersVersionLimit(from: number, to: number): boolean {
   return to !== from && to < (from || DEFAULT_VERSIONS);
 }
 
-type LossQuestion = `${"replaceAccount" | "rotateSigningKey" | "forgetAccounts" | "fewerVersions"}Question`;
+type LossQuestion =
+  `${"replaceAccount" | "rotateSigningKey" | "forgetAccounts" | "fewerVersions" | "fewerSnapshots"}Question`;
 
 /** The text that names what a change of stored settings destroys as a side effect. */
 export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQuestion | undefined {
@@ -65,6 +66,7 @@ export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQu
     linesOf(before.service_account_names ?? "").some((one) => !kept.includes(one))
   )
     return "forgetAccountsQuestion";
+  if (Number(typed.retain) < Number(before.retain)) return "fewerSnapshotsQuestion";
   const [from = 0, to = 0] = [before, typed].map(({ max_versions }) => Number(max_versions ?? 0));
   return lowersVersionLimit(from, to) ? "fewerVersionsQuestion" : undefined;
 }
