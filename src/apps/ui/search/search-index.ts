@@ -6,6 +6,7 @@ import { ApiError, send } from "../api/client.ts";
 import { type JsonObject, objectOf, textOf, textsOf } from "../api/json.ts";
 import { fetchList } from "../api/read.ts";
 import { pathsOf } from "../screens/api/description.ts";
+import { overwritesUnread } from "../screens/api/destructive.ts";
 import { itemOf } from "../screens/api/match.ts";
 import type { ApiPath } from "../screens/api/open-api.ts";
 import { fitsInPath } from "../screens/identity/names.ts";
@@ -83,6 +84,7 @@ class IndexUpdate {
       this.#list("group", "identity/group/name", "access/identity/group/name/"),
       this.#settings({ path: "sys/", type: "system" }, "cluster/"),
       this.#settings({ path: "identity/", type: "identity" }, "access/"),
+      this.#settings({ path: "auth/token/", type: "token" }, "tools/api/"),
       secrets.then(() => this.#namedByPolicies(all)),
     ]);
     await this.#lists(all);
@@ -146,20 +148,27 @@ class IndexUpdate {
     await ignoringRejections(async () => {
       const paths = await pathsOf(base);
       const all = paths.flatMap((one) => {
-        const { template, read, write, list } = one;
-        if (template.includes("{") || !(list ?? (read && write))) return [];
+        const { template, list } = one;
+        const right = rightFor(one);
+        if (!right) return [];
         const path = template.replace(/\/$/, "");
         const summary = lists.find(({ folder }) => folder === path)?.title ?? one.summary;
         const isList = list !== undefined;
         // A PKI role's page also has the form that issues certificates.
         const issuing = paths.filter((other) => path === "roles" && other.template === "issue/{role}");
-        const forms = [(isList && itemOf(paths, path)) || one, ...issuing];
+        const item = (isList && itemOf(paths, path)) || one;
+        // A transit key is changed at its `config` path.
+        const forms = [
+          item,
+          ...issuing,
+          ...paths.filter((other) => other.template === `${item.template}/config`),
+        ];
         const terms = forms.map((form) => termsOf(form, type)).join("");
         return [
           {
             path,
             name: isList ? `${path}/` : path,
-            right: isList ? "list" : "read",
+            right,
             summary,
             terms,
           } as const,
@@ -263,6 +272,14 @@ class IndexUpdate {
       }
     });
   }
+}
+
+/** The capability that opens a list or a settings page; `undefined` for other paths. */
+function rightFor(path: ApiPath): "list" | "read" | "write" | undefined {
+  if (path.template.includes("{")) return undefined;
+  if (path.list !== undefined) return "list";
+  if (overwritesUnread(path)) return "write";
+  return path.read && path.write ? "read" : undefined;
 }
 
 /** The labels and API names of a form's fields, and the singular of its path. */

@@ -123,4 +123,23 @@ test("an unchanged save in the API explorer keeps inherited TTLs", { skip }, asy
   assert.equal((await data("sys/mounts"))["secret/"].config.max_lease_ttl, 0);
 });
 
+test("search finds the fields of key settings, write-only settings and token roles", { skip }, async () => {
+  for (const type of ["transit", "rabbitmq"]) await put(`sys/mounts/${type}`, { type });
+  await page().reload();
+  await logIn(page(), "root");
+  await page()
+    .getByLabel(/^Account of/)
+    .waitFor();
+  for (const [field, name] of [
+    ["deletion_allowed", "transit/keys/"],
+    ["connection_uri", "rabbitmq/config/connection"],
+    ["allowed_policies", "auth/token/roles/"],
+  ] as const) {
+    await page()
+      .getByRole("combobox", { name: /^Search/ })
+      .fill(field);
+    await page().getByRole("option", { name }).waitFor();
+  }
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
