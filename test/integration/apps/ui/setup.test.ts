@@ -104,6 +104,13 @@ test("LDAP is tested with a login and with a role, and neither leaves a credenti
   assert.deepEqual(Object.keys((await revocation).postDataJSON()), ["lease_id"]);
   await shown("The connection works.");
   (await root.get("/v1/sys/leases/lookup/ldap/creds/app?list=true")).expect(404);
+
+  // A failed revocation names the lease.
+  const rejection = { status: 400, json: { errors: ["rejected"] } };
+  await page().route("**/sys/leases/revoke", (route) => route.fulfill(rejection), { times: 1 });
+  await press("Test", panel("Connection test"));
+  await shown(/remain valid until you revoke the lease ldap\/creds\/app\//);
+  await put("sys/leases/revoke-prefix/ldap", {});
 });
 
 test("the LDAP secrets engine accepts any user attribute", { skip }, async () => {

@@ -7,7 +7,7 @@ import { ActionButton } from "../../parts/action-button.tsx";
 import { Choice, Field, optionsOf } from "../../parts/field.tsx";
 import { Link } from "../../parts/link.tsx";
 import { May, useMay } from "../../parts/may.tsx";
-import { Notice } from "../../parts/notice.tsx";
+import { messageOf, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import { useKnownNames } from "../../state/known-names.ts";
@@ -121,7 +121,10 @@ function CredentialsTest({ mount, roles, base }: { mount: Mount; roles: string; 
     setWorks(undefined);
     const { lease_id } = (await send(await credentialsRequest(mount, `${roles}/${role}`, role))).body;
     // Revocation is synchronous by default, and `allowed_parameters` may not include `sync`.
-    if (lease_id) await send({ method: "POST", path: REVOKE, body: { lease_id } });
+    if (lease_id)
+      await send({ method: "POST", path: REVOKE, body: { lease_id } }).catch((error: unknown) => {
+        throw new Error(`${fill(t.testLeaseStays, { id: textOf(lease_id) })} ${messageOf(error)}`);
+      });
     setWorks(true);
   };
   return (
