@@ -198,4 +198,12 @@ test("a secret is not moved to the cubbyhole", { skip }, async () => {
   assert.equal(await readValue("lasting"), "kept");
 });
 
+test("a comparison proposes the shortest names, and finds a secret without keys", { skip }, async () => {
+  for (const stage of ["dev", "dev-eu", "prod"]) await put(`stages/${stage}/empty`, {});
+  await open("secrets/secret/stages/");
+  await press("Compare environments");
+  await press("Compare");
+  await shown("same as dev/");
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -24,7 +24,13 @@ const STAGES = ["dev", "test", "qa", "uat", "stag", "preprod", "prod"];
 export function stagesIn(names: readonly string[]): readonly string[] {
   const folders = names.filter((name) => name.endsWith("/"));
   const stages = (all: readonly string[]): readonly string[] =>
-    STAGES.flatMap((stage) => all.find((name) => name.toLowerCase().startsWith(stage)) ?? []);
+    STAGES.flatMap((stage) =>
+      all
+        .filter((name) => name.toLowerCase().startsWith(stage))
+        // Prefers `dev/` to `dev-eu/`.
+        .sort((a, b) => a.length - b.length)
+        .slice(0, 1),
+    );
   return stages(stages(folders).length > 0 ? folders : names).slice(-MAX_COLUMNS);
 }
 

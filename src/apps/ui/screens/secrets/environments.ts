@@ -87,6 +87,8 @@ function keysOf(secret: string, contents: readonly Content[]): readonly Compared
   const keys = new Set(contents.flatMap((one) => (typeof one === "string" ? [] : Object.keys(one))));
   const cellOf = (content: Content, key: string): Cell => {
     if (typeof content === "string") return content;
+    // Without any key, the row compares whether the secret exists.
+    if (keys.size === 0) return contents.findIndex((other) => typeof other !== "string");
     if (!Object.hasOwn(content, key)) return "missing";
     const value = canonical(content[key]);
     return contents.findIndex(
