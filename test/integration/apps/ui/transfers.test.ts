@@ -206,4 +206,16 @@ test("a comparison proposes the shortest names, and finds a secret without keys"
   await shown("same as dev/");
 });
 
+test("a move that cannot delete its source mentions the copy", { skip }, async () => {
+  await put("stuck", { value: "a" });
+  await open("secrets/secret/stuck");
+  await page().route("**/secret/metadata/stuck", (route) =>
+    route.request().method() === "DELETE"
+      ? route.fulfill({ status: 400, json: { errors: ["rejected"] } })
+      : route.continue(),
+  );
+  await move("secret/freed");
+  await shown(/^Copied to secret\/freed, but/);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

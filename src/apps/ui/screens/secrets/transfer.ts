@@ -5,6 +5,7 @@ import { send } from "../../api/client.ts";
 import { forEachParallel } from "../../api/concurrency.ts";
 import { isSame, type JsonObject } from "../../api/json.ts";
 import { confirmed, withNames } from "../../parts/confirm.tsx";
+import { messageOf } from "../../parts/notice.tsx";
 import { existsError } from "../../parts/safe-write.ts";
 import { isAllowedNow } from "../../state/capabilities.ts";
 import { findMount } from "../../state/find-mount.ts";
@@ -78,7 +79,11 @@ export async function transfer(
     if (secret) copied.set(name, secret);
   });
   const deleted = names.filter((name) => !copied.has(name));
-  const changed = asked.moves ? await removeUnchanged(asked.from, copied, options.signal) : [];
+  const changed = await removeUnchanged(asked.from, asked.moves ? copied : new Map(), options.signal).catch(
+    (error: unknown) => {
+      throw new Error(`${fill(t.copiedOnly, { to: asked.to })} ${messageOf(error)}`);
+    },
+  );
   const left = [
     ...(deleted.length > 0 ? [fill(t.deletedStay, { names: deleted.join(", ") })] : []),
     ...(changed.length > 0 ? [fill(t.changedStay, { names: changed.join(", ") })] : []),
