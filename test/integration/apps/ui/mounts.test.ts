@@ -142,4 +142,18 @@ test("search finds the fields of key settings, write-only settings and token rol
   }
 });
 
+test("the expiry page stops loading if the certificates cannot be listed", { skip }, async () => {
+  await put("sys/mounts/pki", { type: "pki" });
+  const tab = await place.anotherPage();
+  await tab.route("**/pki/issuers?*", (route) =>
+    route.fulfill({ status: 400, json: { errors: ["rejected"] } }),
+  );
+  await tab.route("**/ui/secrets?*", (route) => route.fulfill({ json: { data: {} } }));
+  await tab.goto(at("cluster/ending/"));
+  await logIn(tab, "root");
+  await tab.getByRole("alert").waitFor();
+  await tab.getByText("Loading…").waitFor({ state: "hidden" });
+  await tab.close();
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

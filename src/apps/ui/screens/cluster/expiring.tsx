@@ -132,6 +132,7 @@ function ExpiringTables({ found: { items, checked }, secrets }: ExpiringListProp
     `${name} ${owner}`.toLowerCase().includes(typed.toLowerCase()),
   );
   const isWhole = certificates.value !== undefined && secrets.value !== undefined;
+  const error = certificates.error ?? secrets.error;
   return (
     <>
       {all.length > MAX_OLD && (
@@ -147,8 +148,8 @@ function ExpiringTables({ found: { items, checked }, secrets }: ExpiringListProp
       <ExpiringTable title={t.upcoming} items={shown.filter((one) => !hasExpired(one))} most={MAX_OLD} />
       {isWhole && shown.length === 0 && <p class="empty">{typed ? t.nothingFiltered : t.noneEndsSoon}</p>}
       <p class="hint">{t.secretDateHint}</p>
-      <Failure error={certificates.error ?? secrets.error} />
-      {!isWhole && checked === 0 && <Waiting />}
+      <Failure error={error} />
+      {!isWhole && checked === 0 && error === undefined && <Waiting />}
       {!secrets.value && checked > 0 && (
         <p class="hint" role="status">
           {fill(t.secretsChecked, { count: numberText(checked) })}
