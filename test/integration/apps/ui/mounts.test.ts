@@ -156,4 +156,13 @@ test("the expiry page stops loading if the certificates cannot be listed", { ski
   await tab.close();
 });
 
+test("a rotation that is due before the expiry makes a secret overdue", { skip }, async () => {
+  await put("secret/data/late", { data: { a: "1" } });
+  await put("secret/metadata/late", {
+    custom_metadata: { expires_at: "2125-01-01", rotation_due: "2020-01-01" },
+  });
+  await open("cluster/ending/");
+  await page().getByRole("table", { name: "Overdue" }).getByText("secret/late").waitFor();
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -184,7 +184,11 @@ export function datedIn(mount: string, info: JsonObject): readonly ExpiringItem[
 export function deadlineOf(words: JsonObject): string | undefined {
   const isDate = (text: string): boolean => DATE.test(text) && !Number.isNaN(Date.parse(text));
   const dated = Object.keys(words).filter((word) => !PAST.test(word) && isDate(textOf(words[word])));
-  const [key] = DEADLINES.flatMap((deadline) => dated.filter((word) => deadline.test(word)));
+  const [first] = DEADLINES.flatMap((deadline) => dated.filter((word) => deadline.test(word)));
+  // A rotation can be due long before the secret expires.
+  const [key] = dated
+    .filter((word) => word === first || /due/i.test(word))
+    .sort((a, b) => Date.parse(textOf(words[a])) - Date.parse(textOf(words[b])));
   // Without a time, the date would be parsed as midnight UTC, which is the previous day in the west.
   // The server's notices use UTC for `expires_at`.
   return key && textOf(words[key]).replace(DAY, `$&${END_OF_DAY}${key === "expires_at" ? "Z" : ""}`);
