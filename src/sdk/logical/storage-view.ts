@@ -37,7 +37,7 @@ export interface StorageView extends ReadStorageView {
   touch(key: string): void;
   below(prefix: string): StorageView;
   /** Identifies what these writes affect, if the request does not, in case a DR failover loses them. */
-  noteTarget(type: "serial_number" | "secret_id_accessor", id: string): void;
+  noteTarget(type: "serial_number" | "secret_id_accessor" | "unique_identifier", id: string): void;
 }
 
 export interface JobStarter {

@@ -258,6 +258,7 @@ export class ObjectStore {
         if (name.name === "Name" && !isDefaultName(name) && now.has(indexKey(name, id)))
           claims.push(claimKey(name));
       storage.write(objectRecord, objectKey(id), object);
+      storage.noteTarget("unique_identifier", id);
     }
     for (const key of claims.length > MAX_CLAIMS ? [CLAIM_OF_ALL_NAMES] : claims)
       storage.write(indexRecord, key, NOTHING);

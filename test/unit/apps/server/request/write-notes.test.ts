@@ -5,9 +5,11 @@ import { type HostedMountsInput, hostedServices } from "#apps/server/request/plu
 import { StoredLocks } from "#core/lockout/stored-locks.ts";
 import { writeOriginOf } from "#core/pipeline/attempt.ts";
 import type { RoutedRequest } from "#core/pipeline/routed-request.ts";
+import { viewsOfMount } from "#core/state/mount-view.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { Transactor } from "#core/state/transactor.ts";
 import { REQUEST_NOTE } from "#core/state/write-note.ts";
+import { ObjectStore } from "#engines/kmip/objects/object-store.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 
@@ -51,4 +53,20 @@ test("a node's internal request counts as background work, but a KMIP request do
     writeOriginOf({ request: { path, isFromNode: true } } as unknown as RoutedRequest).request?.path;
   assert.equal(notedPath("sys/internal/site-root-key"), undefined);
   assert.equal(notedPath("kmip/message/create"), "kmip/message/create");
+});
+
+test("a KMIP write names the objects that it changed", async () => {
+  const { notes, thread } = await noting();
+  const request = { path: "kmip/message/7/revoke", operation: "update" };
+  await thread.transactor.run(
+    async (transaction) => {
+      const { storage } = viewsOfMount(transaction, { namespace: "root", uuid: "kmip" });
+      const objects = new ObjectStore(storage, { logMs: 0, wallMs: 0 });
+      objects.put({ id: "volume-key", attributes: [], body: undefined });
+      await objects.save(storage);
+    },
+    { request },
+  );
+  const targets = [{ type: "unique_identifier", id: "volume-key" }];
+  assert.deepEqual(notes, [{ ...request, accessor: "", targets }]);
 });
