@@ -1,6 +1,7 @@
 // Exports KV v2 secrets with all remaining versions, in order. The API cannot set version numbers, so
 // destroyed placeholders stand in for dropped or deleted versions.
 import { isJsonObject, type JsonObject, objectOf, parseJson } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import {
   contentText,
@@ -12,6 +13,10 @@ import {
   type TargetWrite,
 } from "./export-item.ts";
 
+const EARLY = ["max_versions", "custom_metadata"];
+const LATE = ["cas_required", "delete_version_after"];
+const DEFAULT_MAX_VERSIONS = 10;
+
 export async function* versionedSecrets(route: ExportRoute): AsyncGenerator<ExportItem> {
   const { source, path, isNew } = route;
   const config = isNew ? dataOf(await source.read(`${path}config`)) : {};
@@ -19,6 +24,7 @@ export async function* versionedSecrets(route: ExportRoute): AsyncGenerator<Expo
   // Set before the secrets, or versions get lost. Settings that block or delete writes come last.
   if (config.max_versions)
     yield { ...settings, writes: [put(`${path}config`, { max_versions: config.max_versions })] };
+  if (!isNew) yield* settingsOfExistingMount(route, settings);
   for await (const name of pathsBelow(source, `${path}metadata/`)) {
     const item = await secretAt(route, name);
     if (item) yield item;
@@ -27,18 +33,62 @@ export async function* versionedSecrets(route: ExportRoute): AsyncGenerator<Expo
   if (late) yield { ...settings, writes: [put(`${path}config`, late)] };
 }
 
-const EARLY = ["max_versions", "custom_metadata"];
-const LATE = ["cas_required", "delete_version_after"];
+/** Only raises `max_versions`. Any other change could block writes to the mount or delete its data. */
+async function* settingsOfExistingMount(
+  { source, target, path }: ExportRoute,
+  item: Pick<ExportItem, "kind" | "what">,
+): AsyncGenerator<ExportItem> {
+  const [config, there] = [await configOf(source, path), await configOf(target, path)];
+  if (!config || !there) {
+    yield { ...item, reason: `a token may not read ${path}config, so the target may keep fewer versions` };
+    return;
+  }
+  const [wanted, kept] = [maxVersionsOf(config), maxVersionsOf(there)];
+  if (wanted > kept)
+    yield {
+      ...item,
+      replaces: `max_versions=${kept}`,
+      writes: [put(`${path}config`, { max_versions: wanted })],
+    };
+  const missing = given(config, LATE, there);
+  if (missing)
+    yield {
+      ...item,
+      reason: `the secrets engine exists: set ${Object.keys(missing).join(" and ")} manually`,
+    };
+}
 
-function given(settings: JsonObject, names: readonly string[]): JsonObject | undefined {
-  const set = names.filter((name) => settings[name] && settings[name] !== "0s");
+/** `undefined`: permission denied. */
+async function configOf(client: VaultClient, path: string): Promise<JsonObject | undefined> {
+  try {
+    return dataOf(await client.read(`${path}config`));
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 403) return undefined;
+    throw error;
+  }
+}
+
+function maxVersionsOf(config: JsonObject): number {
+  return Number(config.max_versions ?? 0) || DEFAULT_MAX_VERSIONS;
+}
+
+/** The named settings that are set, and that differ from those `there`. */
+function given(
+  settings: JsonObject,
+  names: readonly string[],
+  there: JsonObject = {},
+): JsonObject | undefined {
+  const set = names.filter((name) => {
+    const text = contentText(settings[name] || {});
+    return text !== "{}" && text !== '"0s"' && text !== contentText(there[name] ?? null);
+  });
   return set.length === 0 ? undefined : Object.fromEntries(set.map((name) => [name, settings[name] ?? null]));
 }
 
 /** The content as text; `undefined`: deleted or destroyed. */
 type Version = string | undefined;
 
-/** `undefined`: the target already has the same latest version. */
+/** `undefined`: the target already has the same latest version and metadata. */
 async function secretAt(
   { source, target, path, isNew }: ExportRoute,
   name: string,
@@ -51,7 +101,17 @@ async function secretAt(
   const newest = numbers.at(-1);
   const newestThere = there && (await versionAt(target, `${path}data/${name}`, 0));
   const last = newest === undefined ? undefined : await read(newest);
-  if (there && newestThere === last) return undefined;
+  const item = { kind: "secrets", what: `the secret ${path}${name}` };
+  if (there && newestThere === last) {
+    const changed = given(metadata, [...EARLY, ...LATE], there);
+    return (
+      changed && {
+        ...item,
+        replaces: "different metadata",
+        writes: [put(`${path}metadata/${name}`, changed)],
+      }
+    );
+  }
   const versions: Version[] = [];
   for (const number of numbers.slice(0, -1)) versions.push(await read(number));
   if (newest !== undefined) versions.push(last);
@@ -61,8 +121,7 @@ async function secretAt(
   const current = Number(there?.current_version ?? 0);
   const [early, late] = [given(metadata, EARLY), given(metadata, LATE)];
   return {
-    kind: "secrets",
-    what: `the secret ${path}${name}`,
+    ...item,
     ...(there && known === 0 && { replaces: "a different value, which is kept as an earlier version" }),
     earlierVersions: Math.max(0, added.length - 1),
     writes: [

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { ExportItem } from "#apps/cli/commands/export/export-item.ts";
 import { exportedData } from "#apps/cli/commands/export/exported-data.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { done, ROOT, withPki } from "../../../engines/pki/pki-stage.ts";
@@ -108,4 +109,38 @@ test("an exported PKI role can be written to Coffer", async () => {
   const writes = items.at(-1)?.writes;
   assert.ok(Array.isArray(writes));
   assert.deepEqual(await done(pki.post(writes[0].path, writes[0].json)), role);
+});
+
+function exportOfExistingMount(
+  source: Readonly<Record<string, object>>,
+  target: Readonly<Record<string, object>>,
+): Promise<ExportItem[]> {
+  const mounts = { "sys/mounts": { "kv/": { type: "kv", options: { version: "2" } } } };
+  const servers = {
+    source: serverWith({ ...mounts, ...source }),
+    target: serverWith({ ...mounts, ...target }),
+  };
+  return Array.fromAsync(exportedData(servers, ["kv/"]));
+}
+
+test("export raises max_versions of an existing mount, and never lowers it", async () => {
+  const many = { "kv/config": { max_versions: 30 } };
+  const [raised] = await exportOfExistingMount(many, {});
+  assert.deepEqual(raised?.writes, [{ method: "PUT", path: "kv/config", json: { max_versions: 30 } }]);
+  assert.deepEqual(await exportOfExistingMount({ "kv/config": { max_versions: 2 } }, many), []);
+});
+
+test("export lists the other settings of an existing mount as not exported", async () => {
+  const [item] = await exportOfExistingMount({ "kv/config": { cas_required: true } }, {});
+  assert.match(item?.reason ?? "", /set cas_required manually/);
+});
+
+test("export writes changed metadata of a secret whose value is unchanged", async () => {
+  const secret = (metadata: object): Record<string, object> => ({
+    "kv/metadata/": { keys: ["db"] },
+    "kv/metadata/db": { versions: { 1: {} }, max_versions: 5, ...metadata },
+    "kv/data/db": { data: { password: "same" } },
+  });
+  const [item] = await exportOfExistingMount(secret({ cas_required: true, custom_metadata: {} }), secret({}));
+  assert.deepEqual(item?.writes, [{ method: "PUT", path: "kv/metadata/db", json: { cas_required: true } }]);
 });
