@@ -86,6 +86,20 @@ test("a drill tells a snapshot that can be restored from one that cannot, withou
   assert.match(wrongSeal.stderr, /the static seal cannot decrypt its root key/);
 });
 
+test("a drill with another type of seal does not blame the snapshot", async () => {
+  const file = join(cluster.folder, "other-type.hcl");
+  const { address } = cluster.node(0);
+  const transit = `seal "transit" {\naddress = "${address}"\ntoken = "t"\nkey_name = "k"\nmount_path = "transit/"\n}`;
+  const config = readFileSync(cluster.node(0).configPath, "utf8").replace(/seal "static" \{[^}]*\}/, transit);
+  writeFileSync(file, config, { mode: 0o600 });
+  const { code, stderr } = await runCommand(`operator drill -config=${file} ${archive}`);
+  assert.deepEqual(
+    [code, /^Cannot test the snapshot: .* created by a static/.test(stderr)],
+    [2, true],
+    stderr,
+  );
+});
+
 test("restoring brings all nodes back to what was saved, also behind a rotated key, and they go on from there", async () => {
   await write("kv/kept", { value: "changed since" });
   await write("kv/younger", { value: "written since" });

@@ -34,9 +34,12 @@ export interface DrillResult {
   readonly damaged: readonly string[];
 }
 
+/** The seal never tried its key, so the failure says nothing about the snapshot. */
+export class UnusableSealError extends Error {}
+
 const CACHE_BYTES = 8 * 1024 * 1024;
 
-/** @throws Error if the snapshot is unusable */
+/** @throws UnusableSealError, or Error if the snapshot is unusable */
 export async function drill({ file, parent, sealOf, monotonicMs }: DrillOptions): Promise<DrillResult> {
   const directory = await mkdtemp(join(parent, "coffer-drill-"));
   try {
@@ -65,7 +68,9 @@ async function openRootKey(store: LevelStore, sealOf: DrillOptions["sealOf"]): P
   try {
     const outcome = await seal.unwrap(wrapped.value, "root-key");
     if (outcome.kind === "unwrapped") return outcome.secret;
-    throw new Error(`the ${seal.type} seal cannot decrypt its root key: ${describeUnwrapFailure(outcome)}`);
+    const reason = `the ${seal.type} seal cannot decrypt its root key: ${describeUnwrapFailure(outcome)}`;
+    const isUntried = outcome.kind === "other-seal" || outcome.kind === "unreachable";
+    throw isUntried ? new UnusableSealError(reason) : new Error(reason);
   } finally {
     await seal.close();
   }

@@ -38,7 +38,7 @@ export const drill = defineCommand({
   async run(call) {
     // Only this command needs the server's code.
     const { configuredSeals, sealOfKeys } = await import("#apps/maintenance/drill/configured-seals.ts");
-    const { drill: tryOut } = await import("#apps/maintenance/drill/drill.ts");
+    const { drill: tryOut, UnusableSealError } = await import("#apps/maintenance/drill/drill.ts");
     const { seal, snapshotFolder } = await Promise.try(
       configuredSeals,
       call.flags.config,
@@ -61,6 +61,8 @@ export const drill = defineCommand({
       monotonicMs: () => performance.now(),
     }).catch((error: Error) => {
       if (error instanceof CliError) throw error;
+      if (error instanceof UnusableSealError)
+        throw new CliError(`Cannot test the snapshot: ${error.message}`, 2, error);
       throw new CliError(`This snapshot cannot be restored: ${error.message}`, 1, error);
     });
     const { records, bytes, writingMs, damaged } = result;
