@@ -111,10 +111,11 @@ export function allowsRequest({ methods, paths }: RequestRules, { method, path }
   if (pathProblem(path) !== undefined) return false;
   const isMethod = methods.length === 0 || methods.some((listed) => coversMethod(listed, method));
   if (!isMethod || paths.length === 0) return isMethod;
+  const usable = rulesFor(paths, path);
   const isAllowed = (reading: string, rewrite: Rewrite): boolean => {
     const rewritten = rewrite(reading);
     // Rules get the same rewrite, since they may contain a delimiter too.
-    const rules = rewritten === reading ? paths : [...paths, ...paths.map(rewrite)];
+    const rules = rewritten === reading ? usable : [...usable, ...usable.map(rewrite)];
     const matchers = rules.map(matcherOf);
     return [...new Set([rewritten, singleSlashes(rewritten)])].every((one) => {
       const parts = one.split("/");
@@ -124,6 +125,11 @@ export function allowsRequest({ methods, paths }: RequestRules, { method, path }
   return readingsOf(path)
     .flatMap(withAndWithoutHost)
     .every((reading) => REWRITES.every((rewrite) => isAllowed(reading, rewrite)));
+}
+
+/** With mixed delimiters, only a rule that allows every suffix covers all interpretations. */
+function rulesFor(rules: readonly string[], path: string): readonly string[] {
+  return hasMixedDelimiters(path) ? rules.filter((rule) => rule.endsWith("*") || rule === path) : rules;
 }
 
 /** Ignores case, empty segments, and the trailing dots and spaces that Windows servers drop. */
@@ -160,16 +166,17 @@ function looseReadingsOf(path: string): readonly string[] {
 /** @param patterns of a policy's `allowed_parameters`: as sent, with `*` at either end */
 export function allowsEveryReading(patterns: readonly string[], path: string): boolean {
   if (pathProblem(path) !== undefined) return false;
+  const usable = rulesFor(patterns, path);
   const isAllowed = (decoded: string, decodedPatterns: readonly string[]): boolean =>
     REWRITES.every((rewrite) => {
       const reading = singleSlashes(rewrite(decoded));
       return (
-        patterns.some((one) => matchesAtEnds(one, reading)) ||
+        usable.some((one) => matchesAtEnds(one, reading)) ||
         decodedPatterns.some((one) => matchesAtEnds(singleSlashes(rewrite(one)), reading))
       );
     });
   return DECODINGS.every((decode) => {
-    const decodedPatterns = patterns.map(decode);
+    const decodedPatterns = usable.map(decode);
     return withAndWithoutHost(decode(path)).every((one) => isAllowed(one, decodedPatterns));
   });
 }
@@ -177,7 +184,7 @@ export function allowsEveryReading(patterns: readonly string[], path: string): b
 /** @param patterns of a policy's `denied_parameters`: as sent or decoded, with `*` at either end */
 export function deniesSomeReading(patterns: readonly string[], path: string): boolean {
   if (pathProblem(path) !== undefined) return true;
-  if (hasAmbiguousSlashes(path)) return patterns.length > 0;
+  if (isAmbiguous(path)) return patterns.length > 0;
   const readings = looseReadingsOf(path);
   const rules = patterns.flatMap(readingsOf).flatMap((rule) => {
     const lower = rule.toLowerCase();
@@ -187,10 +194,23 @@ export function deniesSomeReading(patterns: readonly string[], path: string): bo
   return [...new Set(rules)].some((rule) => rule !== "*" && readings.some((one) => matchesAtEnds(rule, one)));
 }
 
-/**
- * Repeated decoding, a parameter or a leading host lets a server treat only some encoded slashes as
- * separators. Such a path has too many interpretations to list.
- */
+/** Whether the path has too many interpretations to list. */
+function isAmbiguous(path: string): boolean {
+  return hasAmbiguousSlashes(path) || hasMixedDelimiters(path);
+}
+
+/** Of differently written delimiters, such as `%3B` and `;`, a server may honor any subset. */
+function hasMixedDelimiters(path: string): boolean {
+  let spellings = 0;
+  let rest = path;
+  for (let round = 0; round <= MAX_DECODINGS; round++) {
+    spellings += [";", "#", "?"].filter((delimiter) => rest.includes(delimiter)).length;
+    rest = rest.replace(/[;#?]/g, "_").replace(/%[\da-f]{2}/gi, decodeByte);
+  }
+  return spellings > 1;
+}
+
+/** Repeated decoding, a parameter or a leading host lets a server honor only some encoded slashes. */
 function hasAmbiguousSlashes(path: string): boolean {
   const hasEncodedSlash = (fullyDecoded(path) ?? path).split("/").length > path.split("/").length;
   return hasEncodedSlash && /%25|%(?![\da-f]{2})|%3b|;|^\/(?:\/|%2f)/i.test(path);
@@ -201,11 +221,13 @@ export function namesRequest(patterns: readonly string[], { method, path }: Name
   if (patterns.length === 0) return false;
   if (pathProblem(path) !== undefined) return true;
   const readings = looseReadingsOf(path).map((reading) => reading.split("/"));
-  const isAmbiguous = hasAmbiguousSlashes(path);
+  const matchesAnyPath = isAmbiguous(path);
   return patterns.some((pattern) => {
     const [, wanted = "*", named = ""] = /^\s*(?:(\S+)\s+)?(\S+)\s*$/.exec(pattern) ?? [];
     if (wanted !== "*" && !coversMethod(wanted.toUpperCase(), method)) return false;
-    return isAmbiguous || readings.some(matcherOf(loosely(beforeDelimiter(asUnicode(decodedOnce(named))))));
+    return (
+      matchesAnyPath || readings.some(matcherOf(loosely(beforeDelimiter(asUnicode(decodedOnce(named))))))
+    );
   });
 }
 

@@ -149,3 +149,37 @@ describe("encoded slashes", () => {
   it("need no approval on another route", () =>
     assert.ok(!namesRequest(approve, asks("POST", "/projects/a%2Fb/notes"))));
 });
+
+describe("mixed delimiters", () => {
+  const approve = ["POST /projects/*/merge"];
+  const forms = [";", "%3B", "%3F", "%23", "%253B", "%253F"];
+  const paths = forms.flatMap((first) =>
+    forms.filter((last) => last !== first).map((last) => `/projects/7${first}/merge${last}x/y`),
+  );
+
+  it("need approval", () =>
+    assert.deepEqual(
+      paths.filter((path) => !namesRequest(approve, asks("POST", path))),
+      [],
+    ));
+
+  it("match a denied path", () =>
+    assert.deepEqual(
+      paths.filter((path) => !deniesSomeReading(["*/merge"], path)),
+      [],
+    ));
+
+  it("are not allowed by rules that cover only some interpretations", () => {
+    const rules = { methods: [], paths: ["/p/7", "/p/*/*/safe"] };
+    assert.ok(!allowsRequest(rules, asks("POST", "/p/7%3B/merge;/safe")));
+  });
+
+  it("are allowed below a prefix", () => {
+    const path = "/bucket/why%3F%231.txt";
+    assert.ok(allowsRequest({ methods: [], paths: ["/bucket/*"] }, asks("PUT", path)));
+    assert.ok(allowsEveryReading(["/bucket/*"], path));
+  });
+
+  it("do not include a repeated delimiter", () =>
+    assert.ok(!namesRequest(approve, asks("POST", "/projects/7/notes/a%3Bb%3bc"))));
+});
