@@ -44,7 +44,8 @@ export class LoadedSnapshots {
     const { thread, dataDirectory, record } = this.#options;
     const { present } = this;
     const isReplaced = source !== undefined && present?.source?.schedule === source.schedule;
-    if (this.#isLoading || (present && !isReplaced && this.problemOf(present) === ""))
+    if (this.#isLoading) throwInvalid("another snapshot is still loading: wait until it has finished");
+    if (present && !isReplaced && this.problemOf(present) === "")
       throwInvalid("a snapshot is already loaded: unload it first");
     requireUpgraded(this.#options.outdatedMembers());
     this.#isLoading = true;

@@ -56,6 +56,8 @@ export async function openStorage(
 
 /** More than a user would choose from. Older ones can still be loaded by their URL. */
 const MAX_LISTED = 100;
+/** The same as the longest run of a schedule. */
+const LOAD_HOURS = 6;
 
 /** The stored snapshots of the schedules. Both functions throw a VaultError for an unknown schedule. */
 export function scheduledSnapshots(workFolder: string, cloud: ServerCloudAccess): ScheduledSnapshots {
@@ -88,8 +90,13 @@ export function scheduledSnapshots(workFolder: string, cloud: ServerCloudAccess)
 }
 
 async function* readAndClosed(storage: SnapshotStorage, file: string): AsyncGenerator<Uint8Array> {
+  const deadline = AbortSignal.timeout(LOAD_HOURS * 3_600_000);
   try {
-    yield* storage.open(file);
+    // A transfer that stalls fails by itself, so a check between parts is enough.
+    for await (const part of storage.open(file)) {
+      if (deadline.aborted) throwInvalid(`url: reading the snapshot timed out after ${LOAD_HOURS} hours`);
+      yield part;
+    }
   } catch (error) {
     if (error instanceof VaultError) throw error;
     if ((error as NodeJS.ErrnoException).code === "ENOENT") throwInvalid("url: the snapshot does not exist");

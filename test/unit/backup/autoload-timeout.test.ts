@@ -1,8 +1,11 @@
 import assert from "node:assert/strict";
+import { buffer } from "node:stream/consumers";
 import { test } from "node:test";
+import { serverCloudAccess } from "#apps/server/request/own-cloud-identity.ts";
+import { scheduledSnapshots } from "#backup/schedule/open-storage.ts";
 import { CONFIG, STATUS, scheduleFixture } from "#test/snapshot-schedules.ts";
 
-const { scheduling, leading, inFolder } = scheduleFixture();
+const { folder, scheduling, leading, inFolder } = scheduleFixture();
 
 for (const outcome of ["fails", "hangs"])
   test(`a timeout while a snapshot loads does not blame the storage if the load ${outcome}`, async () => {
@@ -25,3 +28,15 @@ for (const outcome of ["fails", "hangs"])
       JSON.stringify(data),
     );
   });
+
+test("reading a schedule's snapshot has a deadline", async (t) => {
+  const core = await scheduling();
+  await core.post(`${CONFIG}/slow`, inFolder("slow"));
+  await leading(core).look();
+  const schedule = (await core.get(`${CONFIG}/slow`)).data;
+  const url = (await core.get(`${STATUS}/slow`)).data.last_snapshot_url;
+  const call = { transaction: { read: () => schedule } } as never;
+  const archive = await scheduledSnapshots(folder, serverCloudAccess()).open(call, "slow", url);
+  t.mock.method(AbortSignal, "timeout", () => AbortSignal.abort());
+  await assert.rejects(buffer(archive), /timed out after 6 hours/);
+});
