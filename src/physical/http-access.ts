@@ -104,7 +104,7 @@ export class HttpAccess {
       return { status: response.status, headers: response.headers, body: content };
     } catch (error) {
       this.#moveOn(at);
-      throw error;
+      throw reasonOf(error, request.signal);
     }
   }
 
@@ -128,6 +128,12 @@ function transferOf(
   };
 }
 
+/** A body that a timeout interrupts fails with only "aborted". */
+function reasonOf(error: unknown, signal: AbortSignal | undefined): unknown {
+  if (!signal?.aborted || error instanceof TransportError) return error;
+  return new Error("timed out waiting for the rest of the response", { cause: error });
+}
+
 /** Aborts a transfer that makes no progress. */
 class StallWatch {
   readonly #controller = new AbortController();
@@ -140,9 +146,13 @@ class StallWatch {
   }
 
   async *watched(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-    for await (const part of stream) {
-      yield part;
-      this.#timer.refresh();
+    try {
+      for await (const part of stream) {
+        yield part;
+        this.#timer.refresh();
+      }
+    } catch (error) {
+      throw reasonOf(error, this.signal);
     }
   }
 }

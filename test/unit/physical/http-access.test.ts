@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -30,4 +31,18 @@ test("each part of the response to an upload restarts its stall timer, as S3's b
   }
   response.end("done");
   assert.equal(utf8Text((await sent).body), "   done");
+});
+
+test("a response body that stalls is reported as a timeout", async (t) => {
+  const server = createServer((_, response) => response.write("<List"));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const addresses = [`http://127.0.0.1:${(server.address() as AddressInfo).port}`];
+  const access = new HttpAccess({ addresses, tls: {}, maxConnections: 1 });
+  t.after(() => void [access.close(), server.close()]);
+  const limit = new AbortController();
+  t.mock.method(AbortSignal, "timeout", () => limit.signal);
+  const abort = () => void setImmediate(() => limit.abort());
+  subscribe("http.client.response.finish", abort);
+  t.after(() => unsubscribe("http.client.response.finish", abort));
+  await assert.rejects(access.send({ method: "GET", target: "/" }), /timed out waiting for the rest/);
 });
