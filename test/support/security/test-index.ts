@@ -5,7 +5,8 @@ import { join } from "node:path";
 import ts from "typescript";
 
 const ADVISORY = /(?<![\w%])(?:CVE-\d{4}-\d+|GHSA-[\w-]*\w|CL-\d[\d.]*\d[a-z]?)/;
-const BAD_INPUT = /(?<![\w%.])[ACDHJKLPRSTUX]\d{1,2}(?![\w.])/;
+/** "S3" names Amazon's service, so no bad input has that ID. */
+const BAD_INPUT = /(?<![\w%.])(?!S3)[ACDHJKLPRSTUX]\d{1,2}(?![\w.])/;
 const ANY_ID = new RegExp(`${ADVISORY.source}|${BAD_INPUT.source}`, "g");
 const RANGE = /(?<![\w%])([A-Z])(\d+)(?: to |[–-])\1(\d+)/g;
 

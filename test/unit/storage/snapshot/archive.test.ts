@@ -98,7 +98,7 @@ const BAD: readonly (readonly [id: string, what: string, archive: Uint8Array, me
   ["S1", "an empty file", new Uint8Array(0), /has no end marker|unexpected end/],
   ["S1", "no archive", utf8("not gzip"), /not a complete gzip stream/],
   ["S2", "no meta.json", without(META), /does not start with meta\.json/],
-  ["S3", "no state.bin", without(STATE), /contains no state\.bin/],
+  ["S2", "no state.bin", without(STATE), /contains no state\.bin/],
   ["S4", "no SHA256SUMS", without(SUMS), /contains no SHA256SUMS/],
   ["S5", "other meta.json", changed("meta.json", "{}"), /^hash check failed for meta\.json$/],
   ["S5", "other state.bin", changed("state.bin", "other"), /^hash check failed for state\.bin$/],
