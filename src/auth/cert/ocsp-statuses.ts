@@ -1,6 +1,7 @@
 // Queries OCSP servers for the revocation status of certificates (RFC 6960), and caches the responses.
 import type { Logger } from "#lib/base/logger.ts";
 import { type Certificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
+import { DerBudget } from "#lib/crypto/x509/der-budget.ts";
 import {
   ocspRequestFor,
   ocspServersOf,
@@ -117,6 +118,7 @@ export class OcspStatuses {
       ...(!isConfigured && { namedBy: "" }),
     });
     if (response.status !== 200) return `the server responded with ${response.status}`;
+    new DerBudget().addDer("the response", response.bytes);
     const responders = readCertificates(settings.ocsp_ca_certificates).filter((one) => one !== undefined);
     const status = provenStatus(response.bytes, { ...question, responders });
     const maxAgeMs = settings.ocsp_this_update_max_age * 1000;

@@ -156,7 +156,7 @@ export async function fetchList(
     .exchange({ method: "GET", url, ...LARGE })
     .catch((error: unknown) => failed((error as Error).message));
   if (response.status !== 200) failed(`the server responded with ${response.status}`);
-  const lists = readRevocationLists(response.bytes);
+  const lists = readRevocationLists(response.bytes, "the CRL at url");
   const split = await splitLists(lists);
   if (!split) return failed("this is not a CRL");
   const authorities = await authoritiesIn(cachedStorage);
@@ -178,7 +178,11 @@ function isAcceptable({ issuer, signature }: RevocationList, authorities: readon
 
 /** All revoked serial numbers. `undefined`: there is no CRL, or one has a corrupt entry. */
 export async function splitLists(lists: readonly RevocationList[]): Promise<SplitSerials | undefined> {
-  return lists.length === 0 ? undefined : await splitSerials(lists).catch(() => undefined);
+  if (lists.length === 0) return undefined;
+  return await splitSerials(lists).catch((error: unknown) => {
+    if (error instanceof VaultError) throw error;
+    return undefined;
+  });
 }
 
 async function authoritiesIn(cachedStorage: ReadStorageView): Promise<Certificate[]> {

@@ -3,6 +3,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -21,6 +22,8 @@ import {
 
 /** A longer CRL is stored whole, but returning it would block the thread. */
 const MAX_SHOWN = 100_000;
+/** Enough for that many serial numbers of 20 bytes, the most that RFC 5280 allows. */
+const MAX_SHOWN_DIGITS = 5_000_000;
 
 const nameFields = { name: text("Name of the CRL. Case-insensitive.") };
 const listFields = {
@@ -53,18 +56,23 @@ export const revocationListPath = definePath<Cert>()(listFields, {
   },
 });
 
-function showList(_cert: Cert, call: ReadCall<typeof nameFields>): Response {
+async function showList(_cert: Cert, call: ReadCall<typeof nameFields>): Promise<Response> {
   const { storage, cachedStorage, fields, warn } = call;
   const { name = "" } = fields;
   const list = cachedStorage.read(listRecord, LISTS + name) ?? rejectUnknown();
   const serials: Record<string, JsonObject> = {};
-  let count = 0;
+  const pause = timeSlices();
+  let [count, digits] = [0, 0];
   for (const serial of serialNumbersOf(storage, name, list)) {
-    if (++count > MAX_SHOWN) {
-      warn(`only ${MAX_SHOWN} of the list's serial numbers are shown`);
+    if (count === MAX_SHOWN || digits > MAX_SHOWN_DIGITS) {
+      warn(`only ${count} of the list's serial numbers are shown`);
       break;
     }
-    serials[String(BigInt(`0x${serial}`))] = {};
+    const decimal = String(BigInt(`0x${serial}`));
+    serials[decimal] = {};
+    count++;
+    digits += decimal.length;
+    await pause();
   }
   return { data: { cdp: list.source ? describeSource(list.source) : null, serials } };
 }
@@ -83,7 +91,7 @@ async function changeList(cert: Cert, call: WriteCall<typeof listFields>): Promi
     await saveList(cert, call, name, await fetchList(cert, call, url));
     return;
   }
-  const split = await splitLists(readRevocationLists(crl));
+  const split = await splitLists(readRevocationLists(crl, "crl"));
   if (!split) throwInvalid("failed to parse CRL: expected complete lists in PEM, or one in base64");
   await saveList(cert, call, name, { split });
 }

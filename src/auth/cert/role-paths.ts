@@ -26,9 +26,6 @@ import {
   roleRecord,
 } from "./role.ts";
 
-/** A login without a role name checks all of them. */
-const MAX_CERTIFICATES = 1000;
-
 export const rolesPath = namesPath<Cert>({
   pattern: "certs",
   summary: "Names of all roles.",
@@ -99,8 +96,6 @@ function requireTrustworthy(pem: string): void {
   const certificates = readCertificates(pem);
   if (certificates.length === 0)
     throwInvalid("failed to parse certificate: expected PEM that begins with -----BEGIN CERTIFICATE-----");
-  if (certificates.length > MAX_CERTIFICATES)
-    throwInvalid(`certificate: contains more than ${MAX_CERTIFICATES} certificates`);
   for (const [at, certificate] of certificates.entries()) {
     const which = certificates.length > 1 ? `certificate ${at + 1} of ${certificates.length}` : "certificate";
     if (!certificate) throwInvalid(`failed to parse certificate: ${which} cannot be read`);

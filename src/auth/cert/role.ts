@@ -9,7 +9,7 @@ import {
   TOKEN_FIELDS,
 } from "#sdk/framework/token-settings.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
-import { type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
+import { type FieldValues, holdingPem, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -33,7 +33,7 @@ export const CONSTRAINT_FIELDS = {
 /** The others apply only if the first is true. */
 export const OCSP_FIELDS = {
   ocsp_enabled: narrowing(boolean("Check the certificate with OCSP at each login and renewal.")),
-  ocsp_ca_certificates: text("PEM of additional CAs that sign OCSP responses."),
+  ocsp_ca_certificates: holdingPem(text("PEM of additional CAs that sign OCSP responses.")),
   ocsp_servers_override: textList("OCSP servers to use instead of those in certificates."),
   ocsp_fail_open: boolean("Allow logins if no OCSP server responds."),
   ocsp_query_all_servers: boolean("All OCSP servers must agree."),
@@ -61,7 +61,7 @@ const { num_uses: _neverTaken, ...oldTokenFields } = OLD_TOKEN_FIELDS;
 
 export const roleFields = {
   name: roleNameField,
-  certificate: text("PEM of the trusted CAs, or of a single trusted certificate."),
+  certificate: holdingPem(text("PEM of the trusted CAs, or of a single trusted certificate.")),
   display_name: text("Part of the display name of tokens. Default: the name of the role."),
   allowed_metadata_extensions: textList(
     "OIDs of extensions whose values are added to the metadata of tokens.",

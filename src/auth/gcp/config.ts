@@ -28,7 +28,7 @@ import type { CachedByKey, OncePerRequest } from "#sdk/framework/once-per-reques
 import { type SettingsOf, setting, settingsOf, unlessEmpty } from "#sdk/framework/setting.ts";
 import type { Credentials, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import { textList, textMap } from "#sdk/logical/fields/collections.ts";
-import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { type FieldValues, holdingPem } from "#sdk/logical/fields/field.ts";
 import { ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
@@ -103,7 +103,11 @@ const LICENSED = "Vault Enterprise only";
 const fields = {
   credentials: setting(
     "credentials",
-    secretText("JSON key file of a service account that can look up accounts and machines. Never returned."),
+    holdingPem(
+      secretText(
+        "JSON key file of a service account that can look up accounts and machines. Never returned.",
+      ),
+    ),
     { show: () => undefined },
   ),
   iam_alias: setting(

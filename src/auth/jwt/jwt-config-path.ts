@@ -5,7 +5,7 @@ import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { type KeySetPlace, requirePublicKeys, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
 import { isWebAddress } from "#sdk/framework/web-address.ts";
 import { object, objects, pemList, textList } from "#sdk/logical/fields/collections.ts";
-import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { type FieldValues, holdingPem, narrowing } from "#sdk/logical/fields/field.ts";
 import { keepFlag, keptOnRequest } from "#sdk/logical/fields/keep-flag.ts";
 import { boolean, defaultTrue, ignored, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -21,14 +21,16 @@ import {
 import type { Jwt } from "./role.ts";
 
 const configFields = {
-  jwt_validation_pubkeys: pemList("Public keys or certificates for verifying tokens, as PEM."),
+  jwt_validation_pubkeys: holdingPem(pemList("Public keys or certificates for verifying tokens, as PEM.")),
   jwks_url: text("URL of the provider's keys (JWKS)."),
-  jwks_ca_pem: text("PEM of the CA of jwks_url. Default: the CAs of the system."),
-  jwks_pairs: objects(
-    "Several providers: a list of objects with jwks_url, and jwks_ca_pem for a CA that the system does not know.",
+  jwks_ca_pem: holdingPem(text("PEM of the CA of jwks_url. Default: the CAs of the system.")),
+  jwks_pairs: holdingPem(
+    objects(
+      "Several providers: a list of objects with jwks_url, and jwks_ca_pem for a CA that the system does not know.",
+    ),
   ),
   oidc_discovery_url: text("Issuer URL of the provider, without /.well-known/openid-configuration."),
-  oidc_discovery_ca_pem: text("PEM of the provider's CA. Default: the CAs of the system."),
+  oidc_discovery_ca_pem: holdingPem(text("PEM of the provider's CA. Default: the CAs of the system.")),
   oidc_client_id: text("OAuth client ID, for OIDC logins."),
   oidc_client_secret: secretText("Client secret. Never returned."),
   oidc_client_secret_set: keepFlag("oidc_client_secret"),

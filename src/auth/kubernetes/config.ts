@@ -8,6 +8,7 @@ import type { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import type { Egress } from "#sdk/logical/egress.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
+import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { keepFlag, keptOnRequest } from "#sdk/logical/fields/keep-flag.ts";
 import { boolean, defaultTrue, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -22,8 +23,10 @@ const configFields = {
   kubernetes_host: setting("host", text("Kubernetes API address: https://host:port, host:port or host.")),
   kubernetes_ca_cert: setting(
     "caCert",
-    text(
-      "PEM CA certificate of the Kubernetes API. Default: the local pod's CA, or the system's CAs with disable_local_ca_jwt.",
+    holdingPem(
+      text(
+        "PEM CA certificate of the Kubernetes API. Default: the local pod's CA, or the system's CAs with disable_local_ca_jwt.",
+      ),
     ),
   ),
   token_reviewer_jwt: setting(
@@ -36,7 +39,7 @@ const configFields = {
   token_reviewer_jwt_set: keepFlag("token_reviewer_jwt"),
   pem_keys: setting(
     "pemKeys",
-    pemList("PEM public keys or certificates for also verifying token signatures locally."),
+    holdingPem(pemList("PEM public keys or certificates for also verifying token signatures locally.")),
   ),
   issuer: setting("issuer", text("Issuer that tokens must name, if disable_iss_validation is false.")),
   disable_iss_validation: setting(

@@ -2,6 +2,7 @@
 // Unknown ones get Vault's warnings, or are rejected if they may be restrictions. Errors contain no values.
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { limitPemFields } from "#sdk/framework/pem-fields.ts";
 import { declaredName, type Field, type Fields } from "#sdk/logical/fields/field.ts";
 import { jsonOf } from "#sdk/logical/fields/scalars.ts";
 import type { Parameter } from "#sdk/logical/request.ts";
@@ -55,6 +56,7 @@ export function readFields(given: GivenFields): ReadFields {
   if (takesBounds) rejectBounds(unknown, fields);
   normalizeNames(values, given.printable);
   for (const [name, text] of captured) values[name] = parse(fields, name, text);
+  limitPemFields(fields, values);
   const warnings = [...warningsOf(unknown.sort(), replaced.sort()), ...shortened];
   return { values, hasUnknown: unknown.length + shortened.length > 0, warnings };
 }

@@ -20,7 +20,7 @@ import {
 } from "#sdk/framework/rotation-schedule.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
-import { narrowing } from "#sdk/logical/fields/field.ts";
+import { holdingPem, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, ignored, seconds, secretText } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -49,7 +49,9 @@ export class GcpMount {
 }
 
 const fields = {
-  credentials: secretText("JSON key file of a service account that can manage others. Never returned."),
+  credentials: holdingPem(
+    secretText("JSON key file of a service account that can manage others. Never returned."),
+  ),
   ttl: setting("ttlSeconds", seconds("Lifetime of keys, unless the lease is renewed. Default: the mount's.")),
   max_ttl: setting("maxTtlSeconds", narrowing(seconds("Maximum lifetime of keys. Default: the mount's."))),
   disable_automated_rotation: setting("isRotationSuspended", boolean("Do not rotate the key automatically.")),

@@ -9,6 +9,7 @@ import { kept } from "#sdk/framework/stored-secret.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
+import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -30,7 +31,7 @@ const fields = {
   ),
   kubernetes_ca_cert: setting(
     "caCert",
-    text("PEM CA certificate of the Kubernetes API. Default: the local pod's."),
+    holdingPem(text("PEM CA certificate of the Kubernetes API. Default: the local pod's.")),
   ),
   service_account_jwt: setting(
     "token",

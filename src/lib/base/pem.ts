@@ -66,11 +66,30 @@ function plainText(source: string | Uint8Array): string {
   return (inner && decodeText(inner)) ?? "";
 }
 
-/** JSON writes line breaks as escapes, "/" as \/ and "+" as \u002b. */
+const BACKSLASH = 0x5c;
+const LINE_FEED = 0x0a;
+const ESCAPE = /\\+(?:u[0-9A-Fa-f]{4}|[nrt])?/y;
+
+/**
+ * JSON writes line breaks as escapes, "/" as \/ and "+" as \u002b. `replaceAll` with a callback would block
+ * the thread on text that consists of escapes.
+ */
 function withoutJsonEscapes(text: string): string {
-  return text.replaceAll(/\\+(?:u([0-9A-Fa-f]{4})|[nrt])?/g, (_, code?: string) =>
-    code === undefined ? "\n" : String.fromCharCode(Number.parseInt(code, 16)),
-  );
+  const units = new Uint16Array(text.length);
+  let length = 0;
+  for (let at = 0; at < text.length; ) {
+    if (text.charCodeAt(at) !== BACKSLASH) {
+      units[length++] = text.charCodeAt(at++);
+      continue;
+    }
+    ESCAPE.lastIndex = at;
+    ESCAPE.test(text);
+    const end = ESCAPE.lastIndex;
+    const isUnicode = end - at > 5 && text[end - 5] === "u";
+    units[length++] = isUnicode ? Number.parseInt(text.slice(end - 4, end), 16) : LINE_FEED;
+    at = end;
+  }
+  return new TextDecoder("utf-16le").decode(units.subarray(0, length));
 }
 
 export function pemBlocks(source: string | Uint8Array): PemBlock[] {

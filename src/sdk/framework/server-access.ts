@@ -3,7 +3,7 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
-import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { type FieldValues, holdingPem } from "#sdk/logical/fields/field.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { namesSet } from "#sdk/logical/response.ts";
 import type { ApiServer } from "./server-api.ts";
@@ -23,9 +23,9 @@ export interface ServerAccess {
 export const ACCESS_FIELDS = {
   address: text("Address of the server, such as https://server.example.org:8501."),
   token: secretText("Token that Coffer uses. It must be allowed to manage tokens. Never returned."),
-  ca_cert: text("PEM CA certificates that verify the server's certificate."),
-  client_cert: text("PEM client certificate to present to the server."),
-  client_key: secretText("PEM private key of the client certificate. Never returned."),
+  ca_cert: holdingPem(text("PEM CA certificates that verify the server's certificate.")),
+  client_cert: holdingPem(text("PEM client certificate to present to the server.")),
+  client_key: holdingPem(secretText("PEM private key of the client certificate. Never returned.")),
 };
 
 /**

@@ -32,7 +32,13 @@ export async function ownPaths(): Promise<Readonly<Record<string, readonly AnyPa
   };
 }
 
-export async function writtenFields(): Promise<WrittenField[]> {
+export function writtenFields(): Promise<WrittenField[]> {
+  return declaredFields(({ operations }) => Boolean(operations.update?.writes || operations.patch?.writes));
+}
+
+export async function declaredFields(isWanted: (path: AnyPath<never>) => boolean): Promise<WrittenField[]> {
+  const fieldsOf = (mount: string, paths: readonly AnyPath<never>[]) =>
+    fieldsIn(mount, paths.filter(isWanted));
   const { sys = [], ...own } = await ownPaths();
   return [
     ...ENGINES.flatMap(({ kind, type, paths }) => fieldsOf(kind === "auth" ? `auth/${type}` : type, paths)),
@@ -42,9 +48,8 @@ export async function writtenFields(): Promise<WrittenField[]> {
   ];
 }
 
-function fieldsOf(mount: string, paths: readonly AnyPath<never>[]): WrittenField[] {
-  return paths.flatMap(({ pattern, fields, operations }) => {
-    if (!operations.update?.writes && !operations.patch?.writes) return [];
+function fieldsIn(mount: string, paths: readonly AnyPath<never>[]): WrittenField[] {
+  return paths.flatMap(({ pattern, fields }) => {
     const path = pattern.replaceAll(/:\w+\*/g, "*").replaceAll(/:\w+/g, "+");
     const declared = Object.entries<Field<unknown>>(fields);
     return declared.map(([name, field]) => ({ mount, path, name, field }));

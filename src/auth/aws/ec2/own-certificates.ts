@@ -3,6 +3,7 @@ import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
+import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -28,7 +29,7 @@ export async function ownCertificates(storage: ReadStorageView, use: Certificate
 
 const fields = {
   cert_name: text("Name of the certificate."),
-  aws_public_cert: text("Certificate in PEM format, or its base64 encoding."),
+  aws_public_cert: holdingPem(text("Certificate in PEM format, or its base64 encoding.")),
   type: text('What it verifies: "pkcs7" (default) or "identity".'),
 };
 type CertificateFields = typeof fields;

@@ -4,6 +4,7 @@
 import { type SystemReadCall, systemPath, systemReads } from "#core/model/system-path.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { JoiningPort } from "../joining/join-target.ts";
@@ -11,9 +12,9 @@ import type { MembershipOperations } from "../membership-operations.ts";
 
 const JOIN = {
   leader_api_addr: text("URL of a member of the cluster."),
-  leader_ca_cert: text("CA certificate that verifies its TLS certificate, in PEM."),
-  leader_client_cert: text("PEM data of the client certificate."),
-  leader_client_key: secretText("PEM data of the client certificate's key."),
+  leader_ca_cert: holdingPem(text("CA certificate that verifies its TLS certificate, in PEM.")),
+  leader_client_cert: holdingPem(text("PEM data of the client certificate.")),
+  leader_client_key: holdingPem(secretText("PEM data of the client certificate's key.")),
   leader_tls_servername: text("Name to expect in its certificate."),
   auto_join: secretText("Discovery expression that finds members."),
   auto_join_scheme: text("Scheme for the discovered nodes."),

@@ -1,6 +1,6 @@
 import { ROTATION_FIELDS } from "#sdk/framework/rotation-schedule.ts";
 import { nameList, wholeTexts } from "#sdk/logical/fields/collections.ts";
-import { allowing } from "#sdk/logical/fields/field.ts";
+import { allowing, holdingPem } from "#sdk/logical/fields/field.ts";
 import {
   boolean,
   commaText,
@@ -32,13 +32,15 @@ export const DETAIL_FIELDS = {
     'PostgreSQL: "password", or "scram-sha-256" to send hashes of new passwords.',
   ),
   auth_type: text("Not supported yet: cloud IAM authentication."),
-  tls_ca: text("PEM of the CA certificates that verify the server."),
-  tls_certificate: text("PostgreSQL: PEM of a client certificate."),
-  private_key: secretText(
-    "PostgreSQL: PEM of the client certificate's key. Snowflake: key of `username`. MongoDB Atlas: the private part of an API key. Never returned.",
+  tls_ca: holdingPem(text("PEM of the CA certificates that verify the server.")),
+  tls_certificate: holdingPem(text("PostgreSQL: PEM of a client certificate.")),
+  private_key: holdingPem(
+    secretText(
+      "PostgreSQL: PEM of the client certificate's key. Snowflake: key of `username`. MongoDB Atlas: the private part of an API key. Never returned.",
+    ),
   ),
-  tls_certificate_key: secretText(
-    "MySQL, MongoDB: PEM of a client certificate with its key. Never returned.",
+  tls_certificate_key: holdingPem(
+    secretText("MySQL, MongoDB: PEM of a client certificate with its key. Never returned."),
   ),
   tls_server_name: text("MySQL, Elasticsearch, Cassandra: the name that the server's certificate must have."),
   tls_skip_verify: boolean("MySQL: accept any certificate. Insecure."),
@@ -46,19 +48,23 @@ export const DETAIL_FIELDS = {
   port: integer("Redis, Cassandra, InfluxDB: its port."),
   tls: boolean("Redis, Cassandra, InfluxDB, Couchbase: use TLS."),
   insecure_tls: boolean("Redis, Cassandra, InfluxDB, Couchbase: accept any certificate. Insecure."),
-  ca_cert: text("Redis, Elasticsearch: PEM of the CA certificates that verify the server."),
-  pem_bundle: secretText(
-    "Cassandra, InfluxDB: PEM of CA certificates, and of a client certificate with its key. Never returned.",
+  ca_cert: holdingPem(text("Redis, Elasticsearch: PEM of the CA certificates that verify the server.")),
+  pem_bundle: holdingPem(
+    secretText(
+      "Cassandra, InfluxDB: PEM of CA certificates, and of a client certificate with its key. Never returned.",
+    ),
   ),
-  pem_json: secretText("Cassandra, InfluxDB: the same, as JSON from the pki engine. Never returned."),
+  pem_json: holdingPem(
+    secretText("Cassandra, InfluxDB: the same, as JSON from the pki engine. Never returned."),
+  ),
   connect_timeout: seconds("Stored, but has no effect: each request has its own timeout."),
   url: text(
     "Elasticsearch: address of its API, such as https://search.example.org:9200. ElastiCache: address " +
       "of the cluster, which determines its region.",
   ),
   ca_path: text("Elasticsearch: not supported; use ca_cert."),
-  client_cert: text("Elasticsearch: PEM of a client certificate."),
-  client_key: secretText("Elasticsearch: PEM of its key. Never returned."),
+  client_cert: holdingPem(text("Elasticsearch: PEM of a client certificate.")),
+  client_key: holdingPem(secretText("Elasticsearch: PEM of its key. Never returned.")),
   insecure: boolean("Elasticsearch: accept any certificate. Insecure."),
   hosts: commaText(
     "Couchbase, Cassandra: comma-separated seed hosts, such as " +
@@ -69,7 +75,7 @@ export const DETAIL_FIELDS = {
   protocol_version: integer("Stored, but has no effect: the version is negotiated."),
   socket_keep_alive: text("Stored, but has no effect: unused connections are closed."),
   skip_verification: boolean("Stored, but has no effect: verifying a connection only needs a login."),
-  base64pem: text("Couchbase: PEM of the CA certificates, in base64."),
+  base64pem: holdingPem(text("Couchbase: PEM of the CA certificates, in base64.")),
   bucket_name: text("Stored, but has no effect: only Couchbase before 6.5 needed it."),
   public_key: text("MongoDB Atlas: the public part of an API key."),
   project_id: text("MongoDB Atlas: the project in which Coffer creates database users."),

@@ -5,6 +5,7 @@ import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
+import { DerBudget } from "#lib/crypto/x509/der-budget.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { describeRotation, NO_ROTATION, withRotationFields } from "#sdk/framework/rotation-schedule.ts";
 import { requireKnownServers } from "#sdk/framework/stored-secret.ts";
@@ -17,6 +18,7 @@ import { namesSet, type Response } from "#sdk/logical/response.ts";
 import { accountName } from "../accounts/account.ts";
 import { type DatabaseMount, passwordsOf } from "../database-mount.ts";
 import { PLUGIN_NAMES, pluginOf, requirePlugin } from "../plugins/all.ts";
+import { pemOfJson } from "../plugins/pem-bundle.ts";
 import { type ConnectionDetails, textIn } from "../plugins/plugin.ts";
 import { isSecretDetail, programDetails } from "../plugins/program/program-details.ts";
 import type { ExternalCallTime } from "../plugins/session-pool.ts";
@@ -50,6 +52,8 @@ export function requirePem(
   sent: Readonly<Record<string, unknown>>,
   hasOwnKey = false,
 ): void {
+  // A PEM block can span several members, so the check of the declared field may not find it.
+  if (sent.pem_json) new DerBudget().addPem("pem_json", pemOfJson(textIn(details, "pem_json")));
   for (const field of AUTHORITIES) {
     const text = sent[field] && !isUnread(field, details) ? textIn(details, field) : "";
     if (text !== "" && !holdsCertificates(text)) throwInvalid(`${field}: expected certificates as PEM`);

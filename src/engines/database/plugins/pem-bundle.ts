@@ -15,7 +15,7 @@ export function readPemBundle(details: ConnectionDetails): PemBundle | undefined
   const [bundle, json] = [textIn(details, "pem_bundle"), textIn(details, "pem_json")];
   const field = json === "" ? "pem_bundle" : "pem_json";
   if (bundle === "" && json === "") return undefined;
-  const blocks = pemBlocks(json === "" ? bundle : textsIn(json));
+  const blocks = pemBlocks(json === "" ? bundle : pemOfJson(json));
   const pems = (kind: RegExp) =>
     blocks
       .filter(({ label }) => kind.test(label))
@@ -29,7 +29,7 @@ export function readPemBundle(details: ConnectionDetails): PemBundle | undefined
 }
 
 /** Reads a PKI response: `certificate`, `private_key`, `issuing_ca`. */
-function textsIn(json: string): string {
+export function pemOfJson(json: string): string {
   try {
     const { certificate, private_key: key, issuing_ca: authority, ca_chain: chain } = JSON.parse(json);
     return [certificate, key, authority, chain].flat().filter(Boolean).join("\n");

@@ -3,7 +3,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textMap, wholeTexts } from "#sdk/logical/fields/collections.ts";
-import { narrowing } from "#sdk/logical/fields/field.ts";
+import { holdingPem, narrowing } from "#sdk/logical/fields/field.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { DatabaseMount } from "../database-mount.ts";
@@ -35,7 +35,7 @@ const fields = {
   default_ttl: setting("defaultTtlSeconds", seconds("Default lease TTL of accounts.")),
   max_ttl: setting("maxTtlSeconds", narrowing(seconds("Maximum lease TTL of accounts."))),
   credential_type: text('"password", "rsa_private_key" or "client_certificate".'),
-  credential_config: textMap("Settings for new credentials, such as password_policy=strict."),
+  credential_config: holdingPem(textMap("Settings for new credentials, such as password_policy=strict.")),
 };
 const roleSettings = settingsOf(fields);
 

@@ -7,6 +7,7 @@ import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.
 import { requireChainSize } from "#lib/crypto/x509/submitted-certificates.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { filterInSlices } from "#sdk/framework/time-slices.ts";
+import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -36,7 +37,7 @@ const generateFields = {
 };
 const importFields = {
   ...nameField,
-  ca_pem: text("PEM-encoded CA certificate, or a client's self-signed certificate."),
+  ca_pem: holdingPem(text("PEM-encoded CA certificate, or a client's self-signed certificate.")),
   scope_name: text("Scope for all clients of this CA."),
   scope_field: text("Subject attribute of a client certificate that holds the scope: CN, O, OU or UID."),
   role_name: text("Role for all clients of this CA."),

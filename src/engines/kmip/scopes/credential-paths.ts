@@ -8,6 +8,7 @@ import { readCertificateRequest } from "#lib/crypto/x509/request.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import { requireChainSize } from "#lib/crypto/x509/submitted-certificates.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
+import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -40,14 +41,14 @@ const serial = text("Serial number of the certificate, in decimal.");
 const generateFields = { ...roleFields, format, ca };
 const signFields = {
   ...generateFields,
-  csr: text("PEM-encoded CSR. The client keeps its private key."),
+  csr: holdingPem(text("PEM-encoded CSR. The client keeps its private key.")),
 };
 const lookupFields = { ...roleFields, format, serial_number: serial };
 const revokeFields = {
   ...roleFields,
   serial_number: serial,
-  certificate: text(
-    "PEM-encoded certificate, instead of serial_number. Required for clients of imported CAs.",
+  certificate: holdingPem(
+    text("PEM-encoded certificate, instead of serial_number. Required for clients of imported CAs."),
   ),
 };
 

@@ -12,7 +12,7 @@ import { findRevocation } from "../revocation/revoked.ts";
 import { type Account, changeKey, findAccountOfKey, writeAccount } from "./accounts.ts";
 import { useBinding } from "./external-binding.ts";
 import { findOrder, hasProven, issuedTo, listOrders, namesIn, statusOf } from "./orders.ts";
-import { AcmeProblem } from "./problem.ts";
+import { AcmeProblem, limitDer } from "./problem.ts";
 import {
   type AcmeCall,
   type AcmeResponse,
@@ -148,6 +148,7 @@ export async function revokeByClient(call: AcmeCall): Promise<AcmeResponse> {
   const der = Buffer.from(typeof text === "string" ? text : "", "base64url");
   if (der.length > MAX_CERTIFICATE_KIB * 1024)
     throw new AcmeProblem("malformed", `certificate is larger than ${MAX_CERTIFICATE_KIB} KiB`);
+  limitDer("malformed", "certificate", der);
   const certificate = readCertificate(der);
   if (!certificate) throw new AcmeProblem("malformed", "certificate must be a base64url-encoded certificate");
   const { account, jwk } = signed;

@@ -35,7 +35,7 @@ import {
   writeAuthorization,
   writeOrder,
 } from "./orders.ts";
-import { AcmeProblem } from "./problem.ts";
+import { AcmeProblem, limitDer } from "./problem.ts";
 import { noteReplaced, replacedBy } from "./renewal.ts";
 import { type AcmeCall, type AcmeResponse, accountOf } from "./signed-request.ts";
 
@@ -159,6 +159,7 @@ export async function finalizeOrder(call: AcmeCall): Promise<AcmeResponse> {
   const { id: accountId } = accountOf(call);
   const { csr } = signed.payload ?? {};
   const csrText = typeof csr === "string" ? csr : "";
+  limitDer("badCSR", "csr", Buffer.from(csrText, "base64url"));
   // A client that lost the first response retries.
   if (isSignedFor(order, csrText)) return shown(call, order);
   const status = statusOf(storage, accountId, order, nowMs);

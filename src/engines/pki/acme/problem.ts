@@ -1,6 +1,8 @@
 // ACME errors (RFC 8555 §6.7).
 import { utf8 } from "#lib/base/bytes.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { SIGNATURE_ALGORITHMS } from "#lib/crypto/jws.ts";
+import { DerBudget } from "#lib/crypto/x509/der-budget.ts";
 import type { Response } from "#sdk/logical/response.ts";
 
 const STATUS = {
@@ -54,6 +56,15 @@ export class AcmeProblem extends Error {
       status: this.status,
       ...(this.type === "badSignatureAlgorithm" && { algorithms: SIGNATURE_ALGORITHMS }),
     };
+  }
+}
+
+/** Applies the DER limits to a member of a signed payload. @throws AcmeProblem */
+export function limitDer(type: ProblemType, member: string, der: Uint8Array): void {
+  try {
+    new DerBudget().addDer(member, der);
+  } catch (error) {
+    throw error instanceof VaultError ? new AcmeProblem(type, error.message) : error;
   }
 }
 

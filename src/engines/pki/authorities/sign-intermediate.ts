@@ -7,6 +7,7 @@ import { NO_NAMES } from "#lib/crypto/x509/general-names.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import { requireChainSize } from "#lib/crypto/x509/submitted-certificates.ts";
 import { sequence } from "#lib/crypto/x509/write-der.ts";
+import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -43,7 +44,7 @@ const signFields = {
   ...caFields,
   ...constraintFields,
   issuer_ref: text('ID or name of the signing issuer; default "default".'),
-  csr: text("The CSR, in PEM."),
+  csr: holdingPem(text("The CSR, in PEM.")),
   use_csr_values: boolean("Use the subject and other extensions from the CSR."),
   enforce_leaf_not_after_behavior: boolean(
     "Apply the issuer's leaf_not_after_behavior to a certificate that outlives its issuer; by default it is allowed.",
@@ -150,7 +151,7 @@ function keyIdFrom(hex: string): Uint8Array | undefined {
 // root/sign-self-issued: signs another root as it is, so that clients that trust this CA trust that one too.
 const selfIssuedFields = {
   issuer_ref: text('ID or name of the signing issuer; default "default".'),
-  certificate: text("The root's certificate, in PEM."),
+  certificate: holdingPem(text("The root's certificate, in PEM.")),
   require_matching_certificate_algorithms: boolean("Reject a root whose key type differs from the issuer's."),
 };
 type SelfIssuedCall = WriteCall<typeof selfIssuedFields>;

@@ -2,6 +2,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { keyIdOfCa } from "#lib/crypto/x509/signer.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
+import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -34,7 +35,7 @@ const issueFields = {
   key_type: text("Key type, if the role has key_type = any."),
   key_bits: integer("Key size, if the role has key_type = any."),
 };
-const csrField = { csr: text("The CSR, in PEM.") };
+const csrField = { csr: holdingPem(text("The CSR, in PEM.")) };
 const signFields = { ...commonFields, ...csrField };
 const verbatimFields = {
   ...commonFields,

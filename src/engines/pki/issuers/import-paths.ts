@@ -6,6 +6,7 @@ import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { requireCertificateSize } from "#lib/crypto/x509/submitted-certificates.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
+import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -24,10 +25,12 @@ import {
 } from "./stored-issuers.ts";
 
 const bundleField = {
-  pem_bundle: secretText("Certificates, and private keys without a passphrase, in PEM."),
+  pem_bundle: holdingPem(secretText("Certificates, and private keys without a passphrase, in PEM.")),
 };
-const certificatesField = { pem_bundle: text("Certificates in PEM.") };
-const signedField = { certificate: text("The signed certificate in PEM, optionally followed by its chain.") };
+const certificatesField = { pem_bundle: holdingPem(text("Certificates in PEM.")) };
+const signedField = {
+  certificate: holdingPem(text("The signed certificate in PEM, optionally followed by its chain.")),
+};
 
 const bundlePaths = ["issuers/import/bundle", "config/ca"].map((pattern) =>
   definePath<PkiMount>()(bundleField, {

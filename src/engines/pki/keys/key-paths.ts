@@ -4,6 +4,7 @@ import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { keyIdOf, shapeOf } from "#lib/crypto/x509/signer.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { managedKeyFields, managedKeyIn, requireNoManagedKey } from "#sdk/framework/managed-key-fields.ts";
+import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -35,7 +36,7 @@ const makeFields = {
 };
 const importFields = {
   key_name: text("Name of the key."),
-  pem_bundle: secretText("One private key without a passphrase, in PEM."),
+  pem_bundle: holdingPem(secretText("One private key without a passphrase, in PEM.")),
 };
 const keyFields = {
   key_ref: text('Key ID, key name or "default".'),

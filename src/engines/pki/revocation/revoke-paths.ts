@@ -7,6 +7,7 @@ import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.
 import { requireSerialSize } from "#lib/crypto/x509/submitted-certificates.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
 import { defineStoredSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -37,9 +38,12 @@ import { absentCaIdOf, caIdOf, findRevocation, listRevoked, writeRevocation } fr
 
 const revokeFields = {
   serial_number: text("Serial number in hexadecimal, with colons or hyphens."),
-  certificate: text("The certificate in PEM, for one that was not stored."),
+  certificate: holdingPem(text("The certificate in PEM, for one that was not stored.")),
 };
-const withKeyFields = { ...revokeFields, private_key: secretText("The certificate's private key, in PEM.") };
+const withKeyFields = {
+  ...revokeFields,
+  private_key: holdingPem(secretText("The certificate's private key, in PEM.")),
+};
 const issuerField = { issuer_ref: text('Issuer ID, issuer name or "default".') };
 
 const revokePath = definePath<PkiMount>()(revokeFields, {

@@ -5,10 +5,12 @@ import { pemOf } from "#lib/base/pem.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { DerBudget } from "#lib/crypto/x509/der-budget.ts";
 import { extension } from "#lib/crypto/x509/extensions.ts";
 import { readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
 import { signRevocationList, writeRevokedEntry } from "#lib/crypto/x509/sign-revocation-list.ts";
 import { isSignedBy } from "#lib/crypto/x509/signer.ts";
+import { mapInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
 import { pemList } from "#sdk/logical/fields/collections.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
 import { integer, jsonOf, text } from "#sdk/logical/fields/scalars.ts";
@@ -143,22 +145,31 @@ function extensionsOf(values: readonly JsonObject[], place: string): Uint8Array[
   });
 }
 
-function resignLists(mount: PkiMount, call: ReadCall<typeof resignFields>): Promise<Response> {
+/** The combined CRL is signed and encoded in one step. */
+const MAX_RESIGNED_MIB = 8;
+
+async function resignLists(mount: PkiMount, call: ReadCall<typeof resignFields>): Promise<Response> {
   const { crls = [] } = call.fields;
   if (crls.length === 0) throwInvalid("crls must contain CRLs in PEM");
+  if (crls.reduce((sum, pem) => sum + pem.length, 0) > MAX_RESIGNED_MIB * 2 ** 20)
+    throwInvalid(`crls: exceeds the limit of ${MAX_RESIGNED_MIB} MiB per request`);
   const issuer = requireIssuer(call.cachedStorage, call.fields.issuer_ref ?? "", "crl-signing");
   const key = AsymmetricKey.ofCertificate(certificateOf(issuer).native);
   const entries = new Map<string, Uint8Array>();
-  const lists = crls.flatMap((pem, at) => {
-    const read = readRevocationLists(pem);
+  const budget = new DerBudget();
+  const lists = await mapInSlices(crls, (pem, at) => {
+    const read = readRevocationLists(pem, "crls", budget);
     return read.length > 0 ? read : throwInvalid(`crls: list ${at + 1} cannot be read`);
   });
-  for (const [at, list] of lists.entries()) {
+  const pause = timeSlices();
+  for (const [at, list] of lists.flat().entries()) {
+    await pause();
     if (!isSignedBy(list.signature, key))
       throwInvalid(`crls: list ${at + 1} was not signed by this issuer's key`);
     for (const { serialNumber, der } of list.entries()) {
       if (!entries.has(serialNumber)) entries.set(serialNumber, der);
+      await pause();
     }
   }
-  return sign(mount, call, { entries: Buffer.concat([...entries.values()]) });
+  return await sign(mount, call, { entries: Buffer.concat([...entries.values()]) });
 }

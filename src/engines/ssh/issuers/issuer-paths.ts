@@ -4,7 +4,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
-import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { type FieldValues, holdingPem } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -29,7 +29,9 @@ import {
 
 const newIssuerFields = {
   issuer_name: text("Name of the issuer, by which roles can refer to it."),
-  private_key: secretText("The private key to sign with, as ssh-keygen writes it, without a passphrase."),
+  private_key: holdingPem(
+    secretText("The private key to sign with, as ssh-keygen writes it, without a passphrase."),
+  ),
   public_key: text("The matching public key; optional."),
   generate_signing_key: boolean("Generate the key. Default: true if none is provided."),
   key_type: text("Type of a generated key: rsa (default), ec, ed25519, or OpenSSH's name of one."),

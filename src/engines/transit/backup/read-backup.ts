@@ -4,6 +4,7 @@ import { decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { chainOfDer } from "#lib/crypto/certificate-chain.ts";
+import { DerBudget } from "#lib/crypto/x509/der-budget.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import { keyTypes } from "../key-types/key-types.ts";
 import type { KeyMaterial, KeySettings, KeyVersion } from "../keys/key-settings.ts";
@@ -135,6 +136,9 @@ function versionOf({ type, settings }: Frame, number: number, entry: BackupNode)
 
 function chainOf(node: BackupNode): string {
   const certificates = node.items().map((item) => decodeBase64(item.text()) ?? EMPTY_BYTES);
+  const budget = new DerBudget();
+  budget.addBlocks("backup", certificates.length);
+  for (const der of certificates) budget.addDer("backup", der);
   return chainOfDer(certificates) ?? rejectBackup("it contains a certificate that cannot be read");
 }
 

@@ -2,6 +2,7 @@
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, generateKeyBytes, type KeyKind } from "#lib/crypto/asymmetric-key.ts";
+import { isSlowPrivateKey } from "#lib/crypto/slow-private-key.ts";
 import type { BackupMaterial } from "../backup/backup-format.ts";
 import type { KeyMaterial, KeyVersion } from "../keys/key-settings.ts";
 import type { MaterialRules } from "./key-type.ts";
@@ -46,7 +47,11 @@ type Forms = Pick<MaterialRules, "exportSecret" | "exportPublic" | "toBackup"> &
 export function asymmetricMaterial(kind: KnownKind, { ofBackup, ...forms }: Forms): MaterialRules {
   return {
     make: ({ work }) => work.make((rsa) => generateKeyBytes(kind, rsa)),
-    fromSecret: (bytes) => checked(kind, "private", () => AsymmetricKey.ofSecret(bytes)).toBytes(),
+    fromSecret(bytes) {
+      if (isSlowPrivateKey(bytes))
+        throwInvalid(`expected a key of ${describe(kind)}, got DSA or Diffie-Hellman`);
+      return checked(kind, "private", () => AsymmetricKey.ofSecret(bytes)).toBytes();
+    },
     fromPublicPem(pem) {
       const { publicKey } = checked(kind, "public", () => AsymmetricKey.ofPublicPem(pem)).toBytes();
       return { secret: EMPTY_BYTES, publicKey };

@@ -2,6 +2,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type ChainFault, normalChain } from "#lib/crypto/certificate-chain.ts";
 import { makeCertificateRequest } from "#lib/crypto/certificate-request.ts";
+import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -19,7 +20,7 @@ const MAX_CHAIN_LENGTH = 24 * 1024;
 const csrFields = {
   name: nameField,
   version: versionField,
-  csr: text("PEM of a request whose subject and attributes to use."),
+  csr: holdingPem(text("PEM of a request whose subject and attributes to use.")),
 };
 
 const csrPath = definePath<TransitMount>()(csrFields, {
@@ -31,7 +32,7 @@ const csrPath = definePath<TransitMount>()(csrFields, {
 const certificateFields = {
   name: nameField,
   version: versionField,
-  certificate_chain: text("PEM with the key's certificate, followed by its chain."),
+  certificate_chain: holdingPem(text("PEM with the key's certificate, followed by its chain.")),
 };
 
 const certificatePath = definePath<TransitMount>()(certificateFields, {

@@ -3,6 +3,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, sharedSecret } from "#lib/crypto/asymmetric-key.ts";
 import { hkdfExpand, hkdfExtract } from "#lib/crypto/hkdf.ts";
+import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { requirePrivate } from "../key-types/asymmetric-material.ts";
@@ -22,7 +23,7 @@ const deriveFields = {
   name: nameField,
   base_key_name: text("Name of the local key, which must be on a NIST curve."),
   base_key_version: integer("Version of this key; 0 is the latest."),
-  peer_public_key: text("The other party's public key; PEM."),
+  peer_public_key: holdingPem(text("The other party's public key; PEM.")),
   derived_key_type: text(`Type of the new key; default ${DEFAULT_KEY_TYPE}.`),
   key_derivation_algorithm: text(`Key agreement algorithm: "${ALGORITHM}".`),
 };

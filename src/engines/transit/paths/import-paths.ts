@@ -2,6 +2,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { isOaepHash, type OaepHash } from "#lib/crypto/rsa/oaep.ts";
 import { base64 } from "#sdk/framework/json/base64-field.ts";
+import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -31,7 +32,7 @@ const materialFields = {
       "AES-KWP under that AES key.",
   ),
   hash_function: text("Hash of OAEP: SHA1, SHA224, SHA256 (default), SHA384 or SHA512."),
-  public_key: text("PEM of a public key, instead of a ciphertext."),
+  public_key: holdingPem(text("PEM of a public key, instead of a ciphertext.")),
 };
 type MaterialCall = WriteCall<typeof materialFields>;
 

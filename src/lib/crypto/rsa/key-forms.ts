@@ -2,6 +2,7 @@
 // SubjectPublicKeyInfo (RFC 5280 §4.1.2.7).
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { AsymmetricKey } from "../asymmetric-key.ts";
+import { isSlowPrivateKey } from "../slow-private-key.ts";
 
 export type RsaForm = "pkcs1" | "pkcs8" | "spki";
 export type KeyHalf = "private" | "public";
@@ -15,6 +16,7 @@ export function writeRsa(key: AsymmetricKey, half: KeyHalf, type: RsaForm): Uint
 
 /** `undefined` if the bytes are not this half of an RSA key in this form. */
 export function readRsa(der: Uint8Array, half: KeyHalf, type: RsaForm): AsymmetricKey | undefined {
+  if (isSlowPrivateKey(der)) return undefined;
   const source = { key: Buffer.from(der), format: "der" } as const;
   try {
     const key =

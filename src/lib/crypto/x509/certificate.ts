@@ -99,7 +99,8 @@ function onlyOne(pem: string): X509Certificate {
 /** Files often include the chain. @returns the certificates that issued none of the others */
 export function withoutIssuers(certificates: readonly X509Certificate[]): X509Certificate[] {
   const others = certificates.filter(({ issuer, subject }) => issuer !== subject);
-  return certificates.filter(({ subject }) => !others.some(({ issuer }) => issuer === subject));
+  const issuers = new Set(others.map(({ issuer }) => issuer));
+  return certificates.filter(({ subject }) => !issuers.has(subject));
 }
 
 function factsOf(native: X509Certificate): Certificate {

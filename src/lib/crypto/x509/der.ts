@@ -46,24 +46,37 @@ function byteAt(bytes: Uint8Array, at: number): number {
   return byte;
 }
 
-/** Above what `objectId` writes. Decoding an arc takes time quadratic in its length. */
+/** Above what `objectId` writes. Printing an arc takes time quadratic in its length. */
 const MAX_OID_BYTES = 1250;
 
 /** An object identifier with dots (X.690 §8.19). @throws RangeError when it is longer than any in use */
 export function oidText(content: Uint8Array): string {
   if (content.length > MAX_OID_BYTES) throw new RangeError("an object identifier is too long");
-  const arcs: bigint[] = [];
-  let arc = 0n;
-  for (const byte of content) {
-    arc = (arc << 7n) | BigInt(byte & 0x7f);
-    if (byte < 0x80) {
-      arcs.push(arc);
-      arc = 0n;
-    }
+  const arcs: (number | bigint)[] = [];
+  for (let start = 0, at = 0; at < content.length; at++) {
+    if (byteAt(content, at) >= 0x80) continue;
+    arcs.push(arcOf(content, start, at + 1));
+    start = at + 1;
   }
-  const [joined = 0n, ...rest] = arcs;
+  const joined = BigInt(arcs[0] ?? 0);
   const first = joined < 80n ? joined / 40n : 2n;
-  return [first, joined - first * 40n, ...rest].join(".");
+  arcs[0] = joined - first * 40n;
+  return `${first}.${arcs.join(".")}`;
+}
+
+/** Seven bits each, so that the value fits a number. */
+const MAX_NUMBER_BYTES = 7;
+
+/** Splits a long arc in halves: shifting a bigint for each byte would take quadratic time. */
+function arcOf(content: Uint8Array, start: number, end: number): number | bigint {
+  if (end - start > MAX_NUMBER_BYTES) {
+    const middle = (start + end) >> 1;
+    const high = BigInt(arcOf(content, start, middle)) << BigInt(7 * (end - middle));
+    return high | BigInt(arcOf(content, middle, end));
+  }
+  let arc = 0;
+  for (let at = start; at < end; at++) arc = arc * 128 + (byteAt(content, at) & 0x7f);
+  return arc;
 }
 
 const DECODERS: Readonly<Record<number, string>> = {

@@ -1,9 +1,12 @@
 // Reads CRLs (RFC 5280 §5), with everything needed to verify them.
 import { decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { readPem } from "#lib/base/pem.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { type Extension, hexOf, readExtensions } from "./certificate.ts";
 import { type DerValue, derText, derValue, derValues } from "./der.ts";
+import { DerBudget } from "./der-budget.ts";
 import type { Signature } from "./signer.ts";
+import { MAX_SERIAL_BYTES } from "./submitted-certificates.ts";
 import { writeDer } from "./write-der.ts";
 
 export interface RevocationList {
@@ -29,6 +32,7 @@ interface ReadEntry {
 
 const INTEGER = 0x02;
 const SEQUENCE = 0x30;
+const LONG_LENGTHS: readonly number[] = [0x82, 0x83, 0x84];
 const UTC_TIME = 0x17;
 const GENERALIZED_TIME = 0x18;
 const EXTENSION_LIST = 0xa0;
@@ -39,22 +43,37 @@ export function readRevocationList(source: string | Uint8Array): RevocationList 
   return lists.length === 1 ? lists[0] : undefined;
 }
 
-/** All CRLs in PEM, DER or base64 input; none if any is unreadable. */
-export function readRevocationLists(source: string | Uint8Array): RevocationList[] {
-  const lists = readPem(source).filter(({ label }) => label.endsWith("CRL"));
-  const bytes = typeof source === "string" ? decodeBase64(source.replaceAll(/\s/g, "")) : source;
-  const ders = lists.length > 0 ? lists.map(({ der }) => der) : [bytes];
+/**
+ * All CRLs in PEM, DER or base64 input; none if any is unreadable.
+ * @param field names the input in errors. @throws VaultError invalid_request above a limit
+ */
+export function readRevocationLists(
+  source: string | Uint8Array,
+  field = "CRL",
+  budget = new DerBudget(),
+): RevocationList[] {
+  // Searching megabytes of DER for PEM would block the thread. No text starts with these bytes.
+  const isDer = typeof source !== "string" && source[0] === SEQUENCE && LONG_LENGTHS.includes(source[1] ?? 0);
+  const lists = (isDer ? [] : readPem(source)).filter(({ label }) => label.endsWith("CRL"));
+  const bytes = () => (typeof source === "string" ? decodeBase64(source.replaceAll(/\s/g, "")) : source);
+  const ders = lists.length > 0 ? lists.map(({ der }) => der) : [bytes()];
+  budget.addBlocks(field, ders.length);
   try {
-    return ders.map((der) => listOf(der ?? EMPTY_BYTES));
-  } catch {
+    return ders.map((der) => listOf(der ?? EMPTY_BYTES, field, budget));
+  } catch (error) {
+    if (error instanceof VaultError) throw error;
     return [];
   }
 }
 
-function listOf(der: Uint8Array): RevocationList {
+/** TBSCertList has at most this many. */
+const MAX_FIELDS = 7;
+
+/** Entries do not count toward the budget: there can be millions, and callers read them in slices. */
+function listOf(der: Uint8Array, field: string, budget: DerBudget): RevocationList {
   const [body, algorithm, bits] = derValues(derValue(der).content);
   if (!body || !algorithm || !bits) throw new RangeError("a revocation list lacks a field");
-  const fields = [...derValues(body.content)];
+  const fields = [...derValues(body.content).take(MAX_FIELDS)];
   if (fields[0]?.tag === INTEGER) fields.shift();
   const [, issuer, thisUpdate, ...rest] = fields;
   const thisUpdateMs = thisUpdate && timeOf(thisUpdate);
@@ -62,6 +81,8 @@ function listOf(der: Uint8Array): RevocationList {
   const revoked = rest.find(({ tag }) => tag === SEQUENCE);
   const entries = revoked?.content ?? new Uint8Array();
   const extensions = rest.find(({ tag }) => tag === EXTENSION_LIST);
+  budget.addDer(field, algorithm.content);
+  if (extensions) budget.addDer(field, extensions.content);
   return {
     issuer: issuer.content,
     thisUpdateMs,
@@ -72,25 +93,35 @@ function listOf(der: Uint8Array): RevocationList {
       algorithm: algorithm.content,
       bytes: bits.content.subarray(1),
     },
-    entries: () => entriesOf(entries),
-    serials: () => serialsOf(entries),
+    entries: () => entriesOf(entries, field),
+    serials: () => serialsOf(entries, field),
   };
 }
 
-function* serialsOf(list: Uint8Array): Generator<Uint8Array, void> {
+function limitedSerial(serial: Uint8Array, field: string): Uint8Array {
+  if (serial.length > MAX_SERIAL_BYTES)
+    throwInvalid(`${field}: a serial number is longer than ${MAX_SERIAL_BYTES} bytes`);
+  return serial;
+}
+
+function* serialsOf(list: Uint8Array, field: string): Generator<Uint8Array, void> {
   for (const { content } of derValues(list)) {
-    const serial = derValue(content).content;
+    const serial = limitedSerial(derValue(content).content, field);
     const first = serial.findIndex((byte) => byte !== 0);
     yield first < 0 ? serial.subarray(-1) : serial.subarray(first);
   }
 }
 
-function* entriesOf(list: Uint8Array): Generator<ReadEntry, void> {
+function* entriesOf(list: Uint8Array, field: string): Generator<ReadEntry, void> {
   for (const { tag, content } of derValues(list)) {
     const [serial, at] = derValues(content);
     const revokedAtMs = at && timeOf(at);
     if (!serial || revokedAtMs === undefined) throw new RangeError("an entry lacks a field");
-    yield { serialNumber: hexOf(serial.content), revokedAtMs, der: writeDer(tag, content) };
+    yield {
+      serialNumber: hexOf(limitedSerial(serial.content, field)),
+      revokedAtMs,
+      der: writeDer(tag, content),
+    };
   }
 }
 

@@ -1,4 +1,4 @@
-// Limits for certificates in requests. `readCertificate` has none, so that stored ones stay readable.
+// Size limits for certificates that are stored or signed, in addition to those of der-budget.ts.
 import { readPem } from "#lib/base/pem.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Certificate } from "./certificate.ts";
@@ -6,7 +6,7 @@ import type { Certificate } from "./certificate.ts";
 /** Above the 100 KiB that OpenSSL accepts for a whole chain in a TLS handshake. */
 export const MAX_CERTIFICATE_KIB = 128;
 /** RFC 5280 §4.1.2.2 allows 20. */
-const MAX_SERIAL_BYTES = 128;
+export const MAX_SERIAL_BYTES = 128;
 
 /** Call it before parsing. @throws VaultError invalid_request */
 export function requireCertificateSize(subject: string, bytes: number): void {

@@ -4,7 +4,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates, inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { itemsIn } from "#sdk/logical/fields/collections.ts";
-import { type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
+import { type FieldValues, holdingPem, narrowing } from "#sdk/logical/fields/field.ts";
 import {
   boolean,
   commaText,
@@ -47,9 +47,9 @@ export const DIRECTORY_FIELDS = {
   use_pre111_group_cn_behavior: boolean("For data from old Vault versions; has no effect."),
   starttls: boolean("Use StartTLS on ldap:// connections."),
   insecure_tls: boolean("Skip verification of the server's certificate. Dangerous."),
-  certificate: text("PEM CA certificates that verify the server's certificate."),
-  client_tls_cert: text("PEM client certificate to present to the server."),
-  client_tls_key: secretText("PEM data of the client certificate's key. Never returned."),
+  certificate: holdingPem(text("PEM CA certificates that verify the server's certificate.")),
+  client_tls_cert: holdingPem(text("PEM client certificate to present to the server.")),
+  client_tls_key: holdingPem(secretText("PEM data of the client certificate's key. Never returned.")),
   tls_min_version: text('"tls12" or "tls13".'),
   tls_max_version: text('"tls12" or "tls13".'),
   dereference_aliases: text("Stored but ignored: aliases are not dereferenced yet."),

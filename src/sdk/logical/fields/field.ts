@@ -38,6 +38,8 @@ export interface Field<T> {
   narrows?: true;
   /** An empty allowlist allows nothing, whereas an empty constraint restricts nothing. */
   isAllowList?: true;
+  /** Contains certificates, CSRs or keys, which count toward the request's DER limits. */
+  holdsPem?: true;
   /** A comma-separated string. Policies check each item. */
   hasCommas?: true;
   /** A Vault parameter that is dropped with a warning; ignoring it widens no access. */
@@ -61,6 +63,11 @@ export function givesAnyRight<T>(field: Field<T>): Field<T> {
 /** Marks a value that the handler reads without case, so that no spelling escapes `denied_parameters`. */
 export function caseless<T>(field: Field<T>): Field<T> {
   return { ...field, isCaseless: true };
+}
+
+/** Marks a field whose certificates, CSRs or keys are parsed (`holdsPem`). */
+export function holdingPem<T>(field: Field<T>): Field<T> {
+  return { ...field, holdsPem: true };
 }
 
 /** Marks a constraint (`narrows`). */

@@ -44,7 +44,7 @@ test("a private key in ca_pem is not returned", async () => {
 
 test("an oversized certificate chain is rejected before it is parsed", async () => {
   const core = await aKmipCore();
-  const certificate = `${pemOf("CERTIFICATE", new Uint8Array(70_000))}\n`.repeat(2);
+  const certificate = `${pemOf("CERTIFICATE", Buffer.alloc(70_000, "a"))}\n`.repeat(2);
   assert.match((await importCa(core, "a", certificate)).errors.join(), /ca_pem is larger than 128 KiB/);
   const { errors } = await core.post("kmip/scope/storage/role/array/credential/revoke", { certificate });
   assert.match(errors.join(), /certificate is larger than 128 KiB/);

@@ -365,3 +365,9 @@ test("revoke-cert rejects an oversized certificate before it is parsed", async (
   const certificate = Buffer.alloc(128 * 1024 + 1).toString("base64url");
   assert.match((await client.send("revoke-cert", { certificate })).body.detail, /larger than 128 KiB/);
 });
+
+test("revoke-cert rejects a certificate with too many ASN.1 values", async () => {
+  const client = await registered(await withAcme(hosts));
+  const certificate = Buffer.alloc(100_002, "0500", "hex").toString("base64url");
+  assert.match((await client.send("revoke-cert", { certificate })).body.detail, /50000 ASN.1 values/);
+});

@@ -226,7 +226,7 @@ test("CVE-2021-29653: a tidy leaves revoked certificates in the list until they 
 });
 
 test("an oversized certificate is rejected before it is parsed", async () => {
-  const pem = pemOf("CERTIFICATE", new Uint8Array(128 * 1024 + 1));
+  const pem = pemOf("CERTIFICATE", Buffer.alloc(128 * 1024 + 1, "a"));
   assert.match(await rejection("pki/issuers/import/cert", { pem_bundle: pem }), /larger than 128 KiB/);
   assert.match(await rejection("pki/root/sign-self-issued", { certificate: pem }), /larger than 128 KiB/);
 });
@@ -234,4 +234,9 @@ test("an oversized certificate is rejected before it is parsed", async () => {
 test("revoke rejects a certificate with an oversized serial number", async () => {
   const { pem } = await (await TestAuthority.root()).issue({ serialNumber: "11".repeat(129) });
   assert.match(await rejection("pki/revoke", { certificate: pem }), /longer than 128 bytes/);
+});
+
+test("a CSR with too many ASN.1 values is rejected before it is parsed", async () => {
+  const csr = pemOf("CERTIFICATE REQUEST", sequence(Buffer.alloc(100_000, "0500", "hex")));
+  assert.match(await rejection("pki/sign-verbatim", { csr }), /csr: exceeds the limit of 50000 ASN.1 values/);
 });
