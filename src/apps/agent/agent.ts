@@ -19,7 +19,7 @@ const EXITING = "the agent is exiting";
 
 export class Agent {
   readonly #logger: Logger;
-  readonly #end = Promise.withResolvers<number>();
+  readonly #exited = Promise.withResolvers<number>();
   #settings: AgentSettings;
   #session: Session;
   #supervisor: Supervisor | undefined;
@@ -32,9 +32,9 @@ export class Agent {
   readonly #listeners: Listeners;
   readonly #stateFile: StateFile;
   #isTokenWritten = false;
-  #isEnding = false;
-  /** During a reload, the new templates have no dependencies yet. */
-  #isReplacingTemplates = false;
+  #isExiting = false;
+  /** The last queued lifecycle step. Never rejects. */
+  #lastStep: Promise<unknown> = Promise.resolve();
   /** The settings of templates whose files were written at least once. */
   readonly #finished = new WeakSet<object>();
 
@@ -63,63 +63,18 @@ export class Agent {
    * @returns the exit code
    */
   async run(onStarted: () => void = () => undefined): Promise<number> {
-    let earlier: AgentState | undefined;
     try {
-      earlier = await this.#stateFile.takeOver();
-      await this.#listeners.use(this.#settings, earlier);
+      await this.#enqueue(() => this.#start(onStarted));
     } catch (error) {
-      await this.#finish(1);
+      await this.#exited.promise;
       throw error;
     }
-    onStarted();
-    this.#begin();
-    this.#session.begin(earlier);
-    return await this.#end.promise;
+    return await this.#exited.promise;
   }
 
   /** Keeps the token if the login settings are the same. @throws as the constructor; nothing changes then */
-  async reload(settings: AgentSettings): Promise<void> {
-    // New listeners or a new login would keep the process alive.
-    if (this.#isEnding) throw new Error(EXITING);
-    const keepsMethod = methodPart(settings) === methodPart(this.#settings);
-    const keepsSession =
-      keepsMethod && JSON.stringify(settings.vault) === JSON.stringify(this.#settings.vault);
-    const previousToken = keepsMethod ? this.#session.lastToken : undefined;
-    const session = keepsSession ? this.#session : this.#openSession(settings, this.#session, previousToken);
-    const templates = await this.#prepare(settings, session).catch((error) => {
-      if (!keepsSession) session[Symbol.dispose]();
-      throw error;
-    });
-    const before = { session: this.#session, templates: this.#templates };
-    const hasNewProgram = JSON.stringify(settings.exec) !== JSON.stringify(this.#settings.exec);
-    this.#settings = settings;
-    this.#session = session;
-    this.#templates = templates;
-    this.#isReplacingTemplates = true;
-    await closeAll(before.templates);
-    this.#isReplacingTemplates = false;
-    if (hasNewProgram) {
-      await this.#supervisor?.stop();
-      if (!this.#isEnding) this.#supervisor = this.#openSupervisor(settings);
-    }
-    this.#environment.clear();
-    this.#stateFile.use(settings.persist);
-    this.#begin();
-    if (keepsSession) session.use(settings);
-    else {
-      this.#isTokenWritten = false;
-      before.session[Symbol.dispose]();
-      session.begin();
-    }
-  }
-
-  /** Does everything that can fail, so that the current templates and login are kept after an error. */
-  async #prepare(settings: AgentSettings, session: Session): Promise<readonly LiveTemplate[]> {
-    const templates = this.#openTemplates(settings, session);
-    await this.#listeners.use(settings);
-    if (!this.#isEnding) return templates;
-    await this.#listeners.close();
-    throw new Error(EXITING);
+  reload(settings: AgentSettings): Promise<void> {
+    return this.#enqueue(() => this.#reload(settings));
   }
 
   signal(signal: NodeJS.Signals): void {
@@ -128,9 +83,83 @@ export class Agent {
 
   /** Stops the `exec` child process first. The agent exits with the child's exit code. */
   async stop(signal: NodeJS.Signals): Promise<void> {
-    this.#isEnding = true;
-    const code = await this.#supervisor?.stop(signal);
-    await this.#finish(code ?? 0);
+    this.#exit(undefined, signal);
+    await this.#exited.promise;
+  }
+
+  /**
+   * Runs startup, reloads and shutdown one at a time. Shutdown is the last step that changes anything, so it
+   * closes whatever the earlier steps opened.
+   */
+  #enqueue<Result>(step: () => Promise<Result>): Promise<Result> {
+    const result = this.#lastStep.then(step);
+    this.#lastStep = result.catch(() => undefined);
+    return result;
+  }
+
+  async #start(onStarted: () => void): Promise<void> {
+    try {
+      const earlier = await this.#stateFile.takeOver();
+      await this.#listeners.use(this.#settings, earlier);
+      // A login would consume credentials that the next agent needs.
+      if (this.#isExiting) return;
+      onStarted();
+      this.#begin();
+      this.#session.begin(earlier);
+    } catch (error) {
+      this.#exit(1);
+      throw error;
+    }
+  }
+
+  async #reload(settings: AgentSettings): Promise<void> {
+    if (this.#isExiting) throw new Error(EXITING);
+    const before = this.#session;
+    const keepsMethod = methodPart(settings) === methodPart(this.#settings);
+    const keepsSession =
+      keepsMethod && JSON.stringify(settings.vault) === JSON.stringify(this.#settings.vault);
+    const hasNewProgram = JSON.stringify(settings.exec) !== JSON.stringify(this.#settings.exec);
+    const previousToken = keepsMethod ? before.lastToken : undefined;
+    using unused = new DisposableStack();
+    const session = keepsSession ? before : unused.use(this.#openSession(settings, before, previousToken));
+    // These two can fail, so they come before anything is stopped.
+    const templates = this.#openTemplates(settings, session);
+    await this.#listeners.use(settings);
+    await closeAll(this.#templates);
+    if (hasNewProgram) await this.#supervisor?.stop();
+    if (this.#isExiting) throw new Error(EXITING);
+    // No await follows, so that callbacks never see a mix of the old and new configuration.
+    unused.move();
+    this.#settings = settings;
+    this.#session = session;
+    this.#templates = templates;
+    this.#isTokenWritten = false;
+    if (hasNewProgram) this.#supervisor = this.#openSupervisor(settings);
+    this.#environment.clear();
+    this.#stateFile.use(settings.persist);
+    this.#begin();
+    if (keepsSession) session.use(settings);
+    else {
+      before[Symbol.dispose]();
+      session.begin();
+    }
+  }
+
+  /** Only the first call has an effect. @param code default: that of the child process, or 0 */
+  #exit(code: number | undefined, signal: NodeJS.Signals = "SIGTERM"): void {
+    if (this.#isExiting) return;
+    this.#isExiting = true;
+    // The child gets the signal immediately, even if a step is in progress.
+    const stopped = this.#supervisor?.stop(signal);
+    const shutDown = async (): Promise<number> => {
+      const childCode = await stopped;
+      await this.#stateFile.close();
+      this.#session[Symbol.dispose]();
+      await this.#listeners.close();
+      await closeAll(this.#templates);
+      return code ?? childCode ?? 0;
+    };
+    this.#exited.resolve(this.#enqueue(shutDown));
   }
 
   #state(): AgentState {
@@ -138,20 +167,10 @@ export class Agent {
     return { token, secrets: this.#session.leases(), responses: this.#listeners.responses() };
   }
 
-  async #finish(code: number): Promise<void> {
-    this.#isEnding = true;
-    await this.#stateFile.close();
-    this.#session[Symbol.dispose]();
-    await this.#listeners.close();
-    await closeAll(this.#templates);
-    this.#end.resolve(code);
-  }
-
   #fail(error: Error): void {
-    if (this.#isEnding) return;
-    this.#isEnding = true;
+    if (this.#isExiting) return;
     this.#logger.error(`${EXITING}: ${error.message}`);
-    void (this.#supervisor?.stop("SIGTERM") ?? Promise.resolve()).then(() => this.#finish(1));
+    this.#exit(1);
   }
 
   #begin(): void {
@@ -172,7 +191,7 @@ export class Agent {
       previousToken,
       onTokenWritten: () => {
         this.#isTokenWritten = true;
-        this.#endIfDone();
+        this.#exitIfDone();
       },
       onGranted: () => this.#stateFile.changed(),
       onFatal: (error) => this.#fail(error),
@@ -197,7 +216,7 @@ export class Agent {
         await file.write(output);
         this.#finished.add(template);
         this.#forgetUnused();
-        this.#endIfDone();
+        this.#exitIfDone();
       };
       return new LiveTemplate({
         ...shared(template),
@@ -232,7 +251,7 @@ export class Agent {
     return new Supervisor({
       settings: exec,
       logger: this.#logger,
-      onEnd: (code) => void this.#finish(code),
+      onEnd: (code) => this.#exit(code),
     });
   }
 
@@ -243,19 +262,17 @@ export class Agent {
   }
 
   #forgetUnused(): void {
-    if (this.#isReplacingTemplates) return;
     this.#session.responses.keepOnly(
       new Set(this.#templates.flatMap(({ dependencies }) => [...dependencies])),
     );
   }
 
-  #endIfDone(): void {
+  #exitIfDone(): void {
     const { exitAfterAuth, templates } = this.#settings;
-    if (!exitAfterAuth || !this.#isTokenWritten) return;
+    if (this.#isExiting || !exitAfterAuth || !this.#isTokenWritten) return;
     if (!templates.every((template) => this.#finished.has(template))) return;
     this.#logger.info("all files are written; exiting because exit_after_auth is set");
-    // Deferred, because the file write that triggered this call has not finished yet.
-    setImmediate(() => void this.#finish(0));
+    this.#exit(0);
   }
 }
 

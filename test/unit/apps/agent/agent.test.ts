@@ -358,7 +358,7 @@ test("an agent that is stopped while a reload ends its program starts no other o
   await place.holds("runs", "one\nending\n");
   const stopped = agent.stop("SIGTERM");
   writeFileSync(join(place.folder, "may-end"), "");
-  await Promise.all([reloaded, stopped]);
+  await Promise.all([assert.rejects(reloaded, /the agent is exiting/), stopped]);
   assert.equal(await ended, 3);
   await delay(200);
   assert.equal(place.read("runs"), "one\nending\n");
