@@ -113,6 +113,8 @@ async function runAgent({ kind, flags, loaded, settings }: Started): Promise<num
     const texts = textsOf(next);
     if (!isAsked && texts === seen) return;
     seen = texts;
+    // Also for a configuration that is rejected: the correction may be in one of its files.
+    watcher.watch(watchedFiles(flags, next));
     try {
       // Reopens a rotated log even if the settings are unchanged.
       log.reload(next.settings?.log);
@@ -120,7 +122,6 @@ async function runAgent({ kind, flags, loaded, settings }: Started): Promise<num
       if (next.settings === undefined) return;
       report(log, next);
       await agent.reload(next.settings);
-      watcher.watch(watchedFiles(flags, next));
       log.info("reloaded the configuration");
     } catch (error) {
       log.error(`not reloaded: ${(error as Error).message}`);
@@ -188,7 +189,7 @@ function textsOf(loaded: LoadedSettings): string {
     try {
       return readFileSync(path, "utf8");
     } catch {
-      return "";
+      return null;
     }
   });
   return JSON.stringify([loaded.sources, files]);

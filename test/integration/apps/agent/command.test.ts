@@ -60,6 +60,22 @@ test("it takes a changed configuration automatically, and SIGTERM ends it cleanl
   assert.doesNotMatch(agent.output, /hidden-value/);
 });
 
+test("a rejected configuration is reloaded when its template source is corrected", async () => {
+  const source = join(folder, "new.ctmpl");
+  writeFileSync(source, "{{ oops");
+  configure(template("first"));
+  const agent = new PrintingProcess(LAUNCHER, ["agent", `-config=${config}`, `-address=${vault.address}`]);
+  try {
+    await until("the first file", () => existsSync(join(folder, "first")) || undefined, START_MS);
+    configure(`template { source = "${source}" destination = "${folder}/corrected" }`);
+    await until("the rejection", () => agent.output.includes("not reloaded") || undefined, START_MS);
+    writeFileSync(source, "valid");
+    await until("the new file", () => existsSync(join(folder, "corrected")) || undefined, START_MS);
+  } finally {
+    await agent.end("SIGTERM");
+  }
+});
+
 test("SIGHUP opens a rotated log anew, also beside a broken configuration", async () => {
   const log = join(folder, "agent.log");
   const logging = `log_file = "${log}"\n${template("logged")}`;
