@@ -105,8 +105,6 @@ async function runAgent({ kind, flags, loaded, settings }: Started): Promise<num
   const systemd = new ServiceManager({ environment: process.env, logger: log });
   const agent = new Agent(settings, log);
   report(log, loaded);
-  const { pidFile } = settings;
-  if (pidFile !== undefined) writeFileSync(pidFile, `${process.pid}\n`, { mode: 0o644 });
   let seen = textsOf(loaded);
   const reload = async (isAsked: boolean): Promise<void> => {
     const next = load(flags, kind);
@@ -141,11 +139,18 @@ async function runAgent({ kind, flags, loaded, settings }: Started): Promise<num
     SIGINT: () => void agent.stop("SIGINT"),
     ...Object.fromEntries(PASSED_SIGNALS.map((signal) => [signal, () => agent.signal(signal)])),
   });
+  let ownPidFile: string | undefined;
+  const onStarted = (): void => {
+    // Not earlier: an agent whose address is in use must not replace the PID file of the running one.
+    if (settings.pidFile !== undefined) writeFileSync(settings.pidFile, `${process.pid}\n`, { mode: 0o644 });
+    ownPidFile = settings.pidFile;
+    void systemd.ready();
+  };
   try {
-    return await agent.run(() => void systemd.ready());
+    return await agent.run(onStarted);
   } finally {
     await systemd.stopping();
-    if (pidFile !== undefined) rmSync(pidFile, { force: true });
+    if (ownPidFile !== undefined) rmSync(ownPidFile, { force: true });
     log.info(`the ${kind} has exited`);
   }
 }

@@ -94,6 +94,14 @@ test("SIGHUP opens a rotated log anew, also beside a broken configuration", asyn
   }
 });
 
+test("an agent whose address is in use keeps the PID file of the running agent", async () => {
+  configure(`listener "tcp" { address = "${new URL(vault.address).host}" tls_disable = true }\ncache {}`);
+  writeFileSync(join(folder, "pid"), "running");
+  const words = ["agent", `-config=${config}`, `-address=${vault.address}`];
+  await assert.rejects(promisify(execFile)(LAUNCHER, words, { timeout: START_MS }), /EADDRINUSE/);
+  assert.equal(readFileSync(join(folder, "pid"), "utf8"), "running");
+});
+
 test("a wrong configuration is refused with file, line and key", async () => {
   configure('template { destination = "/a" }');
   const agent = new PrintingProcess(LAUNCHER, ["agent", "-config", config]);
