@@ -28,6 +28,9 @@ export interface LiveTemplateOptions {
 
 /** Found in the source, since rendering reaches `writeToFile` only once it has a certificate. */
 const WRITTEN_FILE = /\bwriteToFile\s+["`]([^"`\n]+)["`]/g;
+/** Collects responses while some are missing, so that a template is not rendered once per secret. */
+const INCOMPLETE_WAIT = { minMs: 250, maxMs: 250 };
+const NO_WAIT = { minMs: 0, maxMs: 0 };
 const FIRST_RETRY_MS = 1000;
 const MAX_RETRY_MS = 300_000;
 
@@ -79,8 +82,8 @@ export class LiveTemplate implements Disposable {
   responded(name: string): void {
     if (!this.#dependencies.has(name)) return;
     this.#missing.delete(name);
-    // Renders only once, when no dependency is missing.
-    if (this.#missing.size === 0) this.#schedule();
+    // Even if others are missing: the new value may make them unnecessary.
+    this.#schedule();
   }
 
   render(): void {
@@ -187,7 +190,8 @@ export class LiveTemplate implements Disposable {
 
   #schedule(): void {
     // As in Vault Agent, `wait` delays only changes, not the first rendering.
-    const { minMs, maxMs } = (this.#hasRendered && this.#options.wait) || { minMs: 0, maxMs: 0 };
+    const wait = this.#hasRendered ? this.#options.wait : undefined;
+    const { minMs, maxMs } = wait ?? (this.#missing.size > 0 ? INCOMPLETE_WAIT : NO_WAIT);
     const nowMs = performance.now();
     if (this.#timer === undefined) this.#latestMs = nowMs + maxMs;
     this.#renderIn(Math.max(Math.min(minMs, this.#latestMs - nowMs), 0));

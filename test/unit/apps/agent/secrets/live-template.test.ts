@@ -59,6 +59,28 @@ test("wait does not delay the first rendering", async (t) => {
   assert.equal(output, "done");
 });
 
+/** A KV version 1 response with the field `v`. */
+function secretWith(value: string): object {
+  const lease = { requestId: "", leaseId: "", leaseDurationSeconds: 0, isRenewable: false };
+  return { kind: "secret", isKv2: false, secret: { ...lease, data: anyDict([["v", value]]), warnings: [] } };
+}
+
+test("a template that waits for a missing secret follows changes to its other secrets", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const secrets = new Map([
+    ["pointer", secretWith("typo")],
+    ["target", secretWith("found")],
+  ]);
+  const responses = { get: ({ path }: VaultDependency) => secrets.get(path), want: () => {} };
+  const contents = '{{ with secret (secret "pointer").Data.v }}{{ .Data.v }}{{ end }}';
+  const output = await firstRendering(contents, { responses }, (template) => {
+    secrets.set("pointer", secretWith("target"));
+    template.responded("vault.read(pointer)");
+    t.mock.timers.tick(1000);
+  });
+  assert.equal(output, "found");
+});
+
 test("a certificate is reused if writeToFile put its key in another file", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "coffer-template-"));
   t.after(() => rmSync(folder, { recursive: true }));
