@@ -127,7 +127,8 @@ export class LiveTemplate implements Disposable {
         },
         write: (path, ...content) => {
           written.add(path);
-          this.#files.write(path, ...content);
+          // The content may lack a secret, and must not replace a good file.
+          if (missing.length === 0) this.#files.write(path, ...content);
         },
       },
       nowMs: () => Date.now(),

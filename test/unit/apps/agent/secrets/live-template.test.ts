@@ -81,6 +81,19 @@ test("a template that waits for a missing secret follows changes to its other se
   assert.equal(output, "found");
 });
 
+test("writeToFile keeps the file while a secret is missing", (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-template-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, "password");
+  writeFileSync(file, "good");
+  const contents = `{{ $v := "" }}{{ with secret "a" }}{{ $v = .Data.v }}{{ end }}{{ $v | writeToFile "${file}" "" "" "0600" }}`;
+  const responses = { get: () => undefined, want: () => {} };
+  const heap = { collectIfGrown: () => {} };
+  using template = new LiveTemplate({ text: { contents }, name: "t", heap, responses } as never);
+  template.render();
+  assert.equal(readFileSync(file, "utf8"), "good");
+});
+
 test("a certificate is reused if writeToFile put its key in another file", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "coffer-template-"));
   t.after(() => rmSync(folder, { recursive: true }));
