@@ -203,6 +203,7 @@ export class Agent {
     const shared = (text: TemplateText) => ({
       text,
       responses: session.responses,
+      templates: () => this.#templates,
       heap: this.#heap,
       onFailed: (error: Error): void => {
         if (settings.templateConfig.exitsOnRetryFailure && text.isErrorFatal) this.#fail(error);

@@ -1,15 +1,15 @@
 // A template that is rendered again when one of its secrets has changed.
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { decodeText } from "#lib/base/text-file.ts";
 import { LocalFiles } from "#lib/templates/local-files.ts";
 import type { TemplatePorts } from "#lib/templates/ports.ts";
 import { Template } from "#lib/templates/template.ts";
 import { nameOfDependency, type VaultDependency } from "#lib/templates/vault/dependency.ts";
-import { certificateIn } from "#lib/templates/vault/existing-certificate.ts";
 import { Backoff } from "../process/backoff.ts";
 import { FileWatcher } from "../process/file-watcher.ts";
 import type { HeapLimiter } from "../process/heap-limiter.ts";
 import type { TemplateText, WaitSettings } from "../settings/template-blocks.ts";
+import { type CertificateCalls, type CertificateUse, reusableCertificate } from "./certificate-reuse.ts";
 import type { VaultResponses } from "./vault-responses.ts";
 
 export interface LiveTemplateOptions {
@@ -20,10 +20,21 @@ export interface LiveTemplateOptions {
   /** The output file: certificates in it are used until they must be replaced. */
   readonly destination?: string;
   readonly responses: VaultResponses;
+  /** All templates that share the responses. Default: only this one. */
+  readonly templates?: () => readonly LiveTemplate[];
   /** Called for complete output only, and for one rendering at a time. */
   readonly onRendered: (output: Uint8Array) => Promise<void>;
   readonly onFailed: (error: Error) => void;
   readonly heap: HeapLimiter;
+}
+
+interface Evaluation {
+  readonly output: Uint8Array | Error;
+  readonly dependencies: Set<string>;
+  readonly missing: readonly VaultDependency[];
+  readonly certificateCalls: CertificateCalls;
+  /** Without the template's own output, which must not trigger another rendering. */
+  readonly inputFiles: readonly string[];
 }
 
 /** Found in the source, since rendering reaches `writeToFile` only once it has a certificate. */
@@ -37,6 +48,7 @@ const MAX_RETRY_MS = 300_000;
 export class LiveTemplate implements Disposable {
   readonly #options: LiveTemplateOptions;
   readonly #template: Template;
+  readonly #usesCertificates: boolean;
   readonly #usesIssuers: boolean;
   readonly #otherOutputs: readonly string[];
   readonly #files: LocalFiles;
@@ -45,8 +57,8 @@ export class LiveTemplate implements Disposable {
   #dependencies = new Set<string>();
   /** The dependencies of the last complete rendering. */
   #completeDependencies = new Set<string>();
-  /** The `pkiCert` calls of the last rendering, by name. */
-  readonly #certificateCalls = new Map<string, VaultDependency & { kind: "certificate" }>();
+  /** Undefined before the first rendering, and while another is due. */
+  #certificateCalls: CertificateCalls | undefined;
   #missing = new Set<string>();
   #timer: NodeJS.Timeout | undefined;
   #latestMs = 0;
@@ -59,6 +71,7 @@ export class LiveTemplate implements Disposable {
     const { text, name } = options;
     this.#options = options;
     const contents = text.contents ?? readSource(text.source ?? "", text.leftDelimiter);
+    this.#usesCertificates = contents.includes("pkiCert");
     this.#usesIssuers = contents.includes(".CA");
     this.#otherOutputs = [...contents.toString().matchAll(WRITTEN_FILE)].map(([, path = ""]) => path);
     this.#template = new Template(contents, {
@@ -90,7 +103,12 @@ export class LiveTemplate implements Disposable {
     if (this.#isClosed) return;
     const { responses, onFailed, heap } = this.#options;
     let { output, missing } = this.#renderOnce();
-    if (this.#adopt(missing)) ({ output, missing } = this.#renderOnce());
+    if (this.#adopt(missing)) {
+      // `adopt` has also notified this template.
+      clearTimeout(this.#timer);
+      this.#timer = undefined;
+      ({ output, missing } = this.#renderOnce());
+    }
     this.#missing = new Set(missing.map(nameOfDependency));
     responses.want(missing);
     if (missing.length === 0) {
@@ -102,20 +120,31 @@ export class LiveTemplate implements Disposable {
     heap.collectIfGrown();
   }
 
+  #renderOnce(): Evaluation {
+    const evaluation = this.#evaluate({ isDryRun: false });
+    this.#dependencies = evaluation.dependencies;
+    this.#certificateCalls = evaluation.certificateCalls;
+    this.#readFiles.watch(evaluation.inputFiles);
+    return evaluation;
+  }
+
   /** An error may be caused by a missing dependency, and fixed by a change of any secret or file. */
-  #renderOnce(): { readonly output: Uint8Array | Error; readonly missing: readonly VaultDependency[] } {
+  #evaluate({ isDryRun }: { readonly isDryRun: boolean }): Evaluation {
+    const { responses, destination } = this.#options;
     const dependencies = new Set<string>();
     const missing: VaultDependency[] = [];
+    const certificateCalls = new Map<string, VaultDependency & { kind: "certificate" }>();
     const read = new Set<string>();
     const written = new Set<string>();
-    this.#dependencies = dependencies;
-    this.#certificateCalls.clear();
     const ports: TemplatePorts = {
       vaultResponse: (dependency) => {
-        const response = this.#options.responses.get(dependency);
         const name = nameOfDependency(dependency);
         dependencies.add(name);
-        if (dependency.kind === "certificate") this.#certificateCalls.set(name, dependency);
+        if (dependency.kind === "certificate") {
+          certificateCalls.set(name, dependency);
+          if (this.#usesIssuers && !isDryRun) responses.requireIssuers(name, destination);
+        }
+        const response = responses.get(dependency);
         if (response === undefined) missing.push(dependency);
         return response;
       },
@@ -127,43 +156,43 @@ export class LiveTemplate implements Disposable {
         },
         write: (path, ...content) => {
           written.add(path);
-          // The content may lack a secret, and must not replace a good file.
-          if (missing.length === 0) this.#files.write(path, ...content);
+          // While a secret is missing, the content may be incomplete and must not replace a good file.
+          if (!isDryRun && missing.length === 0) this.#files.write(path, ...content);
         },
       },
       nowMs: () => Date.now(),
     };
+    let output: Uint8Array | Error;
     try {
-      return { output: this.#template.render(ports).output, missing };
+      output = this.#template.render(ports).output;
     } catch (error) {
-      return { output: error as Error, missing };
-    } finally {
-      // Prevents the template's own output from triggering another rendering.
-      this.#readFiles.watch([...read.difference(written)]);
+      output = error as Error;
     }
+    return { output, dependencies, missing, certificateCalls, inputFiles: [...read.difference(written)] };
   }
 
   /** @returns whether the files contain a usable certificate for any of the missing dependencies */
   #adopt(missing: readonly VaultDependency[]): boolean {
-    const { destination, responses } = this.#options;
+    const { responses, templates = () => [this] } = this.#options;
     const calls = missing.filter(({ kind }) => kind === "certificate");
-    if (calls.length === 0 || destination === undefined || !existsSync(destination)) return false;
-    const text = [destination, ...this.#otherOutputs].map(textIfReadable).join("\n");
-    const found = new Map(
-      [...this.#certificateCalls].map(([name, call]) => [name, certificateIn(text, call)]),
-    );
+    if (calls.length === 0) return false;
+    const uses = templates().flatMap((template) => template.#certificateUse() ?? []);
     const adopted = calls.filter((call) => {
-      const kept = found.get(nameOfDependency(call));
-      if (kept === undefined) return false;
-      // If it fits several calls, it is unknown which of them issued it.
-      const fits = [...found.values()].filter(
-        (one) => one?.response.certificate === kept.response.certificate,
-      );
-      // The template may write the issuers to another file.
-      const lacksIssuers = this.#usesIssuers && kept.response.caChain.length === 0;
-      return fits.length === 1 && !lacksIssuers && responses.adopt(call, kept);
+      const kept = reusableCertificate(nameOfDependency(call), uses);
+      return kept !== undefined && responses.adopt(call, kept);
     });
     return adopted.length > 0;
+  }
+
+  #certificateUse(): CertificateUse | undefined {
+    if (!this.#usesCertificates) return undefined;
+    this.#certificateCalls ??= this.#evaluate({ isDryRun: true }).certificateCalls;
+    return {
+      calls: this.#certificateCalls,
+      destination: this.#options.destination,
+      otherOutputs: this.#otherOutputs,
+      usesIssuers: this.#usesIssuers,
+    };
   }
 
   /** Resolves when the current write has finished. */
@@ -190,6 +219,7 @@ export class LiveTemplate implements Disposable {
   }
 
   #schedule(): void {
+    this.#certificateCalls = undefined;
     // As in Vault Agent, `wait` delays only changes, not the first rendering.
     const wait = this.#hasRendered ? this.#options.wait : undefined;
     const { minMs, maxMs } = wait ?? (this.#missing.size > 0 ? INCOMPLETE_WAIT : NO_WAIT);
@@ -205,15 +235,6 @@ export class LiveTemplate implements Disposable {
       this.#timer = undefined;
       this.render();
     }, ms);
-  }
-}
-
-function textIfReadable(path: string): string {
-  try {
-    // Reading a pipe or a device would block.
-    return statSync(path).isFile() ? readFileSync(path, "latin1") : "";
-  } catch {
-    return "";
   }
 }
 

@@ -10,11 +10,11 @@ import {
   type VaultDependency,
   type VaultResponse,
 } from "#lib/templates/vault/dependency.ts";
-import type { ExistingCertificate } from "#lib/templates/vault/existing-certificate.ts";
 import { type SendToVault, VaultFetchError, VaultFetcher } from "#lib/templates/vault/fetcher.ts";
 import type { LeasedResponse } from "../persist/agent-state.ts";
 import { Backoff, Limiter } from "../process/backoff.ts";
 import type { TemplateConfig } from "../settings/template-config.ts";
+import type { ReusedCertificate } from "./certificate-reuse.ts";
 import { endsWithToken, leasedSecretOf, leaseLifeMs, renewedLease } from "./leases.ts";
 import { Outage } from "./outage.ts";
 import { type RefreshPlan, refreshPlan, untilDueMs } from "./refresh-plan.ts";
@@ -41,6 +41,8 @@ interface Entry {
   readonly name: string;
   readonly dependency: VaultDependency;
   response: VaultResponse | undefined;
+  /** Set while the response is a certificate from the files of these templates. */
+  reusedFrom: readonly string[] | undefined;
   /** When the response arrived or was renewed, by the monotonic clock. */
   freshAtMs: number;
   dueAtMs: number;
@@ -111,11 +113,12 @@ export class VaultResponses implements Disposable {
   }
 
   /** Uses an existing certificate until it must be replaced. @returns false if that is now */
-  adopt(dependency: VaultDependency, kept: ExistingCertificate): boolean {
+  adopt(dependency: VaultDependency, kept: ReusedCertificate): boolean {
     const afterMs = untilDueMs(kept, this.#rules, { nowMs: Date.now(), random: Math.random() });
     if (afterMs <= 0) return false;
     const entry = newEntry(dependency);
     entry.response = kept.response;
+    entry.reusedFrom = kept.destinations;
     entry.dueAtMs = performance.now() + afterMs;
     this.#entries.set(entry.name, entry);
     this.#schedule.wakeFor(entry);
@@ -124,7 +127,14 @@ export class VaultResponses implements Disposable {
       `${entry.name}: reusing the certificate in the file until it is due for renewal`,
       next,
     );
+    this.onResponse(entry.name);
     return true;
+  }
+
+  /** Discards a reused certificate whose issuers were collected without the template of `destination`. */
+  requireIssuers(name: string, destination: string | undefined): void {
+    const sources = this.#entries.get(name)?.reusedFrom;
+    if (sources !== undefined && !sources.some((path) => path === destination)) this.#entries.delete(name);
   }
 
   /** Reads changed secrets again, except those with a lease, since that would create new credentials. */
@@ -237,6 +247,7 @@ export class VaultResponses implements Disposable {
       this.#outage.end();
       const isRead = entry.action === "read again";
       entry.response = response;
+      entry.reusedFrom = undefined;
       entry.failures = 0;
       entry.backoff = undefined;
       this.#plan(entry, performance.now());
@@ -292,6 +303,7 @@ function newEntry(dependency: VaultDependency): Entry {
     name: nameOfDependency(dependency),
     dependency,
     response: undefined,
+    reusedFrom: undefined,
     freshAtMs: 0,
     dueAtMs: NEVER,
     action: "read again",

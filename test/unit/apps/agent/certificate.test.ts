@@ -47,20 +47,30 @@ async function prepare(name: string, { begunHours = 0, endsInHours = 24 } = {}):
   next = JSON.stringify({ certificate: pem, private_key: keyPem, issuing_ca: issuer, ca_chain: [issuer] });
 }
 
-/** Starts an agent that writes the file and ends. @returns the number of new certificates */
-async function run(name: string, fields = "{{ .Cert }}{{ .CA }}{{ .Key }}"): Promise<number> {
-  const contents = `{{ with pkiCert "pki/issue/web" "common_name=${name}" }}${fields}{{ end }}`;
-  const settings = agentSettings(
+/** @param files the fields that each file contains */
+function settingsFor(name: string, files: Record<string, string>, exitsAfterAuth = true) {
+  const templates = Object.entries(files).map(([path, fields]) => {
+    const contents = `{{ with pkiCert "pki/issue/web" "common_name=${name}" }}${fields}{{ end }}`;
+    return `template { destination = "${folder}/${path}" contents = ${JSON.stringify(contents)} }`;
+  });
+  return agentSettings(
     folder,
-    `exit_after_auth = true
+    `exit_after_auth = ${exitsAfterAuth}
      vault { address = "${vault.address}" }
      auto_auth { method "token_file" { config { token_file_path = "${folder}/token" } } }
-     template { destination = "${file}" contents = ${JSON.stringify(contents)} }`,
+     ${templates.join("\n")}`,
   );
+}
+
+/** Runs an agent that writes the files and exits. @returns the number of new certificates */
+async function runWith(name: string, files: Record<string, string>): Promise<number> {
   const before = issued;
-  assert.equal(await new Agent(settings, recordingLogger()).run(), 0);
+  assert.equal(await new Agent(settingsFor(name, files), recordingLogger()).run(), 0);
   return issued - before;
 }
+
+const run = (name: string, fields = "{{ .Cert }}{{ .CA }}{{ .Key }}") => runWith(name, { "web.pem": fields });
+const read = (path: string) => readFileSync(join(folder, path), "utf8");
 
 test("a certificate is asked for again only for another name, when it is due, or without its key", async () => {
   await prepare("a.shop");
@@ -75,4 +85,33 @@ test("a certificate is asked for again only for another name, when it is due, or
   await prepare("b.shop");
   assert.equal(await run("b.shop", "{{ .Cert }}"), 0, "the key is still in the file");
   assert.equal(await run("b.shop"), 1, "the file has lost it");
+});
+
+test("templates that share a call keep their files after a restart", async () => {
+  const files = { cert: "{{ .Cert }}", bundle: "{{ .Cert }}{{ .Key }}", ca: "{{ .CA }}" };
+  await prepare("c.shop");
+  await runWith("c.shop", files);
+  const first = Object.keys(files).map(read);
+  await prepare("c.shop");
+  await runWith("c.shop", files);
+  assert.deepEqual(Object.keys(files).map(read), first);
+});
+
+test("a certificate is not reused if another template needs an issuer that no file contains", async () => {
+  await prepare("d.shop");
+  await runWith("d.shop", { bundle: "{{ .Cert }}{{ .Key }}" });
+  writeFileSync(join(folder, "ca"), "");
+  await runWith("d.shop", { bundle: "{{ .Cert }}{{ .Key }}", ca: "{{ .CA }}" });
+  assert.equal(read("ca").trim(), authority.own.pem.trim());
+});
+
+test("a reload that adds a template for the issuer replaces a certificate reused without it", async () => {
+  const files = { bundle: "{{ .Cert }}{{ .Key }}" };
+  await prepare("e.shop");
+  await runWith("e.shop", files);
+  const agent = new Agent(settingsFor("e.shop", files, false), recordingLogger());
+  const exited = agent.run();
+  await agent.reload(settingsFor("e.shop", { ...files, added: "{{ .CA }}" }));
+  await exited;
+  assert.equal(read("added").trim(), authority.own.pem.trim());
 });

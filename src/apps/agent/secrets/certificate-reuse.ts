@@ -1,0 +1,62 @@
+// Finds the certificate of a `pkiCert` call in the files of an earlier run. Templates with the same call
+// share one response, so the decision considers all of them.
+import { existsSync, readFileSync, statSync } from "node:fs";
+import type { VaultDependency } from "#lib/templates/vault/dependency.ts";
+import { certificateIn, type ExistingCertificate } from "#lib/templates/vault/existing-certificate.ts";
+
+export type CertificateCalls = ReadonlyMap<string, VaultDependency & { kind: "certificate" }>;
+
+/** How one template uses `pkiCert`. */
+export interface CertificateUse {
+  /** By dependency name. */
+  readonly calls: CertificateCalls;
+  /** Undefined for an `env_template`. */
+  readonly destination: string | undefined;
+  /** Paths of `writeToFile`. */
+  readonly otherOutputs: readonly string[];
+  readonly usesIssuers: boolean;
+}
+
+export interface ReusedCertificate extends ExistingCertificate {
+  /** The templates whose files were searched. Other templates may need issuers that these files lack. */
+  readonly destinations: readonly string[];
+}
+
+/** @param name of the call. @returns undefined if a new certificate must be issued */
+export function reusableCertificate(
+  name: string,
+  templates: readonly CertificateUse[],
+): ReusedCertificate | undefined {
+  const users = templates.filter(({ calls }) => calls.has(name));
+  const call = users[0]?.calls.get(name);
+  const destinations = users.flatMap(({ destination }) => destination ?? []);
+  // Deleting a file is the way to force a new certificate.
+  if (call === undefined || !destinations.every((path) => existsSync(path))) return undefined;
+  const kept = certificateIn(users.map(outputOf).join("\n"), call);
+  if (kept === undefined) return undefined;
+  const isUsable = (user: CertificateUse): boolean => {
+    const hasIssuers = user.destination !== undefined && kept.response.caChain.length > 0;
+    if (user.usesIssuers && !hasIssuers) return false;
+    // If it fits several calls of a template, it is unknown which of them issued it.
+    return [...user.calls].every(
+      ([otherName, other]) =>
+        otherName === name ||
+        certificateIn(`${outputOf(user)}\n${kept.response.privateKey}`, other)?.response.certificate !==
+          kept.response.certificate,
+    );
+  };
+  return users.every(isUsable) ? { ...kept, destinations } : undefined;
+}
+
+function outputOf({ destination, otherOutputs }: CertificateUse): string {
+  return destination === undefined ? "" : [destination, ...otherOutputs].map(textIfReadable).join("\n");
+}
+
+function textIfReadable(path: string): string {
+  try {
+    // Reading a pipe or a device would block.
+    return statSync(path).isFile() ? readFileSync(path, "latin1") : "";
+  } catch {
+    return "";
+  }
+}
