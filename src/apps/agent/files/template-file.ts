@@ -40,7 +40,7 @@ export class TemplateFile {
     const hasChanged = await batch.add(this.#replace(output));
     if (!hasChanged || command === undefined) return;
     const run = (): Promise<void> => runCommand(command, this.#server);
-    await batch.runAfterWrites(JSON.stringify(command), run).catch((error) => {
+    await batch.runCommand(JSON.stringify(command), run).catch((error) => {
       throw new Error(`${destination}: its command failed: ${(error as Error).message}`, { cause: error });
     });
   }

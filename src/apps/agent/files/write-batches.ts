@@ -6,21 +6,28 @@ export class WriteBatch {
   readonly #writes: Promise<unknown>[] = [];
   readonly #commands = new Map<string, Promise<void>>();
   readonly #written: Promise<unknown>;
+  /** Never rejects. */
+  #lastCommand: Promise<unknown> = Promise.resolve();
 
   /** @param closed resolves when no more writes are added */
   constructor(closed: Promise<void>) {
-    this.#written = closed.then(() => Promise.allSettled(this.#writes));
+    this.#written = closed.then(() => Promise.all(this.#writes));
   }
 
-  add<Result>(write: Promise<Result>): Promise<Result> {
-    this.#writes.push(write);
-    return write;
+  /** Settles after all writes of the batch have finished or failed, in the order of the calls. */
+  async add<Result>(write: Promise<Result>): Promise<Result> {
+    this.#writes.push(write.catch(() => undefined));
+    await this.#written;
+    return await write;
   }
 
-  /** Runs the command once per `key`, after all writes have finished or failed. */
-  runAfterWrites(key: string, run: () => Promise<void>): Promise<void> {
-    const command = this.#commands.get(key) ?? this.#written.then(run);
+  /** Runs the command once per `key`, after the previous one: it may need that result. */
+  runCommand(key: string, run: () => Promise<void>): Promise<void> {
+    const known = this.#commands.get(key);
+    if (known !== undefined) return known;
+    const command = this.#lastCommand.then(run);
     this.#commands.set(key, command);
+    this.#lastCommand = command.catch(() => undefined);
     return command;
   }
 }

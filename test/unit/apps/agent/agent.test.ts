@@ -105,6 +105,15 @@ test("a command that templates share runs once when they change together", async
   assert.equal(place.read("runs"), "run\n");
 });
 
+test("commands of templates that change together run in order", async () => {
+  await using place = await Place.open();
+  place.secrets.secrets.set("a", { url: "one" });
+  const first = place.template("a", URL_OF("a"), "sleep 0.05; echo a >> runs");
+  const second = place.template("b", URL_OF("a"), "echo b >> runs");
+  await place.agent(`exit_after_auth = true ${first}${second}`).run();
+  assert.equal(place.read("runs"), "a\nb\n");
+});
+
 test("a changed secret reaches the file; the previous file is kept while the server is away", async () => {
   await using place = await Place.open();
   place.secrets.secrets.set("a", { url: "one" });
