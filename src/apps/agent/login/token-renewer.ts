@@ -79,6 +79,8 @@ export class TokenRenewer {
    */
   async run(signal: AbortSignal, earlierToken?: string): Promise<void> {
     this.#earlierToken = earlierToken;
+    // A request in progress would keep the process alive until it times out.
+    signal.addEventListener("abort", () => this.#ownClient?.close(), { once: true });
     try {
       while (!signal.aborted) {
         const active = await this.#tryToLogIn(signal);
@@ -133,8 +135,9 @@ export class TokenRenewer {
     const { settings, logger, count } = this.#options;
     try {
       await this.#openClient();
+      signal.throwIfAborted();
       const earlier = await this.#takeOver();
-      const active = earlier ?? (await this.#logIn());
+      const active = earlier ?? (await this.#logIn(signal));
       const life = active.ttlMs === 0 ? "forever" : formatDurationShort(active.ttlMs);
       if (earlier === undefined) logger.info("logged in", { method: settings.type, token_ttl: life });
       else logger.info("using the previous agent's token", { token_ttl: life });
@@ -143,9 +146,11 @@ export class TokenRenewer {
       if (earlier === undefined) count.successes++;
       return active;
     } catch (error) {
+      // A reload or shutdown closed the connection, which must not trigger exit_on_err.
+      if (signal.aborted) return undefined;
       count.failures++;
       const left = await this.#fallBack(error as Error);
-      if (left !== undefined) return left;
+      if (left !== undefined || signal.aborted) return left;
       if (settings.exitsOnError) throw error;
       const hasResponse = error instanceof ApiError;
       const waitMs = Math.min(this.#backoff.next(), hasResponse ? FOREVER_MS : MAX_UNREACHED_MS);
@@ -197,8 +202,10 @@ export class TokenRenewer {
     return active;
   }
 
-  async #logIn(): Promise<ActiveToken> {
+  async #logIn(signal: AbortSignal): Promise<ActiveToken> {
     const credentials = await this.#credentials.read();
+    // The credentials may work only once, and the next session needs them.
+    signal.throwIfAborted();
     if (credentials.kind === "token") return await this.#lookUp(credentials.token);
     const { wrapMs } = this.#options.settings;
     const request = { method: "PUT", path: credentials.path, json: credentials.body };
@@ -269,7 +276,7 @@ export class TokenRenewer {
         const isRenewable = renewed.isRenewable && !isCapped(renewed.ttlMs, active.ttlMs);
         return { ...renewed, token: active.token, isRenewable };
       } catch (error) {
-        if (isRejection(error)) return undefined;
+        if (signal.aborted || isRejection(error)) return undefined;
         this.#options.logger.warn(`could not renew the token: ${(error as Error).message}`);
         await pause(backoff.next(), signal);
       }

@@ -71,6 +71,7 @@ export class TokenSinks {
         if (!signal.aborted) await replaceFile(sink.path, utf8(text), { ...FILE, user, group, permissions });
         return;
       } catch (error) {
+        if (signal.aborted) return;
         const waitMs = backoff.next();
         const reason = `the token cannot be written to ${sink.path}: ${(error as Error).message}`;
         this.#logger.error(reason, { next_try_in: formatDurationShort(Math.round(waitMs)) });

@@ -30,6 +30,18 @@ function keeperWith(client: VaultClient, onToken: (token: string) => void): Toke
 
 const REJECTION = { method: "GET", url: "", status: 403, warnings: [], rawBody: undefined, data: undefined };
 
+test("a login that a reload interrupts does not trigger exit_on_err", async () => {
+  const stop = new AbortController();
+  const client = {
+    with: () => client,
+    read: async () => {
+      stop.abort();
+      throw new Error("the connection was closed");
+    },
+  } as unknown as VaultClient;
+  await assert.doesNotReject(keeperWith(client, () => {}).run(stop.signal));
+});
+
 test("a token without an end is kept beyond the longest time that a timer can wait", async () => {
   const client = {
     with: () => client,
