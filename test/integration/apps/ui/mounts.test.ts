@@ -89,14 +89,18 @@ test("a token that was looked up is masked", { skip }, async () => {
   assert.equal(await page().getByText(auth.client_token).count(), 0);
 });
 
-test("the command line masks unwrapped values", { skip }, async () => {
+async function wrapped(values: object): Promise<string> {
   const response = await fetch(`${place.address}/v1/sys/wrapping/wrap`, {
     method: "POST",
     headers: { "X-Vault-Token": "root", "X-Vault-Wrap-TTL": "5m" },
-    body: JSON.stringify({ wifi: "hunter2" }),
+    body: JSON.stringify(values),
   });
   const { wrap_info }: HttpResponse["json"] = await response.json();
-  await runCommand(`write sys/wrapping/unwrap token=${wrap_info.token}`);
+  return wrap_info.token;
+}
+
+test("the command line masks unwrapped values", { skip }, async () => {
+  await runCommand(`write sys/wrapping/unwrap token=${await wrapped({ wifi: "hunter2" })}`);
   await shown("wifi");
   assert.equal(await page().getByText("hunter2").count(), 0);
 });
@@ -163,6 +167,28 @@ test("a rotation that is due before the expiry makes a secret overdue", { skip }
   });
   await open("cluster/ending/");
   await page().getByRole("table", { name: "Overdue" }).getByText("secret/late").waitFor();
+});
+
+test("the API explorer masks unwrapped values", { skip }, async () => {
+  await open("tools/api/sys/wrapping/unwrap");
+  await fill(page().locator("main"), { Token: await wrapped({ wifi: "unwrapped-value" }) });
+  await press("Send");
+  await shown("wifi", panel("Response"));
+  assert.equal(await page().getByText("unwrapped-value").count(), 0);
+});
+
+test("a token with a custom ID is masked", { skip }, async () => {
+  await open("tools/api/auth/token/lookup-self");
+  await page().getByRole("button", { name: "Show id", exact: true }).waitFor();
+});
+
+test("the command line masks the secrets of a child namespace", { skip }, async () => {
+  await put("sys/namespaces/team", {});
+  await put("team/sys/mounts/kv", { type: "kv" });
+  await put("team/kv/db", { team_dsn: "team-value" });
+  await runCommand("read team/kv/db");
+  await shown("team_dsn");
+  assert.equal(await page().getByText("team-value").count(), 0);
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -63,3 +63,15 @@ test("a canary release is marked", { skip }, async () => {
   await page().getByLabel("Application", { exact: true }).selectOption("shop");
   await shown("canary", panel("Releases"));
 });
+
+test("the command line masks resolved secret references", { skip }, async () => {
+  (await root.put("/v1/secret/data/db", { data: { dsn: "hunter2" } })).expect(200);
+  await write("items/shop/default/database/db.url", { value: `\${secret:secret/db#dsn}` });
+  await write("releases/shop/default/database", {});
+  await page().getByText("Command line", { exact: true }).click();
+  const line = page().getByRole("textbox", { name: "Command" });
+  await line.fill("read config/data/shop/default/database");
+  await line.press("Enter");
+  await shown("db.url", page().getByRole("log"));
+  assert.equal(await page().getByText("hunter2").count(), 0);
+});

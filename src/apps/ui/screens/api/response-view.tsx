@@ -7,7 +7,14 @@ import { Panel } from "../../parts/panel.tsx";
 import { fill, lengthText, t } from "../../texts/texts.ts";
 import { ValuesView } from "./values-view.tsx";
 
-export function ResponseView({ response, title }: { response: ApiResponse; title: string }) {
+interface ResponseViewProps {
+  response: ApiResponse;
+  title: string;
+  /** Whether all values are secret, whatever their names. */
+  areSecret?: boolean;
+}
+
+export function ResponseView({ response, title, areSecret = false }: ResponseViewProps) {
   const { body, data, warnings } = response;
   const shown = isObject(body.auth) ? body.auth : isObject(body.wrap_info) ? body.wrap_info : data;
   return (
@@ -17,7 +24,7 @@ export function ResponseView({ response, title }: { response: ApiResponse; title
           {warning}
         </Notice>
       ))}
-      <ValuesView data={shown} areResult />
+      <ValuesView data={shown} areSecret={areSecret} areResult />
       <LeaseLink response={response} />
     </Panel>
   );

@@ -165,7 +165,7 @@ export function SendForm(props: SendFormProps) {
         (props.show && !isObject(response.body.wrap_info) ? (
           props.show(response)
         ) : (
-          <Sent response={response} />
+          <Sent response={response} areSecret={path.template === "wrapping/unwrap"} />
         ))}
     </section>
   );
@@ -296,9 +296,9 @@ function PathNames({ type, path, given, names, onNames }: PathNamesProps) {
   );
 }
 
-function Sent({ response }: { response: ApiResponse }) {
+function Sent({ response, areSecret }: { response: ApiResponse; areSecret: boolean }) {
   if (response.status === 204) return <Notice kind="good">{t.isDone}</Notice>;
-  return <ResponseView response={{ ...response, warnings: [] }} title={t.answer} />;
+  return <ResponseView response={{ ...response, warnings: [] }} title={t.answer} areSecret={areSecret} />;
 }
 
 const WRAP_TTL = "30m";

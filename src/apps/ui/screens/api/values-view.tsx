@@ -13,7 +13,6 @@ import type { ApiField } from "./open-api.ts";
 
 const SECRET =
   /(password|passphrase|secret|private|token$|plaintext|credential|_key$|jwt$|^(key|otp|code|barcode|backup|bindpass)$)/i;
-/** A token lookup returns the token as `id`. */
 const SECRET_TEXT = /PRIVATE KEY-----|^otpauth:|^(hv)?[sbr]\.[\w-]{24}/;
 /** Exported keys and key shares. Lists of names and of key versions are also called `keys`. */
 const KEYS = /^(recovery_)?keys(_base64)?$/;
@@ -64,6 +63,8 @@ export function ValuesView(props: ValuesViewProps) {
         const secret = fields.find((one) => one.isSensitive && `${one.name}_set` === given);
         const name = secret?.name ?? given;
         const field = fields.find((one) => one.name === name);
+        // A token lookup returns the token as `id`, and a custom ID has no prefix.
+        const isToken = name === "id" && "accessor" in data && "policies" in data;
         return (
           <div key={given}>
             <dt>{hasOwnNames ? <span class="code">{name}</span> : <Term name={name} type={type} />}</dt>
@@ -71,7 +72,11 @@ export function ValuesView(props: ValuesViewProps) {
               {secret ? (
                 <span class="value">{value === true ? t.secretIsSet : t.asItIs}</span>
               ) : (
-                <Value {...{ name, value, field, areSecret, isLiteral }} isResult={name === result} />
+                <Value
+                  {...{ name, value, field, isLiteral }}
+                  areSecret={areSecret || isToken}
+                  isResult={name === result}
+                />
               )}
             </dd>
           </div>

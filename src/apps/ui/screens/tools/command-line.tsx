@@ -3,6 +3,7 @@ import type { TargetedKeyboardEvent } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
 import { isObject, type JsonObject, textOf, textsOf } from "../../api/json.ts";
+import type { RepeatableRequest } from "../../api/repeatable-request.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Failure } from "../../parts/notice.tsx";
@@ -34,7 +35,7 @@ interface Done {
   readonly number: number;
   readonly command: TypedCommand;
   readonly response: ApiResponse | undefined;
-  /** Whether all values are secret, since they are from a kv engine. */
+  /** Whether all values of the response are masked, whatever their names. */
   readonly isSecret: boolean;
 }
 
@@ -46,6 +47,15 @@ const typedBefore: string[] = [];
 function isSecret(mounts: readonly Mount[], path: string): boolean {
   const [mount, rest = ""] = findMount(mounts, path) ?? [];
   return mount !== undefined && isKv(mount) && (mount.version === 1 || rest.startsWith("data/"));
+}
+
+/** The names of stored or wrapped values are user-defined, so they do not show which are secret. */
+function returnsSecrets(mounts: readonly Mount[], { method, path }: RepeatableRequest): boolean {
+  if (path.endsWith("sys/wrapping/unwrap")) return true;
+  if (method !== "GET" || /^(sys|auth|identity)\//.test(path)) return false;
+  const [mount, rest = ""] = findMount(mounts, path) ?? [];
+  // An unknown mount may be a KV mount in a child namespace. The config engine resolves secret references.
+  return !mount || isSecret(mounts, path) || (mount.type === "config" && /^(data|apollo)\//.test(rest));
 }
 
 async function confirmLoss({ request, shown }: TypedCommand, mounts: readonly Mount[]): Promise<boolean> {
@@ -82,7 +92,7 @@ function Lines() {
       // Any typed value may be secret, whatever its name.
       const response = request && (await send({ ...request, open: [] }));
       const number = (done.value.at(-1)?.number ?? 0) + 1;
-      const one = { number, command, response, isSecret: isSecret(mounts, request?.path ?? "") };
+      const one = { number, command, response, isSecret: !!request && returnsSecrets(mounts, request) };
       done.set([...done.value, one].slice(-MAX_LINES));
       // The user may already be typing the next command.
       setTyped((current) => (current === typed ? "" : current));
@@ -148,8 +158,7 @@ function ResponseText({ command: { request, field }, response, isSecret }: Respo
   if (Object.keys(body).length === 0) return <p>{t.isDone}</p>;
   const shown = chosen(isObject(body.auth) ? body.auth : data, field);
   // A single field was requested by name.
-  if ((isSecret && request?.method === "GET") || request?.path === "sys/wrapping/unwrap")
-    return <ValueList data={shown} isShown={field !== ""} />;
+  if (isSecret) return <ValueList data={shown} isShown={field !== ""} />;
   return <ValuesView data={shown} isPlain />;
 }
 
