@@ -19,8 +19,8 @@ function hidden(value: unknown): unknown {
   return isObject(value) ? Object.fromEntries(Object.keys(value).map((key) => [key, "…"])) : "…";
 }
 
-/** Whether a URL or connection string contains a password, and not just a placeholder for it. */
-const WITH_PASSWORD = /[\w/}]:[^\s/@{]+@|\b(password|pwd)\s*=(?!\s*['"]?\{\{)/i;
+/** A password, and not just its placeholder, in `user:password@`, `user/password@` or `password=`. */
+const WITH_PASSWORD = /(:(?!\/\/)|^[^\s:/]+\/)(?!\{\{password\}\}@)\S+@|(password|pwd)\s*=(?!\s*['"]?\{\{)/i;
 
 function shownBody({ body, open }: Pick<RepeatableRequest, "body" | "open">): JsonObject {
   const entries = Object.entries(objectOf(body)).map(([name, value]) => {
@@ -30,13 +30,21 @@ function shownBody({ body, open }: Pick<RepeatableRequest, "body" | "open">): Js
   return Object.fromEntries(entries);
 }
 
+/** The UI's own queries have no secrets, but typed ones may. */
+function shownQuery({ query, open }: RepeatableRequest): Readonly<Record<string, string>> {
+  const entries = Object.entries(query ?? {});
+  return Object.fromEntries(
+    entries.map(([name, value]) => [name, !open || open.includes(name) ? value : "…"]),
+  );
+}
+
 /** @param namespace as for `asCommand` */
-export function asCurl(
-  { method, path, query, body, open, wrapTtl }: RepeatableRequest,
-  namespace = "",
-): string {
+export function asCurl(request: RepeatableRequest, namespace = ""): string {
+  const { method, path, body, open, wrapTtl } = request;
   const flag = method === "LIST" || method === "SCAN" ? { [method.toLowerCase()]: "true" } : {};
-  const asked = new URLSearchParams({ ...flag, ...query }).toString();
+  const asked = new URLSearchParams({ ...flag, ...shownQuery(request) })
+    .toString()
+    .replaceAll(encodeURIComponent("…"), "…");
   const url = `$VAULT_ADDR/v1/${encodedPath(namespace + path)}${asked && `?${asked}`}`;
   const sends = body !== undefined && isObject(body);
   const verb = method === "POST" || method === "PATCH" || method === "DELETE" ? ` -X ${method}` : "";
@@ -62,13 +70,15 @@ function namesInput(value: unknown): boolean {
   return typeof value === "string" && /^(?:\\?@|-$)/.test(value);
 }
 
-function commandOf({ method, path, query, body, open, wrapTtl, command }: RepeatableRequest): string {
+function commandOf(request: RepeatableRequest): string {
+  const { method, path, body, open, wrapTtl, command } = request;
+  const query = shownQuery(request);
   // The `vault` program has no command for SCAN.
   if (command !== undefined || method === "SCAN") return command ?? "";
-  if (Object.values(query ?? {}).some(namesInput)) return "";
+  if (Object.values(query).some(namesInput)) return "";
   const flags = wrapTtl === undefined ? [] : [shellWord(`-wrap-ttl=${wrapTtl}`)];
   const words = ["vault", WORDS[method], ...flags, shellWord(path)];
-  for (const [name, value] of Object.entries(query ?? {})) words.push(shellWord(`${name}=${value}`));
+  for (const [name, value] of Object.entries(query)) words.push(shellWord(`${name}=${value}`));
   if (method !== "POST" && method !== "PATCH") return words.join(" ");
   const given = shownBody({ body, open });
   const fields = Object.entries(given);

@@ -90,7 +90,8 @@ function Lines() {
       const { request } = command;
       if (request && !(await confirmLoss(command, mounts))) return;
       // Any typed value may be secret, whatever its name.
-      const response = request && (await send({ ...request, open: [] }));
+      const open = request?.method === "GET" ? ["version", "help"] : [];
+      const response = request && (await send({ ...request, open }));
       const number = (done.value.at(-1)?.number ?? 0) + 1;
       const one = { number, command, response, isSecret: !!request && returnsSecrets(mounts, request) };
       done.set([...done.value, one].slice(-MAX_LINES));
