@@ -162,3 +162,21 @@ test("keeping fewer snapshots asks first", () => {
     lossOf("system", form, { fields: [], typed: { retain }, before: { retain: "9" }, stored: {} });
   assert.deepEqual([lossAt("1"), lossAt("10")], ["fewerSnapshotsQuestion", undefined]);
 });
+
+test("a lower age or space limit for snapshots asks first", () => {
+  const [form = assert.fail("no forms")] = FORMS;
+  for (const [name, from, to, asks] of [
+    ["max_age", "", "30d", true],
+    ["max_age", "2d", "47h59m", true],
+    ["max_age", "2d", "48h1m", false],
+    ["max_age", "2d", "", false],
+    ["local_max_space", "900", "80", true],
+  ] as const) {
+    const [before, typed] = [
+      { retain: "9", [name]: from },
+      { retain: "9", [name]: to },
+    ];
+    const loss = lossOf("system", form, { fields: [], typed, before, stored: {} });
+    assert.equal(loss !== undefined, asks, `${name} ${from} ${to}`);
+  }
+});

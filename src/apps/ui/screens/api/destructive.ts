@@ -1,5 +1,5 @@
 // Recognizes writes that destroy something and reads that create something: their methods do not say so.
-import { linesOf, type Sent } from "./field-values.ts";
+import { linesOf, type Sent, secondsOf } from "./field-values.ts";
 import type { ApiPath } from "./open-api.ts";
 
 const VERBS =
@@ -49,6 +49,15 @@ export function lowersVersionLimit(from: number, to: number): boolean {
   return to !== from && to < (from || DEFAULT_VERSIONS);
 }
 
+function keepsFewerSnapshots({ typed, before }: Sent): boolean {
+  if (before.retain === undefined) return false;
+  // 0 means no age limit.
+  const [from = 0, to = 0] = [before, typed].map(({ max_age = "" }) => secondsOf(max_age) || Infinity);
+  return (
+    to < from || ["retain", "local_max_space"].some((name) => Number(typed[name]) < Number(before[name]))
+  );
+}
+
 type LossQuestion =
   `${"replaceAccount" | "rotateSigningKey" | "forgetAccounts" | "fewerVersions" | "fewerSnapshots"}Question`;
 
@@ -66,7 +75,7 @@ export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQu
     linesOf(before.service_account_names ?? "").some((one) => !kept.includes(one))
   )
     return "forgetAccountsQuestion";
-  if (Number(typed.retain) < Number(before.retain)) return "fewerSnapshotsQuestion";
+  if (keepsFewerSnapshots(input)) return "fewerSnapshotsQuestion";
   const [from = 0, to = 0] = [before, typed].map(({ max_versions }) => Number(max_versions ?? 0));
   return lowersVersionLimit(from, to) ? "fewerVersionsQuestion" : undefined;
 }
