@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { withoutBrowser } from "#test/browser/browser.ts";
-import { handsOn } from "#test/browser/hands.ts";
+import { handsOn, labelled } from "#test/browser/hands.ts";
 import { openNamespace } from "#test/browser/server-with-page.ts";
 import type { HttpResponse } from "#test/http-client/http-response.ts";
 
@@ -189,6 +189,16 @@ test("the command line masks the secrets of a child namespace", { skip }, async 
   await runCommand("read team/kv/db");
   await shown("team_dsn");
   assert.equal(await page().getByText("team-value").count(), 0);
+});
+
+test("clearing a TTL in the API explorer restores the default", { skip }, async () => {
+  await put("sys/mounts/short", { type: "kv", config: { max_lease_ttl: "1h" } });
+  await open("tools/api/sys/mounts/short/tune");
+  await press("Change");
+  await labelled(page().locator("main"), "max_lease_ttl").fill("");
+  await press("Save");
+  await shown("Saved.");
+  assert.equal((await data("sys/mounts"))["short/"].config.max_lease_ttl, 0);
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -152,6 +152,8 @@ export function secretsAtRisk(input: Sent): readonly ApiField[] {
 function sentValue({ name, type, isDuration }: ApiField, value: string): unknown {
   if (type === "boolean") return value === "true";
   if (type === "array") return STATEMENTS.test(name) && value.trim() !== "" ? [value.trim()] : linesOf(value);
+  // Tuning a mount ignores an empty TTL.
+  if (value === "" && /^(default|max)_lease_ttl$/.test(name)) return "system";
   if (value === "" && (isDuration || type === "integer")) return 0;
   if (value === "" && type === "object") return {};
   if (type !== "object" && (type !== "" || !/^[[{]/.test(value))) return value;
