@@ -75,3 +75,14 @@ test("the command line masks resolved secret references", { skip }, async () => 
   await shown("db.url", page().getByRole("log"));
   assert.equal(await page().getByText("hunter2").count(), 0);
 });
+
+test("a rollback to a canary says that it reaches all instances", { skip }, async () => {
+  await write("items/shop/default/database/pool", { value: "95" });
+  await write("releases/shop/default/database", { addresses: "10.0.0.0/28" });
+  await write("releases/shop/default/database", {});
+  await page().getByLabel("Application", { exact: true }).selectOption("platform");
+  await page().getByLabel("Application", { exact: true }).selectOption("shop");
+  const canary = panel("Releases").locator("dl > div", { hasText: "canary" });
+  await canary.getByRole("button", { name: "Roll back" }).first().click();
+  await shown("reaches all instances", page().getByRole("dialog"));
+});

@@ -111,9 +111,11 @@ export function HistoryPart({ mount, place, changes, onChange }: SettingsPartPro
   );
   const action = useAction();
   const releases = listOf(value?.releases).map(objectOf);
-  const goBack = (release: number): Promise<void> =>
+  const goBack = (release: number, isCanary: boolean): Promise<void> =>
     action.run(async () => {
-      if (!(await confirmed(fill(t.settingsGoBackQuestion, { release, place }), t.settingsGoBack))) return;
+      const question = fill(t.settingsGoBackQuestion, { release, place });
+      const effect = isCanary ? ` ${t.settingsGoBackCanary}` : "";
+      if (!(await confirmed(question + effect, t.settingsGoBack))) return;
       await send({ method: "POST", path: `${mount}rollback/${place}`, body: { to: release } });
       onChange();
     });
@@ -140,7 +142,7 @@ export function HistoryPart({ mount, place, changes, onChange }: SettingsPartPro
                   <Button
                     disabled={action.isBusy}
                     text={t.settingsGoBack}
-                    onClick={() => goBack(numberOf(release))}
+                    onClick={() => goBack(numberOf(release), kind === "canary")}
                   />
                 )}
               </div>
