@@ -139,6 +139,13 @@ test("Okta: a refusal, no app, and nobody by that name", async () => {
   assert.equal((await logIn()).status, 200);
 });
 
+test("Okta: a read returns primary_email", async () => {
+  await using okta = await FakeOkta.start([]);
+  const { core, methodId } = await withOkta(okta, { primary_email: true });
+  const { data } = await core.request({ method: "GET", path: `identity/mfa/method/okta/${methodId}` });
+  assert.equal(data.primary_email, true);
+});
+
 test("PingID: only an answer that is signed with the customer's key counts", async () => {
   await using pingid = await FakePingid.start();
   const file = Buffer.from(pingid.settingsFile).toString("base64");

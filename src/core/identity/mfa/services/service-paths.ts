@@ -255,7 +255,13 @@ export function describeService(method: ServiceMethod, request: Request): JsonOb
       };
     }
     case "okta":
-      return { ...common, mount_accessor: "", org_name: method.orgName, base_url: method.baseUrl };
+      return {
+        ...common,
+        mount_accessor: "",
+        org_name: method.orgName,
+        base_url: method.baseUrl,
+        primary_email: method.byPrimaryEmail,
+      };
     case "pingid":
       return {
         ...common,
