@@ -196,9 +196,9 @@ test("a node that will join says so, and not that its leader is away", { skip },
   await joining.route(`${address}/v1/sys/seal-status`, (route) => route.fulfill({ json: state }));
   await joining.goto(`${address}/ui/`);
   const told = joining.getByRole("list", { name: "Nodes" }).locator(".tag");
-  await told.getByText("joined after the unsealing").waitFor();
+  await told.getByText("no access until this node joins").waitFor();
   assert.deepEqual((await told.allTextContents()).sort(), [
-    "joined after the unsealing",
+    "no access until this node joins",
     "not reachable from here",
     "sealed",
   ]);
