@@ -9,6 +9,7 @@ import {
   lossOf,
   overwritesUnread,
   rotatedAccounts,
+  runsOperation,
 } from "#apps/ui/screens/api/destructive.ts";
 import { pathsIn } from "#apps/ui/screens/api/open-api.ts";
 import { openApiOf } from "#core/help/open-api.ts";
@@ -179,4 +180,10 @@ test("a lower age or space limit for snapshots asks first", () => {
     const loss = lossOf("system", form, { fields: [], typed, before, stored: {} });
     assert.equal(loss !== undefined, asks, `${name} ${from} ${to}`);
   }
+});
+
+test("starting a root token generation or a rekey is not presented as saving settings", () => {
+  const templates = ["generate-root/attempt", "rekey/init", "rotate/root/init", "rotate/config"];
+  const runs = templates.map((name) => FORMS.filter(({ template }) => template === name).some(runsOperation));
+  assert.deepEqual(runs, [true, true, true, false]);
 });

@@ -19,6 +19,11 @@ export function isDestructive({ template, write = "", read }: ApiPath): boolean 
   return OTHERS.test(template) || (read === undefined && namesDestruction(`${template} ${write}`));
 }
 
+/** Whether a write runs an operation, although a read returns a status that looks like settings. */
+export function runsOperation(path: ApiPath): boolean {
+  return isDestructive(path) || /^(generate-root.*|(rekey|rotate).*\/init|init)$/.test(path.template);
+}
+
 /** Engines whose static roles rotate access keys. */
 export const WITH_ACCESS_KEYS = ["aws", "alicloud"];
 

@@ -17,7 +17,7 @@ import { announceChange, type Loaded, useChanges, useLoaded } from "../../state/
 import { fill, t } from "../../texts/texts.ts";
 import { isKv } from "../secrets/kv.ts";
 import { Collection } from "./collection.tsx";
-import { isDestructive, isStored } from "./destructive.ts";
+import { isStored, runsOperation } from "./destructive.ts";
 import { readOf, storedIn } from "./field-values.ts";
 import { filled, itemOf, knownPart, type Match } from "./match.ts";
 import type { ApiPath } from "./open-api.ts";
@@ -125,19 +125,20 @@ function Stored(props: StoredProps) {
   // Some objects are changed at another path: the path that creates keys does not accept their settings.
   const own = paths.find(({ template }) => template === `${path.template}/config`);
   const changing = data && own?.write !== undefined ? own : path;
+  const isOperation = runsOperation(path);
   if (data && !isChanging) {
     return (
       <Panel
-        title={t.settings}
+        title={isOperation ? t.state : t.settings}
         actions={
           path.write !== undefined && (
             <May to={["write"]} at={mount + knownPart(changing.template, values)}>
-              <Button text={t.change} onClick={() => setChanging(true)} />
+              <Button text={isOperation ? `${t.run}…` : t.change} onClick={() => setChanging(true)} />
             </May>
           )
         }
       >
-        {isSaved && <Notice kind="good">{t.saved}</Notice>}
+        {isSaved && <Notice kind="good">{isOperation ? t.isDone : t.saved}</Notice>}
         <SettingsView
           type={type}
           data={data}
@@ -156,7 +157,7 @@ function Stored(props: StoredProps) {
       path={changing}
       values={values}
       stored={data}
-      {...((data || isStored(path)) && !isDestructive(path) && { title: t.settings, action: t.save })}
+      {...((data || isStored(path)) && !isOperation && { title: t.settings, action: t.save })}
       {...(data && { onCancel: () => setChanging(false) })}
       onSent={({ status }) => {
         announceChange();
