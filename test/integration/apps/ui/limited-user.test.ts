@@ -212,4 +212,15 @@ test("a version that was written during the confirmation is not deleted", { skip
   await shown("Another user changed raced in the meantime, so nothing was deleted.");
 });
 
+test("the broker page does not request uses that an approver cannot read", { skip }, async () => {
+  await put("sys/mounts/broker", { type: "broker" });
+  const policy = 'path "broker/approvals/*" { capabilities = ["list", "read", "update"] }';
+  await visitWith("approver", policy, "secrets/broker/");
+  await panel("Approvals").waitFor();
+  assert.deepEqual(
+    denied.filter((url) => url.includes("broker/uses")),
+    [],
+  );
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -5,6 +5,7 @@ import { dataAt } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { ListGroup } from "../../parts/name-list.tsx";
 import { Failure, Notice } from "../../parts/notice.tsx";
+import { dataIfAllowed } from "../../state/capabilities.ts";
 import { announceChange, useAction, useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { agoText, fill, t } from "../../texts/texts.ts";
 import type { MountPageProps, PartProps } from "./part-props.ts";
@@ -55,7 +56,10 @@ export function Decision({ mount, name: id }: PartProps) {
 const MAX_SHOWN = 10;
 
 export function LastUses({ mount, base }: MountPageProps) {
-  const { value, reload } = useLoaded(async () => listOf((await dataAt(`${mount}uses`)).uses), [mount]);
+  const { value, reload } = useLoaded(
+    async () => listOf((await dataIfAllowed(`${mount}uses`)).uses),
+    [mount],
+  );
   useChanges(reload);
   // The user lacks permission, or there is no usage.
   if (!value?.length) return null;
