@@ -21,7 +21,7 @@ async function load(): Promise<void> {
 }
 
 const ABBREVIATIONS =
-  /\b(acme|aia|api|arn|aws|ca|cel|cidr|cn|crl|csr|dns?|ec2|gc[es]|iam|id|ip|jwks|jwt|kms|ldap|mfa|ocsp|oidc?|otp|pem|pss|s3|san|sts|tls|ttl|ur[il])(s?)\b/g;
+  /\b(acme|aia|api|arn|aws|ca|cel|cidr|cn|crl|csr|dns?|ec2|gc[es]|iam|id|ip|jwks|jwt|kms|ldap|mfa|ocsp|oidc?|otp|pem|pin|pss|s3|san|sts|tls|ttl|ur[il])(s?)\b/g;
 
 /** Converts "lease_id" to "Lease ID". */
 function inWords(name: string): string {
