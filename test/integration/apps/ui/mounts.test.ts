@@ -156,7 +156,7 @@ test("the expiry page stops loading if the certificates cannot be listed", { ski
   await tab.goto(at("cluster/ending/"));
   await logIn(tab, "root");
   await tab.getByRole("alert").waitFor();
-  await tab.getByText("Loading…").waitFor({ state: "hidden" });
+  await tab.getByText("Loading…").first().waitFor({ state: "hidden" });
   await tab.close();
 });
 
