@@ -20,7 +20,7 @@ function hidden(value: unknown): unknown {
 }
 
 /** A password, and not just its placeholder, in `user:password@`, `user/password@` or `password=`. */
-const WITH_PASSWORD = /(:(?!\/\/)|^[^\s:/]+\/)(?!\{\{password\}\}@)\S+@|(password|pwd)\s*=(?!\s*['"]?\{\{)/i;
+const WITH_PASSWORD = /(:(?!\/\/)|^[^\s:/]+\/)(?!\{\{password\}\}@).+@|(password|pwd)\s*=(?!\s*['"]?\{\{)/i;
 
 function shownBody({ body, open }: Pick<RepeatableRequest, "body" | "open">): JsonObject {
   const entries = Object.entries(objectOf(body)).map(([name, value]) => {

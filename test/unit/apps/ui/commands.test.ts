@@ -28,7 +28,7 @@ test("a connection string is masked only if it contains a password", () => {
       const body = { connection_url: form.replace("PW", password) };
       return asCommand({ method: "POST", path: "database/config/a", body, open }).includes(password);
     };
-    assert.deepEqual(["hunter2", "hun/t{er", "{{password}}"].map(shown), [false, false, true], form);
+    assert.deepEqual(["hunter2", "hun/t{e r", "{{password}}"].map(shown), [false, false, true], form);
   }
 });
 
