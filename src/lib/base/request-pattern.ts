@@ -150,6 +150,14 @@ function withoutFormats(path: string): readonly string[] {
   return first < 0 ? [] : [path.slice(0, first), path.slice(0, path.lastIndexOf("."))];
 }
 
+/** Only known formats: other suffixes distinguish routes, as in `/chat.delete`. */
+const RULE_FORMAT = /(?<=[^/*])\.(?:(?:json|xml)\*?|\*)$/;
+
+/** A rule that names one format of a route also covers the others. */
+function withAndWithoutFormat(rule: string): readonly string[] {
+  return [rule, rule.replace(RULE_FORMAT, "")];
+}
+
 /** In lower case: every path that some server might route this one to. */
 function looseReadingsOf(path: string): readonly string[] {
   const rewritten = readingsOf(path.toLowerCase())
@@ -188,7 +196,7 @@ export function deniesSomeReading(patterns: readonly string[], path: string): bo
   const readings = looseReadingsOf(path);
   const rules = patterns.flatMap(readingsOf).flatMap((rule) => {
     const lower = rule.toLowerCase();
-    return [lower, lower.startsWith("*") ? loosely(lower).slice(1) : loosely(lower)];
+    return [lower, ...withAndWithoutFormat(loosely(lower).slice(lower.startsWith("*") ? 1 : 0))];
   });
   // A lone `*` is literal in policies.
   return [...new Set(rules)].some((rule) => rule !== "*" && readings.some((one) => matchesAtEnds(rule, one)));
@@ -225,9 +233,9 @@ export function namesRequest(patterns: readonly string[], { method, path }: Name
   return patterns.some((pattern) => {
     const [, wanted = "*", named = ""] = /^\s*(?:(\S+)\s+)?(\S+)\s*$/.exec(pattern) ?? [];
     if (wanted !== "*" && !coversMethod(wanted.toUpperCase(), method)) return false;
-    return (
-      matchesAnyPath || readings.some(matcherOf(loosely(beforeDelimiter(asUnicode(decodedOnce(named))))))
-    );
+    if (matchesAnyPath) return true;
+    const rules = readingsOf(named).flatMap((rule) => withAndWithoutFormat(loosely(beforeDelimiter(rule))));
+    return [...new Set(rules)].some((rule) => readings.some(matcherOf(rule)));
   });
 }
 

@@ -183,3 +183,23 @@ describe("mixed delimiters", () => {
   it("do not include a repeated delimiter", () =>
     assert.ok(!namesRequest(approve, asks("POST", "/projects/7/notes/a%3Bb%3bc"))));
 });
+
+describe("a rule with one spelling of a route", () => {
+  const spellings = [
+    ["/messages.json", "/messages"],
+    ["/messages.json", "/messages.xml"],
+    ["/messages.XML*", "/messages.json"],
+    ["/messages.*", "/messages"],
+    ["/@acme%2Fpkg", "/@acme/pkg"],
+  ] as const;
+  for (const [rule, path] of spellings) {
+    it(`${rule} requires approval for ${path}`, () => assert.ok(namesRequest([rule], asks("POST", path))));
+    it(`${rule} denies ${path}`, () => assert.ok(deniesSomeReading([rule], path)));
+  }
+
+  it("keeps a suffix that is not a format", () =>
+    assert.ok(!namesRequest(["/chat.delete"], asks("POST", "/chat.update"))));
+
+  it("keeps a suffix that is the whole name", () =>
+    assert.ok(!deniesSomeReading(["*.json", "*/.json"], "/files/")));
+});
