@@ -121,14 +121,15 @@ export function readRetryJoin(raft: Stanza<"retry_join">, block: HclBlock, index
 
 function readLeader(stanza: Stanza<RetryJoinKey>): RetryJoinOptions["leader"] {
   const apiAddr = stanza.word("leader_api_addr");
-  const autoJoin = stanza.secret("auto_join");
+  const given = stanza.secret("auto_join");
+  const autoJoin = given?.length === 0 ? undefined : given;
   const scheme = stanza.wordOf("auto_join_scheme", ["http", "https"] as const) ?? "https";
   const port = stanza.integer("auto_join_port", { min: 1, max: 65_535 }) ?? 8200;
   if (apiAddr !== undefined && autoJoin !== undefined)
     stanza.error("auto_join", "cannot be combined with leader_api_addr");
   if (apiAddr === undefined && autoJoin === undefined)
     stanza.error("leader_api_addr", "is required unless auto_join is set");
-  if (autoJoin === undefined || autoJoin.length === 0) return { apiAddr: checkedUrl(stanza, apiAddr) };
+  if (autoJoin === undefined) return { apiAddr: checkedUrl(stanza, apiAddr) };
   const search = parseAutoJoin(autoJoin);
   if (typeof search === "string") stanza.error("auto_join", search);
   return { search: autoJoin, scheme, port };

@@ -44,6 +44,11 @@ test("retry_join may be blocks or a list of objects", () => {
   assert.equal(list.retryJoin.length, 2);
 });
 
+test("an empty auto_join counts as unset, as in Vault", () => {
+  const [join] = raft('retry_join { leader_api_addr = "http://a:1" auto_join = "" }').retryJoin;
+  assert.deepEqual(join?.leader, { apiAddr: "http://a:1" });
+});
+
 test("certificates come inline or as files, keys never as plain text", () => {
   const pem = "-----BEGIN X-----\\nabcd\\n-----END X-----\\n";
   const [join] = raft(`retry_join {
