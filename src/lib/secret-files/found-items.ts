@@ -114,10 +114,10 @@ function textOf(value: unknown): string {
   return typeof value === "string" ? value : "";
 }
 
-/** A valid path segment: no slashes, and neither "." nor "..". */
+/** A valid path segment: no slashes, no escapes that the server rejects, and neither "." nor "..". */
 function segment(name: string): string {
   const plain = name
-    .replace(/[\p{Cc}/]+/gu, "-")
+    .replace(/(?:[\p{Cc}/]|%(?:2[ef5]|5c|00))+/giu, "-")
     .replace(/\s+/g, " ")
     .trim();
   return /^\.{1,2}$/.test(plain) ? "" : plain;

@@ -141,3 +141,8 @@ test("a card is not named after its number grouped with dots", async () => {
 test("API keys in the first column of a table without a header are not taken for names", async () => {
   await assert.rejects(read("a.csv", "key_51Made4up0Made4up0Made,2024-01-01"), { option: "firstColumn" });
 });
+
+test("a path has no escapes that the server rejects", async () => {
+  const { secrets } = await read("a.csv", "name,username,password\nQ1%2FQ2 50% a%252e,bob,p");
+  assert.equal(secrets[0]?.path, "Q1-Q2 50% a-2e");
+});
