@@ -103,7 +103,7 @@ export class SealWatch {
     await this.#showKeysInUse();
     const health = await seal.checkHealth();
     if (!health.healthy && this.#isHealthy) {
-      logger.error("the seal is not available: after a restart this node would stay sealed", {
+      logger.error("the seal is not available: after a restart this node may stay sealed", {
         seal: seal.type,
         reason: health.reason,
       });
