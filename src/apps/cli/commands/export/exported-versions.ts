@@ -24,24 +24,27 @@ export async function* versionedSecrets(route: ExportRoute): AsyncGenerator<Expo
   // Set before the secrets, or versions get lost. Settings that block or delete writes come last.
   if (config.max_versions)
     yield { ...settings, writes: [put(`${path}config`, { max_versions: config.max_versions })] };
-  if (!isNew) yield* settingsOfExistingMount(route, settings);
+  const mountLimit = isNew ? 0 : yield* settingsOfExistingMount(route, settings);
   for await (const name of pathsBelow(source, `${path}metadata/`)) {
-    const item = await secretAt(route, name);
+    const item = await secretAt(route, name, mountLimit);
     if (item) yield item;
   }
   const late = given(config, LATE);
   if (late) yield { ...settings, writes: [put(`${path}config`, late)] };
 }
 
-/** Only raises `max_versions`. Any other change could block writes to the mount or delete its data. */
+/**
+ * Only raises `max_versions`. Any other change could block writes to the mount or delete its data.
+ * @returns the resulting `max_versions`, or the lowest possible one if it is unknown
+ */
 async function* settingsOfExistingMount(
   { source, target, path }: ExportRoute,
   item: Pick<ExportItem, "kind" | "what">,
-): AsyncGenerator<ExportItem> {
+): AsyncGenerator<ExportItem, number> {
   const [config, there] = [await configOf(source, path), await configOf(target, path)];
   if (!config || !there) {
     yield { ...item, reason: `a token may not read ${path}config, so the target may keep fewer versions` };
-    return;
+    return 1;
   }
   const [wanted, kept] = [maxVersionsOf(config), maxVersionsOf(there)];
   if (wanted > kept)
@@ -56,6 +59,7 @@ async function* settingsOfExistingMount(
       ...item,
       reason: `the secrets engine exists: set ${Object.keys(missing).join(" and ")} manually`,
     };
+  return wanted > kept ? wanted : Number(there.max_versions ?? 0);
 }
 
 /** `undefined`: permission denied. */
@@ -70,6 +74,24 @@ async function configOf(client: VaultClient, path: string): Promise<JsonObject |
 
 function maxVersionsOf(config: JsonObject): number {
   return Number(config.max_versions ?? 0) || DEFAULT_MAX_VERSIONS;
+}
+
+interface ExistingSecret {
+  /** Its metadata on the target. */
+  readonly there: JsonObject;
+  /** The target mount's `max_versions`; 0: not set. */
+  readonly mountLimit: number;
+  readonly addedCount: number;
+}
+
+/** The `max_versions` to write so that an existing secret loses no version; 0: no change. */
+function safeMaxVersions(metadata: JsonObject, { there, mountLimit, addedCount }: ExistingSecret): number {
+  const limitOf = ({ max_versions }: JsonObject): number =>
+    Math.max(Number(max_versions ?? 0), mountLimit) || DEFAULT_MAX_VERSIONS;
+  const needed = Object.keys(objectOf(there.versions)).length + addedCount;
+  if (addedCount > 0 && needed > Math.max(limitOf(metadata), limitOf(there))) return needed;
+  if (limitOf(metadata) < limitOf(there)) return 0;
+  return Number(metadata.max_versions ?? 0) || (needed > limitOf(there) ? limitOf(metadata) : 0);
 }
 
 /** The named settings that are set, and that differ from those `there`. */
@@ -92,6 +114,7 @@ type Version = string | undefined;
 async function secretAt(
   { source, target, path, isNew }: ExportRoute,
   name: string,
+  mountLimit: number,
 ): Promise<ExportItem | undefined> {
   const metadata = dataOf(await source.read(`${path}metadata/${name}`));
   const there = isNew ? undefined : (await target.read(`${path}metadata/${name}`))?.data;
@@ -103,7 +126,8 @@ async function secretAt(
   const last = newest === undefined ? undefined : await read(newest);
   const item = { kind: "secrets", what: `the secret ${path}${name}` };
   if (there && newestThere === last) {
-    const changed = given(metadata, [...EARLY, ...LATE], there);
+    const max_versions = safeMaxVersions(metadata, { there, mountLimit, addedCount: 0 });
+    const changed = given({ ...metadata, max_versions }, [...EARLY, ...LATE], there);
     return (
       changed && {
         ...item,
@@ -119,7 +143,10 @@ async function secretAt(
   const known = there && newestThere !== undefined ? versions.lastIndexOf(newestThere) + 1 : 0;
   const added = versions.slice(known);
   const current = Number(there?.current_version ?? 0);
-  const [early, late] = [given(metadata, EARLY), given(metadata, LATE)];
+  const limit = there && {
+    max_versions: safeMaxVersions(metadata, { there, mountLimit, addedCount: added.length }),
+  };
+  const [early, late] = [given({ ...metadata, ...limit }, EARLY), given(metadata, LATE)];
   return {
     ...item,
     ...(there && known === 0 && { replaces: "a different value, which is kept as an earlier version" }),

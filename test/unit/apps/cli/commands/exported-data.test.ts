@@ -144,3 +144,34 @@ test("export writes changed metadata of a secret whose value is unchanged", asyn
   const [item] = await exportOfExistingMount(secret({ cas_required: true, custom_metadata: {} }), secret({}));
   assert.deepEqual(item?.writes, [{ method: "PUT", path: "kv/metadata/db", json: { cas_required: true } }]);
 });
+
+/** Responses for the secret `kv/db`, whose versions all have `value`. `undefined`: they are deleted. */
+function secretWith(count: number, value: string | undefined, metadata: object = {}): Record<string, object> {
+  const versions = Object.fromEntries(Array.from({ length: count }, (_, at) => [at + 1, {}]));
+  return {
+    "kv/metadata/": { keys: ["db"] },
+    "kv/metadata/db": { versions, current_version: count, ...metadata },
+    "kv/data/db": { data: value && { value } },
+  };
+}
+
+for (const [limit, source, target, needed] of [
+  ["the default limit", secretWith(10, "new"), secretWith(1, "own"), 11],
+  ["the secret's limit", secretWith(4, "new"), secretWith(1, "own", { max_versions: 2 }), 10],
+  [
+    "the mount's limit",
+    { ...secretWith(2, "new"), "kv/config": { max_versions: 2 } },
+    { ...secretWith(1, "own"), "kv/config": { max_versions: 2 } },
+    3,
+  ],
+] as const)
+  test(`export raises max_versions if ${limit} would delete the target's versions`, async () => {
+    const writes = (await exportOfExistingMount(source, target))[0]?.writes;
+    assert.ok(Array.isArray(writes));
+    assert.deepEqual(writes[0], { method: "PUT", path: "kv/metadata/db", json: { max_versions: needed } });
+  });
+
+test("export never lowers max_versions of an existing secret", async () => {
+  const source = secretWith(1, "same", { max_versions: 1 });
+  assert.deepEqual(await exportOfExistingMount(source, secretWith(3, "same")), []);
+});
