@@ -151,7 +151,7 @@ async function backupOf(source: VaultClient, path: string, name: string): Promis
   return { backup };
 }
 
-async function* certificates({ source, target, path }: ExportRoute): AsyncGenerator<ExportItem> {
+async function* certificates({ source, target, path, isNew }: ExportRoute): AsyncGenerator<ExportItem> {
   const features = new TargetFeatures(target);
   const outcome = async (keyType: string, write: TargetWrite) => {
     const reason = await features.reasonAgainstKey(keyType);
@@ -172,16 +172,28 @@ async function* certificates({ source, target, path }: ExportRoute): AsyncGenera
         reason: "issuer keys cannot be exported: generate a key on the target server and sign its CSR",
       };
   }
+  const present = new Set(isNew ? [] : await namesAt(target, `${path}roles`));
   for (const name of await namesAt(source, `${path}roles`)) {
     const role = dataOf(await source.read(`${path}roles/${name}`));
+    const there = present.has(name) ? dataOf(await target.read(`${path}roles/${name}`)) : undefined;
     // Issuer IDs differ between the servers.
-    const copied = { ...role, issuer_ref: "default" };
+    const copied = { ...role, issuer_ref: there?.issuer_ref ?? "default" };
+    if (there && hasSameSettings(copied, there)) continue;
     yield {
       kind: "certificate roles",
       what: `the role ${path}${name}`,
+      ...(there && { replaces: "different settings" }),
       ...(await outcome(String(role.key_type), put(`${path}roles/${name}`, copied))),
     };
   }
+}
+
+/** Ignores fields that only one of the servers has. */
+function hasSameSettings(role: JsonObject, there: JsonObject): boolean {
+  return Object.entries(role).every(([name, value]) => {
+    const other = there[name];
+    return other === undefined || contentText(other) === contentText(value ?? null);
+  });
 }
 
 function keyTypeOf(pem: string): string {

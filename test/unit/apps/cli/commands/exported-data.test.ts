@@ -175,3 +175,28 @@ test("export never lowers max_versions of an existing secret", async () => {
   const source = secretWith(1, "same", { max_versions: 1 });
   assert.deepEqual(await exportOfExistingMount(source, secretWith(3, "same")), []);
 });
+
+function exportOfExistingRole(role: object, there: object): Promise<ExportItem[]> {
+  const shared = { "sys/mounts": { "pki/": { type: "pki" } }, "pki/roles": { keys: ["web"] } };
+  const servers = {
+    source: serverWith({ ...shared, "pki/roles/web": role }),
+    target: serverWith({ ...shared, "pki/roles/web": there }),
+  };
+  return Array.fromAsync(exportedData(servers, ["pki/"]));
+}
+
+test("export lists a PKI role that it replaces", async () => {
+  const [item] = await exportOfExistingRole({ allow_any_name: true }, { allow_any_name: false });
+  assert.equal(item?.replaces, "different settings");
+});
+
+test("export keeps the issuer of a PKI role that it replaces", async () => {
+  const [item] = await exportOfExistingRole({ ttl: 1, issuer_ref: "a" }, { ttl: 2, issuer_ref: "b" });
+  assert.deepEqual(item?.writes, [
+    { method: "PUT", path: "pki/roles/web", json: { ttl: 1, issuer_ref: "b" } },
+  ]);
+});
+
+test("export skips a PKI role whose settings the target already has", async () => {
+  assert.deepEqual(await exportOfExistingRole({ ttl: 1, unknown: true }, { ttl: 1, issuer_ref: "b" }), []);
+});
