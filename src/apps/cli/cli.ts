@@ -40,6 +40,7 @@ interface Found {
 
 /** Shells know this code as "command not found". */
 const NO_SUCH_COMMAND = 127;
+const KEEP_ALIVE_MS = 60_000;
 const VERSION = new Set(["v", "version"]);
 
 /** @returns the exit code; never throws */
@@ -153,6 +154,8 @@ async function runCommand(
     args: parsed.args,
     given: parsed.given,
   });
+  // Local commands run server code, whose retry timers do not keep the process alive.
+  using _keepAlive = command.isLocal ? setInterval(() => {}, KEEP_ALIVE_MS) : undefined;
   try {
     checkFormat(command, call);
     return (await command.run(call)) ?? 0;

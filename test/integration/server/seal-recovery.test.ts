@@ -2,6 +2,7 @@
 // lost one's place.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
@@ -127,4 +128,21 @@ test("the rotation overview lists no recovery keys if the cluster has none", asy
   await until("it serves", async () => (await client.get("/v1/sys/health")).status === 200, 20_000);
   const { data } = (await client.with({ token }).get("/v1/sys/internal/ui/credentials")).expect(200);
   assert.deepEqual(JSON.stringify(data).match(/"kind":"(barrier|recovery)"/g), ['"kind":"barrier"']);
+});
+
+test("a drill retries after the KMS fails once", async () => {
+  await using aws = await FakeAws.start();
+  await using server = await ServerProcess.start({ tls: false, config: awsSeal(aws) });
+  const anybody = clientOf(server);
+  const made = await anybody.put("/v1/sys/init", { recovery_shares: 1, recovery_threshold: 1 });
+  await until("it serves", async () => (await anybody.get("/v1/sys/health")).status === 200 || undefined);
+  const [config, snapshot] = [join(server.folder, "drill.hcl"), join(server.folder, "drill.snap")];
+  const env = { ...process.env, VAULT_ADDR: server.address, VAULT_TOKEN: made.expect(200).json.root_token };
+  await promisify(execFile)(CLI, ["operator", "raft", "snapshot", "save", snapshot], { env });
+  await writeFile(config, `storage "inmem" {}\nlistener "tcp" { tls_disable = true }\n${awsSeal(aws)}`);
+  await server.end("SIGKILL");
+  aws.fault = "internal";
+  aws.faults = 1;
+  const { stdout } = await promisify(execFile)(CLI, ["operator", "drill", `-config=${config}`, snapshot]);
+  assert.match(stdout, /Success!/);
 });
