@@ -146,3 +146,14 @@ test("a drill retries after the KMS fails once", async () => {
   const { stdout } = await promisify(execFile)(CLI, ["operator", "drill", `-config=${config}`, snapshot]);
   assert.match(stdout, /Success!/);
 });
+
+test("a seal removal is checked with the remaining seal's new credentials", async () => {
+  await using aws = await FakeAws.start();
+  const seals = [awsSeal(aws), STATIC].map((seal, at) => seal.replace("{", `{\n  priority = ${at + 1}`));
+  await using cluster = await startCluster({ nodes: 1, seal: { hcl: seals.join("\n") } });
+  const node = cluster.node(0);
+  node.configure(awsSeal(aws).replace("AKIDEXAMPLE", "AKIDUNKNOWN"));
+  node.signal("SIGHUP");
+  await node.printed(/the seals were (not )?changed/);
+  assert.match(node.output, /the seals were not changed/);
+});

@@ -145,13 +145,14 @@ export class NodeSeal {
     if (!this.seal || configured.some(({ options }) => options.type === "shamir")) return;
     const kept = configured.map((seal) => this.#members.find((member) => member.isFor(seal)));
     try {
+      // First, so that the check uses the settings that a restart would use.
+      for (const [at, { options }] of configured.entries()) kept[at]?.reload(options);
       const rejection = await this.#whyNotUnsealableBy(kept.filter((member) => member !== undefined));
       if (rejection) logger.error(`the seals were not changed: ${rejection}`);
       else {
-        const members = configured.map(async (seal, at) => {
-          kept[at]?.reload(seal.options);
-          return kept[at] ?? this.#memberOf(await openSeal(seal, logger));
-        });
+        const members = configured.map(
+          async (seal, at) => kept[at] ?? this.#memberOf(await openSeal(seal, logger)),
+        );
         this.#replace(await Promise.all(members));
       }
     } catch (error) {
