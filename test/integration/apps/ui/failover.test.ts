@@ -65,6 +65,13 @@ test("the page shows what is left and what may be missing, asks, and lets the si
   await press("Promote", offer);
   await shown("Type zurich to confirm", offer.getByRole("alert").nth(1));
   await fill(offer, { "Type zurich to confirm": "zurich" });
+  // A failed health check must not clear the form.
+  const isHealthCheck = (request: { url(): string }): boolean => request.url().includes("haunhealthycode");
+  await page.route(/haunhealthycode/, (route) => route.abort());
+  await page.waitForEvent("requestfailed", isHealthCheck);
+  await page.unroute(/haunhealthycode/);
+  await page.waitForEvent("requestfinished", isHealthCheck);
+  assert.equal(await offer.getByLabel("Type zurich to confirm").inputValue(), "zurich");
   await press("Promote", offer);
   await offer.waitFor({ state: "detached" });
   await logIn(page, token);

@@ -27,7 +27,8 @@ export function Failover() {
   const [isLost, setLost] = useState(false);
   const [site, setSite] = useState<{ data: JsonObject; call: Caller } | undefined>(undefined);
   useEvery(POLL_MS, async () => {
-    setLost(await hearsNoLeader().catch(() => false));
+    // A poll can reach a node that is down. Hiding the form would discard its input and its error.
+    await hearsNoLeader().then(setLost, () => {});
     return true;
   });
   if (!isLost) return null;
