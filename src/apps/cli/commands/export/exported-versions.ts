@@ -125,7 +125,9 @@ async function secretAt(
   const newestThere = there && (await versionAt(target, `${path}data/${name}`, 0));
   const last = newest === undefined ? undefined : await read(newest);
   const item = { kind: "secrets", what: `the secret ${path}${name}` };
-  if (there && newestThere === last) {
+  const current = Number(there?.current_version ?? 0);
+  // An interrupted export can also leave the target without a readable newest version.
+  if (there && newestThere === last && (last !== undefined || current >= numbers.length)) {
     const max_versions = safeMaxVersions(metadata, { there, mountLimit, addedCount: 0 });
     const changed = given({ ...metadata, max_versions }, [...EARLY, ...LATE], there);
     return (
@@ -142,7 +144,6 @@ async function secretAt(
   // An earlier export has already written it.
   const known = there && newestThere !== undefined ? versions.lastIndexOf(newestThere) + 1 : 0;
   const added = versions.slice(known);
-  const current = Number(there?.current_version ?? 0);
   const limit = there && {
     max_versions: safeMaxVersions(metadata, { there, mountLimit, addedCount: added.length }),
   };

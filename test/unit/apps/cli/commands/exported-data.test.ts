@@ -200,3 +200,8 @@ test("export keeps the issuer of a PKI role that it replaces", async () => {
 test("export skips a PKI role whose settings the target already has", async () => {
   assert.deepEqual(await exportOfExistingRole({ ttl: 1, unknown: true }, { ttl: 1, issuer_ref: "b" }), []);
 });
+
+test("export resumes a secret whose newest version is deleted", async () => {
+  const [item] = await exportOfExistingMount(secretWith(3, undefined), secretWith(0, undefined));
+  assert.equal(item?.earlierVersions, 2);
+});
