@@ -144,13 +144,15 @@ async function runCommand(
       `Command flags must be provided before positional arguments. The following arguments will not be parsed as flags: [${parsed.suspicious.join(",")}]\n`,
     );
   }
+  if (command.isNeverWrapped && parsed.values["wrap-ttl"])
+    terminal.err("WARNING! -wrap-ttl is ignored: this command has no response to wrap.\n");
   // Excludes shared flags, since some commands send all their flags to the server.
   const flags = Object.fromEntries(Object.keys(command.flags).map((name) => [name, parsed.values[name]]));
   const call = new Call<FlagSet>({
     program,
     terminal,
     flags,
-    shared: parsed.values,
+    shared: command.isNeverWrapped ? { ...parsed.values, "wrap-ttl": "" } : parsed.values,
     args: parsed.args,
     given: parsed.given,
   });

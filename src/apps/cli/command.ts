@@ -40,6 +40,8 @@ export interface CommandSpec<F extends FlagSet> {
   readonly predict?: readonly Prediction[];
   /** Sends no requests, so it does not have the HTTP flags. */
   readonly isLocal?: boolean;
+  /** Interprets responses and prints no secret, so response wrapping would only hide their data from it. */
+  readonly isNeverWrapped?: boolean;
   /** @returns the exit code; `undefined` means 0 */
   run(call: Call<F>): Promise<number | undefined>;
 }

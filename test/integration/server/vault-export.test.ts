@@ -78,3 +78,34 @@ test("data go to another server, after a plan that changes nothing", async () =>
   assert.match((await run("-yes")).stdout, /^secrets +1$/m);
   assert.deepEqual(await data(4), { new: true });
 });
+
+async function exportToNamespace(server: UnsealedServer, flag: string, variables: object = {}) {
+  const token = join(server.process.folder, "token");
+  writeFileSync(token, server.rootToken);
+  const environment = { VAULT_ADDR: server.process.address, VAULT_TOKEN: server.rootToken, ...variables };
+  const flags = [flag, "-only=kv/", "-target-namespace=copy", `-target-token=@${token}`];
+  return await runCommand(["export", ...flags, server.process.address], { environment });
+}
+
+test("VAULT_WRAP_TTL does not hide the data from an export", async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  const { root } = server;
+  (await root.put("/v1/sys/namespaces/copy", {})).expect(200);
+  (await root.put("/v1/sys/mounts/kv", { type: "kv" })).expect(204);
+  (await root.put("/v1/kv/db", { id: 1 })).expect(204);
+  await exportToNamespace(server, "-yes", { VAULT_WRAP_TTL: "1m" });
+  assert.deepEqual((await root.get("/v1/copy/kv/db")).expect(200).data, { id: 1 });
+});
+
+test("a truncated plan says how many rows it omits", async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  const { root } = server;
+  (await root.put("/v1/sys/namespaces/copy", {})).expect(200);
+  (await root.put("/v1/sys/mounts/kv", { type: "transit" })).expect(204);
+  const names = Array.from({ length: 1002 }, (_, at) => at).values();
+  const create = async (): Promise<void> => {
+    for (const name of names) (await root.put(`/v1/kv/keys/k${name}`, {})).expect(200);
+  };
+  await Promise.all(Array.from({ length: 20 }, create));
+  assert.match((await exportToNamespace(server, "-plan")).stdout, /^\.\.\. and 2 more\./m);
+});

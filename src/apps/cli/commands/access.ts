@@ -44,6 +44,7 @@ const request = defineCommand({
     ttl: durationFlag("Duration of the access. The default is 8h."),
   },
   predict: ["path"],
+  isNeverWrapped: true,
   async run(call) {
     const { capability: capabilities, reason, ttl } = call.flags;
     const body = { paths: call.args.map(cleanPath), capabilities, reason, ttl };
@@ -63,6 +64,7 @@ const list = defineCommand({
     all: switchFlag("Include other users' decided and closed requests."),
   },
   output: "format",
+  isNeverWrapped: true,
   async run(call) {
     const { own, all } = call.flags;
     const query = own || all ? [] : [["open", "true"] as const];
@@ -135,6 +137,7 @@ const grant = defineCommand({
     group: textFlag("Group whose policies to grant instead of the paths."),
     note: textFlag("Note to the requester."),
   },
+  isNeverWrapped: true,
   run: (call) => decide(call, "grant", { ...call.flags }),
 });
 
@@ -144,6 +147,7 @@ const deny = defineCommand({
   description: "Denies a pending request. If temporary access was already granted, revokes it immediately.",
   examples: [["Deny a request:", "access deny -note=settled 3f9c1d20a7be4410-1"]],
   flags: { note: textFlag("Note to the requester.") },
+  isNeverWrapped: true,
   run: (call) => decide(call, "deny", { ...call.flags }),
 });
 
@@ -153,6 +157,7 @@ const withdraw = defineCommand({
   description: "Withdraws your pending access request. If it was already granted, revokes the access.",
   examples: [["Withdraw a request:", "access withdraw 3f9c1d20a7be4410-1"]],
   output: "plain",
+  isNeverWrapped: true,
   async run(call) {
     const id = call.argument(0);
     await call.delete("Error withdrawing the request", `${OWN}/${id}`);

@@ -41,6 +41,7 @@ export const activity = defineCommand({
     limit: integerFlag(`Maximum number of lines. The default is ${DEFAULT_LIMIT}.`),
   },
   output: "format",
+  isNeverWrapped: true,
   async run(call) {
     const { limit = DEFAULT_LIMIT, before = "", ...filter } = call.flags;
     const kind = filter.kind?.split(",").map(apiKindOf).join(",");

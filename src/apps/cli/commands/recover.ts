@@ -39,6 +39,7 @@ export const recover = defineCommand({
   flags,
   output: "format",
   predict: ["path"],
+  isNeverWrapped: true,
   async run(call) {
     const path = call.argument(0).trim().replace(/^\/+/, "");
     const { compare, from } = call.flags;

@@ -40,6 +40,7 @@ const add = defineCommand({
   flags,
   output: "plain",
   takesData: true,
+  isNeverWrapped: true,
   async run(call) {
     const name = call.argument(0);
     const mount = cleanPath(call.flags.mount ?? DEFAULT_MOUNT);

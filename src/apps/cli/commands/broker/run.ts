@@ -69,6 +69,7 @@ export const run = defineCommand({
   output: "plain",
   takesData: true,
   startsProgram: true,
+  isNeverWrapped: true,
   async run(call) {
     const { environment } = call.terminal;
     const mount = cleanPath(call.flags.mount ?? DEFAULT_MOUNT);

@@ -52,6 +52,7 @@ export const exportData = defineCommand({
   ],
   flags,
   output: "format",
+  isNeverWrapped: true,
   async run(call) {
     requireSomebody(call, call.flags);
     const only = call.flags.only.map((path) => (path.endsWith("/") ? path : `${path}/`));
@@ -99,6 +100,8 @@ interface Plan {
   readonly exported: Record<string, number>;
   readonly replaced: { what: string; what_is_there: string }[];
   readonly left_behind: { what: string; reason: string }[];
+  /** The number of rows beyond `MAX_LINES`. */
+  readonly not_listed: { replaced: number; left_behind: number };
 }
 
 async function planOf(
@@ -106,19 +109,29 @@ async function planOf(
   data: ReturnType<typeof exportedData>,
   spool: ExportSpool,
 ): Promise<Plan> {
-  const plan: Plan = { exported: {}, replaced: [], left_behind: [] };
+  const plan: Plan = {
+    exported: {},
+    replaced: [],
+    left_behind: [],
+    not_listed: { replaced: 0, left_behind: 0 },
+  };
+  const hasRoom = (list: keyof Plan["not_listed"]): boolean => {
+    if (plan[list].length < MAX_LINES) return true;
+    plan.not_listed[list]++;
+    return false;
+  };
   const add = (kind: string, count: number): void => {
     if (count > 0) plan.exported[kind] = (plan.exported[kind] ?? 0) + count;
   };
   let found = 0;
   using _progress = new Progress(call.terminal, () => `Found: ${found}`);
   for await (const { kind, what, replaces, reason, writes, earlierVersions = 0 } of data) {
-    if (reason !== undefined && plan.left_behind.length < MAX_LINES) plan.left_behind.push({ what, reason });
+    if (reason !== undefined && hasRoom("left_behind")) plan.left_behind.push({ what, reason });
     if (!writes) continue;
     if (!call.flags.plan) await spool.add(typeof writes === "function" ? await writes() : writes);
     add(kind, 1);
     add("earlier versions of secrets", earlierVersions);
-    if (replaces && plan.replaced.length < MAX_LINES) plan.replaced.push({ what, what_is_there: replaces });
+    if (replaces && hasRoom("replaced")) plan.replaced.push({ what, what_is_there: replaces });
     found++;
   }
   return plan;
@@ -145,13 +158,21 @@ async function printPlan(call: ExportCall, plan: Plan): Promise<void> {
       "Replaced on the target server",
       "Current content",
       plan.replaced.map((one) => [one.what, one.what_is_there]),
+      plan.not_listed.replaced,
     ],
-    ["Not exported", "Reason", plan.left_behind.map((one) => [one.what, one.reason])],
+    [
+      "Not exported",
+      "Reason",
+      plan.left_behind.map((one) => [one.what, one.reason]),
+      plan.not_listed.left_behind,
+    ],
   ] as const;
-  for (const [what, why, lines] of more) {
+  for (const [what, why, lines, notListed] of more) {
     if (lines.length === 0) continue;
     call.terminal.out("\n");
     printTable(call, [[what, why], ...lines]);
+    if (notListed > 0)
+      call.terminal.out(`... and ${notListed} more. Use -only to list one secrets engine at a time.\n`);
   }
 }
 

@@ -83,6 +83,7 @@ export const importData = defineCommand({
   flags,
   output: "format",
   predict: ["file"],
+  isNeverWrapped: true,
   async run(call) {
     requireSomebody(call, call.flags);
     if (call.flags.since && call.flags.only.length > 0)

@@ -43,6 +43,7 @@ const allow = defineCommand({
   ],
   flags,
   output: "plain",
+  isNeverWrapped: true,
   async run(call) {
     const { mount = "kubernetes", "dry-run": isDryRun } = call.flags;
     const typed = wantedAccess(call);

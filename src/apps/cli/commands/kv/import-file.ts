@@ -83,6 +83,7 @@ export const importFile = defineCommand({
   ],
   flags,
   output: "plain",
+  isNeverWrapped: true,
   async run(call) {
     const { yes, plan, replace } = call.flags;
     requireSomebody(call, { yes, plan });

@@ -20,6 +20,7 @@ export const rotation = defineCommand({
   ],
   flags: { "older-than": integerFlag("Show only items last rotated more than this many days ago.") },
   output: "format",
+  isNeverWrapped: true,
   async run(call) {
     const response = await call.readExisting("Error reading the credentials", "sys/internal/ui/credentials");
     if (response?.data?.is_complete === false)

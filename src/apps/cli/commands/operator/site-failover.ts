@@ -35,6 +35,7 @@ export const failoverCommand = defineCommand({
     keys: switchFlag("Prompt for unseal or recovery keys instead of using a token."),
     lost: namesFlag("Name of a lost node of this site. Can be repeated."),
   },
+  isNeverWrapped: true,
   async run(call) {
     const keys = call.flags.keys ? await readKeys(call) : undefined;
     if (call.flags.cancel) return await cancel(call, keys);
@@ -151,6 +152,7 @@ export const missingWrites = defineCommand({
     ["Query a node of the old primary:", "operator site missing-writes -address=https://node1:8200"],
   ],
   output: "format",
+  isNeverWrapped: true,
   async run(call) {
     const what = "Error reading missing writes";
     const data = (await call.read(what, "sys/site/missing-writes"))?.data ?? {};

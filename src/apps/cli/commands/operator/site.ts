@@ -26,6 +26,7 @@ const move = defineCommand({
     ["Start the move without waiting for it:", "operator site move -detach zurich"],
   ],
   flags: { detach: switchFlag("Do not wait for the move to complete."), timeout: timeoutFlag },
+  isNeverWrapped: true,
   async run(call) {
     const isOver = waitLimit(call.flags.timeout);
     const site = call.argument(0).trim();

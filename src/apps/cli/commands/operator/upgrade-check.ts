@@ -18,6 +18,7 @@ export const upgradeCheck = defineCommand({
   ],
   examples: [["Check before an upgrade, using the new binary:", "operator upgrade-check"]],
   output: "format",
+  isNeverWrapped: true,
   async run(call) {
     const path = "sys/storage/raft/autopilot/state";
     const state = (await call.read("Error reading members", path))?.data;

@@ -30,6 +30,7 @@ export const verify = defineCommand({
     timeout: timeoutFlag,
   },
   output: "format",
+  isNeverWrapped: true,
   async run(call) {
     const what = "Error verifying the cluster";
     if (!call.flags.last) await call.write(what, PATH);

@@ -63,6 +63,7 @@ export const setup = defineCommand({
   flags,
   output: "plain",
   predict: ["file"],
+  isNeverWrapped: true,
   async run(call) {
     const responses = await askAll(call);
     const folder = call.argument(0) || (await ask(call, "Output directory", FOLDER));
