@@ -14,8 +14,14 @@ export interface ChainSearch {
 }
 
 const MAX_CHAIN_LENGTH = 8;
-/** Bounds the CPU time that crafted certificates can consume. */
+/** These bound the CPU time that crafted certificates can consume. */
+const MAX_LINKS = 100;
 const MAX_SIGNATURE_CHECKS = 100;
+
+interface Work {
+  links: number;
+  signatureChecks: number;
+}
 
 /** A critical extension that is not understood makes a certificate invalid (RFC 5280 §4.2). */
 const UNDERSTOOD: ReadonlySet<string> = new Set([
@@ -40,13 +46,13 @@ export function* trustedChains(search: ChainSearch): Generator<readonly Certific
   if (!isUsable(client, nowMs)) return;
   // A self-signed certificate of `openssl req -x509` is its own CA.
   if (trusted.some(({ der }) => sameBytes(der, client.der))) yield [client];
-  yield* longer(search, [client], { signatureChecks: 0 });
+  yield* longer(search, [client], { links: 0, signatureChecks: 0 });
 }
 
 function* longer(
   search: ChainSearch,
   chain: readonly Certificate[],
-  work: { signatureChecks: number },
+  work: Work,
 ): Generator<readonly Certificate[], void> {
   const last = chain.at(-1);
   if (!last || chain.length >= MAX_CHAIN_LENGTH) return;
@@ -54,16 +60,27 @@ function* longer(
   const casBelow = chain.filter((below, at) => at > 0 && !isSelfIssued(below)).length;
   const next = (issuer: Certificate): boolean => {
     if (chain.includes(issuer) || !mayIssue(issuer, casBelow, search.nowMs)) return false;
-    if (!last.native.checkIssued(issuer.native) || !allowsAll(issuer, chain)) return false;
-    return work.signatureChecks++ < MAX_SIGNATURE_CHECKS && isSignedBy(last, issuer);
+    return last.native.checkIssued(issuer.native) && work.links++ < MAX_LINKS;
   };
   for (const issuer of search.trusted) {
     const whole = [...chain, issuer];
-    if (next(issuer) && hasValidPolicies(whole)) yield whole;
+    if (next(issuer) && isValid(whole, work)) yield whole;
   }
   for (const issuer of search.intermediates) {
     if (next(issuer)) yield* longer(search, [...chain, issuer], work);
   }
+}
+
+/**
+ * Verifies signatures from the trust anchor down, and constraints last. The client's certificates can have
+ * keys and constraints that are slow to evaluate, so they are used only once a trusted CA has signed them.
+ */
+function isValid(chain: readonly Certificate[], work: Work): boolean {
+  for (let at = chain.length - 1; at > 0; at--) {
+    if (work.signatureChecks++ >= MAX_SIGNATURE_CHECKS) return false;
+    if (!isSignedBy(chain[at - 1] as Certificate, chain[at] as Certificate)) return false;
+  }
+  return chain.every((issuer, at) => allowsAll(issuer, chain.slice(0, at))) && hasValidPolicies(chain);
 }
 
 export function isValidAt({ notBeforeMs, notAfterMs }: Certificate, nowMs: number): boolean {

@@ -43,3 +43,12 @@ test("a CA that has issued itself a new certificate does not use up the length o
   const other = await makeCa("CN=c", 1, first);
   assert.equal(await isTrusted(root, [first, other, await makeCa("CN=b", 0, other)]), false);
 });
+
+test("the key of a CA that no trusted CA has signed is never used", async (t) => {
+  const root = await makeCa("CN=root", 1);
+  const forged = await makeCa("CN=a", 0, await makeCa("CN=root", 1));
+  const client = read((await issue({}, forged)).der);
+  const verify = t.mock.method(client.native, "verify");
+  const search = { client, trusted: [read(root.der)], intermediates: [read(forged.der)], nowMs: START_MS };
+  assert.deepEqual([[...trustedChains(search)].length, verify.mock.callCount()], [0, 0]);
+});
