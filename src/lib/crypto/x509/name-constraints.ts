@@ -1,5 +1,7 @@
 // Name constraints (RFC 5280 §4.2.1.10).
 import { sameBytes } from "#lib/base/bytes.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { type Certificate, extensionValue } from "./certificate.ts";
 import { type DerValue, derText, derValue, derValues, oidText } from "./der.ts";
 import { addressText } from "./ip-address.ts";
@@ -14,24 +16,46 @@ const ADDRESS = 0x87;
 const PERMITTED = 0xa0;
 const EMAIL_ATTRIBUTE = "1.2.840.113549.1.9.1";
 
-/** Whether a CA's constraints, if it has any, allow every name of a certificate below it. */
-export function allowsNames(ca: Certificate, below: Certificate): boolean {
+/** The fixed cost of comparing a name with a constraint. */
+const COMPARISON_STEPS = 128;
+/** Directory names are parsed and normalized for each comparison. */
+const DIRECTORY_STEPS_PER_BYTE = 64;
+
+export function constraintBudget(): MatchBudget {
+  return new MatchBudget("the CA's name constraints");
+}
+
+/**
+ * Whether a CA's constraints, if it has any, allow every name of a certificate below it.
+ * @throws VaultError invalid_request above the budget
+ */
+export function allowsNames(
+  ca: Certificate,
+  below: Certificate,
+  budget: MatchBudget = constraintBudget(),
+): boolean {
   const constraints = extensionValue(ca.extensions, "nameConstraints");
   if (!constraints) return true;
   try {
     const { permitted, excluded } = constraintsOf(constraints);
+    const permittedByTag = Map.groupBy(permitted, ({ tag }) => tag);
+    const excludedByTag = Map.groupBy(excluded, ({ tag }) => tag);
     return namesOf(below).every((name) => {
-      const ofItsType = (bases: readonly DerValue[]) => bases.filter(({ tag }) => tag === name.tag);
-      const [inside, outside] = [ofItsType(permitted), ofItsType(excluded)];
+      const [inside, outside] = [permittedByTag.get(name.tag) ?? [], excludedByTag.get(name.tag) ?? []];
       if (inside.length + outside.length === 0) return true;
       const matches = MATCHERS[name.tag];
       // An unsupported constraint or a malformed name fails the check.
       if (!matches || isMalformed(name)) return false;
-      const isIn = ({ content }: DerValue) => matches(name.content, content);
+      const stepsPerByte = name.tag === DIRECTORY ? DIRECTORY_STEPS_PER_BYTE : 1;
+      const isIn = ({ content }: DerValue): boolean => {
+        budget.spend(COMPARISON_STEPS + stepsPerByte * (name.content.length + content.length));
+        return matches(name.content, content);
+      };
       const isExcluded = outside.some((base) => isIn(base) || mayStandFor(name, base));
       return !isExcluded && (inside.length === 0 || inside.some(isIn));
     });
-  } catch {
+  } catch (error) {
+    if (error instanceof VaultError) throw error;
     return false;
   }
 }

@@ -1,8 +1,9 @@
 // Builds and validates the chains from a client certificate to a trust anchor (RFC 5280 §6).
 import { sameBytes } from "#lib/base/bytes.ts";
+import type { MatchBudget } from "#lib/base/match-budget.ts";
 import { type Certificate, EXTENSIONS } from "./certificate.ts";
 import { hasValidPolicies } from "./certificate-policies.ts";
-import { allowsNames } from "./name-constraints.ts";
+import { allowsNames, constraintBudget } from "./name-constraints.ts";
 
 export interface ChainSearch {
   readonly client: Certificate;
@@ -21,6 +22,7 @@ const MAX_SIGNATURE_CHECKS = 100;
 interface Work {
   links: number;
   signatureChecks: number;
+  readonly constraints: MatchBudget;
 }
 
 /** A critical extension that is not understood makes a certificate invalid (RFC 5280 §4.2). */
@@ -40,13 +42,16 @@ const UNDERSTOOD: ReadonlySet<string> = new Set([
   EXTENSIONS.inhibitAnyPolicy,
 ]);
 
-/** Chains with the client's certificate first and a trusted one last. */
+/**
+ * Chains with the client's certificate first and a trusted one last.
+ * @throws VaultError invalid_request if checking name constraints takes too many steps
+ */
 export function* trustedChains(search: ChainSearch): Generator<readonly Certificate[], void> {
   const { client, trusted, nowMs } = search;
   if (!isUsable(client, nowMs)) return;
   // A self-signed certificate of `openssl req -x509` is its own CA.
   if (trusted.some(({ der }) => sameBytes(der, client.der))) yield [client];
-  yield* longer(search, [client], { links: 0, signatureChecks: 0 });
+  yield* longer(search, [client], { links: 0, signatureChecks: 0, constraints: constraintBudget() });
 }
 
 function* longer(
@@ -80,7 +85,7 @@ function isValid(chain: readonly Certificate[], work: Work): boolean {
     if (work.signatureChecks++ >= MAX_SIGNATURE_CHECKS) return false;
     if (!isSignedBy(chain[at - 1] as Certificate, chain[at] as Certificate)) return false;
   }
-  return chain.every((issuer, at) => allowsAll(issuer, chain.slice(0, at))) && hasValidPolicies(chain);
+  return chain.every((issuer, at) => allowsAll(issuer, chain.slice(0, at), work)) && hasValidPolicies(chain);
 }
 
 export function isValidAt({ notBeforeMs, notAfterMs }: Certificate, nowMs: number): boolean {
@@ -98,8 +103,10 @@ function mayIssue(issuer: Certificate, casBelow: number, nowMs: number): boolean
 }
 
 /** Constraints apply to all certificates below, except self-issued CAs (§6.1.3). */
-function allowsAll(issuer: Certificate, chain: readonly Certificate[]): boolean {
-  return chain.every((below, at) => (at > 0 && isSelfIssued(below)) || allowsNames(issuer, below));
+function allowsAll(issuer: Certificate, chain: readonly Certificate[], work: Work): boolean {
+  return chain.every(
+    (below, at) => (at > 0 && isSelfIssued(below)) || allowsNames(issuer, below, work.constraints),
+  );
 }
 
 function isSelfIssued({ subject, issuer }: Certificate): boolean {

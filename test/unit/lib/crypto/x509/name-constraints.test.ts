@@ -113,3 +113,11 @@ test("what is no name of a host or mailbox is within no domain", () => {
     assert.equal(allowsNames(certificate("ca10.pem"), certificate("leaf.pem")), false, name);
   }
 });
+
+test("too many comparisons of names with constraints are rejected with the limit", () => {
+  const list = (prefix: string): string =>
+    Array.from({ length: 500 }, (_, at) => `${prefix}${at}.test`).join();
+  makeAuthority(11, list("excluded;DNS:x"));
+  issue(11, "/CN=a", list("DNS:h"));
+  assert.throws(() => allowsNames(certificate("ca11.pem"), certificate("leaf.pem")), /exceeds the limit/);
+});
