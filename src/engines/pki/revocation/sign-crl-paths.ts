@@ -103,8 +103,25 @@ async function sign(
   return { data: { crl: format === "der" ? encodeBase64(der) : `${pemOf("X509 CRL", der)}\n` } };
 }
 
+/** For the IDs and values of all extensions: the CRL is signed and encoded in one step. */
+const MAX_EXTENSIONS_MIB = 4;
+
+function requireExtensionsSize(revoked: readonly JsonObject[], extensions: readonly JsonObject[]): void {
+  const size = [...extensions, ...revoked.flatMap(extensionsIn)].reduce(
+    (sum, given) => sum + String(given?.id).length + String(given?.value).length,
+    0,
+  );
+  if (size > MAX_EXTENSIONS_MIB * 2 ** 20)
+    throwInvalid(`extensions: exceeds the limit of ${MAX_EXTENSIONS_MIB} MiB per request`);
+}
+
+function extensionsIn(entry: JsonObject): readonly JsonObject[] {
+  return Array.isArray(entry.extensions) ? (entry.extensions as readonly JsonObject[]) : [];
+}
+
 function signList(mount: PkiMount, call: ReadCall<typeof signFields>): Promise<Response> {
   const { revoked_certs: revoked = [], extensions = [] } = call.fields;
+  requireExtensionsSize(revoked, extensions);
   const entries = revoked.map((entry, at) => entryOf(entry, `revoked_certs: entry ${at + 1}`));
   if (new Set(entries.map(({ serial }) => serial)).size < entries.length)
     throwInvalid("revoked_certs has a serial number twice");
@@ -122,8 +139,7 @@ function entryOf(entry: JsonObject, place: string): { serial: string; der: Uint8
   const revokedAtMs = typeof time === "number" ? time * 1000 : parseRfc3339(String(time ?? ""));
   if (revokedAtMs === undefined || !isYear(revokedAtMs))
     throwInvalid(`${place} needs a revocation_time like 2030-12-31T23:59:59Z, or in seconds`);
-  const given = Array.isArray(entry.extensions) ? (entry.extensions as readonly JsonObject[]) : [];
-  const extensions = extensionsOf(given, place);
+  const extensions = extensionsOf(extensionsIn(entry), place);
   return {
     serial,
     der: writeRevokedEntry({ serialNumber: serialBytes(serial), revokedAtMs, extensions }),

@@ -291,3 +291,13 @@ test("lists with one's own entries are signed, and joined with others of the sam
   );
   assert.match((await sign("x")).errors[0] ?? "", /entry 1 needs a serial_number/);
 });
+
+test("sign-revocation-list limits the total size of extensions", async () => {
+  const core = await withRole();
+  const extensions = Array.from({ length: 3 }, () => ({ id: "1.2.3", value: "A".repeat(800_000) }));
+  const { errors } = await core.post("pki/issuer/default/sign-revocation-list", {
+    revoked_certs: [{ serial_number: "0a", revocation_time: 1, extensions }],
+    extensions,
+  } as never);
+  assert.match(errors[0] ?? "", /exceeds the limit of 4 MiB/);
+});
