@@ -1,5 +1,4 @@
 // Finds an earlier `pkiCert` certificate in the rendered file, so that a restart does not issue another.
-import { sameBytes } from "#lib/base/bytes.ts";
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { inspectCertificatePair } from "#lib/crypto/certificate-check.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
@@ -95,13 +94,18 @@ function namesIn(list = ""): string[] {
   return list.split(",").flatMap((name) => name.trim() || []);
 }
 
+/**
+ * Every CA above the certificate, once, including cross-signed ones. Keeps the order of the file, so that a
+ * rendered chain does not change, except that an issuer always follows a certificate that it issued.
+ */
 function issuersOf(own: Found, all: readonly Found[]): string[] {
+  const unused = new Map(all.filter(({ facts }) => facts.isCa).map((one) => [one.pem, one]));
   const chain = [own];
-  for (const { facts } of chain) {
-    const issuer = all.find(
-      (one) => one.facts.isCa && !chain.includes(one) && sameBytes(one.facts.subject, facts.issuer),
-    );
-    if (issuer !== undefined) chain.push(issuer);
+  const isIssuer = ({ facts: issuer }: Found): boolean =>
+    chain.some(({ facts }) => facts.native.checkIssued(issuer.native));
+  for (let next = unused.values().find(isIssuer); next; next = unused.values().find(isIssuer)) {
+    unused.delete(next.pem);
+    chain.push(next);
   }
   return chain.slice(1).map(({ pem }) => `${pem}\n`);
 }

@@ -115,3 +115,18 @@ test("a reload that adds a template for the issuer replaces a certificate reused
   await exited;
   assert.equal(read("added").trim(), authority.own.pem.trim());
 });
+
+test("a restart keeps a cross-signed chain whose root is also in another file", async () => {
+  const [old, current] = [await TestAuthority.root("CN=old"), await TestAuthority.root("CN=current")];
+  const ca = await old.intermediate("CN=ca");
+  const crossSigned = await current.issue({ subject: "CN=ca", isCa: true, keys: ca.own.keys });
+  const validity = { notBefore: new Date(), notAfter: new Date(Date.now() + HOUR_MS) };
+  const { pem, keyPem } = await ca.issue({ subject: "CN=f.shop", ...validity });
+  const chain = [ca.own.pem, old.own.pem, crossSigned.pem, current.own.pem];
+  next = JSON.stringify({ certificate: pem, private_key: keyPem, ca_chain: chain });
+  const fields = "{{ range .CAChain }}{{ . }}{{ end }}";
+  const files = { bundle: `{{ .Cert }}{{ .Key }}${fields}`, chain: fields };
+  await runWith("f.shop", files);
+  const first = read("chain");
+  assert.deepEqual([await runWith("f.shop", files), read("chain")], [0, first]);
+});
