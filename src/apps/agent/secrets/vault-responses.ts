@@ -131,10 +131,12 @@ export class VaultResponses implements Disposable {
     return true;
   }
 
-  /** Discards a reused certificate whose issuers were collected without the template of `destination`. */
+  /** Discards a reused certificate that has no issuers, or whose issuers may be incomplete for this file. */
   requireIssuers(name: string, destination: string | undefined): void {
-    const sources = this.#entries.get(name)?.reusedFrom;
-    if (sources !== undefined && !sources.some((path) => path === destination)) this.#entries.delete(name);
+    const { reusedFrom, response } = this.#entries.get(name) ?? {};
+    if (reusedFrom === undefined || response?.kind !== "certificate") return;
+    const wasSearched = reusedFrom.some((path) => path === destination);
+    if (!wasSearched || response.caChain.length === 0) this.#entries.delete(name);
   }
 
   /** Reads changed secrets again, except those with a lease, since that would create new credentials. */

@@ -130,3 +130,14 @@ test("a restart keeps a cross-signed chain whose root is also in another file", 
   const first = read("chain");
   assert.deepEqual([await runWith("f.shop", files), read("chain")], [0, first]);
 });
+
+test("a reload that adds the issuer to a template replaces a certificate reused without it", async () => {
+  const files = { bundle: "{{ .Cert }}{{ .Key }}" };
+  await prepare("g.shop");
+  await runWith("g.shop", files);
+  const agent = new Agent(settingsFor("g.shop", files, false), recordingLogger());
+  const exited = agent.run();
+  await agent.reload(settingsFor("g.shop", { bundle: `${files.bundle}{{ .CA }}` }));
+  await exited;
+  assert.ok(read("bundle").includes(authority.own.pem.trim()));
+});
