@@ -38,11 +38,13 @@ export function reusableCertificate(
     const hasIssuers = user.destination !== undefined && kept.response.caChain.length > 0;
     if (user.usesIssuers && !hasIssuers) return false;
     // If it fits several calls of a template, it is unknown which of them issued it.
+    const { certificate, privateKey } = kept.response;
     return [...user.calls].every(
       ([otherName, other]) =>
         otherName === name ||
-        certificateIn(`${outputOf(user)}\n${kept.response.privateKey}`, other)?.response.certificate !==
-          kept.response.certificate,
+        // Avoids parsing all certificates of the files for each pair of calls.
+        certificateIn(certificate + privateKey, other) === undefined ||
+        certificateIn(`${outputOf(user)}\n${privateKey}`, other)?.response.certificate !== certificate,
     );
   };
   return users.every(isUsable) ? { ...kept, destinations } : undefined;
