@@ -53,7 +53,7 @@ export function requirePem(
   hasOwnKey = false,
 ): void {
   // A PEM block can span several members, so the check of the declared field may not find it.
-  if (sent.pem_json) new DerBudget().addPem("pem_json", pemOfJson(textIn(details, "pem_json")));
+  if (sent.pem_json) new DerBudget().addPem("pem_json", pemOfJson(textIn(details, "pem_json")) ?? "");
   for (const field of AUTHORITIES) {
     const text = sent[field] && !isUnread(field, details) ? textIn(details, field) : "";
     if (text !== "" && !holdsCertificates(text)) throwInvalid(`${field}: expected certificates as PEM`);

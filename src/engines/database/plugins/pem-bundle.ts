@@ -15,7 +15,8 @@ export function readPemBundle(details: ConnectionDetails): PemBundle | undefined
   const [bundle, json] = [textIn(details, "pem_bundle"), textIn(details, "pem_json")];
   const field = json === "" ? "pem_bundle" : "pem_json";
   if (bundle === "" && json === "") return undefined;
-  const blocks = pemBlocks(json === "" ? bundle : pemOfJson(json));
+  const pem = json === "" ? bundle : pemOfJson(json);
+  const blocks = pemBlocks(pem ?? throwInvalid("pem_json: expected JSON from the pki engine"));
   const pems = (kind: RegExp) =>
     blocks
       .filter(({ label }) => kind.test(label))
@@ -28,12 +29,12 @@ export function readPemBundle(details: ConnectionDetails): PemBundle | undefined
   return { caPem: authorities.join("\n"), identity: { certificatePem, keyPem } };
 }
 
-/** Reads a PKI response: `certificate`, `private_key`, `issuing_ca`. */
-export function pemOfJson(json: string): string {
+/** Reads a PKI response: `certificate`, `private_key`, `issuing_ca`. `undefined`: it is not JSON. */
+export function pemOfJson(json: string): string | undefined {
   try {
     const { certificate, private_key: key, issuing_ca: authority, ca_chain: chain } = JSON.parse(json);
     return [certificate, key, authority, chain].flat().filter(Boolean).join("\n");
   } catch {
-    return throwInvalid("pem_json: expected JSON from the pki engine");
+    return undefined;
   }
 }
