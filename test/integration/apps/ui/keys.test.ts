@@ -17,7 +17,7 @@ const unstored = (name: string) =>
 
 before(async () => {
   if (skip) return;
-  for (const type of ["totp", "transit", "config"]) await put(`sys/mounts/${type}`, { type });
+  for (const type of ["totp", "transit", "config", "pki"]) await put(`sys/mounts/${type}`, { type });
   await put("transit/keys/pen", { type: "ed25519", exportable: true, allow_plaintext_backup: true });
   await page().goto(at("tools/"));
   await logIn(page(), "root");
@@ -64,4 +64,25 @@ test("replacing a TOTP key asks first, and shows the new key", { skip }, async (
   await shown("totp/keys/bank already has a key.", page().getByRole("dialog"));
   await agree("Replace");
   assert.match(await unstored("totp/keys/bank (url)"), /^otpauth:.*secret=/);
+});
+
+test("an exported CA key outlives the page that generated it", { skip }, async () => {
+  await open("tools/api/pki/keys/generate/exported");
+  await labelled(page(), "key_name").fill("spare");
+  await press("Send");
+  await panel("Response").waitFor();
+  await open("tools/");
+  assert.match(await unstored("pki/keys/generate/exported (private_key)"), /PRIVATE KEY/);
+});
+
+test("the command line keeps the new keys of a rekey", { skip }, async () => {
+  // A real rekey would affect the other users of the shared server.
+  const json = { complete: true, keys_base64: ["one", "two"] };
+  await page().route("**/v1/**/rekey/update", (route) => route.fulfill({ json }));
+  await page().getByText("Command line", { exact: true }).click();
+  const line = page().getByRole("textbox", { name: "Command" });
+  await line.fill("write sys/rekey/update key=old");
+  await line.press("Enter");
+  await agree("Run");
+  assert.equal(await unstored("sys/rekey/update (keys_base64)"), "one\ntwo\n");
 });

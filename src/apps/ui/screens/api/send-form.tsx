@@ -2,9 +2,8 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
-import { isObject, type JsonObject, textsOf } from "../../api/json.ts";
+import { isObject, type JsonObject } from "../../api/json.ts";
 import { unless } from "../../api/read.ts";
-import { session } from "../../api/session.ts";
 import { type Change, Changes } from "../../parts/changes.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
@@ -12,7 +11,6 @@ import { Failure, messageOf, Notice } from "../../parts/notice.tsx";
 import { confirmUnread, mayCreate } from "../../parts/safe-write.ts";
 import { usePlannedRequest } from "../../parts/shell.tsx";
 import { SubmitRow } from "../../parts/submit-form.tsx";
-import { addShownOnce } from "../../state/shown-once.ts";
 import { useUnsaved } from "../../state/unsaved.ts";
 import { announceChange, useAction } from "../../state/use-loaded.ts";
 import { labelFor, labelOf } from "../../texts/api-name.tsx";
@@ -45,6 +43,7 @@ import {
   typedOf,
 } from "./field-values.ts";
 import { filled, nameOf } from "./match.ts";
+import { keepOneTimeSecrets } from "./one-time-secrets.ts";
 import type { ApiField, ApiPath } from "./open-api.ts";
 import { ResponseView } from "./response-view.tsx";
 
@@ -134,7 +133,7 @@ export function SendForm(props: SendFormProps) {
       // Writing settings is idempotent. Other actions may create something each time.
       const isRepeatable = wrapTtl === undefined && (stored !== undefined || props.makesNew === true);
       const given = await send({ ...request(), body, isRepeatable });
-      if (isStored(path) && !props.show) keepOneTimeSecrets(mount + address, given);
+      if (!props.show) keepOneTimeSecrets(mount + address, given, isStored(path));
       setResponse(given);
       markSent();
       onSent?.(given, address);
@@ -169,16 +168,6 @@ export function SendForm(props: SendFormProps) {
         ))}
     </section>
   );
-}
-
-/** The stored settings replace the form and its response, but a read does not return these fields. */
-function keepOneTimeSecrets(path: string, { data }: ApiResponse): void {
-  const owner = session.value?.identity ?? "";
-  for (const [field, given] of Object.entries(data)) {
-    const value = textsOf([given].flat()).join("\n");
-    if (value && (/^(secret|otp|keys_base64)$/.test(field) || value.startsWith("otpauth:")))
-      addShownOnce({ name: `${path} (${field})`, value, file: `${field}.txt`, owner });
-  }
 }
 
 function wrongField(error: unknown, fields: readonly ApiField[]) {

@@ -13,6 +13,7 @@ import { Store, useStore } from "../../state/store.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { namesDestruction } from "../api/destructive.ts";
+import { keepOneTimeSecrets } from "../api/one-time-secrets.ts";
 import { ValuesView } from "../api/values-view.tsx";
 import { isKv } from "../secrets/kv.ts";
 import { ValueList } from "../secrets/secret-values.tsx";
@@ -92,6 +93,7 @@ function Lines() {
       // Any typed value may be secret, whatever its name.
       const open = request?.method === "GET" ? ["version", "help"] : [];
       const response = request && (await send({ ...request, open }));
+      if (response && request?.method === "POST") keepOneTimeSecrets(request.path, response);
       const number = (done.value.at(-1)?.number ?? 0) + 1;
       const one = { number, command, response, isSecret: !!request && returnsSecrets(mounts, request) };
       done.set([...done.value, one].slice(-MAX_LINES));
