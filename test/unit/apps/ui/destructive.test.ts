@@ -7,6 +7,7 @@ import {
   isDestructive,
   isStored,
   lossOf,
+  namesDestruction,
   overwritesUnread,
   rotatedAccounts,
   runsOperation,
@@ -186,4 +187,9 @@ test("starting a root token generation or a rekey is not presented as saving set
   const templates = ["generate-root/attempt", "rekey/init", "rotate/root/init", "rotate/config"];
   const runs = templates.map((name) => FORMS.filter(({ template }) => template === name).some(runsOperation));
   assert.deepEqual(runs, [true, true, true, false]);
+});
+
+test("applying an import asks first, but planning one or importing an issuer does not", () => {
+  const paths = ["import/{id}", "sys/import/4711", "sys/import", "issuers/import/{issuer_name}"];
+  assert.deepEqual(paths.map(namesDestruction), [true, true, false, false]);
 });

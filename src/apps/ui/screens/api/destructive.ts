@@ -7,7 +7,7 @@ const VERBS =
 
 /** Destructive actions that have no such verb, or whose status can be read. */
 const OTHERS =
-  /(take-over|^releases\/\{.*|leases\/release|keyid\/.*|check-in|set-certificate|(rekey(-recovery-key)?|rotate\/(root|recovery))\/(update|verify))$/;
+  /(take-over|^releases\/\{.*|^(sys\/)?import\/[^/]+|leases\/release|keyid\/.*|check-in|set-certificate|(rekey(-recovery-key)?|rotate\/(root|recovery))\/(update|verify))$/;
 
 /** @param text a path or the summary of an operation */
 export function namesDestruction(text: string): boolean {

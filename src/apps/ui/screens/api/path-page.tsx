@@ -62,7 +62,7 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
   return (
     <>
       <Failure error={stored.error} />
-      {readsAtOnce && !stored.value && !stored.error && /\}$/.test(path.template) && (
+      {readsAtOnce && !stored.value && !stored.error && /\}$/.test(path.template) && !runsOperation(path) && (
         <Notice kind="plain">{fill(t.notThere, { name: address ?? "" })}</Notice>
       )}
       {(!readsAtOnce || mayExist) && children}
