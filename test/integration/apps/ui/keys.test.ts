@@ -17,7 +17,7 @@ const unstored = (name: string) =>
 
 before(async () => {
   if (skip) return;
-  for (const type of ["totp", "transit", "config", "pki"]) await put(`sys/mounts/${type}`, { type });
+  for (const type of ["totp", "transit", "config", "pki", "kv"]) await put(`sys/mounts/${type}`, { type });
   await put("transit/keys/pen", { type: "ed25519", exportable: true, allow_plaintext_backup: true });
   await page().goto(at("tools/"));
   await logIn(page(), "root");
@@ -85,4 +85,11 @@ test("the command line keeps the new keys of a rekey", { skip }, async () => {
   await line.press("Enter");
   await agree("Run");
   assert.equal(await unstored("sys/rekey/update (keys_base64)"), "one\ntwo\n");
+});
+
+test("the API explorer offers no form for a KV v1 secret", { skip }, async () => {
+  await put("kv/db", { dsn: "hunter2" });
+  await open("tools/api/kv/db");
+  await page().getByRole("button", { name: "Delete" }).waitFor();
+  assert.equal(await page().getByRole("button", { name: "Change", exact: true }).count(), 0);
 });

@@ -134,3 +134,12 @@ test("the policies of a Nomad role are not compared with ACL policies", () => {
     ["ldap"],
   );
 });
+
+for (const [path, data, written] of [
+  ["sys/policy/app", { rules: "# none" }, { policy: "# none" }],
+  ["config/draft/shop/default/app.yaml", { items: { content: "a: 1" } }, { content: "a: 1" }],
+  ["config/draft/shop/default/app", { items: { content: "a" } }, { items: { content: "a" } }],
+] as const)
+  test(`the form of ${path} starts with the stored text`, () => {
+    assert.deepEqual(storedIn({ data, body: {} }, path), written);
+  });

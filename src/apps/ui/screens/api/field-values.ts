@@ -207,13 +207,23 @@ export function readOf(path: string): { method: "GET"; path: string; query?: Rec
 }
 
 /** The stored settings as a write takes them, with `NAME_set` for each write-only secret. */
-export function storedIn({ data, body }: { data: JsonObject; body: JsonObject }): JsonObject {
+export function storedIn({ data, body }: { data: JsonObject; body: JsonObject }, path = ""): JsonObject {
   const secrets = Object.fromEntries(textsOf(body.secrets_set).map((name) => [`${name}_set`, true]));
-  return { ...asWritten(data), ...secrets };
+  return { ...asWritten(data, path), ...secrets };
 }
 
 /** Some of Vault's responses have another shape than the request. */
-function asWritten(data: JsonObject): JsonObject {
+function asWritten(data: JsonObject, path: string): JsonObject {
+  // A policy at its legacy path.
+  if (/(^|\/)policy\//.test(path) && typeof data.rules === "string") {
+    const { rules, ...own } = data;
+    return { ...own, policy: rules };
+  }
+  // A config draft in a file format has a single item.
+  if (/(^|\/)draft\/.+\.(ya?ml|json|toml|xml|txt)$/i.test(path) && isObject(data.items)) {
+    const { items, ...own } = data;
+    return { ...own, ...objectOf(items) };
+  }
   const { connection_details: details, root_credentials_rotate_statements: statements, ...rest } = data;
   // A database connection.
   if (isObject(details)) return { ...rest, ...details, root_rotation_statements: statements };

@@ -63,7 +63,7 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
     <>
       <Failure error={stored.error} />
       {readsAtOnce && !stored.value && !stored.error && /\}$/.test(path.template) && !runsOperation(path) && (
-        <Notice kind="plain">{fill(t.notThere, { name: address ?? "" })}</Notice>
+        <Missing type={type} path={path} address={address} />
       )}
       {(!readsAtOnce || mayExist) && children}
       {path.list !== undefined && (
@@ -90,6 +90,16 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
       )}
     </>
   );
+}
+
+function Missing({ type, path, address = "" }: { type: string; path: ApiPath; address: string | undefined }) {
+  const text = hasForm(type, path) ? t.notThere : t.gone;
+  return <Notice kind="plain">{fill(text, { name: address, path: address })}</Notice>;
+}
+
+/** The keys of a KV v1 secret are user-defined, so a generated form has no fields for them. */
+function hasForm(type: string, { write, fields }: ApiPath): boolean {
+  return write !== undefined && (fields.length > 0 || !isKv({ type }));
 }
 
 /** A role or key may be usable without being readable. */
@@ -121,7 +131,7 @@ function Stored(props: StoredProps) {
   const [isSaved, setSaved] = useState(false);
   if (stored.value?.file)
     return <FileResponse name={path.template} file={stored.value.file} text={stored.value.text} />;
-  const data = stored.value && storedIn(stored.value);
+  const data = stored.value && storedIn(stored.value, knownPart(path.template, values));
   // Some objects are changed at another path: the path that creates keys does not accept their settings.
   const own = paths.find(({ template }) => template === `${path.template}/config`);
   const changing = data && own?.write !== undefined ? own : path;
@@ -131,7 +141,7 @@ function Stored(props: StoredProps) {
       <Panel
         title={isOperation ? t.state : t.settings}
         actions={
-          path.write !== undefined && (
+          hasForm(type, path) && (
             <May to={["write"]} at={mount + knownPart(changing.template, values)}>
               <Button text={isOperation ? `${t.run}…` : t.change} onClick={() => setChanging(true)} />
             </May>
@@ -149,7 +159,7 @@ function Stored(props: StoredProps) {
       </Panel>
     );
   }
-  if (path.write === undefined) return null;
+  if (!hasForm(type, path)) return null;
   return (
     <SendForm
       mount={mount}

@@ -241,7 +241,7 @@ async function current({ read, template }: ApiPath, written: string, input: Inpu
     const found = await unless([404], send({ ...readOf(path), isQuiet: true }));
     if (!found) throw new Error(fill(t.changedMeanwhile, { name: path }));
     const isPartial = read === undefined || PARTIAL.test(template);
-    return { ...rebased(input, storedIn(found)), ...(isPartial && { stored: undefined }) };
+    return { ...rebased(input, storedIn(found, path)), ...(isPartial && { stored: undefined }) };
   } catch (error) {
     // The next form starts with the current values.
     if (error instanceof InputError) announceChange();
