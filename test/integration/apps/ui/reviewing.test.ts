@@ -207,6 +207,11 @@ test("the leases of an auth method include its tokens", { skip }, async () => {
   await page().getByRole("link", { name: "kim/", exact: true }).waitFor();
 });
 
+test("a prefix that has only other prefixes says how to see their leases", { skip }, async () => {
+  await open("cluster/leases/auth/staff/login/");
+  await page().getByText("Select a prefix to see its leases.").waitFor();
+});
+
 test("a lease without a known expiry is not shown as permanent", { skip }, async () => {
   await open("cluster/leases/auth/staff/login/kim/");
   const lease = page().locator("tbody tr");

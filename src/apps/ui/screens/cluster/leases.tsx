@@ -159,7 +159,9 @@ function LeaseFolder({ path }: { path: string }) {
       {isPartial && <PrefixForm />}
       <Folders path={path} items={found.items ?? []} />
       {/* All of them may be in folders below. */}
-      {!(leases.items?.length === 0 && found.items?.length) && (
+      {leases.items?.length === 0 && found.items?.length ? (
+        <p class="empty">{t.leasePickPrefix}</p>
+      ) : (
         <PickList
           found={leases}
           label={t.leases}
