@@ -75,6 +75,13 @@ test("opening a page does not generate credentials or rebuild anything", () => {
   ]);
 });
 
+test("opening a page starts no snapshot, profile or log stream", () => {
+  const opened = ["storage/raft/snapshot", "pprof/heap", "monitor"].filter((template) =>
+    isStored({ template, read: "", fields: [] } as never),
+  );
+  assert.deepEqual(opened, []);
+});
+
 test("each form that can show stored values reads them first", () => {
   const settings = declared.filter(({ operations: { read, update } }) => update && read && !read.writes);
   assert.deepEqual(

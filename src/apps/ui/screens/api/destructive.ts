@@ -89,8 +89,11 @@ export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQu
 const READ_ACTS =
   /(^|\}\/)((static-)?(creds|sts|issue|sign|export|backup|login|token|code|datakey|random)(\/|$)|key(\/\{name\})?$)|\/(backup|rotate(-delta)?)$/;
 
+/** Downloads and streams, which load the server. */
+const READ_STREAMS = /^(storage\/raft\/snapshot$|pprof\/|monitor$)/;
+
 /** Whether a read only returns what is stored. Other reads are sent only on request. */
 export function isStored({ template, read, write, delete: remove }: ApiPath): boolean {
   const isObject = write !== undefined || remove !== undefined || !template.includes("{");
-  return read !== undefined && isObject && !READ_ACTS.test(template);
+  return read !== undefined && isObject && !READ_ACTS.test(template) && !READ_STREAMS.test(template);
 }
