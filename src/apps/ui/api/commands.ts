@@ -21,11 +21,14 @@ function hidden(value: unknown): unknown {
 
 /** A password, and not just its placeholder, in `user:password@`, `user/password@` or `password=`. */
 const WITH_PASSWORD = /(:(?!\/\/)|^[^\s:/]+\/)(?!\{\{password\}\}@).+@|(password|pwd)\s*=(?!\s*['"]?\{\{)/i;
+/** Secrets that users paste into fields for URLs and certificates. */
+const WITH_KEY = /PRIVATE KEY-----|SESSION_TOKEN/;
 
 function shownBody({ body, open }: Pick<RepeatableRequest, "body" | "open">): JsonObject {
   const entries = Object.entries(objectOf(body)).map(([name, value]) => {
     if (!open) return [name, shown(name, value)];
-    return [name, open.includes(name) && !WITH_PASSWORD.test(textOf(value)) ? value : hidden(value)];
+    const hasSecret = WITH_PASSWORD.test(textOf(value)) || WITH_KEY.test(textOf(value));
+    return [name, open.includes(name) && !hasSecret ? value : hidden(value)];
   });
   return Object.fromEntries(entries);
 }

@@ -41,3 +41,9 @@ test("the values of a typed query are masked", () => {
   } as const;
   for (const command of [asCommand(request), asCurl(request)]) assert.match(command, /token=…/);
 });
+
+test("a private key in a field for certificates is masked", () => {
+  const body = { pem_bundle: "-----BEGIN EC PRIVATE KEY-----" };
+  const request = { method: "POST", path: "pki/issuers/import/cert", body, open: ["pem_bundle"] } as const;
+  assert.doesNotMatch(asCommand(request), /PRIVATE/);
+});
