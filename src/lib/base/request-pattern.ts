@@ -144,14 +144,15 @@ function trimSegment(segment: string): string {
   return segment.slice(0, end);
 }
 
-/** Rails and others route `/refund.json` to `/refund`, and `/v1.2.json` to `/v1.2`. */
+/** Servers route `/refund.json` or `/refund/.json` to `/refund`, and `/v1.2.json` to `/v1.2`. */
 function withoutFormats(path: string): readonly string[] {
   const first = path.indexOf(".", path.lastIndexOf("/"));
-  return first < 0 ? [] : [path.slice(0, first), path.slice(0, path.lastIndexOf("."))];
+  const routes = first < 0 ? [] : [path.slice(0, first), path.slice(0, path.lastIndexOf("."))];
+  return routes.flatMap((route) => [route, route.replace(/(?<=.)\/$/, "")]);
 }
 
 /** Only known formats: other suffixes distinguish routes, as in `/chat.delete`. */
-const RULE_FORMAT = /(?<=[^/*])\.(?:(?:json|xml)\*?|\*)$/;
+const RULE_FORMAT = /(?:(?<=[^/*])|(?<=.)\/)\.(?:(?:json|xml)\*?|\*)$/;
 
 /** A rule that names one format of a route also covers the others. */
 function withAndWithoutFormat(rule: string): readonly string[] {

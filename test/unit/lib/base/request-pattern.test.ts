@@ -190,6 +190,9 @@ describe("a rule with one spelling of a route", () => {
     ["/messages.json", "/messages.xml"],
     ["/messages.XML*", "/messages.json"],
     ["/messages.*", "/messages"],
+    ["/messages.json", "/messages/.json"],
+    ["/messages", "/messages/.json"],
+    ["/messages/.json", "/messages.json"],
     ["/@acme%2Fpkg", "/@acme/pkg"],
   ] as const;
   for (const [rule, path] of spellings) {
@@ -199,6 +202,9 @@ describe("a rule with one spelling of a route", () => {
 
   it("keeps a suffix that is not a format", () =>
     assert.ok(!namesRequest(["/chat.delete"], asks("POST", "/chat.update"))));
+
+  it("finds the format after a wildcard segment", () =>
+    assert.ok(namesRequest(["/users/*/.json"], asks("POST", "/users/7.json"))));
 
   it("keeps a suffix that is the whole name", () =>
     assert.ok(!deniesSomeReading(["*.json", "*/.json"], "/files/")));
