@@ -235,7 +235,11 @@ export function namesRequest(patterns: readonly string[], { method, path }: Name
     const [, wanted = "*", named = ""] = /^\s*(?:(\S+)\s+)?(\S+)\s*$/.exec(pattern) ?? [];
     if (wanted !== "*" && !coversMethod(wanted.toUpperCase(), method)) return false;
     if (matchesAnyPath) return true;
-    const rules = readingsOf(named).flatMap((rule) => withAndWithoutFormat(loosely(beforeDelimiter(rule))));
+    // Like a query, `;` parameters can be reordered or extended, so a rule covers its path with any of them.
+    const routes = readingsOf(named)
+      .map(beforeDelimiter)
+      .flatMap((rule) => [rule, withoutParameters(rule)]);
+    const rules = [...new Set(routes)].flatMap((rule) => withAndWithoutFormat(loosely(rule)));
     return [...new Set(rules)].some((rule) => readings.some(matcherOf(rule)));
   });
 }

@@ -200,6 +200,9 @@ describe("a rule with one spelling of a route", () => {
     it(`${rule} denies ${path}`, () => assert.ok(deniesSomeReading([rule], path)));
   }
 
+  it("requires approval whatever the parameters", () =>
+    assert.ok(namesRequest(["/orders;action=refund"], asks("POST", "/orders;x=1;action=refund"))));
+
   it("keeps a suffix that is not a format", () =>
     assert.ok(!namesRequest(["/chat.delete"], asks("POST", "/chat.update"))));
 
