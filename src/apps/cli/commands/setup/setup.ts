@@ -220,12 +220,17 @@ async function write(path: string, { text, mode }: PlannedFile): Promise<void> {
   }
 }
 
+/** Without brackets, scp ends an IPv6 address at its first colon. */
+function scpTarget(machine: string): string {
+  return shellWord(`root@${isIP(machine) === 6 ? `[${machine}]` : machine}:coffer/`);
+}
+
 function nextSteps({ machines }: ClusterResponses, folder: string): string {
   const names = nodeNames(machines);
   // OpenSSH before 9.0 rejects `scp -r DIR/.`.
   const copies = machines.flatMap((machine, at) => [
     `    $ ssh root@${machine} mkdir -p -m 700 coffer`,
-    `    $ scp ${shellWord(join(folder, names[at] ?? ""))}/* root@${machine}:coffer/`,
+    `    $ scp ${shellWord(join(folder, names[at] ?? ""))}/* ${scpTarget(machine)}`,
   ]);
   return (
     `The files are in ${folder}. Do not copy ca.key to the nodes: they do not need it.\n\nNext, put the ` +

@@ -34,6 +34,11 @@ test("without flags it asks five questions, then shows what it would write", asy
   assert.doesNotMatch(text, /^seal /m);
 });
 
+test("the scp command has an IPv6 address in brackets", async () => {
+  const run = await runCommand(`setup -machine=2001:db8::1 -yes ${join(folder, "ipv6")}`);
+  assert.match(run.stdout, /scp \S+ 'root@\[2001:db8::1\]:coffer\/'/);
+});
+
 test("the files of a second run replace those of the first, and a newer package is installed", async () => {
   const cluster = join(folder, "cluster");
   const run = await runCommand(`setup -machine=a.example.com -yes ${cluster}`);
