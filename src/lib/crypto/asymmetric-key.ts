@@ -19,6 +19,7 @@ import {
   ellipticSecretDer,
   newEllipticNumbers,
 } from "./elliptic-key-der.ts";
+import { requireUsableSize } from "./rsa/key-size.ts";
 import { generateRsaOnPool, type RsaGenerator } from "./rsa-generation.ts";
 
 export type CurveName = "P-256" | "P-384" | "P-521";
@@ -65,7 +66,7 @@ export class AsymmetricKey {
   /** @throws TypeError or OpenSSL's error when `der` is not a private key */
   static ofSecret(der: Uint8Array): AsymmetricKey {
     const secret = createPrivateKey({ key: Buffer.from(der), format: "der", type: "pkcs8" });
-    return new AsymmetricKey(createPublicKey(secret), secret);
+    return new AsymmetricKey(requireUsableSize(createPublicKey(secret)), secret);
   }
 
   static ofPair({ publicKey, privateKey }: { publicKey: KeyObject; privateKey: KeyObject }): AsymmetricKey {
@@ -85,13 +86,13 @@ export class AsymmetricKey {
   /** Any unencrypted form. @throws TypeError or OpenSSL's error unless `pem` holds one private key */
   static ofSecretPem(pem: string | Uint8Array): AsymmetricKey {
     const secret = createPrivateKey({ key: onePem(pem, /PRIVATE KEY$/), format: "pem" });
-    return new AsymmetricKey(createPublicKey(secret), secret);
+    return new AsymmetricKey(requireUsableSize(createPublicKey(secret)), secret);
   }
 
   /** @throws TypeError or OpenSSL's error when `der` is not a public key */
   static ofPublic(der: Uint8Array): AsymmetricKey {
     return new AsymmetricKey(
-      createPublicKey({ key: Buffer.from(der), format: "der", type: "spki" }),
+      requireUsableSize(createPublicKey({ key: Buffer.from(der), format: "der", type: "spki" })),
       undefined,
     );
   }
@@ -105,18 +106,18 @@ export class AsymmetricKey {
   /** A public key, or that of a certificate. @throws TypeError or OpenSSL's error unless `pem` holds one */
   static ofPublicPem(pem: string): AsymmetricKey {
     const key = onePem(pem, /KEY$|CERTIFICATE$/);
-    return new AsymmetricKey(createPublicKey({ key, format: "pem" }), undefined);
+    return new AsymmetricKey(requireUsableSize(createPublicKey({ key, format: "pem" })), undefined);
   }
 
   /** @throws TypeError or OpenSSL's error when `jwk` is not a public key */
   static ofPublicJwk(jwk: Readonly<Record<string, string>>): AsymmetricKey {
-    return new AsymmetricKey(createPublicKey({ key: jwk, format: "jwk" }), undefined);
+    return new AsymmetricKey(requireUsableSize(createPublicKey({ key: jwk, format: "jwk" })), undefined);
   }
 
   /** @throws TypeError or OpenSSL's error when `jwk` is not a private key */
   static ofSecretJwk(jwk: Readonly<Record<string, string>>): AsymmetricKey {
     const secret = createPrivateKey({ key: jwk, format: "jwk" });
-    return new AsymmetricKey(createPublicKey(secret), secret);
+    return new AsymmetricKey(requireUsableSize(createPublicKey(secret)), secret);
   }
 
   get isPrivate(): boolean {

@@ -2,6 +2,7 @@
 import { createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { pemOf, readPem } from "#lib/base/pem.ts";
+import { requireUsableSize } from "./rsa/key-size.ts";
 import { withoutIssuers } from "./x509/certificate.ts";
 
 export type PublicKey = KeyObject;
@@ -20,7 +21,7 @@ export function readPublicKeys(pem: string): PublicKey[] | undefined {
     return [
       ...keys.map(({ label, der = EMPTY_BYTES }) => createPublicKey(pemOf(label, der))),
       ...withoutIssuers(signers).map(({ publicKey }) => publicKey),
-    ];
+    ].map(requireUsableSize);
   } catch {
     return undefined;
   }

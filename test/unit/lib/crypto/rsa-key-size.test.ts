@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import { createPublicKey, type KeyObject } from "node:crypto";
+import { test } from "node:test";
+import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
+import { plainJwk } from "#lib/crypto/jws.ts";
+import { readPublicKeys } from "#lib/crypto/public-key.ts";
+import { readRsa } from "#lib/crypto/rsa/key-forms.ts";
+import { rsaOfNumbers } from "#lib/crypto/rsa/rsa-numbers.ts";
+
+function jwkOf(modulusBytes: number, exponentBytes: number): Record<string, string> {
+  const number = (bytes: number): string => Buffer.alloc(bytes, 0xff).toString("base64url");
+  return { kty: "RSA", n: number(modulusBytes), e: number(exponentBytes) };
+}
+
+const longExponent = (): KeyObject => createPublicKey({ format: "jwk", key: jwkOf(256, 2049) });
+const pem = (): string => String(longExponent().export({ format: "pem", type: "spki" }));
+
+test("accepts a modulus of 16,384 bits", () =>
+  assert.deepEqual(AsymmetricKey.ofPublicJwk(jwkOf(2048, 3)).kind, { type: "rsa", bits: 16_384 }));
+
+test("rejects a longer modulus", () => assert.equal(plainJwk(jwkOf(2049, 3)), undefined));
+
+test("rejects a long exponent in a JWK", () => assert.equal(plainJwk(jwkOf(256, 2049)), undefined));
+
+test("rejects a long exponent in DER", () =>
+  assert.equal(
+    readRsa(longExponent().export({ format: "der", type: "pkcs1" }), "public", "pkcs1"),
+    undefined,
+  ));
+
+test("rejects a long exponent in PEM", () =>
+  assert.throws(() => AsymmetricKey.ofPublicPem(pem()), /16384 bits/));
+
+test("rejects a long exponent in a JWT validation key", () => assert.equal(readPublicKeys(pem()), undefined));
+
+test("rejects long primes", () => {
+  const [p, q] = [2n ** 9000n + 1n, 2n ** 9000n + 3n];
+  assert.throws(() => rsaOfNumbers({ n: p * q, e: 1n, d: 1n, p, q }), /too long/);
+});
