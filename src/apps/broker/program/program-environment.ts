@@ -64,7 +64,16 @@ function javaOptions(port: number, trustStore: string): readonly string[] {
     `-D${scheme}.proxyHost=127.0.0.1`,
     `-D${scheme}.proxyPort=${port}`,
   ]);
-  return [...places, `-Djavax.net.ssl.trustStore=${trustStore}`, "-Djavax.net.ssl.trustStoreType=JKS"];
+  return [
+    ...places,
+    `-Djavax.net.ssl.trustStore=${javaWord(trustStore)}`,
+    "-Djavax.net.ssl.trustStoreType=JKS",
+  ];
+}
+
+/** The JVM splits its options at spaces. Unlike a shell, it has quotes but no backslash escapes. */
+function javaWord(text: string): string {
+  return /[\s"']/.test(text) ? `"${text.replaceAll('"', `"'"'"`)}"` : text;
 }
 
 function variablesOf({

@@ -143,3 +143,8 @@ test("a generated placeholder cannot replace the proxy or turn off certificate c
     programEnvironment({}, [{ ...service, variables: [] }], access),
   );
 });
+
+test("a trust store path with a space is one Java option", () => {
+  const { JAVA_TOOL_OPTIONS = "" } = programEnvironment({}, [], { ...access, javaTrustStore: "/a b/ca.jks" });
+  assert.match(JAVA_TOOL_OPTIONS, /trustStore="\/a b\/ca\.jks" /);
+});
