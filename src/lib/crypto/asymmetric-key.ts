@@ -19,7 +19,7 @@ import {
   ellipticSecretDer,
   newEllipticNumbers,
 } from "./elliptic-key-der.ts";
-import { requireUsableSize } from "./rsa/key-size.ts";
+import { hasUsableSize, requireUsableSize } from "./rsa/key-size.ts";
 import { generateRsaOnPool, type RsaGenerator } from "./rsa-generation.ts";
 
 export type CurveName = "P-256" | "P-384" | "P-521";
@@ -142,6 +142,8 @@ export class AsymmetricKey {
   }
 
   get kind(): KeyKind {
+    // Only a certificate's key can be too large: stored certificates must stay readable.
+    if (!hasUsableSize(this.publicHalf)) return { type: "other" };
     const { asymmetricKeyType: type, asymmetricKeyDetails: details } = this.publicHalf;
     if (type === "rsa") return { type, bits: details?.modulusLength ?? 0 };
     if (type === "ed25519") return { type };
@@ -168,9 +170,9 @@ export class AsymmetricKey {
     return String(this.publicHalf.export({ format: "pem", type: "spki" }));
   }
 
-  /** The public half as a JSON Web Key (RFC 7517). */
+  /** The public half as a JSON Web Key (RFC 7517). @throws for an unsupported key */
   publicJwk(): Readonly<Record<string, string>> {
-    return this.publicHalf.export({ format: "jwk" }) as Record<string, string>;
+    return requireUsableSize(this.publicHalf).export({ format: "jwk" }) as Record<string, string>;
   }
 
   /** The traditional form of the key type: PKCS #1 or SEC 1. @throws for other types */

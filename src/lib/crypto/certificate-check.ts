@@ -1,6 +1,7 @@
 // Checks a certificate and its key before a listener uses them.
 import { createPrivateKey, type KeyObject } from "node:crypto";
 import { onePem } from "#lib/base/pem.ts";
+import { hasUsableSize } from "./rsa/key-size.ts";
 import { readCertificates } from "./x509/certificate.ts";
 
 export interface CertificatePair {
@@ -34,6 +35,7 @@ export function inspectCertificatePair(pair: CertificatePair): Validity | Certif
   if (issuers.includes(undefined)) return "chain damaged";
   const key = readPrivateKey(pair);
   if (typeof key === "string") return key;
+  if (!hasUsableSize(key)) return "key unreadable";
   if (!certificate.native.checkPrivateKey(key)) return "mismatch";
   if ((key.asymmetricKeyDetails?.modulusLength ?? MIN_RSA_BITS) < MIN_RSA_BITS) return "key too short";
   return { notBeforeMs: certificate.notBeforeMs, notAfterMs: certificate.notAfterMs };

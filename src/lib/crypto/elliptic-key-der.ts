@@ -21,6 +21,7 @@ export interface EllipticNumbers {
 
 /** `undefined`: the key is of another type or curve. */
 export function ellipticNumbers(key: KeyObject): EllipticNumbers | undefined {
+  if (key.asymmetricKeyType !== "ec") return undefined;
   const id = CURVE_IDS[key.asymmetricKeyDetails?.namedCurve ?? ""];
   if (id === undefined) return undefined;
   const { x = "", y = "", d = "" } = key.export({ format: "jwk" });

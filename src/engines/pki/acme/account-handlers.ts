@@ -172,6 +172,7 @@ export async function revokeByClient(call: AcmeCall): Promise<AcmeResponse> {
 }
 
 function hasKey({ native }: Certificate, jwk: Readonly<Record<string, string>>): boolean {
-  const own = plainJwk(AsymmetricKey.ofCertificate(native).publicJwk());
+  const key = AsymmetricKey.ofCertificate(native);
+  const own = key.kind.type === "other" ? undefined : plainJwk(key.publicJwk());
   return own !== undefined && thumbprintOf(own) === thumbprintOf(jwk);
 }

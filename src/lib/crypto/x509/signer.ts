@@ -1,8 +1,10 @@
 // Signatures of certificates, CSRs and CRLs (RFC 5280 §4.1.1, RFC 4055, RFC 5758, RFC 8410, RFC 9881).
+
 import { constants, hash as digest, sign, verify } from "node:crypto";
 import { promisify } from "node:util";
 import type { AsymmetricKey } from "../asymmetric-key.ts";
 import { signMlDsa } from "../ml-dsa.ts";
+import { hasUsableSize } from "../rsa/key-size.ts";
 import type { Certificate } from "./certificate.ts";
 import { derValue, derValues, oidText } from "./der.ts";
 import { bitString, explicit, integer, NULL, objectId, sequence } from "./write-der.ts";
@@ -37,6 +39,7 @@ export function shapeOf(key: AsymmetricKey): KeyShape | undefined {
 }
 
 function readShape({ publicHalf, kind }: AsymmetricKey): KeyShape | undefined {
+  if (!hasUsableSize(publicHalf)) return undefined;
   const { asymmetricKeyType: type, asymmetricKeyDetails: details } = publicHalf;
   if (type === "rsa") return { type, bits: details?.modulusLength ?? 0 };
   if (type === "ed25519") return { type, bits: 256 };

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
-import { createPublicKey, type KeyObject } from "node:crypto";
+import { createPublicKey, type KeyObject, type X509Certificate } from "node:crypto";
 import { test } from "node:test";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { plainJwk } from "#lib/crypto/jws.ts";
 import { readPublicKeys } from "#lib/crypto/public-key.ts";
 import { readRsa } from "#lib/crypto/rsa/key-forms.ts";
 import { rsaOfNumbers } from "#lib/crypto/rsa/rsa-numbers.ts";
+import { shapeOf } from "#lib/crypto/x509/signer.ts";
 
 function jwkOf(modulusBytes: number, exponentBytes: number): Record<string, string> {
   const number = (bytes: number): string => Buffer.alloc(bytes, 0xff).toString("base64url");
@@ -36,4 +37,15 @@ test("rejects a long exponent in a JWT validation key", () => assert.equal(readP
 test("rejects long primes", () => {
   const [p, q] = [2n ** 9000n + 1n, 2n ** 9000n + 3n];
   assert.throws(() => rsaOfNumbers({ n: p * q, e: 1n, d: 1n, p, q }), /too long/);
+});
+
+test("does not describe a certificate's key with a long exponent", (t) => {
+  const publicKey = longExponent();
+  const details = t.mock.getter(
+    Object.getPrototypeOf(Object.getPrototypeOf(publicKey)),
+    "asymmetricKeyDetails",
+  );
+  const key = AsymmetricKey.ofCertificate({ publicKey } as X509Certificate);
+  key.publicDer();
+  assert.deepEqual([key.kind, shapeOf(key), details.mock.callCount()], [{ type: "other" }, undefined, 0]);
 });
