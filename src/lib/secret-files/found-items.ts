@@ -117,7 +117,7 @@ function textOf(value: unknown): string {
 /** A valid path segment: no slashes, no escapes that the server rejects, and neither "." nor "..". */
 function segment(name: string): string {
   const plain = name
-    .replace(/(?:[\p{Cc}/]|%(?:2[ef5]|5c|00))+/giu, "-")
+    .replace(/(?:[\p{Cc}\p{Cs}/]|%(?:2[ef5]|5c|00))+/giu, "-")
     .replace(/\s+/g, " ")
     .trim();
   return /^\.{1,2}$/.test(plain) ? "" : plain;

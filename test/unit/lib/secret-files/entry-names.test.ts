@@ -146,3 +146,9 @@ test("a path has no escapes that the server rejects", async () => {
   const { secrets } = await read("a.csv", "name,username,password\nQ1%2FQ2 50% a%252e,bob,p");
   assert.equal(secrets[0]?.path, "Q1-Q2 50% a-2e");
 });
+
+test("a path has no unpaired surrogate, which a URL cannot contain", async () => {
+  const item = { type: 1, name: "cut \ud83d", login: { password: "p" } };
+  const { secrets } = await read("a.json", JSON.stringify({ encrypted: false, folders: [], items: [item] }));
+  assert.equal(secrets[0]?.path, "cut -");
+});
