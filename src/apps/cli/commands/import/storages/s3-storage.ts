@@ -5,6 +5,7 @@ import { type AwsCredentials, awsRejection, signedRequest } from "#integrations/
 import { xmlText } from "#integrations/clouds/xml-text.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { encodedPath, withoutLastSlashes } from "#lib/base/slashes.ts";
+import { unescapedXml } from "#physical/objects/listing.ts";
 import { readS3, S3_STORAGE, type S3StoreOptions } from "#physical/objects/s3-settings.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { CloudService } from "./cloud-service.ts";
@@ -73,12 +74,17 @@ function objectsOf(
         const { headers, bytes } = await service.exchange(get(`?${query}`));
         if (!minio && /^MinIO/i.test(String(headers.server))) throw new Error(MINIO_HIDES);
         const xml = utf8Text(bytes);
-        yield Array.from(xml.matchAll(/<Key>([^<]*)<\/Key>/g), ([, name = ""]) =>
-          decodeURIComponent(name.replaceAll("+", " ")),
-        );
+        yield namesIn(xml);
         token = xmlText(xml, "NextContinuationToken");
       } while (token);
     },
     read: (name) => service.callUnlessAbsent(get(`/${encodedPath(name)}`)),
   };
+}
+
+/** Some S3-compatible stores ignore `encoding-type`, so the response decides how names are decoded. */
+function namesIn(xml: string): string[] {
+  const names = Array.from(xml.matchAll(/<Key>([^<]*)<\/Key>/g), ([, name = ""]) => unescapedXml(name));
+  if (xmlText(xml, "EncodingType") !== "url") return names;
+  return names.map((name) => decodeURIComponent(name.replaceAll("+", " ")));
 }

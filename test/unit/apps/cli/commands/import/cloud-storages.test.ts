@@ -107,6 +107,37 @@ test("an import from MinIO", async (story) => {
   );
 });
 
+interface FakeStore {
+  readonly list: (query: URLSearchParams) => string;
+  /** Content by name. */
+  readonly objects: Readonly<Record<string, string>>;
+  readonly product?: string;
+}
+
+async function keysInStore({ list, objects, product = "Other" }: FakeStore): Promise<string[]> {
+  await using server = createServer(({ url = "" }, response) => {
+    const { pathname, search, searchParams } = new URL(url, "http://localhost");
+    const body = search ? list(searchParams) : objects[decodeURIComponent(pathname.slice("/vault/".length))];
+    response.writeHead(body === undefined ? 404 : 200, { Server: product }).end(body);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const bucket = access({
+    endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    region: REGION,
+    access_key: "a",
+    secret_key: "b",
+    bucket: "vault",
+    s3_force_path_style: "true",
+  });
+  return await Array.fromAsync(s3Entries(bucket), ({ key }) => key);
+}
+
+test("an import keeps the names from a store that ignores encoding-type", async () => {
+  const objects = { "c++": "data", "r&d": "data", "100%": "data" };
+  const list = (): string => "<Key>c++</Key><Key>r&amp;d</Key><Key>100%</Key>";
+  assert.deepEqual(await keysInStore({ list, objects }), Object.keys(objects));
+});
+
 async function askAws(moto: Moto, service: string, request: EgressExchangeRequest): Promise<void> {
   const keys = {
     accessKeyId: moto.admin.id,
