@@ -5,7 +5,7 @@ import { type AwsCredentials, awsRejection, signedRequest } from "#integrations/
 import { xmlText } from "#integrations/clouds/xml-text.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { encodedPath, withoutLastSlashes } from "#lib/base/slashes.ts";
-import { unescapedXml } from "#physical/objects/listing.ts";
+import { ListingProgress, unescapedXml } from "#physical/objects/listing.ts";
 import { readS3, S3_STORAGE, type S3StoreOptions } from "#physical/objects/s3-settings.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { CloudService } from "./cloud-service.ts";
@@ -63,20 +63,26 @@ function objectsOf(
   };
   return {
     async *names(prefix) {
-      let token: string | undefined;
-      do {
+      const progress = new ListingProgress("S3");
+      let position: Record<string, string> = {};
+      for (;;) {
         const query = new URLSearchParams({
           "list-type": "2",
           "encoding-type": "url",
           prefix,
-          ...(token !== undefined && { "continuation-token": token }),
+          ...position,
         });
         const { headers, bytes } = await service.exchange(get(`?${query}`));
         if (!minio && /^MinIO/i.test(String(headers.server))) throw new Error(MINIO_HIDES);
         const xml = utf8Text(bytes);
-        yield namesIn(xml);
-        token = xmlText(xml, "NextContinuationToken");
-      } while (token);
+        const names = namesIn(xml);
+        yield names;
+        const token = unescapedXml(xmlText(xml, "NextContinuationToken") ?? "");
+        if (!token && xmlText(xml, "IsTruncated") !== "true") return;
+        // Some S3-compatible stores send no token.
+        position = token ? { "continuation-token": token } : { "start-after": names.at(-1) ?? "" };
+        progress.follow(JSON.stringify(position), names.length);
+      }
     },
     read: (name) => service.callUnlessAbsent(get(`/${encodedPath(name)}`)),
   };

@@ -138,6 +138,17 @@ test("an import keeps the names from a store that ignores encoding-type", async 
   assert.deepEqual(await keysInStore({ list, objects }), Object.keys(objects));
 });
 
+test("an import continues a truncated listing that has no token", async () => {
+  const list = (query: URLSearchParams): string =>
+    query.get("start-after") === "a" ? "<Key>b</Key>" : "<IsTruncated>true</IsTruncated><Key>a</Key>";
+  assert.deepEqual(await keysInStore({ list, objects: { a: "data", b: "data" } }), ["a", "b"]);
+});
+
+test("an import stops if a bucket repeats a page", async () => {
+  const list = (): string => "<NextContinuationToken>same</NextContinuationToken>";
+  await assert.rejects(keysInStore({ list, objects: {} }), /same page of a listing twice/);
+});
+
 async function askAws(moto: Moto, service: string, request: EgressExchangeRequest): Promise<void> {
   const keys = {
     accessKeyId: moto.admin.id,
