@@ -9,7 +9,7 @@ export interface ObjectReader {
   read(name: string): Promise<Uint8Array | undefined>;
 }
 
-const CONCURRENCY = 32;
+export const CONCURRENCY = 32;
 /** Larger than what any Vault writes. */
 export const MAX_OBJECT_BYTES = 512 * 1024 * 1024;
 

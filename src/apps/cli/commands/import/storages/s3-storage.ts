@@ -10,7 +10,7 @@ import { readS3, S3_STORAGE, type S3StoreOptions } from "#physical/objects/s3-se
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { CloudService } from "./cloud-service.ts";
 import type { MinioDirectories } from "./minio-directories.ts";
-import { MAX_OBJECT_BYTES, type ObjectReader, objectEntries } from "./object-entries.ts";
+import { CONCURRENCY, MAX_OBJECT_BYTES, type ObjectReader, objectEntries } from "./object-entries.ts";
 import { readSettings, type StorageAccess } from "./storage-settings.ts";
 
 const MINIO_HIDES =
@@ -61,8 +61,10 @@ function objectsOf(
       isRepeatable: true,
     });
   };
+  const read: ObjectReader["read"] = (name) => service.callUnlessAbsent(get(`/${encodedPath(name)}`));
   return {
     async *names(prefix) {
+      const seen = new Set<string>();
       const progress = new ListingProgress("S3");
       let position: Record<string, string> = {};
       for (;;) {
@@ -77,6 +79,8 @@ function objectsOf(
         const xml = utf8Text(bytes);
         const names = namesIn(xml);
         yield names;
+        if (/^SeaweedFS/i.test(String(headers.server)))
+          yield* withContent(newParents(names, prefix, seen), read);
         const token = unescapedXml(xmlText(xml, "NextContinuationToken") ?? "");
         if (!token && xmlText(xml, "IsTruncated") !== "true") return;
         // Some S3-compatible stores send no token.
@@ -84,7 +88,7 @@ function objectsOf(
         progress.follow(JSON.stringify(position), names.length);
       }
     },
-    read: (name) => service.callUnlessAbsent(get(`/${encodedPath(name)}`)),
+    read,
   };
 }
 
@@ -93,4 +97,27 @@ function namesIn(xml: string): string[] {
   const names = Array.from(xml.matchAll(/<Key>([^<]*)<\/Key>/g), ([, name = ""]) => unescapedXml(name));
   if (xmlText(xml, "EncodingType") !== "url") return names;
   return names.map((name) => decodeURIComponent(name.replaceAll("+", " ")));
+}
+
+/** SeaweedFS does not list the object app while app/db exists, but serves it by name. */
+function newParents(names: readonly string[], prefix: string, seen: Set<string>): string[] {
+  const parents: string[] = [];
+  for (const name of names) {
+    for (let end = name.lastIndexOf("/"); end > prefix.length; end = name.lastIndexOf("/", end - 1)) {
+      const parent = name.slice(0, end);
+      if (seen.has(parent)) break;
+      seen.add(parent);
+      parents.push(parent);
+    }
+  }
+  return parents;
+}
+
+/** SeaweedFS serves a plain directory as an empty object. */
+async function* withContent(names: readonly string[], read: ObjectReader["read"]): AsyncGenerator<string[]> {
+  for (let at = 0; at < names.length; at += CONCURRENCY) {
+    const some = names.slice(at, at + CONCURRENCY);
+    const values = await Promise.all(some.map(read));
+    yield some.filter((_, index) => values[index]?.length);
+  }
 }

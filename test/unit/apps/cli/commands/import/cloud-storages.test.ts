@@ -149,6 +149,13 @@ test("an import stops if a bucket repeats a page", async () => {
   await assert.rejects(keysInStore({ list, objects: {} }), /same page of a listing twice/);
 });
 
+test("an import from SeaweedFS includes objects that are also directories", async () => {
+  const objects = { kv: "", "kv/app": "data", "kv/app/a": "data", "kv/app/b": "data" };
+  const list = (): string => "<Key>kv/app/a</Key><Key>kv/app/b</Key>";
+  const keys = await keysInStore({ list, objects, product: "SeaweedFS 30GB 4.18" });
+  assert.deepEqual(keys, ["kv/app/a", "kv/app/b", "kv/app"]);
+});
+
 async function askAws(moto: Moto, service: string, request: EgressExchangeRequest): Promise<void> {
   const keys = {
     accessKeyId: moto.admin.id,
