@@ -11,6 +11,7 @@ import { xmlText } from "#integrations/clouds/xml-text.ts";
 import { decodeBase64, EMPTY_BYTES, utf8Text } from "#lib/base/bytes.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
 import { AZURE_STORAGE, readAzure } from "#physical/objects/azure-settings.ts";
+import { ListingProgress } from "#physical/objects/listing.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { CloudService } from "./cloud-service.ts";
 import { MAX_OBJECT_BYTES, type ObjectReader, objectEntries } from "./object-entries.ts";
@@ -27,6 +28,7 @@ export async function* azureEntries(access: StorageAccess): AsyncGenerator<Vault
   const get = (url: string) => (proof: AzureProof) => blobCall(accountName, url, proof);
   const reader: ObjectReader = {
     async *names(prefix) {
+      const progress = new ListingProgress("Azure Blob Storage");
       let marker = "";
       do {
         const query = new URLSearchParams({
@@ -37,11 +39,13 @@ export async function* azureEntries(access: StorageAccess): AsyncGenerator<Vault
           ...(marker && { marker }),
         });
         const xml = utf8Text(await service.call(get(`${container}?${query}`)));
-        yield Array.from(
+        const names = Array.from(
           xml.matchAll(/<Name( Encoded="true")?>([^<]*)<\/Name>/g),
           ([, isEncoded, name = ""]) => (isEncoded ? decodeURIComponent(name) : withoutEntities(name)),
         );
+        yield names;
         marker = xmlText(xml, "NextMarker") ?? "";
+        if (marker) progress.follow(marker, names.length);
       } while (marker);
     },
     read: (name) => service.callUnlessAbsent(get(`${container}/${encodedPath(name)}`)),

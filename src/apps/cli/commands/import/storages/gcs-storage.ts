@@ -3,6 +3,7 @@ import { bearerCall } from "#integrations/clouds/bearer-token.ts";
 import { gcpTokenSource } from "#integrations/clouds/gcp/gcp-token.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { GCS_STORAGE, readGcs } from "#physical/objects/gcs-settings.ts";
+import { ListingProgress } from "#physical/objects/listing.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { CloudService } from "./cloud-service.ts";
 import { MAX_OBJECT_BYTES, type ObjectReader, objectEntries } from "./object-entries.ts";
@@ -34,6 +35,7 @@ export async function* gcsEntries(access: StorageAccess): AsyncGenerator<VaultEn
     });
   const reader: ObjectReader = {
     async *names(prefix) {
+      const progress = new ListingProgress("Google Cloud Storage");
       let pageToken = "";
       do {
         const query = new URLSearchParams({ prefix, maxResults: "1000", ...(pageToken && { pageToken }) });
@@ -44,6 +46,7 @@ export async function* gcsEntries(access: StorageAccess): AsyncGenerator<VaultEn
           access.warn(stillRuns("Google Cloud Storage"));
         yield items.map(({ name }) => name).filter((name) => name !== LOCK);
         pageToken = nextPageToken;
+        if (pageToken) progress.follow(pageToken, items.length);
       } while (pageToken);
     },
     read: (name) => service.callUnlessAbsent(get(`${objects}/${encodeURIComponent(name)}?alt=media`)),

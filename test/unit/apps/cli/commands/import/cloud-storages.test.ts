@@ -156,6 +156,14 @@ test("an import from SeaweedFS includes objects that are also directories", asyn
   assert.deepEqual(keys, ["kv/app/a", "kv/app/b", "kv/app"]);
 });
 
+test("an import stops if an Azure container repeats a page", async () => {
+  await using server = createServer((_, response) => response.end("<NextMarker>same</NextMarker>"));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const container = access({ accountName: ACCOUNT, accountKey: "YWJj", container: "vault", endpoint });
+  await assert.rejects(Array.fromAsync(azureEntries(container)), /same page of a listing twice/);
+});
+
 async function askAws(moto: Moto, service: string, request: EgressExchangeRequest): Promise<void> {
   const keys = {
     accessKeyId: moto.admin.id,
