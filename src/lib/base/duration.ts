@@ -24,7 +24,8 @@ const MAX_NANOSECONDS = 2n ** 63n - 1n;
 const MAX_LENGTH = 64;
 
 const WHOLE = /^([+-]?)(\d+)(d?)$/;
-const GO_DURATION = /^([+-]?)((?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/;
+/** A number must match in only one way, or a failing match takes exponential time. */
+const GO_DURATION = /^([+-]?)((?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/;
 const GO_PART = /(\d*)\.?(\d*)(ns|us|µs|μs|ms|s|m|h)/g;
 
 /** Whole seconds, truncated. A number counts seconds; "" is 0. */

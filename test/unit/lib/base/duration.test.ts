@@ -137,3 +137,9 @@ describe("a duration is shown as Go shows it", () => {
     }
   });
 });
+
+test("an invalid duration with many parts is rejected without backtracking", () => {
+  const before = process.cpuUsage();
+  assert.equal(parseDurationMs(`${"111s".repeat(15)}111!`), "syntax");
+  assert.ok(process.cpuUsage(before).user < 200_000);
+});
