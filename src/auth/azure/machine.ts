@@ -21,7 +21,7 @@ export interface NamedMachine {
 }
 
 /** Requires a letter or digit, which prevents path traversal. */
-const NAME = /^[\w().-]*[a-z0-9][\w().-]*$/i;
+const NAME = /^(?=.*[a-z0-9])[\w().-]+$/i;
 const VERSION = "2024-07-01";
 
 export function needsMachine(bounds: Bounds): boolean {

@@ -18,7 +18,7 @@ export function encodeBase32(bytes: Uint8Array): string {
 export function decodeBase32(text: string): Uint8Array | undefined {
   const letters = text
     .replace(/[\s-]+/g, "")
-    .replace(/=+$/, "")
+    .replace(/(?<!=)=+$/, "")
     .toUpperCase();
   const rest = letters.length % 8;
   if (!/^[A-Z2-7]*$/.test(letters) || rest === 1 || rest === 3 || rest === 6) return undefined;

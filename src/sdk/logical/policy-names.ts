@@ -18,7 +18,8 @@ declare const withoutRoot: unique symbol;
 /** Names that users may assign: neither `root` nor an internal policy. */
 export type GrantablePolicyNames = PolicyNames & { readonly [withoutRoot]: true };
 
-const BLANKS_AROUND = /^[ \t\r\n]+|[ \t\r\n]+$/g;
+/** The lookbehind avoids quadratic time on a long inner run of blanks. */
+const BLANKS_AROUND = /^[ \t\r\n]+|(?<![ \t\r\n])[ \t\r\n]+$/g;
 // Controls, formatting, unassigned and private characters, blanks but the space, and invisible ones.
 const UNSEEN = /[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}]/u;
 // A program that decodes a URL once more would read another name.

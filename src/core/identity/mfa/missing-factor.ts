@@ -153,8 +153,10 @@ class FactorCheck {
     const templates = this.#options.templatesOf(this.#options.person.entityId);
     let isWhole = true;
     const name = (usernameFormat || "{{identity.entity.name}}").replace(
-      /\{\{(.*?)\}\}/g,
-      (_, written: string) => {
+      // Matching an unclosed template too avoids quadratic time.
+      /\{\{(.*?)(\}\}|$)/gm,
+      (match, written: string, closing: string) => {
+        if (closing === "") return match;
         const expression = parseTemplateExpression(written.trim());
         const value = expression && templates?.valueOf(expression);
         if (!value) isWhole = false;

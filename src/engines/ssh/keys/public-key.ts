@@ -37,7 +37,8 @@ export function curveSuffix(curve: CurveName): string {
 
 /** The length of the key type comes first, so every key begins with AAAA. Terminals break long lines. */
 const CONTENT = /(?<!\S)AAAA[A-Za-z0-9+/]*(?:\n[A-Za-z0-9+/]+)*={0,2}(?!\S)/;
-const KEY_LINE = /(?:ssh|ecdsa|sk)-\S+ +AAAA/g;
+/** Key types have at most 64 characters (RFC 4251 §6). The bound keeps the search linear. */
+const KEY_LINE = /(?:ssh|ecdsa|sk)-\S{1,64} +AAAA/g;
 
 /**
  * Reads a key as `ssh-keygen` writes it, or its base64 part alone.

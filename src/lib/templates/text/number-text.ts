@@ -8,8 +8,8 @@ const BASES: Readonly<Record<string, { name: string; digits: RegExp }>> = {
   o: { name: "0o", digits: /^[0-7]+(_[0-7]+)*$/ },
   b: { name: "0b", digits: /^[01]+(_[01]+)*$/ },
 };
-const DECIMAL = /^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?$/;
-const HEX_FLOAT = /^([+-]?)0[xX]([\da-fA-F]*)\.?([\da-fA-F]*)[pP]([+-]?\d+)$/;
+const DECIMAL = /^[+-]?(\d+(?:\.\d*)?|\.\d+)([eE][+-]?\d+)?$/;
+const HEX_FLOAT = /^([+-]?)0[xX]([\da-fA-F]*)(?:\.([\da-fA-F]*))?[pP]([+-]?\d+)$/;
 const NAMED: Readonly<Record<string, number>> = { inf: Infinity, infinity: Infinity, nan: Number.NaN };
 
 export const MIN_INT64 = -(2n ** 63n);

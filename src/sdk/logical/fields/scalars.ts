@@ -47,7 +47,7 @@ export const integer = fieldOf("integer", "an integer", (value) => {
 /** A decimal number, or a numeric string. */
 export const number = fieldOf("number", "a number", (value) => {
   if (value === null || value === "") return 0;
-  if (typeof value === "string" && !/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(value)) return undefined;
+  if (typeof value === "string" && !/^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(value)) return undefined;
   const parsed = Number(value);
   const isNumber = typeof value !== "object" && typeof value !== "boolean" && Number.isFinite(parsed);
   return isNumber ? parsed : undefined;

@@ -39,7 +39,12 @@ export async function verifyPingid(
 
 /** The settings file uses either of the two base64 alphabets. */
 export function pingidKey(base64: string): Uint8Array | undefined {
-  return decodeBase64Url(base64.replaceAll("+", "-").replaceAll("/", "_").replace(/=+$/, ""));
+  return decodeBase64Url(
+    base64
+      .replaceAll("+", "-")
+      .replaceAll("/", "_")
+      .replace(/(?<!=)=+$/, ""),
+  );
 }
 
 function keyOf({ base64Key }: PingidMethod): Uint8Array {

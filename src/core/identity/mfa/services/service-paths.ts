@@ -155,8 +155,9 @@ async function remove(call: WriteMethod, { id }: ServiceMethod): Promise<void> {
 
 /** A misspelled expression would block all logins. */
 function requireFormat(format: string): string {
-  const unknown = [...format.matchAll(/\{\{(.*?)\}\}/g)].find(
-    ([, expression = ""]) => !parseTemplateExpression(expression.trim()),
+  // Matching an unclosed template too avoids quadratic time.
+  const unknown = [...format.matchAll(/\{\{(.*?)(\}\}|$)/gm)].find(
+    ([, expression = "", closing]) => closing !== "" && !parseTemplateExpression(expression.trim()),
   );
   if (unknown) throwInvalid(`username_format: unknown expression ${unknown[0]}`);
   return format;
@@ -208,7 +209,8 @@ function readPingid(sent: Sent, common: Common, known?: ServiceMethod): PingidMe
   const bytes = decodeBase64(file) ?? throwInvalid("settings_file_base64 is not valid base64");
   const given = new Map<string, string>();
   for (const line of utf8Text(bytes).split(/\r?\n/)) {
-    const [, key = "", value = ""] = /^\s*([^#=\s][^=]*?)\s*=\s*(.*?)\s*$/.exec(line) ?? [];
+    const [, key = "", value = ""] =
+      /^([^#=][^=]*)=(.*)$/.exec(line.trim())?.map((part) => part.trim()) ?? [];
     if (key === "") continue;
     if (!PINGID_KEYS.some((one) => one === key))
       throwInvalid(`unknown key ${JSON.stringify(key)} in pingid settings file`);

@@ -14,7 +14,7 @@ export interface ServerAddress extends LoginTemplate {
 }
 
 const FORM =
-  /^(?:(?<login>.*)@)?(?:(?<net>[a-z0-9]*)(?:\((?<address>[^)]*)\))?)?\/(?<database>[^/?]*)(?:\?(?<query>.*))?$/s;
+  /^(?:(?<login>.*)@)?(?:(?<net>[a-z0-9]*)(?:\((?<address>[^()]*)\))?)?\/(?<database>[^/?]*)(?:\?(?<query>.*))?$/s;
 const TLS: Readonly<Record<string, ServerAddress["tls"]>> = {
   "": "off",
   false: "off",
