@@ -16,7 +16,9 @@ export function usesToken(request: RelayedRequest, own: string): boolean {
   const found = ABOUT_TOKEN.exec(pathOf(request.target));
   if (found === null) return false;
   const [, isOfSender] = found;
-  const named = isOfSender === undefined ? jsonObjectOf(request.body)?.token : undefined;
+  // The server ignores the body of other methods, and then looks up the sender's token.
+  const readsBody = isOfSender === undefined && (request.method === "POST" || request.method === "PUT");
+  const named = readsBody ? jsonObjectOf(request.body)?.token : undefined;
   return (named || cachedRequest(request).token) === own;
 }
 

@@ -248,6 +248,9 @@ test("CVE-2020-17455: nobody is told the agent's own token", async () => {
   const lookup = (token: string) => ({ method: "POST", body: JSON.stringify({ token }) });
   assert.equal((await told("auth/token/lookup", lookup("own-token"))).data.id, undefined);
   assert.equal((await told("auth/token/lookup", lookup("theirs"))).data.id, "a-token");
+  const { body } = lookup("theirs");
+  const read = { method: "GET", body, headers: { "Content-Length": String(body.length) } };
+  assert.equal((await told("auth/token/lookup", read)).data.id, undefined);
   assert.equal(
     (await told("auth/token/lookup-self", { headers: { "X-Vault-Token": "theirs" } })).data.id,
     "a-token",
