@@ -6,7 +6,7 @@ import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
 import { type RevocationList, readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
-import { isSignedBy } from "#lib/crypto/x509/signer.ts";
+import { isSignedAllowingSha1 } from "#lib/crypto/x509/signer.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { bytesCodec } from "#sdk/logical/record.ts";
 import type { MountViews, ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -172,7 +172,7 @@ function isAcceptable({ issuer, signature }: RevocationList, authorities: readon
   const issuers = authorities.filter(({ subject }) => sameBytes(subject, issuer));
   return (
     issuers.length === 0 ||
-    issuers.some(({ native }) => isSignedBy(signature, AsymmetricKey.ofCertificate(native)))
+    issuers.some(({ native }) => isSignedAllowingSha1(signature, AsymmetricKey.ofCertificate(native)))
   );
 }
 

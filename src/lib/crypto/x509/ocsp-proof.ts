@@ -9,7 +9,7 @@ import {
   readOcspResponse,
   writeOcspRequest,
 } from "./ocsp.ts";
-import { isSignedBy } from "./signer.ts";
+import { isSignedAllowingSha1 } from "./signer.ts";
 import { isValidAt } from "./trusted-chain.ts";
 import { sequence } from "./write-der.ts";
 
@@ -54,7 +54,7 @@ export function provenStatus(result: Uint8Array, query: OcspQuery): ProvenStatus
   const sent = response.certificates.map((der) => readCertificate(der)).filter((one) => one !== undefined);
   const delegates = sent.filter((one) => isDelegate(one, issuer, nowMs));
   const isProven = [issuer, ...query.responders, ...delegates].some(({ native }) =>
-    isSignedBy(response.signature, AsymmetricKey.ofCertificate(native)),
+    isSignedAllowingSha1(response.signature, AsymmetricKey.ofCertificate(native)),
   );
   if (!isProven) return "the response is not signed by the issuer or its delegated responder";
   const { status, thisUpdateMs, nextUpdateMs } = own;

@@ -5,7 +5,7 @@ import { type Extension, readExtensions } from "./certificate.ts";
 import { derValue, derValues, oidText } from "./der.ts";
 import { type SubjectNames, subjectNamesOf } from "./general-names.ts";
 import { type NameAttribute, readName } from "./name.ts";
-import { isSignedBy, type Signer, signed } from "./signer.ts";
+import { isSignedAllowingSha1, type Signer, signed } from "./signer.ts";
 import { integer, objectId, sequence, setOf, writeDer } from "./write-der.ts";
 
 export interface CertificateRequest {
@@ -61,7 +61,7 @@ function requestOf(der: Uint8Array): CertificateRequest {
     attributes,
     extensions,
     names: subjectNamesOf(extensions),
-    isSigned: isSignedBy(
+    isSigned: isSignedAllowingSha1(
       {
         body: writeDer(body.tag, body.content),
         algorithm: algorithm.content,

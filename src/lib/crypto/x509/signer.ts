@@ -190,6 +190,27 @@ export function isSignedBy(signature: Signature, key: AsymmetricKey): boolean {
   }
 }
 
+const SHA1_KEY_TYPES: ReadonlyMap<string, PublicKeyType> = new Map([
+  ["1.2.840.113549.1.1.5", "rsa"],
+  ["1.2.840.10045.4.1", "ec"],
+]);
+
+/**
+ * For CSRs, CRLs and OCSP responses, as in Vault. Older CAs and devices still sign them with SHA-1, and
+ * ignoring such a CRL or response would hide a revocation.
+ */
+export function isSignedAllowingSha1(signature: Signature, key: AsymmetricKey): boolean {
+  const { body, algorithm, bytes } = signature;
+  try {
+    const type = SHA1_KEY_TYPES.get(oidText(derValue(algorithm).content));
+    if (type === undefined) return isSignedBy(signature, key);
+    return type === shapeOf(key)?.type && verify("sha1", body, key.publicHalf, bytes);
+  } catch (error) {
+    if (error instanceof RangeError) return false;
+    throw error;
+  }
+}
+
 /** @throws RangeError when the algorithm cannot be read */
 function verifies({ body, algorithm, bytes }: Signature, key: AsymmetricKey): boolean {
   const [id, parameters] = derValues(algorithm);

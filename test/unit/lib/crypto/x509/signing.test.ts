@@ -1,6 +1,6 @@
 // OpenSSL reads, through Node, what is written here.
 import assert from "node:assert/strict";
-import { X509Certificate } from "node:crypto";
+import { sign, X509Certificate } from "node:crypto";
 import { test } from "node:test";
 import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
@@ -143,3 +143,21 @@ test("a signature whose algorithm cannot be read proves nothing", async () => {
   const algorithm = Uint8Array.of(TAGS.oid, 9, 1);
   assert.equal(isSignedBy({ body: NAME, algorithm, bytes: NAME }, key), false);
 });
+
+for (const [shape, oid] of [
+  [{ type: "rsa", bits: 2048 }, "1.2.840.113549.1.1.5"],
+  [{ type: "ec", bits: 256 }, "1.2.840.10045.4.1"],
+] as const) {
+  test(`a CSR's ${shape.type} signature with SHA-1 is verified`, async () => {
+    const key = await makeKey(shape);
+    const isSignedWith = async (hash: string): Promise<boolean | undefined> => {
+      const signer = {
+        algorithm: sequence(objectId(oid)),
+        sign: async (message: Uint8Array) => sign(hash, message, key.privateHalf),
+      };
+      const content = { subject: NAME, publicKey: key.publicDer(), extensions: [] };
+      return readCertificateRequest(await writeCertificateRequest(content, signer))?.isSigned;
+    };
+    assert.deepEqual([await isSignedWith("sha1"), await isSignedWith("sha256")], [true, false]);
+  });
+}
