@@ -1,6 +1,7 @@
 // Reads the dependencies of templates from Vault. Detects the version of the kv engine automatically.
 import { posix } from "node:path";
 import { allPages } from "#lib/base/list-pages.ts";
+import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
 import { encodedPath } from "#lib/base/slashes.ts";
 import { isTemporary } from "#lib/base/temporary-status.ts";
@@ -129,7 +130,7 @@ export class VaultFetcher {
       .map(withLineEnd);
     return {
       kind: "certificate",
-      certificate: withLineEnd(textAt(data, "certificate")),
+      certificate: withLineEnd(firstCertificateOf(textAt(data, "certificate"))),
       privateKey: withLineEnd(textAt(data, "private_key")),
       caChain: [...new Set(chain)],
       secret,
@@ -247,6 +248,12 @@ function onOneLine(error: string): string {
 
 const jsonOf = (value: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
 const bytesOf = (text: string): string => Buffer.from(text).toString("latin1");
+/** With `format=pem_bundle`, the field also contains the private key and the chain. */
+function firstCertificateOf(text: string): string {
+  const block = pemBlocks(text).find(({ label }) => label === "CERTIFICATE");
+  return block === undefined ? text : pemOf(block.label, block.der);
+}
+
 const withLineEnd = (pem: string): string => (pem === "" || pem.endsWith("\n") ? pem : `${pem}\n`);
 
 function escaped(path: string, query = ""): string {

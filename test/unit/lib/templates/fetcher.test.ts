@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { truncationWarning } from "#lib/base/list-pages.ts";
+import { pemOf } from "#lib/base/pem.ts";
 import { Template } from "#lib/templates/template.ts";
 import type { VaultDependency } from "#lib/templates/vault/dependency.ts";
 import { VaultFetcher, type VaultRequest } from "#lib/templates/vault/fetcher.ts";
@@ -134,4 +135,17 @@ describe("a KV mount of unknown or outdated version", () => {
       mount.version = "2";
       assert.deepEqual(await fetcher.fetch(dependency), await fetcherOf(mount).fetch(dependency));
     });
+});
+
+test("the certificate of a PEM bundle excludes the private key and the chain", async () => {
+  const blocks = ["PRIVATE KEY", "CERTIFICATE", "CERTIFICATE"].map((label, at) =>
+    pemOf(label, Uint8Array.of(at)),
+  );
+  const body = Buffer.from(JSON.stringify({ data: { certificate: blocks.join("\n") } }));
+  const fetcher = new VaultFetcher(
+    async () => ({ status: 200, body }),
+    () => 0,
+  );
+  const response = await fetcher.fetch({ kind: "certificate", path: "pki/issue/web", data: {} });
+  assert.equal(response.kind === "certificate" && response.certificate, `${blocks[1]}\n`);
 });
