@@ -19,7 +19,7 @@ import { isSelfIssued } from "../issuers/chains.ts";
 import { certificateOf, chainOf, requireIssuer } from "../issuers/stored-issuers.ts";
 import { requireAllowedKey } from "../keys/key-shape.ts";
 import { isHostName } from "../names/host-names.ts";
-import { faultOfName } from "../names/name-rules.ts";
+import { faultOfName, type NameRules } from "../names/name-rules.ts";
 import { requireAddresses } from "../names/special-names.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import type { Directory } from "./directory.ts";
@@ -67,40 +67,41 @@ export function newOrder(call: AcmeCall): AcmeResponse {
   return shown(call, order, 201);
 }
 
-function identifiersOf(call: AcmeCall, given: JsonValue): readonly Identifier[] {
+function identifiersOf({ directory: { role, roleName } }: AcmeCall, given: JsonValue): readonly Identifier[] {
   if (!Array.isArray(given) || given.length === 0 || given.length > MAX_IDENTIFIERS)
     throw new AcmeProblem("malformed", `identifiers must contain 1 to ${MAX_IDENTIFIERS} names`);
-  const identifiers = given.map((one) => identifierOf(call, one as JsonObject | null));
+  // Shared, so that the role's domains are converted once and all names have one budget.
+  const rules: NameRules = { role, roleName, caller: undefined };
+  const identifiers = given.map((one) => identifierOf(rules, one as JsonObject | null));
   return identifiers.filter(
     ({ value }, at) => identifiers.findIndex((other) => other.value === value) === at,
   );
 }
 
-function identifierOf({ directory }: AcmeCall, given: JsonObject | null): Identifier {
+function identifierOf(rules: NameRules, given: JsonObject | null): Identifier {
   const { type, value: text } = given ?? {};
   const value = typeof text === "string" ? text.toLowerCase() : "";
   if (type === "ip") {
     const bytes = addressBytes(value);
     const address = bytes && addressText(bytes);
     if (!address) throw new AcmeProblem("malformed", "an identifier of type ip must be an address");
-    requireAddress(directory, bytes);
+    requireAddress(rules, bytes);
     return { type, value: address };
   }
   if (type !== "dns") throw new AcmeProblem("unsupportedIdentifier", "identifiers must be of type dns or ip");
   const isWildcard = value.startsWith("*.");
   const isName = isHostName(value) && (isWildcard || !value.includes("*")) && !addressBytes(value);
   if (!isName) throw new AcmeProblem("malformed", "an identifier of type dns must be a host name");
-  const { role, roleName } = directory;
-  const fault = faultOfName({ role, roleName, caller: undefined }, value);
+  const fault = faultOfName(rules, value);
   if (fault !== undefined)
-    throw new AcmeProblem("rejectedIdentifier", `${value} not allowed by role ${roleName}: ${fault}`);
+    throw new AcmeProblem("rejectedIdentifier", `${value} not allowed by role ${rules.roleName}: ${fault}`);
   return { type, value };
 }
 
 /** @throws AcmeProblem naming the role's rule */
-function requireAddress({ role, roleName }: AcmeCall["directory"], address: Uint8Array): void {
+function requireAddress(rules: NameRules, address: Uint8Array): void {
   try {
-    requireAddresses({ role, roleName, caller: undefined }, [address]);
+    requireAddresses(rules, [address]);
   } catch (error) {
     throw error instanceof VaultError ? new AcmeProblem("rejectedIdentifier", error.message) : error;
   }
