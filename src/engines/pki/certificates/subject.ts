@@ -14,6 +14,7 @@ export const subjectFields = {
   postal_code: textList("Postal code of the subject."),
 };
 const MAX_VALUES = 10_000;
+const MAX_MIB = 1;
 const FIXED = Object.keys(subjectFields) as (keyof typeof subjectFields)[];
 
 /** DER of the name. */
@@ -25,5 +26,7 @@ export function subjectOf(role: Role, { commonName, serialNumber, userIds }: Req
   if (commonName !== "") attributes.push({ type: ATTRIBUTES.common_name, value: commonName });
   if (serialNumber !== "") attributes.push({ type: ATTRIBUTES.serial_number, value: serialNumber });
   if (attributes.length > MAX_VALUES) throwInvalid(`the subject exceeds the limit of ${MAX_VALUES} values`);
+  const length = attributes.reduce((sum, { value }) => sum + value.length, 0);
+  if (length > MAX_MIB * 2 ** 20) throwInvalid(`the subject exceeds the limit of ${MAX_MIB} MiB`);
   return writeName(attributes);
 }

@@ -45,5 +45,7 @@ test("a CA with too many subject values or name constraints is rejected by namin
   const generate = async (body: object) =>
     (await core.post("below/root/generate/internal", { common_name, key_type: "ec", ...body })).errors.join();
   assert.match(await generate({ ou: range(10_000, String).join() }), /subject exceeds the limit of 10000/);
+  const ou = range(2, (at) => String(at).repeat(600_000));
+  assert.match(await generate({ ou }), /subject exceeds the limit of 1 MiB/);
   assert.match(await generate({ excluded_dns_domains: range(2001, String) }), /limit of 2000 names/);
 });
