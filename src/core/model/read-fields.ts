@@ -38,6 +38,7 @@ interface GivenFields {
 
 export function readFields(given: GivenFields): ReadFields {
   const { fields, parameters, captured, isPatch, anyCase, takesBounds, keepsOthers } = given;
+  limitLists(fields, parameters);
   // Only declared names reach the fields.
   const values: Record<string, unknown> = {};
   const others = new Map<string, Parameter>();
@@ -59,6 +60,19 @@ export function readFields(given: GivenFields): ReadFields {
   limitPemFields(fields, values);
   const warnings = [...warningsOf(unknown.sort(), replaced.sort()), ...shortened];
   return { values, hasUnknown: unknown.length + shortened.length > 0, warnings };
+}
+
+const MAX_LISTS_MIB = 4;
+
+/** Before parsing: handlers process every item before the storage rejects the record's size. */
+function limitLists(fields: Fields, parameters: GivenFields["parameters"]): void {
+  let bytes = 0;
+  for (const [name, parameter] of parameters) {
+    if (!fields[name]?.isTextList) continue;
+    bytes += parameter instanceof RawJson ? parameter.bytes.length : String(parameter).length;
+    if (bytes > MAX_LISTS_MIB * 2 ** 20)
+      throwInvalid(`${name}: list parameters exceed the limit of ${MAX_LISTS_MIB} MiB per request`);
+  }
 }
 
 function normalizeNames(values: Record<string, unknown>, names: readonly string[] | undefined): void {

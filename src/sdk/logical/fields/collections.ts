@@ -16,8 +16,12 @@ export function itemsIn(text: string): string[] {
   return trimmed(text.split(SEPARATOR));
 }
 
+const splitList = listOf({ ofText: itemsIn, ofItem: (item) => item.split(/[\r\n]/) });
+
 /** A list of strings, or one string split by `itemsIn`. Items are trimmed and empty ones dropped. */
-export const textList = listOf({ ofText: itemsIn, ofItem: (item) => item.split(/[\r\n]/) });
+export function textList(description: string): Field<readonly string[]> {
+  return { ...splitList(description), isTextList: true };
+}
 
 /** Splits only between blocks, since the text around a certificate may contain commas. */
 const BETWEEN_BLOCKS = /(?<=-----)\s*,\s*(?=-----BEGIN )/;

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { readFields } from "#core/model/read-fields.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
 import { integerList, object, pemList, textList, textMap } from "#sdk/logical/fields/collections.ts";
@@ -93,4 +94,13 @@ test("a map in one string cannot have more entries than the limit", () => {
   ])
     assert.throws(() => textMap("").parse(text), /limit of 20000 entries/);
   assert.equal(textMap("").parse(`a=${"b,\n".repeat(30_000)}`)?.a?.length, 89_999);
+});
+
+test("the lists of one request share a size limit", () => {
+  const fields = { ou: textList(""), country: textList("") };
+  const parameters = new Map(Object.keys(fields).map((name) => [name, "a".repeat(3 * 2 ** 20)]));
+  assert.throws(
+    () => readFields({ fields, parameters, captured: new Map() }),
+    /country: list parameters exceed the limit of 4 MiB/,
+  );
 });
