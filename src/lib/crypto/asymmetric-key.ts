@@ -1,7 +1,6 @@
 // Asymmetric keys: generated, read and written in standard forms (RFC 5208, RFC 5280 §4.1.2.7, RFC 8017
 // appendix A, RFC 5915). Callers hold an `AsymmetricKey` and never see its content.
 import {
-  createPrivateKey,
   createPublicKey,
   diffieHellman,
   generateKeyPair,
@@ -19,6 +18,7 @@ import {
   ellipticSecretDer,
   newEllipticNumbers,
 } from "./elliptic-key-der.ts";
+import { parsePrivateKey } from "./parse-private-key.ts";
 import { hasUsableSize, requireUsableSize } from "./rsa/key-size.ts";
 import { generateRsaOnPool, type RsaGenerator } from "./rsa-generation.ts";
 
@@ -65,7 +65,7 @@ export class AsymmetricKey {
 
   /** @throws TypeError or OpenSSL's error when `der` is not a private key */
   static ofSecret(der: Uint8Array): AsymmetricKey {
-    const secret = createPrivateKey({ key: Buffer.from(der), format: "der", type: "pkcs8" });
+    const secret = parsePrivateKey({ key: Buffer.from(der), format: "der", type: "pkcs8" });
     return new AsymmetricKey(requireUsableSize(createPublicKey(secret)), secret);
   }
 
@@ -85,7 +85,7 @@ export class AsymmetricKey {
 
   /** Any unencrypted form. @throws TypeError or OpenSSL's error unless `pem` holds one private key */
   static ofSecretPem(pem: string | Uint8Array): AsymmetricKey {
-    const secret = createPrivateKey({ key: onePem(pem, /PRIVATE KEY$/), format: "pem" });
+    const secret = parsePrivateKey({ key: onePem(pem, /PRIVATE KEY$/), format: "pem" });
     return new AsymmetricKey(requireUsableSize(createPublicKey(secret)), secret);
   }
 
@@ -116,7 +116,7 @@ export class AsymmetricKey {
 
   /** @throws TypeError or OpenSSL's error when `jwk` is not a private key */
   static ofSecretJwk(jwk: Readonly<Record<string, string>>): AsymmetricKey {
-    const secret = createPrivateKey({ key: jwk, format: "jwk" });
+    const secret = parsePrivateKey({ key: jwk, format: "jwk" });
     return new AsymmetricKey(requireUsableSize(createPublicKey(secret)), secret);
   }
 
@@ -132,7 +132,7 @@ export class AsymmetricKey {
   /** @throws TypeError when only the public half is known */
   get privateHalf(): KeyObject {
     if (this.#numbers)
-      this.#privateHalf ??= createPrivateKey({
+      this.#privateHalf ??= parsePrivateKey({
         key: Buffer.from(ellipticSecretDer(this.#numbers)),
         format: "der",
         type: "sec1",

@@ -1,6 +1,7 @@
 // Checks a certificate and its key before a listener uses them.
-import { createPrivateKey, type KeyObject } from "node:crypto";
+import type { KeyObject } from "node:crypto";
 import { onePem } from "#lib/base/pem.ts";
+import { parsePrivateKey } from "./parse-private-key.ts";
 import { hasUsableSize } from "./rsa/key-size.ts";
 import { readCertificates } from "./x509/certificate.ts";
 
@@ -51,7 +52,7 @@ function readPrivateKey({ keyPem, passphrase }: CertificatePair): KeyObject | Ce
   try {
     const key = onePem(keyPem, /PRIVATE KEY$/);
     if (passphrase === undefined && isEncrypted(key)) return "key encrypted";
-    return createPrivateKey({
+    return parsePrivateKey({
       key,
       format: "pem",
       ...(passphrase && { passphrase: Buffer.from(passphrase) }),

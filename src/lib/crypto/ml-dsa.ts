@@ -1,7 +1,8 @@
 // Pure ML-DSA (FIPS 204) with an empty context string, as X.509 uses it (RFC 9881).
-import { createPrivateKey, createPublicKey, sign, verify } from "node:crypto";
+import { createPublicKey, sign, verify } from "node:crypto";
 import { promisify } from "node:util";
 import { AsymmetricKey, type MlDsaParameterSet } from "./asymmetric-key.ts";
+import { parsePrivateKey } from "./parse-private-key.ts";
 
 const signOnPool = promisify<null, Uint8Array, Parameters<typeof sign>[2], Buffer>(sign);
 const verifyOnPool = promisify<null, Uint8Array, Parameters<typeof verify>[2], Uint8Array, boolean>(verify);
@@ -20,7 +21,7 @@ export function verifyMlDsa(
 
 /** @throws OpenSSL's error unless `seed` has 32 bytes */
 export function mlDsaOfSeed(set: MlDsaParameterSet, seed: Uint8Array): AsymmetricKey {
-  const privateKey = createPrivateKey({ key: seed, format: "raw-seed", asymmetricKeyType: `ml-dsa-${set}` });
+  const privateKey = parsePrivateKey({ key: seed, format: "raw-seed", asymmetricKeyType: `ml-dsa-${set}` });
   return AsymmetricKey.ofPair({ privateKey, publicKey: createPublicKey(privateKey) });
 }
 

@@ -1,7 +1,8 @@
 // A key of one of NIST's curves as its numbers, for formats that carry nothing else.
-import { createECDH, createPrivateKey, createPublicKey } from "node:crypto";
+import { createECDH, createPublicKey } from "node:crypto";
 import { AsymmetricKey, type CurveName, opensslCurve } from "../asymmetric-key.ts";
 import { bigOf, bytesOf } from "../modular.ts";
+import { parsePrivateKey } from "../parse-private-key.ts";
 import { CURVES, pointOf } from "./curve-point.ts";
 
 export interface EcNumbers {
@@ -36,6 +37,6 @@ export function ecOfNumbers(curve: CurveName, { x, y, d }: EcNumbers): Asymmetri
   ecdh.setPrivateKey(bytesOf(d, bytes));
   const point = pointOf(ecdh.getPublicKey());
   if (point.x !== x || point.y !== y) throw new RangeError("the numbers are no key of the curve");
-  const secret = createPrivateKey({ format: "jwk", key: { ...jwk, d: write(d) } });
+  const secret = parsePrivateKey({ format: "jwk", key: { ...jwk, d: write(d) } });
   return AsymmetricKey.ofSecret(secret.export({ format: "der", type: "pkcs8" }));
 }

@@ -1,7 +1,8 @@
 // The forms in which programs exchange RSA keys: PKCS #1 (RFC 8017 appendix A.1), PKCS #8 (RFC 5208) and
 // SubjectPublicKeyInfo (RFC 5280 §4.1.2.7).
-import { createPrivateKey, createPublicKey } from "node:crypto";
+import { createPublicKey } from "node:crypto";
 import { AsymmetricKey } from "../asymmetric-key.ts";
+import { parsePrivateKey } from "../parse-private-key.ts";
 import { isSlowPrivateKey } from "../slow-private-key.ts";
 
 export type RsaForm = "pkcs1" | "pkcs8" | "spki";
@@ -22,7 +23,7 @@ export function readRsa(der: Uint8Array, half: KeyHalf, type: RsaForm): Asymmetr
     const key =
       half === "private"
         ? AsymmetricKey.ofSecret(
-            createPrivateKey({ ...source, type: type as "pkcs1" }).export({ format: "der", type: "pkcs8" }),
+            parsePrivateKey({ ...source, type: type as "pkcs1" }).export({ format: "der", type: "pkcs8" }),
           )
         : AsymmetricKey.ofPublic(
             createPublicKey({ ...source, type: type as "pkcs1" }).export({ format: "der", type: "spki" }),

@@ -1,7 +1,8 @@
 // An RSA key as its numbers (RFC 8017 §3), for formats that carry nothing else.
-import { createPrivateKey, createPublicKey } from "node:crypto";
+import { createPublicKey } from "node:crypto";
 import { AsymmetricKey } from "../asymmetric-key.ts";
 import { bigOf, bytesOf, inverse } from "../modular.ts";
+import { parsePrivateKey } from "../parse-private-key.ts";
 import { MAX_RSA_NUMBER_BITS } from "./key-size.ts";
 
 export interface RsaPublicNumbers {
@@ -66,7 +67,7 @@ export function rsaOfNumbers({
     dq: write(d % (q - 1n)),
     qi: write(inverse(q, p)),
   };
-  const secret = createPrivateKey({ format: "jwk", key }).export({ format: "der", type: "pkcs8" });
+  const secret = parsePrivateKey({ format: "jwk", key }).export({ format: "der", type: "pkcs8" });
   return AsymmetricKey.ofSecret(secret);
 }
 

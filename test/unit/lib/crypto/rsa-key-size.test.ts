@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { createPublicKey, type KeyObject, type X509Certificate } from "node:crypto";
+import { createPublicKey, generateKeyPairSync, type KeyObject, type X509Certificate } from "node:crypto";
 import { test } from "node:test";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { plainJwk } from "#lib/crypto/jws.ts";
@@ -48,4 +48,11 @@ test("does not describe a certificate's key with a long exponent", (t) => {
   const key = AsymmetricKey.ofCertificate({ publicKey } as X509Certificate);
   key.publicDer();
   assert.deepEqual([key.kind, shapeOf(key), details.mock.callCount()], [{ type: "other" }, undefined, 0]);
+});
+
+test("reads a private key after an invalid public key has left an OpenSSL error", () => {
+  const secret = generateKeyPairSync("ed25519").privateKey.export({ format: "der", type: "pkcs8" });
+  const pointAtInfinity = Uint8Array.fromHex("3019301306072a8648ce3d020106082a8648ce3d03010703020000");
+  assert.throws(() => AsymmetricKey.ofPublic(pointAtInfinity).publicJwk());
+  assert.ok(AsymmetricKey.ofSecret(secret).isPrivate);
 });
