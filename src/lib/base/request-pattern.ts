@@ -190,12 +190,20 @@ export function allowsEveryReading(patterns: readonly string[], path: string): b
   });
 }
 
-/** @param patterns of a policy's `denied_parameters`: as sent or decoded, with `*` at either end */
+/** A wildcard segment, `;` parameters or a query: as plain text, such a path would deny too little. */
+const ROUTE_SYNTAX = /^\/(?:\*\/|.*(?:\/\*\/|[;?]))/;
+
+/** @param patterns of a policy's `denied_parameters`: with `*` at either end, or like approval rules */
 export function deniesSomeReading(patterns: readonly string[], path: string): boolean {
   if (pathProblem(path) !== undefined) return true;
   if (isAmbiguous(path)) return patterns.length > 0;
   const readings = looseReadingsOf(path);
-  const rules = patterns.flatMap(readingsOf).flatMap((rule) => {
+  const segments = readings.map((reading) => reading.split("/"));
+  const { routes = [], texts = [] } = Object.groupBy(patterns, (pattern) =>
+    ROUTE_SYNTAX.test(pattern) ? "routes" : "texts",
+  );
+  if (routes.some((route) => matchesRoute(route, segments))) return true;
+  const rules = texts.flatMap(readingsOf).flatMap((rule) => {
     const lower = rule.toLowerCase();
     return [lower, ...withAndWithoutFormat(loosely(lower).slice(lower.startsWith("*") ? 1 : 0))];
   });
@@ -234,14 +242,18 @@ export function namesRequest(patterns: readonly string[], { method, path }: Name
   return patterns.some((pattern) => {
     const [, wanted = "*", named = ""] = /^\s*(?:(\S+)\s+)?(\S+)\s*$/.exec(pattern) ?? [];
     if (wanted !== "*" && !coversMethod(wanted.toUpperCase(), method)) return false;
-    if (matchesAnyPath) return true;
-    // Like a query, `;` parameters can be reordered or extended, so a rule covers its path with any of them.
-    const routes = readingsOf(named)
-      .map(beforeDelimiter)
-      .flatMap((rule) => [rule, withoutParameters(rule)]);
-    const rules = [...new Set(routes)].flatMap((rule) => withAndWithoutFormat(loosely(rule)));
-    return [...new Set(rules)].some((rule) => readings.some(matcherOf(rule)));
+    return matchesAnyPath || matchesRoute(named, readings);
   });
+}
+
+/** @param readings the segments of each interpretation of a path */
+function matchesRoute(pattern: string, readings: readonly (readonly string[])[]): boolean {
+  // Like a query, `;` parameters can be reordered or extended, so a rule covers its path with any of them.
+  const routes = readingsOf(pattern)
+    .map(beforeDelimiter)
+    .flatMap((rule) => [rule, withoutParameters(rule)]);
+  const rules = [...new Set(routes)].flatMap((rule) => withAndWithoutFormat(loosely(rule)));
+  return [...new Set(rules)].some((rule) => readings.some(matcherOf(rule)));
 }
 
 /** Takes the segments of a path, so that a long path is split once for all rules. */

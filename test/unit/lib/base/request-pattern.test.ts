@@ -194,14 +194,18 @@ describe("a rule with one spelling of a route", () => {
     ["/messages", "/messages/.json"],
     ["/messages/.json", "/messages.json"],
     ["/@acme%2Fpkg", "/@acme/pkg"],
+    ["/orders/*/refund*", "/orders/7/refund"],
+    ["/*/refund", "/orders/refund"],
+    ["/orders;action=refund", "/orders;x=1;action=refund"],
+    ["/export?all=1", "/export"],
   ] as const;
   for (const [rule, path] of spellings) {
     it(`${rule} requires approval for ${path}`, () => assert.ok(namesRequest([rule], asks("POST", path))));
     it(`${rule} denies ${path}`, () => assert.ok(deniesSomeReading([rule], path)));
   }
 
-  it("requires approval whatever the parameters", () =>
-    assert.ok(namesRequest(["/orders;action=refund"], asks("POST", "/orders;x=1;action=refund"))));
+  it("does not deny other routes below a wildcard segment", () =>
+    assert.ok(!deniesSomeReading(["/orders/*/refund*"], "/orders/7/items")));
 
   it("keeps a suffix that is not a format", () =>
     assert.ok(!namesRequest(["/chat.delete"], asks("POST", "/chat.update"))));
