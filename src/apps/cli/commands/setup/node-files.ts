@@ -28,6 +28,8 @@ function urlOf(machine: string): string {
 export function nodeConfiguration(responses: ClusterResponses, at: number): string {
   const { machines, unsealing, hasMetrics } = responses;
   const own = machines[at] ?? "";
+  // `0.0.0.0` accepts only IPv4, and `[::]` fails on machines without IPv6.
+  const anyAddress = isIP(own) === 6 ? "[::]" : "0.0.0.0";
   const joins = machines
     .filter((_, other) => other !== at)
     .map(
@@ -50,7 +52,7 @@ seal "static" {
   const metrics = `
 # Serves only metrics, without authentication. Restrict this port to Prometheus.
 listener "tcp" {
-  address       = "0.0.0.0:8210"
+  address       = "${anyAddress}:8210"
   tls_cert_file = "/etc/coffer/tls/node.crt"
   tls_key_file  = "/etc/coffer/tls/node.key"
 
@@ -67,7 +69,7 @@ listener "tcp" {
     "daily snapshots here. Copy them off the host, or upload them to a bucket: see " +
     'docs/operate/backup.md.\nsnapshot_folder = "/var/lib/coffer-snapshots"\n\nstorage "raft" {\n  path  ' +
     `  = "/var/lib/coffer"\n  node_id = "${nodeNames(machines)[at]}"\n${joins.join("\n")}\n}\n\nlistener ` +
-    '"tcp" {\n  address       = "0.0.0.0:8200"\n  tls_cert_file = "/etc/coffer/tls/node.crt"\n  ' +
+    `"tcp" {\n  address       = "${anyAddress}:8200"\n  tls_cert_file = "/etc/coffer/tls/node.crt"\n  ` +
     "tls_key_file  = " +
     `"/etc/coffer/tls/node.key"\n}\n${hasMetrics ? metrics : ""}${seal}${typeof unsealing === "object" ? `\n${unsealing.blocks.trim()}\n` : ""}`
   );

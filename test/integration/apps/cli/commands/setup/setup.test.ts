@@ -39,6 +39,11 @@ test("the scp command has an IPv6 address in brackets", async () => {
   assert.match(run.stdout, /scp \S+ 'root@\[2001:db8::1\]:coffer\/'/);
 });
 
+test("the listeners of an IPv6 machine accept IPv6", async () => {
+  const run = await runCommand(`setup -machine=2001:db8::1 -metrics -yes ${join(folder, "ipv6")}`);
+  assert.deepEqual(run.stdout.match(/(?<=address +=) \S+/g), [' "[::]:8200"', ' "[::]:8210"']);
+});
+
 test("the files of a second run replace those of the first, and a newer package is installed", async () => {
   const cluster = join(folder, "cluster");
   const run = await runCommand(`setup -machine=a.example.com -yes ${cluster}`);
