@@ -55,10 +55,15 @@ export class PgpKey {
       throw new PgpKeyError(`more than one key found (${others.length + 1}): ${advice}`);
     }
     if (key.isPrivate()) throw new PgpKeyError("it is a private key");
-    await key.getEncryptionKey().catch((error: unknown) => {
+    const parsed = new PgpKey(key);
+    try {
+      await key.getEncryptionKey();
+      // Otherwise a key with unusable numbers would fail only after the holders have entered their keys.
+      await parsed.encrypt(new Uint8Array(1));
+    } catch (error) {
       throw new PgpKeyError(reasonOf(error));
-    });
-    return new PgpKey(key);
+    }
+    return parsed;
   }
 
   /** @returns an OpenPGP message, binary */
