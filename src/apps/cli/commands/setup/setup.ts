@@ -220,6 +220,11 @@ async function write(path: string, { text, mode }: PlannedFile): Promise<void> {
   }
 }
 
+/** Without `./`, scp reads a leading dash as an option, and the text before a colon as a host. */
+function scpSource(path: string): string {
+  return shellWord(/^(?:-|[^/]*:)/.test(path) ? `./${path}` : path);
+}
+
 /** Without brackets, scp ends an IPv6 address at its first colon. */
 function scpTarget(machine: string): string {
   return shellWord(`root@${isIP(machine) === 6 ? `[${machine}]` : machine}:coffer/`);
@@ -230,7 +235,7 @@ function nextSteps({ machines }: ClusterResponses, folder: string): string {
   // OpenSSH before 9.0 rejects `scp -r DIR/.`.
   const copies = machines.flatMap((machine, at) => [
     `    $ ssh root@${machine} mkdir -p -m 700 coffer`,
-    `    $ scp ${shellWord(join(folder, names[at] ?? ""))}/* ${scpTarget(machine)}`,
+    `    $ scp ${scpSource(join(folder, names[at] ?? ""))}/* ${scpTarget(machine)}`,
   ]);
   return (
     `The files are in ${folder}. Do not copy ca.key to the nodes: they do not need it.\n\nNext, put the ` +

@@ -39,6 +39,14 @@ test("the scp command has an IPv6 address in brackets", async () => {
   assert.match(run.stdout, /scp \S+ 'root@\[2001:db8::1\]:coffer\/'/);
 });
 
+test("the scp command does not name a directory with a colon as a host", async (t) => {
+  const before = process.cwd();
+  process.chdir(folder);
+  t.after(() => process.chdir(before));
+  const run = await runCommand("setup -machine=a.example.com -yes ./out-10:30");
+  assert.match(run.stdout, /scp \.\/out-10:30\/a\/\* /);
+});
+
 test("the listeners of an IPv6 machine accept IPv6", async () => {
   const run = await runCommand(`setup -machine=2001:db8::1 -metrics -yes ${join(folder, "ipv6")}`);
   assert.deepEqual(run.stdout.match(/(?<=address +=) \S+/g), [' "[::]:8200"', ' "[::]:8210"']);
