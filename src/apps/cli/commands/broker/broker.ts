@@ -3,7 +3,7 @@
 
 import { DEFAULT_MOUNT } from "#lib/base/broker-policies.ts";
 import { type FlagSet, textFlag } from "#lib/base/flags/flag.ts";
-import { shellWord } from "#lib/base/shell-word.ts";
+import { commandLine } from "#lib/base/shell-word.ts";
 import { isJsonObject, type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { Call } from "../../call.ts";
@@ -61,8 +61,9 @@ const add = defineCommand({
       await call.post(`Error writing the policy ${created}`, `sys/policies/acl/${created}`, { policy });
       if (created.includes("@")) call.say(`Created the policy ${created} for ${mount}/`);
     }
-    const flag = mount === DEFAULT_MOUNT ? "" : ` ${shellWord(`-mount=${mount}`)}`;
-    call.say(`Success! Applications can now use ${name}: ${call.program} broker run${flag} -- PROGRAM`);
+    const target = { ...call.target, mount: mount === DEFAULT_MOUNT ? undefined : mount };
+    const next = commandLine(`${call.program} broker run`, target);
+    call.say(`Success! Applications can now use ${name}: ${next} -- PROGRAM`);
   },
 });
 

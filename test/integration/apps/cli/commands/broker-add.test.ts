@@ -176,3 +176,9 @@ test("broker run names the services that set the same variable", async () => {
   );
   assert.doesNotMatch((await server.run("run -service=home -- true")).stderr, /H_KEY/);
 });
+
+test("the suggested command keeps the namespace and mount", async () => {
+  await using server = await aServer();
+  const { stdout } = await server.run("add -namespace=team -mount=b shop hosts=shop.example", "key");
+  assert.match(stdout, / broker run -namespace=team -mount=b -- PROGRAM/);
+});
