@@ -19,7 +19,7 @@ const SUBJECT = "the policy's allowed_parameters and denied_parameters";
 /** The cost of splitting off, trimming and looking up one item of a list. */
 const STEPS_PER_ITEM = 64;
 /** A field with interpretations decodes and compares each pattern in many ways. */
-const STEPS_PER_INTERPRETED_CHARACTER = 32;
+const STEPS_PER_INTERPRETED_CHARACTER = 64;
 
 /** @throws VaultError invalid_request if the comparison exceeds its limit */
 export function meetsConstraints(constraints: Constraints, question: AclQuestion): boolean {
