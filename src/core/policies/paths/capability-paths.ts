@@ -40,7 +40,6 @@ const accessorFields = { ...pathFields, accessor: text("The token's accessor.") 
 /** The limit of a request's path. */
 const MAX_PATH_LENGTH = 32 * 1024;
 /** The response repeats each path twice, and audit devices log them in plain text. */
-const MAX_TOTAL_LENGTH = 4 * 1024 * 1024;
 /** Each path may match rules of many policies. */
 const MAX_EXPLANATION_MIB = 8;
 
@@ -174,8 +173,6 @@ function requirePaths(fields: RequestedPaths): readonly string[] {
   if (paths.length === 0) throwInvalid("paths must be supplied");
   if (paths.some((path) => path.length > MAX_PATH_LENGTH))
     throwInvalid(`paths: a path exceeds the limit of ${MAX_PATH_LENGTH} characters`);
-  if (paths.reduce((total, path) => total + path.length, 0) > MAX_TOTAL_LENGTH)
-    throwInvalid(`paths: their total length exceeds the limit of ${MAX_TOTAL_LENGTH} characters`);
   return paths;
 }
 
