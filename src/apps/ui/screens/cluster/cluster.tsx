@@ -25,6 +25,7 @@ import { Failover } from "./failover.tsx";
 import { NodeTable } from "./node-table.tsx";
 import { Recover } from "./recover.tsx";
 import { Snapshots } from "./snapshots.tsx";
+import { hasSuccessor, toleranceOf } from "./tolerance.ts";
 import { AUTOPILOT, type ClusterNode, useCluster } from "./watch-cluster.ts";
 import { useFigures } from "./watch-figures.ts";
 
@@ -87,16 +88,10 @@ function Overview() {
   );
 }
 
-/**
- * How many more nodes may fail. The server notices a failed node only after some seconds, so nodes without a
- * response count as failed.
- */
 export function toleranceText(all: readonly ClusterNode[]): string | undefined {
   const nodes = all.length;
   if (nodes < 2) return nodes === 1 ? t.oneNode : undefined;
-  const voters = all.filter(({ isVoter }) => isVoter);
-  const responding = voters.filter(({ withoutContactMs }) => withoutContactMs === undefined).length;
-  const count = Math.max(0, responding - Math.floor(voters.length / 2) - 1);
+  const count = toleranceOf(all);
   return fill([t.toleratesNone, t.toleratesOne][count] ?? t.tolerates, { nodes, count });
 }
 
@@ -210,7 +205,8 @@ interface ClusterMenuProps {
 function ClusterMenu({ nodes, state, run }: ClusterMenuProps) {
   const stepDown = async (): Promise<void> => {
     const leader = nodes.find(({ isLeader }) => isLeader)?.id ?? "";
-    const question = nodes.length === 1 ? t.stepDownAlone : fill(t.stepDownQuestion, { leader });
+    const isAlone = nodes.length > 0 && !hasSuccessor(nodes, leader);
+    const question = isAlone ? t.stepDownAlone : fill(t.stepDownQuestion, { leader });
     if (!(await confirmed(question, t.stepDown))) return;
     await send({ method: "POST", path: "sys/step-down", command: "vault operator step-down" });
   };
@@ -249,10 +245,8 @@ function followingSites(nodes: readonly ClusterNode[]): readonly string[] {
   return main === "" ? [] : [...sites].filter((site) => site !== main && site !== "").sort();
 }
 
-/** Sealed nodes keep their vote, but at least one unsealed node is needed as leader. */
 function sealQuestion(id: string, nodes: readonly ClusterNode[], state: NodeState | undefined): string {
-  const others = nodes.filter((node) => node.id !== id && node.withoutContactMs === undefined).length;
-  const consequence = others > 0 ? fill(t.sealOthers, { count: others }) : t.sealAlone;
+  const consequence = hasSuccessor(nodes, id) ? t.sealOthers : t.sealAlone;
   const way = state?.hasAutoUnseal
     ? t.sealUntilRestart
     : fill(t.sealUntilKeys, { count: state?.threshold ?? 1 });

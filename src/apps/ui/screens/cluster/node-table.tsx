@@ -9,6 +9,7 @@ import { fill, numberText, sizeText, t } from "../../texts/texts.ts";
 import { nodeState } from "../start/node-state.ts";
 import { isEnteringKeys } from "../start/sealed-others.tsx";
 import type { History, NodeFigures } from "./figures.ts";
+import { toleranceOf } from "./tolerance.ts";
 import type { ClusterNode } from "./watch-cluster.ts";
 
 interface NodeTableProps {
@@ -148,9 +149,9 @@ function Amount({ label, count, perSecond }: AmountProps) {
   );
 }
 
-async function remove({ id, isVoter }: ClusterNode, nodes: readonly ClusterNode[]): Promise<void> {
-  const voters = nodes.filter((node) => node.isVoter).length - (isVoter ? 1 : 0);
-  const values = { id, nodes: nodes.length - 1, tolerance: Math.max(0, Math.ceil(voters / 2) - 1) };
+async function remove({ id }: ClusterNode, nodes: readonly ClusterNode[]): Promise<void> {
+  const left = nodes.filter((node) => node.id !== id);
+  const values = { id, nodes: left.length, tolerance: toleranceOf(left) };
   if (!(await confirmed(fill(t.removeNodeQuestion, values), t.removeNode))) return;
   const command = `vault operator raft remove-peer ${shellWord(id)}`;
   await send({ method: "POST", path: "sys/storage/raft/remove-peer", body: { server_id: id }, command });

@@ -7,20 +7,17 @@ import { hasStatus } from "../../api/read.ts";
 import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useStore } from "../../state/store.ts";
 import { useEvery } from "../../state/use-every.ts";
+import type { Member } from "./tolerance.ts";
 
-export interface ClusterNode {
-  readonly id: string;
+export interface ClusterNode extends Member {
   /** The address for other members. */
   readonly address: string;
   /** The address for this browser; empty for the web UI's origin. */
   readonly from: string;
   readonly isLeader: boolean;
-  readonly isVoter: boolean;
   /** Empty without DR sites. */
   readonly site: string;
   readonly roundTripMs: number;
-  /** Since its last response to the leader or this browser; `undefined` if it responds. */
-  readonly withoutContactMs: number | undefined;
   /** Log entries that it has not received yet. */
   readonly lag: number;
   readonly version: string;
@@ -79,6 +76,7 @@ export async function readCluster(): Promise<ClusterView> {
       from: addressOfNode(textOf(server.api_address)),
       isLeader: server.status === "leader",
       isVoter: server.node_type === "voter",
+      isHealthy: server.healthy === true,
       site: textOf(server.redundancy_zone),
       roundTripMs: numberOf(server.round_trip_ms),
       withoutContactMs: server.connected === false || lastContactMs > SILENT_MS ? lastContactMs : undefined,

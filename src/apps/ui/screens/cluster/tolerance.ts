@@ -1,0 +1,32 @@
+// Which failures a cluster survives. A sealed node keeps its vote, but cannot become the leader.
+
+export interface Member {
+  readonly id: string;
+  readonly isVoter: boolean;
+  /** False if it is sealed or far behind. */
+  readonly isHealthy: boolean;
+  /** Since its last response to the leader or this browser; `undefined` if it responds. */
+  readonly withoutContactMs: number | undefined;
+}
+
+function votes({ isVoter, withoutContactMs }: Member): boolean {
+  return isVoter && withoutContactMs === undefined;
+}
+
+function canLead(member: Member): boolean {
+  return votes(member) && member.isHealthy;
+}
+
+/** Whether another node than `id` is or can become the leader. */
+export function hasSuccessor(members: readonly Member[], id: string): boolean {
+  return members.some((one) => one.id !== id && canLead(one));
+}
+
+/**
+ * How many more nodes may fail. The server notices a failed node only after some seconds, so nodes without a
+ * response count as failed.
+ */
+export function toleranceOf(members: readonly Member[]): number {
+  const quorum = Math.floor(members.filter(({ isVoter }) => isVoter).length / 2) + 1;
+  return Math.max(0, Math.min(members.filter(votes).length - quorum, members.filter(canLead).length - 1));
+}

@@ -1,0 +1,33 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { hasSuccessor, type Member, toleranceOf } from "#apps/ui/screens/cluster/tolerance.ts";
+
+const STATES = {
+  unsealed: {},
+  sealed: { isHealthy: false },
+  down: { withoutContactMs: 1000 },
+  "non-voter": { isVoter: false },
+} satisfies Record<string, Partial<Member>>;
+
+/** The first member is the leader, "0". */
+function cluster(others: readonly (keyof typeof STATES)[]): readonly Member[] {
+  const voter = { isVoter: true, isHealthy: true, withoutContactMs: undefined };
+  return (["unsealed", ...others] as const).map((state, at) => ({ id: `${at}`, ...voter, ...STATES[state] }));
+}
+
+for (const [others, tolerance] of [
+  [["unsealed", "unsealed"], 1],
+  [["unsealed", "sealed"], 1],
+  [["sealed", "sealed"], 0],
+  [["unsealed", "unsealed", "down"], 0],
+] as const)
+  test(`failure tolerance is ${tolerance} with these followers: ${others.join(", ")}`, () => {
+    assert.equal(toleranceOf(cluster(others)), tolerance);
+  });
+
+for (const state of ["unsealed", "sealed", "down", "non-voter"] as const) {
+  const canLead = state === "unsealed";
+  test(`a follower (${state}) ${canLead ? "can" : "cannot"} replace the leader`, () => {
+    assert.equal(hasSuccessor(cluster([state]), "0"), canLead);
+  });
+}
