@@ -89,9 +89,9 @@ export async function updateNodes(): Promise<void> {
 function take(response: JsonObject, asked: string): void {
   const others = (value: unknown): readonly string[] =>
     [...new Set([...textsOf(value), ...(asked === HOME ? [] : [asked])])].filter(isSafe).sort();
-  nodes = others(response.nodes);
   // A sealed node does not know the members.
   if (response.members !== undefined) members = others(response.members);
+  nodes = others([...textsOf(response.nodes), ...members]);
   if (!memberAddresses().includes(current)) current = HOME;
   reachable ??= [...nodes, ...members];
   const later = members.filter((address) => !reachable?.includes(address));

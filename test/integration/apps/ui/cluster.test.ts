@@ -196,6 +196,20 @@ test("after a load, table and charts show the figures of sys/metrics", { skip },
   await page.close();
 });
 
+test("the unseal form still lists the members that a sealed node cannot report", { skip }, async () => {
+  const { cluster } = parts();
+  await using page = (await browser?.newPage()) ?? assert.fail("no browser");
+  const loaded = page.waitForResponse("**/ui/nodes.json");
+  await page.goto(`${cluster.node(0).address}/ui/`);
+  await loaded;
+  await page.route("**/ui/nodes.json", (route) => route.fulfill({ json: { nodes: [] } }));
+  const json = { initialized: true, sealed: true, t: 2, n: 3 };
+  await page.route("**/v1/sys/seal-status", (route) => route.fulfill({ json }));
+  const listed = page.getByRole("list", { name: "Nodes" }).getByRole("listitem");
+  await listed.first().waitFor();
+  assert.equal(await listed.count(), cluster.nodes.length);
+});
+
 const READINGS = 4;
 
 /** @returns whether each node was asked as often as the others, give or take one, since one of them has named the nodes */
