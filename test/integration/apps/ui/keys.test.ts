@@ -93,3 +93,17 @@ test("the API explorer offers no form for a KV v1 secret", { skip }, async () =>
   await page().getByRole("button", { name: "Delete" }).waitFor();
   assert.equal(await page().getByRole("button", { name: "Change", exact: true }).count(), 0);
 });
+
+test("a completed rekey verification shows its response", { skip }, async () => {
+  let isComplete = false;
+  await page().route("**/v1/**/rekey/verify", (route) => {
+    if (isComplete) return route.fulfill({ status: 400, json: { errors: ["no rekey configuration found"] } });
+    isComplete = route.request().method() === "POST";
+    return route.fulfill({ json: isComplete ? { complete: true } : { started: true, nonce: "a" } });
+  });
+  await open("cluster/sys/rekey/verify");
+  await press("Run…");
+  await press("Send");
+  await agree("Run");
+  await shown("Complete", panel("Response"));
+});

@@ -169,7 +169,9 @@ function Stored(props: StoredProps) {
       stored={data}
       {...((data || isStored(path)) && !isOperation && { title: t.settings, action: t.save })}
       {...(data && { onCancel: () => setChanging(false) })}
-      onSent={({ status }) => {
+      onSent={({ status, data: { complete } }) => {
+        // Reading the status of a completed rekey fails, and the error would replace this response.
+        if (isOperation && complete === true) return;
         announceChange();
         setSaved(true);
         // Keeps the response on the screen.
