@@ -107,3 +107,9 @@ test("a completed rekey verification shows its response", { skip }, async () => 
   await agree("Run");
   await shown("Complete", panel("Response"));
 });
+
+test("the API explorer shows the keys of a KV v1 secret under their names", { skip }, async () => {
+  await put("kv/policy/firewall", { rules: "allow", policy: "strict" });
+  await open("tools/api/kv/policy/firewall");
+  await page().getByRole("button", { name: "Show rules" }).waitFor();
+});

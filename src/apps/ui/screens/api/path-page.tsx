@@ -93,6 +93,8 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
 }
 
 function Missing({ type, path, address = "" }: { type: string; path: ApiPath; address: string | undefined }) {
+  // It may be a folder, and an empty list says so itself.
+  if (!hasForm(type, path) && path.list !== undefined) return null;
   const text = hasForm(type, path) ? t.notThere : t.gone;
   return <Notice kind="plain">{fill(text, { name: address, path: address })}</Notice>;
 }
@@ -131,7 +133,10 @@ function Stored(props: StoredProps) {
   const [isSaved, setSaved] = useState(false);
   if (stored.value?.file)
     return <FileResponse name={path.template} file={stored.value.file} text={stored.value.text} />;
-  const data = stored.value && storedIn(stored.value, knownPart(path.template, values));
+  // The keys of a KV secret are user-defined, so they must not be mistaken for settings and renamed.
+  const data = isKv({ type })
+    ? stored.value?.data
+    : stored.value && storedIn(stored.value, knownPart(path.template, values));
   // Some objects are changed at another path: the path that creates keys does not accept their settings.
   const own = paths.find(({ template }) => template === `${path.template}/config`);
   const changing = data && own?.write !== undefined ? own : path;
