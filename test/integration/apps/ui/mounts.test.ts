@@ -201,4 +201,26 @@ test("clearing a TTL in the API explorer restores the default", { skip }, async 
   assert.equal((await data("sys/mounts"))["short/"].config.max_lease_ttl, 0);
 });
 
+test("a static role shows its next rotation after its schedule is saved", { skip }, async () => {
+  await put("sys/mounts/database", { type: "database" });
+  const role = { db_name: "shop", username: "app", rotation_schedule: "0 0 * * *" };
+  await using tab = await place.anotherPage();
+  // A real static role needs a database.
+  await tab.route("**/v1/**/static-roles/app", (route) => {
+    if (route.request().method() === "GET") return route.fulfill({ json: { data: role } });
+    Object.assign(role, route.request().postDataJSON());
+    return route.fulfill({ status: 204 });
+  });
+  await tab.goto(at("secrets/database/static-roles/app"));
+  await logIn(tab, "root");
+  const form = panel("Settings", tab);
+  await press("Change", form);
+  await form.locator("details").evaluateAll((all) => {
+    for (const one of all) one.setAttribute("open", "");
+  });
+  await fill(form, { rotation_schedule: "0 6 * * *" });
+  await press("Save", form);
+  await shown("Rotation schedule: 0 6 * * *", panel("Static credentials", tab));
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

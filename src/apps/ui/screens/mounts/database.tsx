@@ -10,7 +10,7 @@ import { confirmed } from "../../parts/confirm.tsx";
 import { May } from "../../parts/may.tsx";
 import { Failure, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
-import { announceChange, useAction, useLoaded } from "../../state/use-loaded.ts";
+import { announceChange, useAction, useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { agoText, fill, momentText, t } from "../../texts/texts.ts";
 import { LeaseLink } from "../api/response-view.tsx";
 import { ValuesView } from "../api/values-view.tsx";
@@ -61,12 +61,12 @@ export function DatabaseAccount({ mount, name }: PartProps) {
 
 export function StaticAccount({ mount, name }: PartProps) {
   const role = useLoaded(() => nextRotation(mount, name), [mount, name]);
+  useChanges(role.reload);
   const { isBusy, error, run } = useAction();
   const rotate = (): Promise<void> =>
     run(async () => {
       if (!(await confirmed(fill(t.rotateQuestion, { name }), t.rotateNow))) return;
       await send({ method: "POST", path: `${mount}rotate-role/${name}` });
-      role.reload();
       announceChange();
     });
   return (
