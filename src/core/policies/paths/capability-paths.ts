@@ -39,7 +39,6 @@ const accessorFields = { ...pathFields, accessor: text("The token's accessor.") 
 
 /** The limit of a request's path. */
 const MAX_PATH_LENGTH = 32 * 1024;
-/** The response repeats each path twice, and audit devices log them in plain text. */
 /** Each path may match rules of many policies. */
 const MAX_EXPLANATION_MIB = 8;
 
