@@ -138,6 +138,8 @@ function unknownMethod(rawPacket: Buffer): ParserError {
 }
 
 const TIMEOUT_MS = 2000;
+/** On an overloaded machine, an attempt can time out before its packet is read. */
+const ATTEMPTS = 15;
 const LINES = ["LIST /1", "GET /2", "LIST /3", "LIST /4"];
 
 let proof: Promise<void> | undefined;
@@ -152,6 +154,13 @@ export function proveListMethod(): Promise<void> {
 }
 
 async function prove(): Promise<void> {
+  let outcome = await selfTest();
+  for (let attempt = 1; attempt < ATTEMPTS && outcome === "timed out"; attempt++) outcome = await selfTest();
+  assert(outcome === "passed", `this Node.js version (${process.version}) cannot support the LIST method`);
+}
+
+async function selfTest(): Promise<"passed" | "failed" | "timed out"> {
+  let hasTimedOut = false;
   const seen: string[] = [];
   const server = createServer((incoming, outgoing) => {
     seen.push(`${incoming.method} ${incoming.url}`);
@@ -162,7 +171,10 @@ async function prove(): Promise<void> {
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const socket = connect((server.address() as AddressInfo).port, "127.0.0.1");
   await new Promise<void>((resolve) => {
-    socket.setTimeout(TIMEOUT_MS, () => socket.destroy());
+    socket.setTimeout(TIMEOUT_MS, () => {
+      hasTimedOut = true;
+      socket.destroy();
+    });
     socket.on("error", () => {});
     socket.on("close", () => resolve());
     socket.write(LINES.map((line) => `${line} HTTP/1.1\r\nHost: self\r\n\r\n`).join(""));
@@ -170,8 +182,6 @@ async function prove(): Promise<void> {
   });
   server.close();
   server.closeAllConnections();
-  assert(
-    seen.join() === LINES.join(),
-    `this Node.js version (${process.version}) cannot support the LIST method`,
-  );
+  if (seen.join() === LINES.join()) return "passed";
+  return hasTimedOut ? "timed out" : "failed";
 }
