@@ -3,31 +3,43 @@ import { readFile } from "node:fs/promises";
 import type { Socket } from "node:net";
 
 const ROOT = 0;
+/** The prefix of an IPv4 address in the IPv6 table, where Java's connections appear. */
+const MAPPED = "0000000000000000FFFF0000";
+
+/** The server's side of an IPv4 connection. */
+type Endpoints = Pick<Socket, "remoteAddress" | "remotePort" | "localAddress" | "localPort">;
 
 /** Without /proc, all local users are accepted, as the manual states. */
-export async function isOfSameUser({
-  remotePort = 0,
-  localPort = 0,
-}: Pick<Socket, "remotePort" | "localPort">): Promise<boolean> {
+export async function isOfSameUser(socket: Endpoints): Promise<boolean> {
   const own = process.getuid?.();
-  const tables = await Promise.all(
-    ["tcp", "tcp6"].map((name) => readFile(`/proc/net/${name}`, "utf8").catch(() => "")),
-  );
+  const tables = await Promise.all(["tcp", "tcp6"].map(readTable));
   if (own === undefined || tables.every((table) => table === "")) return true;
-  const user = userOf(tables.join("\n"), { port: remotePort, peerPort: localPort });
+  const user = userOf(tables.join("\n"), socket);
   return user === own || user === ROOT;
 }
 
-/** Parses the connection table of proc_net_tcp(5): `0: 0100007F:1F90 0100007F:D2A4 01 … uid`. */
-export function userOf(
-  table: string,
-  { port, peerPort }: { port: number; peerPort: number },
-): number | undefined {
-  const hex = (value: number) => value.toString(16).toUpperCase().padStart(4, "0");
-  const [local, remote] = [`:${hex(port)}`, `:${hex(peerPort)}`];
+/** @returns "" only if there is no such table: another user can cause other errors, such as EMFILE */
+function readTable(name: string): Promise<string | undefined> {
+  return readFile(`/proc/net/${name}`, "utf8").catch((error: NodeJS.ErrnoException) =>
+    error.code === "ENOENT" ? "" : undefined,
+  );
+}
+
+/** Parses the table of proc_net_tcp(5): `0: 0100007F:1F90 0100007F:D2A4 01 … uid timeout inode`. */
+export function userOf(table: string, socket: Endpoints): number | undefined {
+  const peer = endpoint(socket.remoteAddress, socket.remotePort);
+  const own = endpoint(socket.localAddress, socket.localPort);
   for (const line of table.split("\n")) {
-    const [, from = "", to = "", , , , , user] = line.trim().split(/\s+/);
-    if (from.endsWith(local) && to.endsWith(remote)) return Number(user);
+    const [, from, to, , , , , user, , inode] = line.trim().split(/\s+/);
+    const isPeer = ["", MAPPED].some((prefix) => from === prefix + peer && to === prefix + own);
+    // A closed socket has no inode, and is listed as root's whoever opened it.
+    if (isPeer && inode !== "0") return Number(user);
   }
   return undefined;
+}
+
+/** The kernel prints an address in the host's byte order, which is little-endian on x64 and arm64. */
+function endpoint(address = "", port = 0): string {
+  const bytes = Uint8Array.from(address.split("."), Number).reverse();
+  return `${bytes.toHex()}:${port.toString(16).padStart(4, "0")}`.toUpperCase();
 }

@@ -1,5 +1,7 @@
 // What `broker run` gives to a program.
 import assert from "node:assert/strict";
+import files from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:net";
 import { test } from "node:test";
@@ -91,11 +93,39 @@ for (const hasTls of [false, true]) {
   });
 }
 
-test("a relay asks the system who is at the other end", async () => {
-  const table = `  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode
-   0: 0100007F:D2A4 0100007F:1F90 01 00000000:00000000 00:00000000 00000000  1000        0 322 1 0 100 0 0 10 0`;
-  assert.equal(userOf(table, { port: 0xd2a4, peerPort: 0x1f90 }), 1000);
-  assert.equal(userOf(table, { port: 0x1f90, peerPort: 0xd2a4 }), undefined);
+const endpoints = {
+  remoteAddress: "127.0.0.1",
+  remotePort: 0xd2a4,
+  localAddress: "127.0.0.1",
+  localPort: 0x1f90,
+};
+const row = (pair: string, user: number, inode: number): string =>
+  `   0: ${pair} 01 00000000:00000000 00:00000000 00000000  ${user}        0 ${inode} 1 0\n`;
+
+test("finds the owner of a connection by both addresses and ports", () => {
+  const others = row("0200007F:D2A4 0100007F:1F90", 1, 320) + row("0100007F:1F90 0100007F:D2A4", 2, 321);
+  assert.equal(userOf(others + row("0100007F:D2A4 0100007F:1F90", 1000, 322), endpoints), 1000);
+});
+
+test("finds the owner of an IPv6 socket that is connected over IPv4", () => {
+  const address = "0000000000000000FFFF00000100007F";
+  assert.equal(userOf(row(`${address}:D2A4 ${address}:1F90`, 1000, 322), endpoints), 1000);
+});
+
+test("a closed connection has no owner", () => {
+  assert.equal(userOf(row("0100007F:D2A4 0100007F:1F90", 0, 0), endpoints), undefined);
+});
+
+test("rejects a client if the connection table cannot be read", async (t) => {
+  const read = t.mock.method(files, "readFile", () => Promise.reject({ code: "EMFILE" }));
+  syncBuiltinESMExports();
+  const isAdmitted = await isOfSameUser(endpoints);
+  read.mock.restore();
+  syncBuiltinESMExports();
+  assert.equal(isAdmitted, false);
+});
+
+test("admits a client of the same user", async () => {
   const server = createServer();
   const own = new Promise<boolean>((resolve) =>
     server.once("connection", (socket) => void isOfSameUser(socket).then(resolve)),
