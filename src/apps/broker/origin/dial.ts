@@ -2,7 +2,7 @@
 import { request } from "node:http";
 import { connect, isIP, type LookupFunction } from "node:net";
 import type { Duplex } from "node:stream";
-import { connect as connectTls } from "node:tls";
+import { connect as connectTls, type SecureContext } from "node:tls";
 import { formatHostPort, withoutBrackets } from "#lib/base/host-port.ts";
 import { BrokerRejection } from "../broker-rejection.ts";
 
@@ -36,12 +36,12 @@ export function dial(target: Target, lookup: LookupFunction): Promise<Duplex> {
 export interface ProxyPlace {
   /** `http://user:password@host:port`, or https. */
   readonly url: string;
-  /** PEM CAs of a TLS proxy. Absent: the system's. */
-  readonly ca?: string | undefined;
+  /** The CAs of a TLS proxy. Absent: Node's. */
+  readonly secureContext?: SecureContext | undefined;
 }
 
 /** @throws BrokerRejection with the proxy's message */
-export function dialThrough({ url, ca }: ProxyPlace, target: Target): Promise<Duplex> {
+export function dialThrough({ url, secureContext }: ProxyPlace, target: Target): Promise<Duplex> {
   const { protocol, hostname, port, username, password } = new URL(url);
   const place = {
     host: withoutBrackets(hostname),
@@ -58,7 +58,7 @@ export function dialThrough({ url, ca }: ProxyPlace, target: Target): Promise<Du
       headers: { Host: formatHostPort(target), ...headers },
       timeout: TIMEOUT_MS,
       createConnection: () =>
-        protocol === "https:" ? connectTls({ ...place, ...named, ca }) : connect(place),
+        protocol === "https:" ? connectTls({ ...place, ...named, secureContext }) : connect(place),
     });
     const fail = (reason: string): void => {
       asking.destroy();

@@ -2,13 +2,15 @@
 import type { AddressInfo } from "node:net";
 import { createServer, type Server, type Socket } from "node:net";
 import { pipeline } from "node:stream";
+import { createSecureContext } from "node:tls";
+import { systemAuthorities } from "#lib/client/tls-settings.ts";
 import { listen } from "#lib/http/listen.ts";
 import { RELAY } from "../broker-proxy.ts";
-import { dialThrough, type ProxyPlace } from "../origin/dial.ts";
+import { dialThrough } from "../origin/dial.ts";
 
 export interface RelayOptions {
-  /** With the program's token. */
-  readonly proxy: ProxyPlace;
+  /** `url` includes the program's token. `ca` is PEM, trusted in addition to the system's CAs. */
+  readonly proxy: { readonly url: string; readonly ca: string };
   readonly admits: (socket: Socket) => Promise<boolean>;
   readonly onRejected: (reason: string) => void;
 }
@@ -25,6 +27,11 @@ export class Relay implements AsyncDisposable {
   }
 
   static async start({ proxy, admits, onRejected }: RelayOptions): Promise<Relay> {
+    const { url, ca } = proxy;
+    // One context serves all connections: loading the system's CAs takes milliseconds.
+    const secureContext = url.startsWith("https:")
+      ? createSecureContext({ ca: [...systemAuthorities(), ca] })
+      : undefined;
     const open = new Set<Socket>();
     const server = createServer({ noDelay: true, allowHalfOpen: true }, async (socket) => {
       open.add(socket);
@@ -33,7 +40,7 @@ export class Relay implements AsyncDisposable {
       socket.on("error", fail);
       try {
         if (!(await admits(socket))) throw new Error("the connection is from another user");
-        const tunnel = await dialThrough(proxy, RELAY);
+        const tunnel = await dialThrough({ url, secureContext }, RELAY);
         pipeline(socket, tunnel, () => {});
         pipeline(tunnel, socket, () => {});
       } catch (error) {

@@ -5,6 +5,7 @@ import { syncBuiltinESMExports } from "node:module";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:net";
 import { test } from "node:test";
+import { getCACertificates, setDefaultCACertificates } from "node:tls";
 import {
   hostsPastProxy,
   programEnvironment,
@@ -14,6 +15,7 @@ import { Relay } from "#apps/broker/program/relay.ts";
 import { isOfSameUser, userOf } from "#apps/broker/program/same-user.ts";
 import { type Api, BrokerLab, TOKEN } from "#test/broker/broker-lab.ts";
 import { PLACEHOLDER } from "#test/broker/fake-broker-cluster.ts";
+import { TestAuthority } from "#test/certificates/test-authority.ts";
 
 const access = { port: 4711, caFile: "/tmp/ca.pem", javaTrustStore: "/tmp/ca.jks" };
 const github = {
@@ -92,6 +94,21 @@ for (const hasTls of [false, true]) {
     assert.deepEqual([response.text, rejected], ["1", []]);
   });
 }
+
+test("an extra CA does not replace the system's for a shared proxy", async (t) => {
+  await using lab = await BrokerLab.start({ api: (_, outgoing) => void outgoing.end("ok"), hasTls: true });
+  const defaults = getCACertificates();
+  t.after(() => setDefaultCACertificates(defaults));
+  setDefaultCACertificates([lab.cluster.authority.own.pem]);
+  const extra = await TestAuthority.root("CN=extra");
+  await using relay = await Relay.start({
+    proxy: { url: `https://${TOKEN}@localhost:${lab.proxyPort}`, ca: extra.own.pem },
+    admits: isOfSameUser,
+    onRejected: () => {},
+  });
+  const headers = { authorization: `Bearer ${PLACEHOLDER}` };
+  assert.equal((await lab.request({ headers, proxyPort: relay.port, token: "" })).text, "ok");
+});
 
 const endpoints = {
   remoteAddress: "127.0.0.1",

@@ -47,7 +47,7 @@ const flags = {
     "URL of a shared proxy, such as http://host:8300. The default is to start a local proxy. Environment: VAULT_BROKER_PROXY.",
   ),
   "extra-ca-cert": textFlag(
-    "PEM file with CAs to trust in addition to the system's, for internal hosts or proxies.",
+    "PEM file with CAs to trust in addition to the system's, for internal hosts or a shared proxy.",
     { aliases: ["further-ca-cert"] },
   ),
   verbose: switchFlag("Print the requests that the proxy rejects."),
@@ -194,7 +194,7 @@ async function reachSharedProxy(
     throw new CliError(`Invalid proxy address "${address}": expected a URL such as http://host:8300`);
   url.username = token;
   const relay = await Relay.start({
-    proxy: { url: url.href, ca: furtherCa || undefined },
+    proxy: { url: url.href, ca: furtherCa },
     admits: isOfSameUser,
     onRejected: (reason) => logger.warn("cannot use the proxy", { reason }),
   });
