@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -71,4 +72,21 @@ test("speaking TLS to a plain server says so", async () => {
   await using vault = await FakeVault.start(() => ({}));
   using client = new VaultClient({ address: `https://127.0.0.1:${vault.port}`, retries: 0 });
   await assert.rejects(client.read("a"), /server gave HTTP response to HTTPS client/);
+});
+
+// Node describes the server's whole chain after each handshake. Node 26.10 crashes on this curve.
+test("Node can describe a certificate with a Brainpool key", () => {
+  const pem = `-----BEGIN CERTIFICATE-----
+MIIBdDCCARqgAwIBAgIUSYkpDUNdNMsKYkcakoJeHlJcElYwCgYIKoZIzj0EAwIw
+DzENMAsGA1UEAwwEQlBDQTAeFw0yNjEyMjkwMDQyMDhaFw0yNzAxMDEwMDQyMDha
+MA8xDTALBgNVBAMMBEJQQ0EwWjAUBgcqhkjOPQIBBgkrJAMDAggBAQcDQgAEAjeE
+r6eOubm+TeG2nSHSdn8HtgXdW/9J97RGY/tiwMps/zP2NRlPl6u7L375rIabXh7R
+zbT6kybXceP7nZlA1aNTMFEwHQYDVR0OBBYEFFMaHGF/8kctqRVZjZ6wF0TigvTI
+MB8GA1UdIwQYMBaAFFMaHGF/8kctqRVZjZ6wF0TigvTIMA8GA1UdEwEB/wQFMAMB
+Af8wCgYIKoZIzj0EAwIDSAAwRQIhAIOnm+sh5+q8a5BRehrlcEXEhW16lVKYAPrc
+nHHmu2DOAiACnUZ+UrnrG0g2wMr6630k5fMQ6qmumcV9zg3S9SGxgA==
+-----END CERTIFICATE-----`;
+  const script = "new crypto.X509Certificate(fs.readFileSync(0)).toLegacyObject().asn1Curve";
+  const curve = execFileSync(process.execPath, ["-p", script], { input: pem, encoding: "utf8" });
+  assert.equal(curve.trim(), "brainpoolP256r1");
 });

@@ -1,5 +1,11 @@
 import assert from "node:assert/strict";
-import { createPublicKey, generateKeyPairSync, type KeyObject, type X509Certificate } from "node:crypto";
+import {
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  type KeyObject,
+  type X509Certificate,
+} from "node:crypto";
 import { test } from "node:test";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { plainJwk } from "#lib/crypto/jws.ts";
@@ -55,4 +61,12 @@ test("reads a private key after an invalid public key has left an OpenSSL error"
   const pointAtInfinity = Uint8Array.fromHex("3019301306072a8648ce3d020106082a8648ce3d03010703020000");
   assert.throws(() => AsymmetricKey.ofPublic(pointAtInfinity).publicJwk());
   assert.ok(AsymmetricKey.ofSecret(secret).isPrivate);
+});
+
+// With Node 26.10, the error remains and closes the next TLS connection that the thread reads.
+test("an invalid public key leaves no OpenSSL error behind", () => {
+  const secret = generateKeyPairSync("ed25519").privateKey.export({ format: "pem", type: "pkcs8" });
+  const pointAtInfinity = Uint8Array.fromHex("3019301306072a8648ce3d020106082a8648ce3d03010703020000");
+  assert.throws(() => AsymmetricKey.ofPublic(pointAtInfinity).publicJwk());
+  assert.doesNotThrow(() => createPrivateKey(secret));
 });
