@@ -8,7 +8,7 @@ import {
   type RoleTokens,
   TOKEN_FIELDS,
 } from "#sdk/framework/token-settings.ts";
-import { textList } from "#sdk/logical/fields/collections.ts";
+import { textList, urlList } from "#sdk/logical/fields/collections.ts";
 import { type FieldValues, holdingPem, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -34,7 +34,7 @@ export const CONSTRAINT_FIELDS = {
 export const OCSP_FIELDS = {
   ocsp_enabled: narrowing(boolean("Check the certificate with OCSP at each login and renewal.")),
   ocsp_ca_certificates: holdingPem(text("PEM of additional CAs that sign OCSP responses.")),
-  ocsp_servers_override: textList("OCSP servers to use instead of those in certificates."),
+  ocsp_servers_override: urlList("OCSP servers to use instead of those in certificates."),
   ocsp_fail_open: boolean("Allow logins if no OCSP server responds."),
   ocsp_query_all_servers: boolean("All OCSP servers must agree."),
   ocsp_max_retries: integer("Number of retries if an OCSP server does not respond. Default: 4."),

@@ -1,5 +1,6 @@
 // auth/<mount>/config: the trusted provider. A write replaces all of it, as in Vault.
 
+import { limitInternationalHosts } from "#lib/base/international-hosts.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { type KeySetPlace, requirePublicKeys, SIGNATURE_ALGORITHMS } from "#sdk/framework/jwt/key-set.ts";
@@ -159,6 +160,7 @@ function responseOf(fields: Given): Pick<JwtConfig, "responseMode" | "responseTy
 
 function pairsIn({ jwks_pairs: pairs = [] }: Given): KeySetPlace[] {
   if (pairs.length > MAX_PAIRS) throwInvalid(`jwks_pairs: at most ${MAX_PAIRS}`);
+  limitInternationalHosts(pairs.flatMap(({ jwks_url: url }) => (typeof url === "string" ? url : [])));
   return pairs.map(({ jwks_url: url = "", jwks_ca_pem: caPem = "", ...others }) => {
     const isPair = typeof url === "string" && typeof caPem === "string" && Object.keys(others).length === 0;
     if (!isPair || url === "")

@@ -17,7 +17,7 @@ import {
   TOKEN_FIELDS,
   tokensAfter,
 } from "#sdk/framework/token-settings.ts";
-import { object, textList, textMap } from "#sdk/logical/fields/collections.ts";
+import { object, textList, textMap, urlList } from "#sdk/logical/fields/collections.ts";
 import { type Field, type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -52,7 +52,7 @@ export const leewaySettings = settingsOf(leewayFields);
 const browserFields = {
   allowed_redirect_uris: setting(
     "allowedRedirectUris",
-    narrowing(textList("Allowed redirect URIs after a login. With a loopback host, any port is allowed.")),
+    narrowing(urlList("Allowed redirect URIs after a login. With a loopback host, any port is allowed.")),
   ),
   oidc_scopes: setting("scopes", textList('Scopes to request in addition to "openid".')),
   max_age: setting(

@@ -1,4 +1,5 @@
 // auth/<mount>/oidc/auth_url: where the user's browser begins a login.
+import { limitInternationalHosts } from "#lib/base/international-hosts.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
@@ -55,6 +56,7 @@ async function beginLogin(jwt: Jwt, call: ReadCall<typeof authUrlFields>): Promi
     return { data: { ...device.shown, state: sealState(config, state) } };
   }
   if (wanted === "") throwInvalid("missing redirect_uri");
+  limitInternationalHosts([wanted]);
   const { uri, namespace } = config.isNamespaceInState
     ? withoutNamespace(wanted)
     : { uri: wanted, namespace: "" };

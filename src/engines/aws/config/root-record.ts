@@ -2,7 +2,7 @@
 import { ROLE_IDENTITY_FIELDS, type RoleIdentity } from "#integrations/clouds/aws/role-identity.ts";
 import { NO_ROTATION, ROTATION_FIELDS, type RotationSchedule } from "#sdk/framework/rotation-schedule.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
-import { textList } from "#sdk/logical/fields/collections.ts";
+import { textList, urlList } from "#sdk/logical/fields/collections.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -20,7 +20,7 @@ export const fields = {
   iam_endpoint: setting("iamEndpoint", text("IAM endpoint URL. Default: the regional endpoint.")),
   sts_endpoint: setting("stsEndpoint", text("STS endpoint URL. Default: the regional endpoint.")),
   sts_region: setting("stsRegion", text("Region of STS, if it is not `region`.")),
-  sts_fallback_endpoints: textList("STS endpoints to try in order if sts_endpoint is unreachable."),
+  sts_fallback_endpoints: urlList("STS endpoints to try in order if sts_endpoint is unreachable."),
   sts_fallback_regions: textList("Region of each URL in sts_fallback_endpoints."),
   username_template: setting("usernameTemplate", text("Template for the names of users and sessions."), {
     first: DEFAULT_NAMES,

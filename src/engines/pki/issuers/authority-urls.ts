@@ -1,7 +1,7 @@
 // The issuer, CRL and OCSP URLs in certificates.
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { firstValues } from "#sdk/framework/setting.ts";
-import { textList } from "#sdk/logical/fields/collections.ts";
+import { urlList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -17,10 +17,10 @@ export interface ClusterSettings {
 }
 
 export const urlFields = {
-  issuing_certificates: textList("Issuing certificate (AIA) URLs."),
-  crl_distribution_points: textList("CRL distribution point URLs."),
-  delta_crl_distribution_points: textList("Delta CRL distribution point URLs."),
-  ocsp_servers: textList("OCSP responder URLs."),
+  issuing_certificates: urlList("Issuing certificate (AIA) URLs."),
+  crl_distribution_points: urlList("CRL distribution point URLs."),
+  delta_crl_distribution_points: urlList("Delta CRL distribution point URLs."),
+  ocsp_servers: urlList("OCSP responder URLs."),
 };
 /** As the API shows them. */
 export interface UrlSettings extends Required<FieldValues<typeof urlFields>> {

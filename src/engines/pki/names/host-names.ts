@@ -10,6 +10,8 @@ const ASCII = /^[\x00-\x7f]*$/;
 
 /** `undefined`: no host can have this name. */
 export function asciiHostName(name: string): string | undefined {
+  // The conversion takes quadratic time.
+  if (name.length > MAX_LENGTH) return undefined;
   const ascii = ASCII.test(name) ? name : domainToASCII(name);
   return isHostName(ascii) ? ascii : undefined;
 }

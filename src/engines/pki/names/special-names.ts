@@ -1,4 +1,5 @@
 // Rules of a role for names that are neither hosts nor email addresses.
+import { limitInternationalHosts } from "#lib/base/international-hosts.ts";
 import { MatchBudget } from "#lib/base/match-budget.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { OtherName } from "#lib/crypto/x509/general-names.ts";
@@ -18,6 +19,7 @@ export function requireAddresses(request: NameRules, addresses: readonly Uint8Ar
 }
 
 export function requireUris(request: NameRules, uris: readonly string[]): void {
+  limitInternationalHosts(uris);
   const allowed = filledList(request, "allowed_uri_sans");
   const budget = new MatchBudget("the role's allowed_uri_sans");
   for (const [at, uri] of uris.entries()) {

@@ -1,4 +1,5 @@
 import { utf8 } from "#lib/base/bytes.ts";
+import { limitInternationalHosts } from "#lib/base/international-hosts.ts";
 import { type JsonObject, type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type Field, givesAnyRight } from "./field.ts";
@@ -21,6 +22,19 @@ const splitList = listOf({ ofText: itemsIn, ofItem: (item) => item.split(/[\r\n]
 /** A list of strings, or one string split by `itemsIn`. Items are trimmed and empty ones dropped. */
 export function textList(description: string): Field<readonly string[]> {
   return { ...splitList(description), isTextList: true };
+}
+
+/** A list whose items are parsed as URLs. */
+export function urlList(description: string): Field<readonly string[]> {
+  const list = textList(description);
+  return {
+    ...list,
+    parse(parameter) {
+      const urls = list.parse(parameter);
+      limitInternationalHosts(urls ?? []);
+      return urls;
+    },
+  };
 }
 
 /** Splits only between blocks, since the text around a certificate may contain commas. */

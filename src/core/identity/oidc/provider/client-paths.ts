@@ -2,7 +2,7 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
-import { nameList, textList } from "#sdk/logical/fields/collections.ts";
+import { nameList, urlList } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
@@ -17,7 +17,7 @@ const TYPES = ["confidential", "public"];
 const FIELDS = {
   name: text("Name."),
   key: text('Name of the key that signs its tokens. Default: "default". Cannot be changed later.'),
-  redirect_uris: allowing(textList("Allowed redirect URIs. For loopback addresses, any port is accepted.")),
+  redirect_uris: allowing(urlList("Allowed redirect URIs. For loopback addresses, any port is accepted.")),
   assignments: allowing(
     nameList("Names of assignments. Their members can log in; allow_all allows every entity."),
   ),

@@ -1,5 +1,7 @@
 // Couchbase local users, through the REST API (docs.couchbase.com/server/current/rest-api/rbac.html).
+
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
+import { limitInternationalHosts } from "#lib/base/international-hosts.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
 import { type ApiServer, isFound, unlessAbsent } from "#sdk/framework/server-api.ts";
@@ -64,6 +66,7 @@ function hostsIn(details: ConnectionDetails): string[] {
   if (details.tls === true && !written.startsWith("couchbases://")) {
     throwInvalid("hosts list must start with couchbases:// for TLS connection");
   }
+  limitInternationalHosts(written.split(","));
   return written.split(",").map((part) => {
     const [host = ""] = part
       .trim()

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { readFields } from "#core/model/read-fields.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { RawJson } from "#lib/base/json/raw-json.ts";
-import { integerList, object, pemList, textList, textMap } from "#sdk/logical/fields/collections.ts";
+import { integerList, object, pemList, textList, textMap, urlList } from "#sdk/logical/fields/collections.ts";
 
 const list = integerList("Numbers.");
 const parsed = (text: string) => list.parse(new RawJson(utf8(text)));
@@ -103,4 +103,20 @@ test("the lists of one request share a size limit", () => {
     () => readFields({ fields, parameters, captured: new Map() }),
     /country: list parameters exceed the limit of 4 MiB/,
   );
+});
+
+test("a list of URLs limits non-ASCII hosts", () => {
+  const host = "中".repeat(600);
+  for (const urls of [
+    `https://${host}`,
+    `https:\\\\${encodeURIComponent(host)}`,
+    `${host}:443`,
+    "https://中文.example,".repeat(2000),
+  ])
+    assert.throws(() => urlList("").parse(urls), /non-ASCII hosts in URLs exceed the limit/);
+});
+
+test("a list of URLs accepts international hosts with long paths", () => {
+  const url = `https://中文.example/${"%E4%B8%AD".repeat(600)}`;
+  assert.deepEqual(urlList("").parse(url), [url]);
 });
