@@ -314,8 +314,8 @@ function forwardedHeaders(
   // An empty header, usually from an unset shell variable, is no token.
   const hasToken = given.some(([name, value]) => CREDENTIALS.has(name) && value !== "");
   const own = ownToken === "always" || (ownToken === "without another" && !hasToken) ? token() : undefined;
-  if (own === undefined) return given;
   const others = given.filter(([name]) => !CREDENTIALS.has(name));
+  if (own === undefined) return ownToken === "always" ? others : given;
   return [...others, ["x-vault-token", own]];
 }
 

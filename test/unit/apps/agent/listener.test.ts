@@ -57,6 +57,14 @@ class Pod implements AsyncDisposable {
     return this.#agent.reload(this.#settings(more));
   }
 
+  /** An agent whose login fails. */
+  static async withoutLogin(more: (folder: string) => string): Promise<Pod> {
+    const rejectsLogin = (request: FakeRequest) => respond(request, "own-token");
+    const pod = new Pod(await FakeVault.start(rejectsLogin), more, "");
+    await until("its listener", () => existsSync(join(pod.folder, "api")) || undefined);
+    return pod;
+  }
+
   static async open(more: (folder: string) => string, ofLogin = ""): Promise<Pod> {
     const pod = new Pod(await FakeVault.start(answerer(), { upgrade: greet }), more, ofLogin);
     await until(
@@ -145,6 +153,7 @@ function respond({ url, method, headers, body }: FakeRequest, revokedToken: stri
   return { status, json: { url, method, token: headers["x-vault-token"], body, namespace } };
 }
 
+const FORCE = 'api_proxy { use_auto_auth_token = "force" }';
 const unix = (folder: string, name: string, more = ""): string =>
   `listener "unix" { address = "${folder}/${name}" ${more} }\n`;
 
@@ -365,4 +374,10 @@ test("the API proxy logs in again after its token is revoked", async () => {
   writeFileSync(join(pod.folder, "token"), "next-token");
   await pod.ask("api", { method: "POST", path: "/v1/auth/token/revoke-self" });
   await until("the next token", uses("next-token"));
+});
+
+test("force removes the client's token before the agent has logged in", async () => {
+  await using pod = await Pod.withoutLogin((at) => unix(at, "api") + FORCE);
+  const { text } = await pod.ask("api", { path: "/v1/a", headers: { "X-Vault-Token": "theirs" } });
+  assert.equal(JSON.parse(text).token, undefined);
 });
