@@ -21,6 +21,11 @@ function headerOf({ headers }: RelayedRequest, name: string): string {
   return headers.find(([known]) => known === name)?.[1] ?? "";
 }
 
+/** Other `Authorization` schemes carry other credentials, such as an OIDC client's secret. */
+export function isTokenHeader([name, value]: readonly [string, string]): boolean {
+  return name === "x-vault-token" || (name === "authorization" && /^bearer /i.test(value));
+}
+
 /** @returns "" for a request without a token */
 export function tokenOf(request: RelayedRequest): string {
   return headerOf(request, "x-vault-token") || headerOf(request, "authorization").replace(/^bearer /i, "");
@@ -30,7 +35,7 @@ export function cachedRequest(request: RelayedRequest): CachedRequest {
   const { method, target, headers, body } = request;
   const token = tokenOf(request);
   const others = headers
-    .filter(([name]) => name !== "x-vault-token" && name !== "authorization" && !WITHOUT_MEANING.has(name))
+    .filter((header) => !isTokenHeader(header) && !WITHOUT_MEANING.has(header[0]))
     .map(([name, value]) => `${name}:${value}`)
     .sort();
   const text = body === undefined ? "" : Buffer.from(body).toString("latin1");

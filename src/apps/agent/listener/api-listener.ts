@@ -24,7 +24,7 @@ import { readTlsFiles } from "#lib/http/tls-options.ts";
 import { tunnel, UPGRADE_HEADERS } from "#lib/http/tunnel.ts";
 import { giveAccess } from "#lib/http/unix-socket.ts";
 import type { TakeChannel } from "#lib/http/upgrade.ts";
-import { pathOf, tokenOf } from "../cache/cached-request.ts";
+import { isTokenHeader, pathOf, tokenOf } from "../cache/cached-request.ts";
 import type { ResponseCache } from "../cache/response-cache.ts";
 import type { OwnToken } from "../settings/forwarding.ts";
 import type { AgentListenerSettings } from "../settings/listener.ts";
@@ -303,8 +303,6 @@ interface ForwardingAccess {
   readonly namespace: (() => string | undefined) | undefined;
 }
 
-const CREDENTIALS = new Set(["x-vault-token", "authorization"]);
-
 /** @returns the headers for the server, with namespace and token as configured */
 function forwardedHeaders(
   headers: IncomingHttpHeaders,
@@ -312,9 +310,9 @@ function forwardedHeaders(
 ): [string, string][] {
   const given = within(namespace?.(), endToEndHeaders(headers));
   // An empty header, usually from an unset shell variable, is no token.
-  const hasToken = given.some(([name, value]) => CREDENTIALS.has(name) && value !== "");
+  const hasToken = given.some((header) => isTokenHeader(header) && header[1] !== "");
   const own = ownToken === "always" || (ownToken === "without another" && !hasToken) ? token() : undefined;
-  const others = given.filter(([name]) => !CREDENTIALS.has(name));
+  const others = given.filter((header) => !isTokenHeader(header));
   if (own === undefined) return ownToken === "always" ? others : given;
   return [...others, ["x-vault-token", own]];
 }

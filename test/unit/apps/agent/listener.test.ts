@@ -381,3 +381,10 @@ test("force removes the client's token before the agent has logged in", async ()
   const { text } = await pod.ask("api", { path: "/v1/a", headers: { "X-Vault-Token": "theirs" } });
   assert.equal(JSON.parse(text).token, undefined);
 });
+
+test("Basic authorization is forwarded along with the agent's token", async () => {
+  await using pod = await Pod.open((at) => `${unix(at, "api")} api_proxy { use_auto_auth_token = true }`);
+  await pod.ask("api", { path: "/v1/a", headers: { Authorization: "Basic YTpi" } });
+  const sent = pod.vault.requests.find(({ url }) => url === "/v1/a")?.headers;
+  assert.deepEqual([sent?.["x-vault-token"], sent?.authorization], ["own-token", "Basic YTpi"]);
+});
