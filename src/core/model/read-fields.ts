@@ -38,7 +38,7 @@ interface GivenFields {
 
 export function readFields(given: GivenFields): ReadFields {
   const { fields, parameters, captured, isPatch, anyCase, takesBounds, keepsOthers } = given;
-  limitLists(fields, parameters);
+  limitCollections(fields, parameters);
   // Only declared names reach the fields.
   const values: Record<string, unknown> = {};
   const others = new Map<string, Parameter>();
@@ -62,16 +62,18 @@ export function readFields(given: GivenFields): ReadFields {
   return { values, hasUnknown: unknown.length + shortened.length > 0, warnings };
 }
 
-const MAX_LISTS_MIB = 4;
+const MAX_COLLECTIONS_MIB = 4;
 
 /** Before parsing: handlers process every item before the storage rejects the record's size. */
-function limitLists(fields: Fields, parameters: GivenFields["parameters"]): void {
+function limitCollections(fields: Fields, parameters: GivenFields["parameters"]): void {
   let bytes = 0;
   for (const [name, parameter] of parameters) {
-    if (!fields[name]?.isTextList) continue;
+    if (!fields[name]?.isCollection) continue;
     bytes += parameter instanceof RawJson ? parameter.bytes.length : String(parameter).length;
-    if (bytes > MAX_LISTS_MIB * 2 ** 20)
-      throwInvalid(`${name}: list parameters exceed the limit of ${MAX_LISTS_MIB} MiB per request`);
+    if (bytes > MAX_COLLECTIONS_MIB * 2 ** 20)
+      throwInvalid(
+        `${name}: list and map parameters exceed the limit of ${MAX_COLLECTIONS_MIB} MiB per request`,
+      );
   }
 }
 

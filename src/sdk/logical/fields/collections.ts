@@ -17,12 +17,12 @@ export function itemsIn(text: string): string[] {
   return trimmed(text.split(SEPARATOR));
 }
 
-const splitList = listOf({ ofText: itemsIn, ofItem: (item) => item.split(/[\r\n]/) });
+function collection<T>(field: (description: string) => Field<T>): (description: string) => Field<T> {
+  return (description) => ({ ...field(description), isCollection: true });
+}
 
 /** A list of strings, or one string split by `itemsIn`. Items are trimmed and empty ones dropped. */
-export function textList(description: string): Field<readonly string[]> {
-  return { ...splitList(description), isTextList: true };
-}
+export const textList = collection(listOf({ ofText: itemsIn, ofItem: (item) => item.split(/[\r\n]/) }));
 
 /** A list whose items are parsed as URLs. */
 export function urlList(description: string): Field<readonly string[]> {
@@ -104,10 +104,12 @@ export function anyPolicies(description: string): Field<readonly string[]> {
 }
 
 /** A list of strings or one string, never split or trimmed (as for SQL statements). Drops empty ones. */
-export const wholeTexts = fieldOf<readonly string[]>("array", "a list of strings", (value) => {
-  const items = Array.isArray(value) ? value : value === null ? [] : [value];
-  return items.every(isText) ? items.map(String).filter((text) => text.trim() !== "") : undefined;
-});
+export const wholeTexts = collection(
+  fieldOf<readonly string[]>("array", "a list of strings", (value) => {
+    const items = Array.isArray(value) ? value : value === null ? [] : [value];
+    return items.every(isText) ? items.map(String).filter((text) => text.trim() !== "") : undefined;
+  }),
+);
 
 export const integerList = fieldOf<readonly number[]>("array", "a list of integers", (value) => {
   if (value === null) return [];
@@ -128,16 +130,18 @@ function integerOf(value: JsonValue): number | undefined {
 }
 
 /** A string map, a list of `name=value`, or one string with a pair on each line. */
-export const textMap = fieldOf<Readonly<Record<string, string>>>(
-  "object",
-  "a map of strings or a list of name=value pairs",
-  (sent) => {
-    const value = unpacked(sent);
-    if (value === null) return {};
-    if (Array.isArray(value)) return mapOfPairs(value);
-    if (typeof value === "string") return value === "" ? {} : mapOfPairs(pairsIn(value));
-    return typeof value === "object" ? mapOfMembers(value as JsonObject) : undefined;
-  },
+export const textMap = collection(
+  fieldOf<Readonly<Record<string, string>>>(
+    "object",
+    "a map of strings or a list of name=value pairs",
+    (sent) => {
+      const value = unpacked(sent);
+      if (value === null) return {};
+      if (Array.isArray(value)) return mapOfPairs(value);
+      if (typeof value === "string") return value === "" ? {} : mapOfPairs(pairsIn(value));
+      return typeof value === "object" ? mapOfMembers(value as JsonObject) : undefined;
+    },
+  ),
 );
 
 /** The CLI sends only strings, so an object may arrive as one: `extensions='{"permit-pty": ""}'`. */
@@ -186,12 +190,14 @@ function mapOfMembers(members: JsonObject): Record<string, string> | undefined {
   return map;
 }
 
-export const object = fieldOf("object", "an object", (sent) => {
-  const value = unpacked(sent);
-  // PHP encodes an empty map as an empty list.
-  if (value === null || (Array.isArray(value) && value.length === 0)) return {};
-  return isObject(value) ? value : undefined;
-});
+export const object = collection(
+  fieldOf("object", "an object", (sent) => {
+    const value = unpacked(sent);
+    // PHP encodes an empty map as an empty list.
+    if (value === null || (Array.isArray(value) && value.length === 0)) return {};
+    return isObject(value) ? value : undefined;
+  }),
+);
 
 function isObject(value: JsonValue): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof RawJson);

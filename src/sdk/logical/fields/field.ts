@@ -40,8 +40,8 @@ export interface Field<T> {
   isAllowList?: true;
   /** Contains certificates, CSRs or keys, which count toward the request's DER limits. */
   holdsPem?: true;
-  /** A list of names or other short strings, which counts toward the request's limit for such lists. */
-  isTextList?: true;
+  /** A list or map of settings, which counts toward the request's size limit for those. */
+  isCollection?: true;
   /** A comma-separated string. Policies check each item. */
   hasCommas?: true;
   /** A Vault parameter that is dropped with a warning; ignoring it widens no access. */

@@ -96,12 +96,12 @@ test("a map in one string cannot have more entries than the limit", () => {
   assert.equal(textMap("").parse(`a=${"b,\n".repeat(30_000)}`)?.a?.length, 89_999);
 });
 
-test("the lists of one request share a size limit", () => {
-  const fields = { ou: textList(""), country: textList("") };
+test("the lists and maps of one request share a size limit", () => {
+  const fields = { ou: textList(""), meta: textMap("") };
   const parameters = new Map(Object.keys(fields).map((name) => [name, "a".repeat(3 * 2 ** 20)]));
   assert.throws(
     () => readFields({ fields, parameters, captured: new Map() }),
-    /country: list parameters exceed the limit of 4 MiB/,
+    /meta: list and map parameters exceed the limit of 4 MiB/,
   );
 });
 
