@@ -65,12 +65,13 @@ function authorize(identity: Identity, call: AuthorizeCall): string | Rejection 
   if (challenge instanceof Rejection) return challenge;
   const authTimeSeconds = authTimeOf(call, identity.wallMs());
   if (authTimeSeconds instanceof Rejection) return authTimeSeconds;
+  const supported = new Set(provider.scopes);
   return issueCode(storage, {
     provider: name,
     clientId: client.clientId,
     redirectUri,
     entityId: user.entity.id,
-    scopes: requestedScopes(fields).filter((scope) => provider.scopes.includes(scope)),
+    scopes: requestedScopes(fields).filter((scope) => supported.has(scope)),
     nonce,
     ...(authTimeSeconds !== undefined && { authTimeSeconds }),
     ...(challenge && { challenge }),
