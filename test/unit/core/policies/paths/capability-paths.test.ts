@@ -159,6 +159,6 @@ test("the total length of the paths is limited", async () => {
   const paths = Array.from({ length: 140 }, (_, at) => `${"a".repeat(30_000)}${at}`);
   await assert.rejects(
     ask("capabilities-self", { paths }),
-    invalid("paths: list parameters exceed the limit of 4 MiB per request"),
+    invalid("paths: list and map parameters exceed the limit of 4 MiB per request"),
   );
 });
