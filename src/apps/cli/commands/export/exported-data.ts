@@ -1,5 +1,5 @@
 // Everything that can be written to another server through its API: policies, and mounts with their content.
-import { isJsonObject, type JsonObject } from "#lib/client/json-text.ts";
+import { isJsonObject, type JsonObject, objectOf } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { readCertificate } from "#lib/crypto/x509/certificate.ts";
@@ -46,22 +46,41 @@ async function* policies({ source, target }: Servers): AsyncGenerator<ExportItem
   for (const name of await namesAt(source, "sys/policies/acl")) {
     if (name === "root") continue;
     const path = `sys/policies/acl/${name}`;
-    const { policy = "" } = dataOf(await source.read(path));
-    const other = present.has(name) ? dataOf(await target.read(path)).policy : undefined;
-    if (other === policy) continue;
+    const policy = policyParameters(dataOf(await source.read(path)));
+    const other = present.has(name) ? dataOf(await target.read(path)) : undefined;
+    if (other && isSamePolicy(policy, other)) continue;
     const item = { kind: "policies", what: `the policy ${name}` };
     const reason =
       name === "default"
         ? "each server has its own default policy"
-        : await features.reasonAgainstPolicy(String(policy));
+        : await features.reasonAgainstPolicy(policy);
     if (reason) yield { ...item, reason };
     else
       yield {
         ...item,
-        ...(other !== undefined && { replaces: "different rules" }),
-        writes: [put(path, { policy })],
+        ...(other !== undefined && {
+          replaces: other.policy === policy.policy ? "different settings" : "different rules",
+        }),
+        writes: [put(path, policy)],
       };
   }
+}
+
+const SLASHES = "allow_slashes_in_identity_templates";
+
+function policyParameters({ policy = "", expiration, [SLASHES]: allowsSlashes }: JsonObject): JsonObject {
+  return {
+    policy,
+    ...(typeof expiration === "string" && { expiration }),
+    ...(allowsSlashes === true && { [SLASHES]: true }),
+  };
+}
+
+function isSamePolicy(policy: JsonObject, there: JsonObject): boolean {
+  const expiryOf = ({ expiration }: JsonObject): number => Date.parse(String(expiration)) || 0;
+  // Vault has no setting for slashes.
+  const hasSameSlashes = there[SLASHES] === undefined || there[SLASHES] === (policy[SLASHES] ?? false);
+  return there.policy === policy.policy && expiryOf(there) === expiryOf(policy) && hasSameSlashes;
 }
 
 interface Mounts {
@@ -87,14 +106,25 @@ async function* mountData(
     return;
   }
   const { type = "", description = "", options = null } = mount;
+  const config = leaseTtlsOf(mount);
   if (isNew)
     yield {
       ...item,
       writes: [
-        { method: "POST", path: `sys/mounts/${path.slice(0, -1)}`, json: { type, description, options } },
+        {
+          method: "POST",
+          path: `sys/mounts/${path.slice(0, -1)}`,
+          json: { type, description, options, config },
+        },
       ],
     };
   yield* exporter({ source, target, path, isNew });
+}
+
+function leaseTtlsOf(mount: JsonObject): JsonObject {
+  const config = objectOf(mount.config);
+  const names = ["default_lease_ttl", "max_lease_ttl"].filter((name) => config[name]);
+  return Object.fromEntries(names.map((name) => [name, `${config[name]}s`]));
 }
 
 function kindOf({ type, options }: JsonObject): string {
@@ -153,17 +183,18 @@ async function backupOf(source: VaultClient, path: string, name: string): Promis
 
 async function* certificates({ source, target, path, isNew }: ExportRoute): AsyncGenerator<ExportItem> {
   const features = new TargetFeatures(target);
-  const outcome = async (keyType: string, write: TargetWrite) => {
-    const reason = await features.reasonAgainstKey(keyType);
-    return reason ? { reason } : { writes: [write] };
-  };
+  const outcome = (reason: string | undefined, write: TargetWrite) =>
+    reason ? { reason } : { writes: [write] };
   for (const id of await namesAt(source, `${path}issuers`)) {
     const issuer: JsonObject = dataOf(await source.read(`${path}issuer/${id}`));
     const pem_bundle = String(issuer.certificate ?? "");
     yield {
       kind: "issuer certificates",
       what: `the issuer ${path}${id}`,
-      ...(await outcome(keyTypeOf(pem_bundle), put(`${path}issuers/import/cert`, { pem_bundle }))),
+      ...outcome(
+        await features.reasonAgainstKey(keyTypeOf(pem_bundle)),
+        put(`${path}issuers/import/cert`, { pem_bundle }),
+      ),
     };
     if (issuer.key_id)
       yield {
@@ -178,12 +209,13 @@ async function* certificates({ source, target, path, isNew }: ExportRoute): Asyn
     const there = present.has(name) ? dataOf(await target.read(`${path}roles/${name}`)) : undefined;
     // Issuer IDs differ between the servers.
     const copied = { ...role, issuer_ref: there?.issuer_ref ?? "default" };
-    if (there && hasSameSettings(copied, there)) continue;
+    const reason = await features.reasonAgainstRole(role);
+    if (!reason && there && hasSameSettings(copied, there)) continue;
     yield {
       kind: "certificate roles",
       what: `the role ${path}${name}`,
       ...(there && { replaces: "different settings" }),
-      ...(await outcome(String(role.key_type), put(`${path}roles/${name}`, copied))),
+      ...outcome(reason, put(`${path}roles/${name}`, copied)),
     };
   }
 }

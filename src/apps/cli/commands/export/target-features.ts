@@ -3,12 +3,13 @@
 // broken key, and Vault Community Edition accepts a control group without enforcing it.
 import { HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
+import type { JsonObject } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { dataOf } from "./export-item.ts";
 
 interface Product {
   readonly name: string;
-  /** Key types, and the capabilities and keys of policy rules. */
+  /** Key types, fields of policies and roles, and the capabilities and keys of policy rules. */
   readonly lacks: readonly string[];
 }
 
@@ -20,6 +21,8 @@ const ANY_NODE = [
 
 const FILTER = "list_scan_response_keys_filter_path";
 const FILTER_WITHOUT_LIST = `${FILTER} without the list capability`;
+/** Role fields and their least restrictive values. A target that lacks a field ignores it. */
+const ROLE_LIMITS = { allowed_ip_sans_cidr: "", not_after_bound: "permit", serial_number_source: "json-csr" };
 const LIST_RULES = [FILTER, "pagination_limit"];
 const ADDED_IN_COFFER_0_2 = ["ML-DSA", "control_group", ...LIST_RULES];
 const ADDED_IN_OPENBAO_2_7 = ["ML-DSA"];
@@ -31,8 +34,17 @@ const NOT_IN_OPENBAO = [
   "subscribe_event_types",
   "control_group",
   FILTER_WITHOUT_LIST,
+  "serial_number_source",
 ];
-const NOT_IN_VAULT = ["ML-DSA", "xchacha20-poly1305", "scan", ...LIST_RULES];
+const NOT_IN_VAULT = [
+  "ML-DSA",
+  "xchacha20-poly1305",
+  "scan",
+  ...LIST_RULES,
+  "expiration",
+  "allowed_ip_sans_cidr",
+  "not_after_bound",
+];
 const NOT_EVERYWHERE = new Set([...ADDED_IN_COFFER_0_2, ...NOT_IN_OPENBAO, ...NOT_IN_VAULT]);
 
 export class TargetFeatures {
@@ -50,8 +62,19 @@ export class TargetFeatures {
   }
 
   /** @returns why the target cannot take the policy; `undefined`: it can */
-  async reasonAgainstPolicy(text: string): Promise<string | undefined> {
-    const missing = await this.#missing(featuresOf(text));
+  reasonAgainstPolicy({ policy = "", expiration }: JsonObject): Promise<string | undefined> {
+    return this.#reasonAgainst([...featuresOf(String(policy)), ...(expiration ? ["expiration"] : [])]);
+  }
+
+  /** @returns why the target cannot enforce the PKI role; `undefined`: it can */
+  async reasonAgainstRole(role: JsonObject): Promise<string | undefined> {
+    const limits = Object.entries(ROLE_LIMITS).filter(([name, open]) => String(role[name] ?? open) !== open);
+    const reason = await this.reasonAgainstKey(String(role.key_type));
+    return reason ?? (await this.#reasonAgainst(limits.map(([name]) => name)));
+  }
+
+  async #reasonAgainst(features: readonly string[]): Promise<string | undefined> {
+    const missing = await this.#missing(features);
     return missing && `${missing.name} does not support Coffer's ${missing.lacks.join(", ")}`;
   }
 

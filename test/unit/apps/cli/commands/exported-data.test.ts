@@ -205,3 +205,41 @@ test("export resumes a secret whose newest version is deleted", async () => {
   const [item] = await exportOfExistingMount(secretWith(3, undefined), secretWith(0, undefined));
   assert.equal(item?.earlierVersions, 2);
 });
+
+const VAULT = { "sys/health": { version: "2.0.1", enterprise: false } };
+const TEMPORARY = { policy: 'path "a" { capabilities = ["read"] }', expiration: "2099-01-01T00:00:00.000Z" };
+
+function exportOfPolicy(policy: object, there: Readonly<Record<string, object>>): Promise<ExportItem[]> {
+  const names = { "sys/policies/acl": { keys: ["p"] } };
+  const source = serverWith({ ...names, "sys/policies/acl/p": policy });
+  return Array.fromAsync(exportedData({ source, target: serverWith({ ...names, ...there }) }, []));
+}
+
+test("export writes a policy's settings even if the target has the same rules", async () => {
+  const json = { ...TEMPORARY, allow_slashes_in_identity_templates: true };
+  const there = { "sys/health": { version: "2.7.2" }, "sys/policies/acl/p": { policy: json.policy } };
+  const [item] = await exportOfPolicy(json, there);
+  assert.deepEqual(item?.writes, [{ method: "PUT", path: "sys/policies/acl/p", json }]);
+});
+
+test("export skips an expiring policy that would be permanent on the target", async () => {
+  const [item] = await exportOfPolicy(TEMPORARY, VAULT);
+  assert.match(item?.reason ?? "", /does not support Coffer's expiration/);
+});
+
+test("export skips a PKI role whose restrictions the target would ignore", async () => {
+  const source = serverWith({
+    "sys/mounts": { "pki/": { type: "pki" } },
+    "pki/roles": { keys: ["web"] },
+    "pki/roles/web": { allowed_ip_sans_cidr: ["10.0.0.0/8"], not_after_bound: "forbid" },
+  });
+  const items = await Array.fromAsync(exportedData({ source, target: serverWith(VAULT) }, []));
+  assert.match(items.at(-1)?.reason ?? "", /allowed_ip_sans_cidr, not_after_bound/);
+});
+
+test("export keeps the maximum lease TTL of a mount that it enables", async () => {
+  const source = serverWith({ "sys/mounts": { "pki/": { type: "pki", config: { max_lease_ttl: 60 } } } });
+  const [item] = await Array.fromAsync(exportedData({ source, target: serverWith({}) }, []));
+  assert.ok(Array.isArray(item?.writes));
+  assert.deepEqual(item.writes[0].json.config, { max_lease_ttl: "60s" });
+});
