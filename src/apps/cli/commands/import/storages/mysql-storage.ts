@@ -1,6 +1,6 @@
 // `storage "mysql"`: https://developer.hashicorp.com/vault/docs/configuration/storage/mysql
 import { connect } from "node:net";
-import type { Connection, RowDataPacket } from "mysql2/promise";
+import type { Connection, QueryOptions, RowDataPacket } from "mysql2/promise";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { MYSQL_OPTIONS, namedForMysql } from "#lib/base/mysql-driver.ts";
 import { trustAnchors } from "#lib/base/trust-anchors.ts";
@@ -12,17 +12,21 @@ interface Row extends RowDataPacket {
   readonly vault_value: Uint8Array;
 }
 
+/** A table lock would otherwise block a query indefinitely. */
+const QUERY_TIMEOUT_MS = 45_000;
+
 /** Reads a consistent snapshot. */
 export async function* mysqlEntries({ settings }: StorageAccess): AsyncGenerator<VaultEntry> {
   const table = [settings.get("database") ?? "vault", settings.get("table") ?? "vault"].map(quoted).join(".");
   const connection = await open(settings);
+  const timed = (sql: string): QueryOptions => ({ sql, timeout: QUERY_TIMEOUT_MS });
   try {
-    await connection.query("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ");
-    await connection.query("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");
+    await connection.query(timed("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ"));
+    await connection.query(timed("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY"));
     const text = `SELECT vault_key, vault_value FROM ${table} WHERE vault_key > ? ORDER BY vault_key LIMIT ${PAGE_ENTRIES}`;
     let last: Uint8Array | undefined = Buffer.alloc(0);
     while (last) {
-      const [rows]: [Row[], unknown] = await connection.query<Row[]>(text, [last]);
+      const [rows]: [Row[], unknown] = await connection.query<Row[]>(timed(text), [last]);
       for (const row of rows) yield { key: utf8Text(row.vault_key), value: row.vault_value };
       last = rows.at(-1)?.vault_key;
     }
