@@ -79,7 +79,10 @@ export async function findStorage(
     return await findSource(path ?? "");
   }
   const read = Object.hasOwn(STORAGES, type) ? STORAGES[type] : undefined;
-  if (read) return { ...entries(() => notEmpty(read({ ...access, settings }))), storageType: type };
+  if (read) {
+    const source = entries(() => notEmpty(read({ ...access, settings })));
+    return { ...source, storageType: type, data: () => withKeepalives(source.data()) };
+  }
   const known = [...Object.keys(STORAGES), "raft", "file"].join(", ");
   throw new CliError(
     `The storage "${type}" cannot be read, only ${known}: copy it into one of these with \`vault operator migrate\``,
@@ -120,6 +123,33 @@ async function* inParts(found: AsyncIterable<VaultEntry>): AsyncGenerator<Uint8A
     held = 0;
   }
   yield concatBytes(...parts);
+}
+
+/** Well below the default `http_read_timeout`, which limits the cluster's wait for each chunk. */
+const KEEPALIVE_MS = 5000;
+/** Imports ignore the old server's leader lock. */
+const KEEPALIVE: VaultEntry = { key: "core/lock", value: Uint8Array.of(0) };
+
+/**
+ * Keeps the upload open while a storage backend is throttled or slow. Each backend has its own deadlines.
+ * @param parts each ends with a complete entry
+ */
+export async function* withKeepalives(parts: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const iterator = parts[Symbol.asyncIterator]();
+  let next: Promise<IteratorResult<Uint8Array>> | undefined;
+  try {
+    for (;;) {
+      next ??= iterator.next();
+      const silence = Promise.withResolvers<undefined>();
+      const timer = setTimeout(() => silence.resolve(undefined), KEEPALIVE_MS);
+      const result = await Promise.race([next, silence.promise]).finally(() => clearTimeout(timer));
+      if (result?.done) return;
+      if (result) next = undefined;
+      yield result ? result.value : encodeEntry(KEEPALIVE);
+    }
+  } finally {
+    await iterator.return?.();
+  }
 }
 
 /** `storage "file"`: one file per entry, named `_…`, and one directory per key segment. */

@@ -9,6 +9,7 @@ import {
 } from "#integrations/clouds/aws/aws-request.ts";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
 import { DYNAMODB_STORAGE, readDynamodb } from "#physical/dynamodb/dynamodb-settings.ts";
+import { ListingProgress } from "#physical/objects/listing.ts";
 import { withLostSlash } from "#sdk/vault-format/lost-slash.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { CloudService } from "./cloud-service.ts";
@@ -42,6 +43,7 @@ export async function* dynamodbEntries(access: StorageAccess): AsyncGenerator<Va
     "Content-Type": "application/x-amz-json-1.0",
     "X-Amz-Target": "DynamoDB_20120810.Scan",
   };
+  const progress = new ListingProgress("DynamoDB");
   let ExclusiveStartKey: object | undefined;
   do {
     const input = JSON.stringify({ TableName: table, ConsistentRead: true, ExclusiveStartKey });
@@ -60,6 +62,7 @@ export async function* dynamodbEntries(access: StorageAccess): AsyncGenerator<Va
       }
     }
     ExclusiveStartKey = page.LastEvaluatedKey;
+    if (ExclusiveStartKey) progress.follow(JSON.stringify(ExclusiveStartKey), page.Items?.length ?? 0);
   } while (ExclusiveStartKey);
 }
 
