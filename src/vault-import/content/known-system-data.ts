@@ -7,8 +7,8 @@ export const SYSTEM_RECORDS = `core/mounts core/mounts/ core/local-mounts core/l
   core/keyring core/canary-keyring core/master core/root-key core/shamir-kek core/hsm/ core/upgrade/
   core/seal-config core/seal-gen-info core/seal-initialization-flag core/recovery-config core/recovery-key
   core/recovery-seal-config core/recovery-keys-backup core/unseal-keys-backup core/cluster/ core/leader/ core/lock
-  core/initialize-lock core/migration core/status/ core/versions/ core/index-header-hmac-key core/sscGenCounter/
-  core/autoloaded-license core/license core/replication/
+  core/lock/ core/initialize-lock core/migration core/status/ core/versions/ core/index-header-hmac-key
+  core/sscGenCounter/ core/autoloaded-license core/license core/replication/
   sys/token/ sys/expire/ sys/policy/ sys/policy-egp/ sys/policy-rgp/ sys/password_policy/ sys/login-mfa/method/
   sys/login-mfa/enforcement/ sys/mfa/totpkeys/ sys/quotas/config sys/quotas/rate-limit/ sys/quotas/lease-count/
   sys/quotas/default_rate_limit_exempt_paths_toggle sys/config/cors sys/audited-headers-config/ sys/uiconfig
