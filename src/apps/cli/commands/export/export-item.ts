@@ -1,4 +1,5 @@
 // The items of an export. They are processed one at a time, so memory does not grow with the data.
+import { setTimeout as delay } from "node:timers/promises";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { type Json, type JsonObject, stringifyJson, textsOf } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
@@ -37,6 +38,27 @@ export interface ExportRoute {
 
 export function put(path: string, json: JsonObject): TargetWrite {
   return { method: "PUT", path, json };
+}
+
+const UPGRADE_RETRY_MS = 100;
+const MAX_UPGRADE_RETRIES = 300;
+
+/** Vault and OpenBao reject writes to a new KV v2 mount until they have initialized it. */
+export async function sendWrite(
+  target: VaultClient,
+  write: TargetWrite,
+  pause: (ms: number) => Promise<unknown> = delay,
+): Promise<void> {
+  for (let retries = 0; ; retries++) {
+    try {
+      await target.envelope(write);
+      return;
+    } catch (error) {
+      const isUpgrading = String(error).includes("from non-versioned to versioned data");
+      if (!isUpgrading || retries === MAX_UPGRADE_RETRIES) throw error;
+    }
+    await pause(UPGRADE_RETRY_MS);
+  }
 }
 
 /** A canonical form: servers order fields differently. */

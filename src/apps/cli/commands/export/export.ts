@@ -17,7 +17,7 @@ import { readTextFile } from "../../input/text.ts";
 import { openClient } from "../../open-client.ts";
 import { printTable, printValue } from "../../output/print.ts";
 import { Progress } from "../../output/progress.ts";
-import type { TargetWrite } from "./export-item.ts";
+import { sendWrite, type TargetWrite } from "./export-item.ts";
 import { exportedData } from "./exported-data.ts";
 
 const flags = {
@@ -141,7 +141,7 @@ async function send(call: ExportCall, spool: ExportSpool, target: VaultClient): 
   let sent = 0;
   using _progress = new Progress(call.terminal, () => `Exported: ${sent}`);
   for await (const writes of spool.all()) {
-    for (const write of writes) await target.envelope(write);
+    for (const write of writes) await sendWrite(target, write);
     sent++;
   }
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { ExportItem } from "#apps/cli/commands/export/export-item.ts";
+import { type ExportItem, put, sendWrite } from "#apps/cli/commands/export/export-item.ts";
 import { exportedData } from "#apps/cli/commands/export/exported-data.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { done, ROOT, withPki } from "../../../engines/pki/pki-stage.ts";
@@ -242,4 +242,13 @@ test("export keeps the maximum lease TTL of a mount that it enables", async () =
   const [item] = await Array.fromAsync(exportedData({ source, target: serverWith({}) }, []));
   assert.ok(Array.isArray(item?.writes));
   assert.deepEqual(item.writes[0].json.config, { max_lease_ttl: "60s" });
+});
+
+test("export retries a write while the target initializes a KV v2 mount", async (t) => {
+  const envelope = t.mock.fn(async () => {});
+  envelope.mock.mockImplementationOnce(async () => {
+    throw new Error("Upgrading from non-versioned to versioned data.");
+  });
+  await sendWrite({ envelope } as unknown as VaultClient, put("kv/data/a", {}), async () => {});
+  assert.equal(envelope.mock.callCount(), 2);
 });
