@@ -5,7 +5,7 @@ import { decodeBase64, encodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { EnvelopeSeal } from "#seals/envelope-seal.ts";
 import { sealedByOpenBao } from "#seals/pkcs11/sealed-by-token.ts";
-import { nodeKeySources, readStaticKey } from "#seals/static-key.ts";
+import { nodeKeySources, readStaticKey, type StaticKeyText } from "#seals/static-key.ts";
 import { textOf } from "#seals/static-seal.ts";
 import { openWrapped, rootKeyIn, type WrappedKey } from "#vault-import/reader/root-key.ts";
 
@@ -53,9 +53,13 @@ async function opened(
 ): Promise<Uint8Array | undefined> {
   const { options } = named;
   if (options.type === "static") {
-    const text = textOf(options.current.key);
-    const secret = readStaticKey({ setting: "current_key", text }, nodeKeySources(process.env), () => {});
-    return openWrapped(secret.reveal(), wrapped);
+    const openWith = (setting: StaticKeyText["setting"], text: string): Uint8Array | undefined =>
+      openWrapped(readStaticKey({ setting, text }, nodeKeySources(process.env), () => {}).reveal(), wrapped);
+    const { current, previous } = options;
+    return (
+      openWith("current_key", textOf(current.key)) ??
+      (previous && openWith("previous_key", textOf(previous.key)))
+    );
   }
   const { seal } = await openSeal(named);
   if (!(seal instanceof EnvelopeSeal)) return undefined;

@@ -5,6 +5,7 @@ import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import { openSeal } from "#apps/server/main/open-seals.ts";
 import { concatBytes, encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { SILENT_LOGGER } from "#lib/base/logger.ts";
+import { seal } from "#lib/crypto/aes-gcm.ts";
 import { PIN, SoftHsm, withoutSoftHsm } from "#test/pkcs11/soft-hsm.ts";
 import { wrappedRootKeys } from "#vault-import/reader/root-key.ts";
 import { rootKeyOfSeal } from "#vault-import/source/old-seal.ts";
@@ -63,4 +64,19 @@ test("a root key that OpenBao's seal has encrypted is opened by the same token",
     );
     assert.deepEqual(opened && new Uint8Array(opened), rootKey, form);
   }
+});
+
+test("a static seal's previous key opens data from before a rotation", async () => {
+  const [current, previous, rootKey] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2), Buffer.alloc(32, 3)];
+  const text = `seal "static" {
+    current_key_id  = "new"
+    current_key     = "${current.toHex()}"
+    previous_key_id = "old"
+    previous_key    = "${previous.toHex()}"
+  }`;
+  const empty = new Uint8Array();
+  const ciphertext = seal(previous, utf8(JSON.stringify([encodeBase64(rootKey)])), empty);
+  const wrapped = [{ ciphertext, keyId: "old", encryptedKey: empty }];
+  const opened = await rootKeyOfSeal(wrapped, { type: "static", text }, () => assert.fail());
+  assert.deepEqual(opened && Buffer.from(opened), rootKey);
 });
