@@ -166,6 +166,7 @@ async function* transitKeys({ source, target, path, isNew }: ExportRoute): Async
     if (reason) yield { ...item, reason };
     else if (present.has(name))
       yield { ...item, reason: "the target server already has a key with that name" };
+    else if (key.soft_deleted) yield { ...item, reason: "it is soft-deleted" };
     else if (!key.exportable || !key.allow_plaintext_backup)
       yield { ...item, reason: "it is not exportable with allow_plaintext_backup" };
     else

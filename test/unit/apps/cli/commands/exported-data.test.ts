@@ -252,3 +252,13 @@ test("export retries a write while the target initializes a KV v2 mount", async 
   await sendWrite({ envelope } as unknown as VaultClient, put("kv/data/a", {}), async () => {});
   assert.equal(envelope.mock.callCount(), 2);
 });
+
+test("export skips a soft-deleted transit key", async () => {
+  const source = serverWith({
+    "sys/mounts": { "t/": { type: "transit" } },
+    "t/keys": { keys: ["old"] },
+    "t/keys/old": { exportable: true, allow_plaintext_backup: true, soft_deleted: true },
+  });
+  const items = await Array.fromAsync(exportedData({ source, target: serverWith({}) }, []));
+  assert.equal(items.at(-1)?.reason, "it is soft-deleted");
+});
