@@ -236,7 +236,12 @@ function writeSecret(
   }
   // Vault sets the oldest version once the key has reached its version limit.
   const hasBeenFull = key.hasBeenFull || metadata.number(4) > 0;
-  writeKey(storage, metadata.text(1), { ...key, hasBeenFull, updatedMs: metadata.timeMs(6) });
+  writeKey(storage, metadata.text(1), {
+    ...key,
+    hasBeenFull,
+    updatedMs: metadata.timeMs(6),
+    metadataVersion: metadata.number(401),
+  });
 }
 
 function keyOf(metadata: Message, oldest: number): SecretKey {
