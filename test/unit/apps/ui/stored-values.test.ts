@@ -78,6 +78,12 @@ test("a token setting is saved under the name that it was written with", () => {
   });
 });
 
+test("a new GitHub organization is saved without the ID of the previous one", () => {
+  const fields = [field("organization", "string"), field("organization_id", "integer")];
+  const input = form(fields, { organization: "acme", organization_id: 1 }, { organization: "newco" });
+  assert.deepEqual(bodyOf(input), { organization: "newco" });
+});
+
 test("the labels of a Google Cloud auth role are saved as a list", () => {
   const stored = storedIn({ data: { bound_labels: { team: "web", env: "prod" } }, body: {} });
   assert.deepEqual(bodyOf(form([field("bound_labels", "array")], stored)), {

@@ -89,8 +89,13 @@ export class InputError extends Error {
   }
 }
 
-/** An OIDC provider returns its issuer with a path that writes reject. It keeps an omitted one. */
-const PROVIDER_ISSUER = /^issuer .*\/identity\/oidc\/provider\//;
+/** Stored values, as "name value", that are sent only if they changed. Their paths keep omitted fields. */
+const NOT_RESENT = [
+  // An OIDC provider returns its issuer with a path that writes reject.
+  /^issuer .*\/identity\/oidc\/provider\//,
+  // GitHub logins are checked against this ID, which would override a new organization name.
+  /^organization_id /,
+];
 
 /** @throws InputError */
 export function bodyOf({ fields, typed, before, stored }: Sent): JsonObject {
@@ -104,7 +109,8 @@ export function bodyOf({ fields, typed, before, stored }: Sent): JsonObject {
     // Not converted to text and back, which could alter it.
     const kept = stored?.[name] ?? undefined;
     const isSet = value !== "" || kept === 0 || typedValue(field, field.byDefault) !== "";
-    return kept !== undefined && isSet && !PROVIDER_ISSUER.test(`${name} ${value}`) ? [[key, kept]] : [];
+    const isResent = !NOT_RESENT.some((pattern) => pattern.test(`${name} ${value}`));
+    return kept !== undefined && isSet && isResent ? [[key, kept]] : [];
   });
   return Object.fromEntries(given);
 }
