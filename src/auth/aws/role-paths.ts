@@ -137,6 +137,9 @@ function isForEc2({ id, ec2 }: Role, given: string | undefined): boolean {
 async function resolveIds(aws: AwsLogin, call: ReadCall<RoleFields>): Promise<readonly string[]> {
   const { arns, resolvesIds } = boundsAfter(call);
   if (!resolvesIds) return [];
+  const before = readRole(call.storage, call.fields.role ?? "");
+  // Resolving again would admit a principal that was recreated under the same name.
+  if (before?.resolvesIds && call.fields.bound_iam_principal_arn === undefined) return before.uniqueIds;
   const access = accessOf(call);
   const ids: string[] = [];
   for (const arn of arns) {

@@ -84,6 +84,11 @@ test("a new GitHub organization is saved without the ID of the previous one", ()
   assert.deepEqual(bodyOf(input), { organization: "newco" });
 });
 
+test("unchanged ARNs of an AWS auth role are not sent, so they are not resolved again", () => {
+  const stored = { bound_iam_principal_arn: ["arn:aws:iam::123456789012:role/web"] };
+  assert.deepEqual(bodyOf(form([field("bound_iam_principal_arn", "array")], stored)), {});
+});
+
 test("the labels of a Google Cloud auth role are saved as a list", () => {
   const stored = storedIn({ data: { bound_labels: { team: "web", env: "prod" } }, body: {} });
   assert.deepEqual(bodyOf(form([field("bound_labels", "array")], stored)), {

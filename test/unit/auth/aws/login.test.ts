@@ -86,6 +86,22 @@ describe("logins of AWS", { skip: motoMissing() }, () => {
     assert.equal((await logIn(aws, "by-name", await proofOf(keys))).status, 200);
   });
 
+  for (const [title, resendsArn, status] of [
+    ["changing another setting does not admit a recreated user", false, 400],
+    ["writing the ARN again admits a recreated user", true, 200],
+  ] as const)
+    test(title, async () => {
+      const aws = await core();
+      const UserName = `recreated-${status}`;
+      const bound = { bound_iam_principal_arn: `${ACCOUNT}:user/${UserName}` };
+      await moto.iam("CreateUser", { UserName });
+      await aws.post("auth/aws/role/by-id", bound);
+      await moto.iam("DeleteUser", { UserName });
+      await moto.iam("CreateUser", { UserName });
+      await aws.post("auth/aws/role/by-id", resendsArn ? bound : { token_ttl: "1h" });
+      assert.equal((await logIn(aws, "by-id", await proofOf(await moto.newKey(UserName)))).status, status);
+    });
+
   test("a login is renewed while its role is bound as it was", async () => {
     const aws = await core();
     const write = (name: string) =>

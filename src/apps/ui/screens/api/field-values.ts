@@ -95,6 +95,8 @@ const NOT_RESENT = [
   /^issuer .*\/identity\/oidc\/provider\//,
   // GitHub logins are checked against this ID, which would override a new organization name.
   /^organization_id /,
+  // AWS auth would bind to the current unique IDs, and so admit a recreated user or role.
+  /^bound_iam_principal_arn /,
 ];
 
 /** @throws InputError */
