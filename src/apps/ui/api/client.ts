@@ -79,7 +79,9 @@ const PAUSE_MS = 150;
 export const LONG_PAUSE_MS = 2000;
 
 /** @throws ApiError; status 0 means that there was no response */
-export async function send(call: Call): Promise<ApiResponse> {
+export async function send(asked: Call): Promise<ApiResponse> {
+  // A seal acts on the node that receives it, so it must not fail over to another one.
+  const call = asked.path === "sys/seal" ? { address: "", ...asked } : asked;
   if (call.isQuiet || call.isBackground) return responded(call);
   addRecentRequest(call);
   const response = await responded(call);

@@ -210,6 +210,24 @@ test("the unseal form still lists the members that a sealed node cannot report",
   assert.equal(await listed.count(), cluster.nodes.length);
 });
 
+test("a seal is not retried at another node", { skip }, async () => {
+  const { cluster } = parts();
+  await using page = (await browser?.newPage()) ?? assert.fail("no browser");
+  const { logIn, choose, agree } = handsOn(() => page);
+  const asked: string[] = [];
+  await page.route("**/v1/sys/seal", (route) => {
+    asked.push(route.request().url());
+    return route.fulfill({ status: 503, json: { errors: ["Vault is sealed"] } });
+  });
+  await page.goto(`${cluster.node(0).address}/ui/cluster/`);
+  await logIn(page, cluster.rootToken);
+  await page.locator("[data-node]").first().waitFor();
+  await choose("Seal this node");
+  await agree("Seal this node");
+  await page.getByRole("main").getByRole("alert").first().waitFor();
+  assert.equal(asked.length, 1);
+});
+
 const READINGS = 4;
 
 /** @returns whether each node was asked as often as the others, give or take one, since one of them has named the nodes */

@@ -219,7 +219,8 @@ function ClusterMenu({ nodes, state, run }: ClusterMenuProps) {
     const address = currentAddress();
     const id = nodes.find(({ from }) => from === address)?.id ?? shownAddress(address);
     if (!(await confirmed(sealQuestion(id, nodes, state), t.seal))) return;
-    await send({ method: "POST", path: "sys/seal", command: "vault operator seal" });
+    // The current node may have changed while the question was open.
+    await send({ method: "POST", path: "sys/seal", address, command: "vault operator seal" });
     await checkNode();
   };
   return (
