@@ -228,6 +228,17 @@ test("a seal is not retried at another node", { skip }, async () => {
   assert.equal(asked.length, 1);
 });
 
+test("the seal question predicts no outage if the nodes are unknown", { skip }, async () => {
+  const { cluster } = parts();
+  await using page = (await browser?.newPage()) ?? assert.fail("no browser");
+  const { logIn, choose } = handsOn(() => page);
+  await page.route("**/autopilot/state", (route) => route.fulfill({ status: 403, json: { errors: [] } }));
+  await page.goto(`${cluster.node(0).address}/ui/cluster/`);
+  await logIn(page, cluster.rootToken);
+  await choose("Seal this node");
+  assert.doesNotMatch(await page.getByRole("dialog").getByText("Seal http").innerText(), /whole cluster/);
+});
+
 const READINGS = 4;
 
 /** @returns whether each node was asked as often as the others, give or take one, since one of them has named the nodes */

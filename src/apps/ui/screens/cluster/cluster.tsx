@@ -204,7 +204,7 @@ interface ClusterMenuProps {
 
 function ClusterMenu({ nodes, state, run }: ClusterMenuProps) {
   const stepDown = async (): Promise<void> => {
-    const leader = nodes.find(({ isLeader }) => isLeader)?.id ?? "";
+    const leader = nodes.find(({ isLeader }) => isLeader)?.id ?? t.leads;
     const isAlone = nodes.length > 0 && !hasSuccessor(nodes, leader);
     const question = isAlone ? t.stepDownAlone : fill(t.stepDownQuestion, { leader });
     if (!(await confirmed(question, t.stepDown))) return;
@@ -246,10 +246,11 @@ function followingSites(nodes: readonly ClusterNode[]): readonly string[] {
   return main === "" ? [] : [...sites].filter((site) => site !== main && site !== "").sort();
 }
 
+/** @param nodes empty if the user may not read them */
 function sealQuestion(id: string, nodes: readonly ClusterNode[], state: NodeState | undefined): string {
   const consequence = hasSuccessor(nodes, id) ? t.sealOthers : t.sealAlone;
   const way = state?.hasAutoUnseal
     ? t.sealUntilRestart
     : fill(t.sealUntilKeys, { count: state?.threshold ?? 1 });
-  return [fill(t.sealQuestion, { id }), way, consequence].join(" ");
+  return [fill(t.sealQuestion, { id }), way, nodes.length > 0 ? consequence : ""].join(" ");
 }
