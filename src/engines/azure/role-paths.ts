@@ -32,12 +32,16 @@ const fields = {
   name: text("Name of the role. Case-insensitive."),
   azure_roles: setting(
     "roles",
-    json('Azure roles that are assigned: [{"role_name": "Reader", "scope": "/subscriptions/…"}]'),
+    json(
+      'Azure roles that are assigned: [{"role_name": "Reader", "scope": "/subscriptions/…"}]. A role_id overrides the name.',
+    ),
     { first: [], take: (sent) => listIn<AzureRole>("azure_roles", sent, ["role_name", "role_id", "scope"]) },
   ),
   azure_groups: setting(
     "groups",
-    json('Groups that the service principals are added to: [{"group_name": "web"}]'),
+    json(
+      'Groups that the service principals are added to: [{"group_name": "web"}]. An object_id overrides the name.',
+    ),
     { first: [], take: (sent) => listIn<AzureGroup>("azure_groups", sent, ["group_name", "object_id"]) },
   ),
   application_object_id: setting(
