@@ -89,6 +89,11 @@ test("unchanged ARNs of an AWS auth role are not sent, so they are not resolved 
   assert.deepEqual(bodyOf(form([field("bound_iam_principal_arn", "array")], stored)), {});
 });
 
+test("a legacy AWS role is saved without its two credential types", () => {
+  const stored = { credential_type: "iam_user,federation_token" };
+  assert.deepEqual(bodyOf(form([field("credential_type", "string")], stored)), {});
+});
+
 test("the labels of a Google Cloud auth role are saved as a list", () => {
   const stored = storedIn({ data: { bound_labels: { team: "web", env: "prod" } }, body: {} });
   assert.deepEqual(bodyOf(form([field("bound_labels", "array")], stored)), {

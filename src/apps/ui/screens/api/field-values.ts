@@ -97,6 +97,8 @@ const NOT_RESENT = [
   /^organization_id /,
   // AWS auth would bind to the current unique IDs, and so admit a recreated user or role.
   /^bound_iam_principal_arn /,
+  // An AWS role with the legacy `policy` parameter returns two types, which writes reject.
+  /^credential_type .*,/,
 ];
 
 /** @throws InputError */
