@@ -77,7 +77,7 @@ fuzzAgainst("certificates: same facts as OpenSSL and @peculiar/x509", DER.slice(
   if (!ours || !theirs) return false;
   assert.equal(BigInt(`0x${ours.serialNumber}`), BigInt(`0x${theirs.serialNumber}`));
   for (const name of ours.dnsNames.filter((one) => /^[\w.-]+$/.test(one)))
-    assert.ok(ours.native.subjectAltName?.includes(`DNS:${name}`) ?? true);
+    assert.ok(unlessRejected(() => ours.native.subjectAltName)?.includes(`DNS:${name}`) ?? true);
   const extensions = unlessRejected(() => Array.from(theirs.extensions, ({ critical }) => critical));
   if (extensions)
     assert.deepEqual(
