@@ -76,8 +76,9 @@ fuzzAgainst("certificates: same facts as OpenSSL and @peculiar/x509", DER.slice(
   const theirs = ours && unlessRejected(() => new X509Certificate(new Uint8Array(ours.der)));
   if (!ours || !theirs) return false;
   assert.equal(BigInt(`0x${ours.serialNumber}`), BigInt(`0x${theirs.serialNumber}`));
+  const shownNames = unlessRejected((): string | undefined => ours.native.subjectAltName);
   for (const name of ours.dnsNames.filter((one) => /^[\w.-]+$/.test(one)))
-    assert.ok(unlessRejected(() => ours.native.subjectAltName)?.includes(`DNS:${name}`) ?? true);
+    assert.ok(shownNames?.includes(`DNS:${name}`) ?? true);
   const extensions = unlessRejected(() => Array.from(theirs.extensions, ({ critical }) => critical));
   if (extensions)
     assert.deepEqual(
