@@ -89,6 +89,10 @@ test("unchanged ARNs of an AWS auth role are not sent, so they are not resolved 
   assert.deepEqual(bodyOf(form([field("bound_iam_principal_arn", "array")], stored)), {});
 });
 
+test("the unchanged parent of a config namespace is not sent, so it is not resolved again", () => {
+  assert.deepEqual(bodyOf(form([field("inherits", "string")], { inherits: "database" })), {});
+});
+
 test("a legacy AWS role is saved without its two credential types", () => {
   const stored = { credential_type: "iam_user,federation_token" };
   assert.deepEqual(bodyOf(form([field("credential_type", "string")], stored)), {});

@@ -97,6 +97,8 @@ const NOT_RESENT = [
   /^organization_id /,
   // AWS auth would bind to the current unique IDs, and so admit a recreated user or role.
   /^bound_iam_principal_arn /,
+  // A config namespace could switch from a public parent to a newer private one of the same name.
+  /^inherits /,
   // An AWS role with the legacy `policy` parameter returns two types, which writes reject.
   /^credential_type .*,/,
 ];
