@@ -63,7 +63,8 @@ export function savesAccount<W extends SentAccount>(
       const before = readAccount(cachedStorage, name);
       const account = findAccount(credentials, name);
       const record = changedRecord(before, sent, warn);
-      const bindings = sent.bindings ? parseBindings(sent.bindings) : (account?.bindings ?? {});
+      const kept = sent.bindings === undefined ? account?.bindings : undefined;
+      const bindings = sent.bindings ? parseBindings(sent.bindings) : (kept ?? {});
       const wanted = wantedOf(sent, bindings, account);
       if (account && isSame(bindings, account.bindings)) {
         cachedStorage.write(accountRecord, name, record);

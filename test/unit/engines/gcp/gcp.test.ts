@@ -76,6 +76,17 @@ test("a role set has an account with its roles, gives tokens of it, and leaves n
   await stopped(core);
 });
 
+test("empty bindings remove the roles of a static account", async () => {
+  const core = await configured();
+  core.startLeaderTasks();
+  const account = { service_account_email: ROBOT, secret_type: "service_account_key", bindings: PUBLISHER };
+  await core.post("gcp/static-account/robot", account);
+  await core.post("gcp/static-account/robot", { bindings: "" });
+  assert.equal((await core.get("gcp/static-account/robot")).body.data.bindings, undefined);
+  await asTimePasses(core, 1, () => Object.keys(iam.rolesOf(ROBOT)).length === 0);
+  await stopped(core);
+});
+
 test("a key of an account that exists lives as long as its lease", async () => {
   const core = await configured();
   core.startLeaderTasks();
