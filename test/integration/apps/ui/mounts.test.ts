@@ -127,6 +127,19 @@ test("an unchanged save in the API explorer keeps inherited TTLs", { skip }, asy
   assert.equal((await data("sys/mounts"))["secret/"].config.max_lease_ttl, 0);
 });
 
+test("disabling an access key does not assign its policies again", { skip }, async () => {
+  await put("sys/mounts/config", { type: "config" });
+  await put("config/apps/shop", {});
+  await put("config/access-keys/shop/web", { policies: "reader" });
+  await page().goto(at("tools/api/config/access-keys/shop/web"));
+  await logIn(page(), "root");
+  await press("Change");
+  await page().getByRole("checkbox", { name: "Disabled" }).check();
+  const saved = page().waitForRequest((one) => one.method() === "POST" && one.url().includes("access-keys"));
+  await press("Save");
+  assert.deepEqual((await saved).postDataJSON(), { disabled: true });
+});
+
 test("search finds the fields of key settings, write-only settings and token roles", { skip }, async () => {
   for (const type of ["transit", "rabbitmq"]) await put(`sys/mounts/${type}`, { type });
   await page().reload();

@@ -227,10 +227,10 @@ function isOpen({ name, isSensitive }: ApiField): boolean {
 }
 
 /**
- * Paths that keep omitted fields. Unchanged ones would override the settings of a new broker template, or
- * store the TTLs that a mount inherits.
+ * Paths that keep omitted fields. Unchanged ones would override the settings of a new broker template,
+ * store the TTLs that a mount inherits, or require an access key's policies of a user who only disables it.
  */
-const PARTIAL = /^services\/\{name\}$|\/tune$/;
+const PARTIAL = /^services\/\{name\}$|^access-keys\/|\/tune$/;
 
 /** Reads the object again, since it may have changed while the form was open. */
 async function current({ read, template }: ApiPath, written: string, input: Input): Promise<Input> {
