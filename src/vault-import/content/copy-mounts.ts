@@ -143,8 +143,8 @@ async function adoptMount(options: Options, old: MountEntry): Promise<MountEntry
   if (former.hasTable(old)) return present;
   // Only the configuration of a built-in mount is imported.
   if (present) listTuning(options, { ...old, config: present.config }, old);
-  await core.run((transaction) => adoptAccessor(transaction, old));
-  return core.parts.mounts.at(core.namespace, old.path);
+  // The cache has the previous accessor until its next refresh.
+  return (await core.run((transaction) => adoptAccessor(transaction, old))).result;
 }
 
 /** Lists tuning in this cluster that the old server's replaces. */

@@ -147,8 +147,10 @@ export function writeImportedMount(transaction: Transaction, entry: MountEntry):
 }
 
 /** Built-in mounts are kept and get the old accessor, which aliases may refer to. */
-export function adoptAccessor(transaction: Transaction, old: MountEntry): void {
+export function adoptAccessor(transaction: Transaction, old: MountEntry): MountEntry | undefined {
   const { path, accessor, config } = old;
   const present = transaction.read(mountRecord, mountKey(storedAt(old).namespace, path));
-  if (present) writeImportedMount(transaction, { ...present, accessor, config });
+  const adopted = present && { ...present, accessor, config };
+  if (adopted) writeImportedMount(transaction, adopted);
+  return adopted;
 }

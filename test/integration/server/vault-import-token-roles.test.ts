@@ -1,0 +1,19 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { anEntity } from "#test/in-process-import.ts";
+import { archivesMissing, bringEntries, OldVault } from "#test/old-vault.ts";
+import { UnsealedServer } from "#test/server/unsealed-server.ts";
+
+test("an import keeps entity aliases on the token auth method", { skip: archivesMissing }, async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  const vault = await OldVault.open();
+  vault.changeMount("core/auth", "token/", { accessor: "auth_token_old" });
+  const { uuid } = vault
+    .json("core/mounts")
+    .entries.find(({ type }: { type: string }) => type === "identity");
+  const [bucket] = Object.values(anEntity("ci", "auth_token_old"));
+  vault.putBytes(`logical/${uuid}/packer/buckets/ci`, bucket as Uint8Array);
+  await bringEntries(server, vault.entries);
+  const { data } = (await server.root.get("/v1/identity/entity/id/ci")).expect(200);
+  assert.equal(data.aliases[0]?.mount_accessor, "auth_token_old");
+});
