@@ -1,4 +1,5 @@
 // Policies and token roles of the old server, set here through the API.
+import type { PolicyRecord } from "#core/policies/policy-record.ts";
 import { readForChange } from "#core/policies/policy-store.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { tokenType } from "#sdk/framework/token-settings.ts";
@@ -98,6 +99,19 @@ const PASSWORD_POLICIES: SettingKind = {
   parametersOf: ({ policy }) => ({ policy }),
 };
 
+/** @returns an obstacle if the two policies of this name expire at different times */
+export function expirationConflict(
+  name: string,
+  present: PolicyRecord,
+  stored: StoredJson,
+): string | undefined {
+  const expiresAtMs = timeMsOf(stored.Expiration);
+  // Allows for timestamps that were copied without their fractional seconds.
+  if (Math.abs(expiresAtMs - (present.expiresAtMs ?? 0)) < 1000) return undefined;
+  const there = expiresAtMs > 0 ? new Date(expiresAtMs).toISOString() : "none";
+  return `the policy ${name} has a different expiration on the old server (${there}): set the same expiration on both servers, or rename the policy in this cluster`;
+}
+
 /** Replacing a policy that this cluster created would change the access of its holders. */
 async function checkSameNames({ core, vault, report }: ImportPart): Promise<void> {
   for await (const { name, isGone } of vault.changes(POLICIES.folder)) {
@@ -107,8 +121,11 @@ async function checkSameNames({ core, vault, report }: ImportPart): Promise<void
     const { result: present } = await core.run((transaction) =>
       readForChange(transaction, core.namespace, name),
     );
-    if (!present || present.text.trim() === String(vault.json(key)?.Raw).trim()) continue;
-    if (name !== "default")
+    if (!present) continue;
+    if (present.text.trim() === String(vault.json(key)?.Raw).trim()) {
+      const conflict = expirationConflict(core.namespacePath + name, present, vault.json(key));
+      if (conflict) report.obstacle(conflict);
+    } else if (name !== "default")
       report.obstacle(
         `the policy ${core.namespacePath}${name} differs between this cluster and the old server, and replacing it would change existing access. Make the rules identical, or unassign the policy here, revoke its tokens and delete it. Then import again`,
       );

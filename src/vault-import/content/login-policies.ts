@@ -8,7 +8,7 @@ import { policyKey } from "#core/policies/policy-record.ts";
 import { readForChange } from "#core/policies/policy-store.ts";
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
 import { failureOf, type ImportPart } from "./import-part.ts";
-import { POLICIES } from "./imported-settings.ts";
+import { expirationConflict, POLICIES } from "./imported-settings.ts";
 import { isCoveredBy, isExplicitRestriction, isSameRule, mayOverride } from "./policy-reach.ts";
 
 export interface LoginPolicies {
@@ -70,6 +70,25 @@ export async function checkLoginPolicies(
         `logins to a chosen auth method would get this cluster's policy ${name}, which has rules that the old server's lacks: give it the same rules on both servers, or rename it in this cluster`,
       );
     else if (there && !here) report.left(`the policy ${name}`, "-only does not import policies");
+  }
+  await checkSettings(part, present);
+}
+
+/** Equal rules still grant more if they expire at another time or their templates match more. */
+async function checkSettings({ core, vault, report }: ImportPart, present: RulesByName): Promise<void> {
+  for (const [name, rules] of present) {
+    const { result: here } = await core.run((transaction) =>
+      readForChange(transaction, core.namespace, name),
+    );
+    const there = vault.json(POLICIES.folder + name);
+    if (!here || !there) continue;
+    const conflict = expirationConflict(name, here, there);
+    if (conflict) report.obstacle(conflict);
+    const isTemplated = rules.some(({ pattern }) => pattern.isTemplate);
+    if (isTemplated && here.allowsSlashes && there.AllowSlashesInIdentityTemplates === false)
+      report.obstacle(
+        `the policy ${name} has allow_slashes_in_identity_templates only in this cluster: use the same setting on both servers`,
+      );
   }
 }
 

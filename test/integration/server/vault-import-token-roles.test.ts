@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { anEntity } from "#test/in-process-import.ts";
-import { archivesMissing, bringEntries, OldVault } from "#test/old-vault.ts";
+import { archivesMissing, bringEntries, OldVault, planEntries } from "#test/old-vault.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 
 test("an import keeps entity aliases on the token auth method", { skip: archivesMissing }, async () => {
@@ -16,4 +16,14 @@ test("an import keeps entity aliases on the token auth method", { skip: archives
   await bringEntries(server, vault.entries);
   const { data } = (await server.root.get("/v1/identity/entity/id/ci")).expect(200);
   assert.equal(data.aliases[0]?.mount_accessor, "auth_token_old");
+});
+
+test("an import stops if it would change a policy's expiration", { skip: archivesMissing }, async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  const policy = 'path "kv/*" { capabilities = ["read"] }';
+  (await server.root.put("/v1/sys/policies/acl/temporary", { policy, ttl: "1h" })).expect(204);
+  const vault = await OldVault.open();
+  vault.put("sys/policy/temporary", { Raw: policy });
+  const { obstacles } = await planEntries(server, vault.entries);
+  assert.match(String(obstacles), /policy temporary has a different expiration/);
 });

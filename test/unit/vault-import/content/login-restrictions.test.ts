@@ -116,3 +116,8 @@ test("-only accepts a default policy that grants less, or has built-in rules tha
   const older = DEFAULT_POLICY_TEXT.replaceAll(/path "(?:identity|sys\/events|sys\/renew).*\n.*\n\}/g, "");
   assert.equal(await withDefaults(DEFAULT_POLICY_TEXT, older), "");
 });
+
+test("-only stops if a user's policy expires only on the old server", async () => {
+  const entries = { "sys/policy/writer": { Raw: WRITER, Expiration: "2099-01-01T00:00:00Z" } };
+  assert.match(await obstaclesOf("", {}, entries), /policy writer has a different expiration/);
+});
