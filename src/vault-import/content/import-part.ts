@@ -49,7 +49,7 @@ export async function setByRequest(
   if (core.takeOverwritten(wasImported)) report.overwritten(what);
 }
 
-async function exists(core: StagedCore, path: string): Promise<boolean> {
+export async function exists(core: StagedCore, path: string): Promise<boolean> {
   let isFound = false;
   await failureOf(async () => {
     isFound = (await core.request("read", path, {})).response?.data !== undefined;

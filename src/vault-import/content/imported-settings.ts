@@ -5,7 +5,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { tokenType } from "#sdk/framework/token-settings.ts";
 import { secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
 import type { StoredJson } from "#vault-import/reader/stored-vault.ts";
-import { attemptRestriction, type ImportPart, setByRequest } from "./import-part.ts";
+import { attemptRestriction, exists, type ImportPart, setByRequest } from "./import-part.ts";
 import { isVaultPolicy } from "./vault-policies.ts";
 
 /** A kind of setting that Vault stores as one record per item. */
@@ -20,7 +20,7 @@ interface SettingKind {
   readonly parametersOf: (stored: StoredJson) => JsonObject | undefined;
   /** It may restrict access, so the import stops if it cannot be written. */
   readonly restricts?: true;
-  /** A write keeps the fields that it omits, so an earlier import's version is deleted first. */
+  /** A write keeps the fields that it omits, so an existing item is deleted first. */
   readonly isMerged?: true;
   /** Whether this cluster has changed or deleted what the last import wrote with these parameters. */
   readonly isChangedHere?: (part: ImportPart, name: string, last: JsonObject) => boolean;
@@ -41,7 +41,8 @@ export async function importKind(part: ImportPart, kind: SettingKind): Promise<v
     const parameters = stored && parametersOf(stored);
     const last = former && parametersOf(former);
     if (last && kind.isChangedHere?.(part, name, last)) report.overwritten(`${one} ${name}`);
-    if (former && (!parameters || isMerged))
+    const isReplaced = parameters && isMerged && (former || (await exists(core, path)));
+    if (isReplaced || (former && !parameters))
       await attemptRestriction(report, `the deletion of ${path}`, async () => {
         await core.request("delete", path, {});
         if (!parameters) report.removed(all);

@@ -27,3 +27,14 @@ test("an import stops if it would change a policy's expiration", { skip: archive
   const { obstacles } = await planEntries(server, vault.entries);
   assert.match(String(obstacles), /policy temporary has a different expiration/);
 });
+
+test("an imported token role keeps no setting of the role that it replaces", {
+  skip: archivesMissing,
+}, async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  (await server.root.put("/v1/auth/token/roles/ci", { token_period: 60 })).expect(204);
+  const vault = await OldVault.open();
+  vault.put("sys/token/roles/ci", { renewable: true });
+  await bringEntries(server, vault.entries);
+  assert.equal((await server.root.get("/v1/auth/token/roles/ci")).expect(200).data.token_period, 0);
+});
