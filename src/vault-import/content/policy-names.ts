@@ -3,9 +3,10 @@
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
 import { storedNames } from "#core/policies/policy-store.ts";
+import { MatchBudget } from "#lib/base/match-budget.ts";
 import { resolvePolicyName } from "#sdk/logical/policy-names.ts";
-import { timeMsOf } from "#sdk/vault-format/values.ts";
-import { jsonOf, type StoredVault } from "#vault-import/reader/stored-vault.ts";
+import { listOf, timeMsOf } from "#sdk/vault-format/values.ts";
+import { jsonOf, type StoredJson, type StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
 import { failureOf, type ImportPart } from "./import-part.ts";
 import { type IdentityImportOptions, storedGroups, storedIdentities } from "./imported-identity.ts";
@@ -14,6 +15,8 @@ import { isExplicitRestriction, mayOverride } from "./policy-reach.ts";
 import { isVaultPolicy } from "./vault-policies.ts";
 
 type Options = Omit<IdentityImportOptions, "prefix">;
+
+const TOKEN_ROLES = "sys/token/roles/";
 
 /** Any list of policies but a token role's denylist. GitHub's mappings store theirs as `value`. */
 const GRANTING = /^(?!disallowed).*policies$|^value$/i;
@@ -37,7 +40,30 @@ export async function checkPolicyNames(options: Options, copied: readonly Copied
     report.obstacle(
       `tokens, roles, users, entities or groups of the old server name the policy ${core.namespacePath}${name}, which only this cluster has, and would get its access: rename it in this cluster, then import again`,
     );
+  await checkRoleGlobs(options, own);
   await checkDeletedPolicies(options, copied);
+}
+
+async function checkRoleGlobs({ core, vault, report }: Options, own: ReadonlySet<string>): Promise<void> {
+  for await (const { name: role, isGone } of vault.changes(TOKEN_ROLES)) {
+    if (isGone) continue;
+    const [stored, former] = [vault, vault.before].map((source) => source?.json(TOKEN_ROLES + role));
+    for (const name of own)
+      if (isAllowedByGlob(stored, name) && !isAllowedByGlob(former, name))
+        report.obstacle(
+          `allowed_policies_glob of the token role ${role} matches the policy ${core.namespacePath}${name}, which only this cluster has: rename the policy, or add it to the role's disallowed_policies on the old server, then import again`,
+        );
+  }
+}
+
+function isAllowedByGlob(role: StoredJson | undefined, name: string): boolean {
+  const budget = new MatchBudget("the token role's policy globs");
+  const matches = (glob: string): boolean => budget.matchesAtEnds(glob, name);
+  // `*` deliberately allows every present and future policy.
+  const isAllowed = listOf(role?.allowed_policies_glob).some((glob) => glob !== "*" && matches(glob));
+  const isDisallowed =
+    listOf(role?.disallowed_policies).includes(name) || listOf(role?.disallowed_policies_glob).some(matches);
+  return isAllowed && !isDisallowed;
 }
 
 async function checkDeletedPolicies(options: Options, copied: readonly CopiedMount[]): Promise<void> {
@@ -95,7 +121,7 @@ async function* policyLists(
   copied: readonly CopiedMount[],
 ): AsyncGenerator<readonly string[]> {
   yield* listsBelow(options.vault, "sys/token/id/");
-  yield* listsBelow(options.vault, "sys/token/roles/");
+  yield* listsBelow(options.vault, TOKEN_ROLES);
   for (const { old } of copied) {
     if (old.entry.kind === "auth" && old.entry.type !== "token") yield* listsBelow(options.vault, old.prefix);
     if (old.entry.type !== "identity") continue;

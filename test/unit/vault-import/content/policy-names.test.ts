@@ -37,3 +37,14 @@ test("-since does not need a deleted policy that only grants, or that no change 
   assert.equal(await obstaclesOf(rule("other/*", "read"), NEW_TOKEN), "");
   assert.equal(await obstaclesOf(DENY, { "sys/token/id/new": { policies: ["reader"] } }), "");
 });
+
+test("an import stops if a token role's glob allows a policy that only this cluster has", async () => {
+  const core = await aStagedCore({ "team-admin": READER, "team-ops": READER });
+  const report = new ImportReport();
+  const role = { allowed_policies_glob: ["team-*"], disallowed_policies: ["team-ops"] };
+  await checkPolicyNames(
+    { core, vault: aVault({ "sys/token/roles/ci": role }), report, mounts: new Map() },
+    [],
+  );
+  assert.deepEqual(String(report.describe().obstacles).match(/team-\w+/g), ["team-admin"]);
+});
