@@ -105,20 +105,21 @@ async function* mountData(
     yield { ...item, reason: `the target server has ${kindOf(present)} at that path` };
     return;
   }
+  if (isNew) yield { ...item, writes: mountWrites(path, mount) };
+  yield* exporter({ source, target, path, isNew });
+}
+
+function mountWrites(path: string, mount: JsonObject): TargetWrite[] {
   const { type = "", description = "", options = null } = mount;
   const config = leaseTtlsOf(mount);
-  if (isNew)
-    yield {
-      ...item,
-      writes: [
-        {
-          method: "POST",
-          path: `sys/mounts/${path.slice(0, -1)}`,
-          json: { type, description, options, config },
-        },
-      ],
-    };
-  yield* exporter({ source, target, path, isNew });
+  const enable = (more: JsonObject): TargetWrite => ({
+    method: "POST",
+    path: `sys/mounts/${path.slice(0, -1)}`,
+    json: { type, description, options, ...more },
+  });
+  // Only tuning accepts a default TTL above the target's system maximum.
+  const needsTuning = config.default_lease_ttl && !config.max_lease_ttl;
+  return needsTuning ? [enable({}), put(`sys/mounts/${path}tune`, config)] : [enable({ config })];
 }
 
 function leaseTtlsOf(mount: JsonObject): JsonObject {

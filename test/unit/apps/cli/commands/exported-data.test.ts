@@ -262,3 +262,10 @@ test("export skips a soft-deleted transit key", async () => {
   const items = await Array.fromAsync(exportedData({ source, target: serverWith({}) }, []));
   assert.equal(items.at(-1)?.reason, "it is soft-deleted");
 });
+
+test("export tunes a default lease TTL that may exceed the target's system maximum", async () => {
+  const source = serverWith({ "sys/mounts": { "pki/": { type: "pki", config: { default_lease_ttl: 60 } } } });
+  const [item] = await Array.fromAsync(exportedData({ source, target: serverWith({}) }, []));
+  assert.ok(Array.isArray(item?.writes));
+  assert.deepEqual(item.writes[1], put("sys/mounts/pki/tune", { default_lease_ttl: "60s" }));
+});
