@@ -22,7 +22,12 @@ const ANY_NODE = [
 const FILTER = "list_scan_response_keys_filter_path";
 const FILTER_WITHOUT_LIST = `${FILTER} without the list capability`;
 /** Role fields and their least restrictive values. A target that lacks a field ignores it. */
-const ROLE_LIMITS = { allowed_ip_sans_cidr: "", not_after_bound: "permit", serial_number_source: "json-csr" };
+const ROLE_LIMITS = {
+  allowed_ip_sans_cidr: "",
+  not_after_bound: "permit",
+  not_before: "",
+  serial_number_source: "json-csr",
+};
 const LIST_RULES = [FILTER, "pagination_limit"];
 const ADDED_IN_COFFER_0_2 = ["ML-DSA", "control_group", ...LIST_RULES];
 const ADDED_IN_OPENBAO_2_7 = ["ML-DSA"];
@@ -44,6 +49,7 @@ const NOT_IN_VAULT = [
   "expiration",
   "allowed_ip_sans_cidr",
   "not_after_bound",
+  "not_before",
 ];
 const NOT_EVERYWHERE = new Set([...ADDED_IN_COFFER_0_2, ...NOT_IN_OPENBAO, ...NOT_IN_VAULT]);
 

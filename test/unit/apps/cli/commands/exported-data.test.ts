@@ -231,10 +231,14 @@ test("export skips a PKI role whose restrictions the target would ignore", async
   const source = serverWith({
     "sys/mounts": { "pki/": { type: "pki" } },
     "pki/roles": { keys: ["web"] },
-    "pki/roles/web": { allowed_ip_sans_cidr: ["10.0.0.0/8"], not_after_bound: "forbid" },
+    "pki/roles/web": {
+      allowed_ip_sans_cidr: ["10.0.0.0/8"],
+      not_after_bound: "forbid",
+      not_before: "2099-01-01T00:00:00Z",
+    },
   });
   const items = await Array.fromAsync(exportedData({ source, target: serverWith(VAULT) }, []));
-  assert.match(items.at(-1)?.reason ?? "", /allowed_ip_sans_cidr, not_after_bound/);
+  assert.match(items.at(-1)?.reason ?? "", /allowed_ip_sans_cidr, not_after_bound, not_before/);
 });
 
 test("export keeps the maximum lease TTL of a mount that it enables", async () => {
