@@ -207,7 +207,8 @@ async function* certificates({ source, target, path, isNew }: ExportRoute): Asyn
   }
   const present = new Set(isNew ? [] : await namesAt(target, `${path}roles`));
   for (const name of await namesAt(source, `${path}roles`)) {
-    const role = dataOf(await source.read(`${path}roles/${name}`));
+    // Coffer 0.1 rejects this obsolete field.
+    const { allow_token_displayname: _obsolete, ...role } = dataOf(await source.read(`${path}roles/${name}`));
     const there = present.has(name) ? dataOf(await target.read(`${path}roles/${name}`)) : undefined;
     // Issuer IDs differ between the servers.
     const copied = { ...role, issuer_ref: there?.issuer_ref ?? "default" };

@@ -273,3 +273,8 @@ test("export tunes a default lease TTL that may exceed the target's system maxim
   assert.ok(Array.isArray(item?.writes));
   assert.deepEqual(item.writes[1], put("sys/mounts/pki/tune", { default_lease_ttl: "60s" }));
 });
+
+test("export omits the obsolete role field that Coffer 0.1 rejects", async () => {
+  const [item] = await exportOfExistingRole({ ttl: 1, allow_token_displayname: false }, { ttl: 2 });
+  assert.deepEqual(item?.writes, [put("pki/roles/web", { ttl: 1, issuer_ref: "default" })]);
+});
