@@ -16,7 +16,6 @@ interface Row {
 /** The defaults of Vault and OpenBao. */
 const TABLES = ["vault_kv_store", "openbao_kv_store"];
 
-/** Below the time that the new cluster waits for data, so that the error names the storage. */
 const CONNECT_TIMEOUT_MS = 15_000;
 const QUERY_TIMEOUT_MS = 45_000;
 
@@ -40,7 +39,9 @@ export async function* postgresqlEntries({
       for (const { path, key, value } of rows) yield { key: path.slice(1) + key, value };
     }
   } finally {
-    await client.end().catch(() => {});
+    // `end` waits for the server to close the connection, which an unresponsive server never does.
+    client.end().catch(() => {});
+    client.connection.stream.destroy();
   }
 }
 
