@@ -46,7 +46,8 @@ async function open(settings: StorageSettings): Promise<Connection> {
     user: settings.get("username") ?? "",
     password: settings.get("password") ?? "",
     ...MYSQL_OPTIONS,
-    stream: () => namedForMysql(connect(place), place.host),
+    // The driver only half-closes the socket, so an unresponsive server would keep the command running.
+    stream: () => namedForMysql(connect(place).unref(), place.host),
     ...(ca && { ssl: { ca: trustAnchors(ca), verifyIdentity: true } }),
   });
   // The query reports connection errors.
