@@ -79,6 +79,8 @@ function run(part: Part, atOnce: number): Promise<number> {
   const reporters = Object.entries({
     spec: "stdout",
     "./scripts/test/failed-tests.ts": join(folder, FAILED),
+    // Some nightly files run for longer than the deadline.
+    ...(some.every((file) => suiteOf(file) !== "nightly") && { "./scripts/test/file-deadline.ts": "stderr" }),
   }).flatMap(([reporter, to]) => [`--test-reporter=${reporter}`, `--test-reporter-destination=${to}`]);
   const runner = spawn(
     process.execPath,
