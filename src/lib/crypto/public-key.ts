@@ -2,14 +2,13 @@
 import { createPublicKey, type KeyObject, X509Certificate } from "node:crypto";
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { pemOf, readPem } from "#lib/base/pem.ts";
-import { requireUsableSize } from "./rsa/key-size.ts";
 import { withoutIssuers } from "./x509/certificate.ts";
 
 export type PublicKey = KeyObject;
 
 /**
  * The keys of all blocks, except certificates that issued another one in the input. `undefined` if there is
- * none, or another kind of block, such as a private key pasted by mistake.
+ * none, or another kind of block, such as a private key pasted by mistake. Does not check key sizes.
  */
 export function readPublicKeys(pem: string): PublicKey[] | undefined {
   const blocks = readPem(pem);
@@ -21,7 +20,7 @@ export function readPublicKeys(pem: string): PublicKey[] | undefined {
     return [
       ...keys.map(({ label, der = EMPTY_BYTES }) => createPublicKey(pemOf(label, der))),
       ...withoutIssuers(signers).map(({ publicKey }) => publicKey),
-    ].map(requireUsableSize);
+    ];
   } catch {
     return undefined;
   }

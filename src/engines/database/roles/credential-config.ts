@@ -2,6 +2,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { holdsCertificates } from "#lib/crypto/certificate-check.ts";
+import { RsaSizeError } from "#lib/crypto/rsa/key-size.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
 import { certificateOfKey } from "../accounts/client-certificate.ts";
 import type { CredentialType } from "../plugins/plugin.ts";
@@ -96,7 +97,8 @@ function certificateConfig(sent: Readonly<Record<string, string>>): CredentialSe
 function authorityOf(pem: string, key: string): Certificate | undefined {
   try {
     return certificateOfKey(pem, AsymmetricKey.ofSecretPem(key));
-  } catch {
+  } catch (error) {
+    if (error instanceof RsaSizeError) throw error;
     return undefined;
   }
 }

@@ -118,7 +118,7 @@ async function generate(mount: KmipMount, call: WriteCall<typeof generateFields>
 async function sign(mount: KmipMount, call: WriteCall<typeof signFields>): Promise<Response> {
   const { scope = "", role: name = "", csr = "" } = call.fields;
   const role = requireRole(call.cachedStorage, scope, name);
-  const request = readCertificateRequest(csr);
+  const request = readCertificateRequest(csr, throwInvalid);
   if (!request?.isSigned) throwInvalid("csr must be one PEM-encoded CSR with a valid signature");
   const shape = shapeOf(request.key);
   const isAllowed = shape && shape.type !== "mldsa" && (shape.type !== "rsa" || shape.bits >= 2048);

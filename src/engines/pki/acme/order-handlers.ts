@@ -185,7 +185,9 @@ const MAX_COMMON_NAME = 64;
 async function signOrder(call: AcmeCall, order: Order, csrText: string): Promise<readonly Uint8Array[]> {
   const { mount, cachedStorage, storage, directory, warn } = call;
   const account = accountOf(call);
-  const csr = readCertificateRequest(Buffer.from(csrText, "base64url"));
+  const csr = readCertificateRequest(Buffer.from(csrText, "base64url"), (message) => {
+    throw new AcmeProblem("badCSR", message);
+  });
   if (!csr?.isSigned)
     throw new AcmeProblem("badCSR", "csr must be a signed certificate request in base64url");
   requireNamesOf(order, csr);

@@ -2,6 +2,7 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { MaybePromise } from "#lib/base/maybe-promise.ts";
 import { isJwsSigned, type Jwk, plainJwk, SIGNATURE_ALGORITHMS } from "#lib/crypto/jws.ts";
+import { MAX_RSA_NUMBER_BITS } from "#lib/crypto/rsa/key-size.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import type { WriteCall } from "#sdk/logical/path.ts";
@@ -69,7 +70,11 @@ export function headerOf({ protected: text = "" }: JwsValues): JsonObject {
 export function keyOf({ jwk }: JsonObject): Jwk {
   const plain =
     typeof jwk === "object" && jwk !== null ? plainJwk(jwk as Readonly<Record<string, unknown>>) : undefined;
-  if (!plain) throw new AcmeProblem("badPublicKey", "jwk must be a public key of type RSA, EC or Ed25519");
+  if (!plain)
+    throw new AcmeProblem(
+      "badPublicKey",
+      `jwk must be a public key of type RSA (at most ${MAX_RSA_NUMBER_BITS} bits), EC or Ed25519`,
+    );
   if (plain.kty === "RSA" && Buffer.from(plain.n ?? "", "base64url").length < 256)
     throw new AcmeProblem("badPublicKey", "RSA keys must have at least 2048 bits");
   return plain;

@@ -9,7 +9,7 @@ import { type CertificateRequest, readCertificateRequest } from "#lib/crypto/x50
 export function requireSigningRequest(pem: string): CertificateRequest {
   if (pem.trim() === "") throwInvalid("csr is missing: it must be a certificate request in PEM");
   const request =
-    readCertificateRequest(pem) ??
+    readCertificateRequest(pem, throwInvalid) ??
     throwInvalid(
       "csr must be a certificate request in PEM, the only one, with a key of type rsa, ec, ed25519 or mldsa",
     );

@@ -11,7 +11,7 @@ import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { StorageView } from "#sdk/logical/storage-view.ts";
-import { addKey, entryOfKey, loadKeys, readPrivateKey } from "../keys/stored-keys.ts";
+import { addKey, entryOfKey, loadKeys, requirePrivateKey } from "../keys/stored-keys.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { hasUrls, NO_URLS_WARNING, urlsOf } from "./authority-urls.ts";
 import { catalogueOf, writeCatalogue } from "./catalog.ts";
@@ -135,7 +135,7 @@ export function importKey(
   { label, der }: PemBlock,
   name: string,
 ): ReturnType<typeof addKey> {
-  const key = readPrivateKey(pemOf(label, der)) ?? throwInvalid("a private key cannot be read");
+  const key = requirePrivateKey(pemOf(label, der), "a private key cannot be read");
   return addKey(mount, cachedStorage, { key, name });
 }
 

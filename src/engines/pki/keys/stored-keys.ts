@@ -4,6 +4,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { digestOf } from "#lib/crypto/hash-function.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
+import { RsaSizeError } from "#lib/crypto/rsa/key-size.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -70,10 +71,19 @@ function publicKeyOf(cachedStorage: ReadStorageView, id: string): string | undef
   const stored = keyById(cachedStorage, id);
   if (!stored) return undefined;
   const digest = encodeBase64(digestOf("sha2-256", utf8(stored.managed?.publicKey ?? stored.secret)));
-  const publicKey = publicKeys.get(digest) ?? encodeBase64(openKey(stored).publicDer());
+  const publicKey = publicKeys.get(digest) ?? readPublicKey(stored);
   if (publicKeys.size >= MAX_PUBLIC_KEYS) publicKeys.clear();
   publicKeys.set(digest, publicKey);
   return publicKey;
+}
+
+/** "" for an unusable key, such as an oversized one, so that it does not block the mount's other keys. */
+function readPublicKey(stored: StoredKey): string {
+  try {
+    return encodeBase64(openKey(stored).publicDer());
+  } catch {
+    return "";
+  }
 }
 
 /** `undefined`: the text holds no private key, or one with a passphrase. */
@@ -82,6 +92,16 @@ export function readPrivateKey(pem: string): AsymmetricKey | undefined {
     return AsymmetricKey.ofSecretPem(pem);
   } catch {
     return undefined;
+  }
+}
+
+/** For a key from a client. @throws VaultError with `fault`, or with the limit that the key exceeds */
+export function requirePrivateKey(pem: string, fault: string): AsymmetricKey {
+  try {
+    return AsymmetricKey.ofSecretPem(pem);
+  } catch (error) {
+    if (error instanceof RsaSizeError) throw error;
+    return throwInvalid(fault);
   }
 }
 

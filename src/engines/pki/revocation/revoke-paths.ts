@@ -31,7 +31,7 @@ import {
   requireIssuer,
   writeIssuer,
 } from "../issuers/stored-issuers.ts";
-import { readPrivateKey } from "../keys/stored-keys.ts";
+import { requirePrivateKey } from "../keys/stored-keys.ts";
 import type { PkiMount } from "../pki-mount.ts";
 import { crlConfigOf } from "./crl-config.ts";
 import { absentCaIdOf, caIdOf, findRevocation, listRevoked, writeRevocation } from "./revoked.ts";
@@ -103,8 +103,7 @@ function certificateFor({ storage, fields }: RevokeCall): Certificate {
 }
 
 function requireItsKey({ native }: Certificate, pem: string): void {
-  const key =
-    readPrivateKey(pem) ?? throwInvalid("private_key must be a private key in PEM, without a passphrase");
+  const key = requirePrivateKey(pem, "private_key must be a private key in PEM, without a passphrase");
   if (!key.matches(AsymmetricKey.ofCertificate(native)))
     throwInvalid("private_key does not belong to the certificate");
 }

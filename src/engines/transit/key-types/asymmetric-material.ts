@@ -2,6 +2,7 @@
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, generateKeyBytes, type KeyKind } from "#lib/crypto/asymmetric-key.ts";
+import { RsaSizeError } from "#lib/crypto/rsa/key-size.ts";
 import { isSlowPrivateKey } from "#lib/crypto/slow-private-key.ts";
 import type { BackupMaterial } from "../backup/backup-format.ts";
 import type { KeyMaterial, KeyVersion } from "../keys/key-settings.ts";
@@ -72,7 +73,8 @@ function checked(wanted: KnownKind, half: string, parse: () => AsymmetricKey): A
 function parsed(half: string, parse: () => AsymmetricKey): AsymmetricKey {
   try {
     return parse();
-  } catch {
+  } catch (error) {
+    if (error instanceof RsaSizeError) throw error;
     const form = half === "private" ? "PKCS #8 DER" : "PEM";
     throwInvalid(`error parsing ${half} key: expected ${form}`);
   }

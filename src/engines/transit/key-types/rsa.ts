@@ -1,4 +1,5 @@
 // RSA keys: signatures by PSS and PKCS #1 v1.5, encryption by OAEP with SHA-256 or by PKCS #1 v1.5.
+import { pemOf } from "#lib/base/pem.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { decryptOaep, encryptOaep, longestOaepMessage } from "#lib/crypto/rsa/oaep.ts";
@@ -20,7 +21,8 @@ export function rsa({ name, backupNumber }: { name: string; backupNumber: number
     { type: "rsa", bits },
     {
       exportSecret: (version) => keyOfMaterial(version).traditionalPem(),
-      exportPublic: (version) => keyOfMaterial(version).publicPem(),
+      // Not parsed, so that one stored version above the size limit does not make the whole key unreadable.
+      exportPublic: ({ publicKey }) => `${pemOf("PUBLIC KEY", publicKey)}\n`,
       toBackup,
       ofBackup,
     },

@@ -3,6 +3,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, sharedSecret } from "#lib/crypto/asymmetric-key.ts";
 import { hkdfExpand, hkdfExtract } from "#lib/crypto/hkdf.ts";
+import { RsaSizeError } from "#lib/crypto/rsa/key-size.ts";
 import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -54,7 +55,8 @@ function peerOf(pem: string): AsymmetricKey {
   if (pem === "") throwInvalid("peer public key not provided");
   try {
     return AsymmetricKey.ofPublicPem(pem);
-  } catch {
+  } catch (error) {
+    if (error instanceof RsaSizeError) throw error;
     return throwInvalid("failed to parse supplied peer public key: expected PEM");
   }
 }

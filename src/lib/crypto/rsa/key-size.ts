@@ -1,6 +1,7 @@
 // OpenSSL parses RSA keys of any size, but cannot use a number above 16,384 bits. Node takes quadratic time
 // to describe a long exponent. A long modulus leaves an OpenSSL error that closes a TLS connection.
 import { createPublicKey, type KeyObject } from "node:crypto";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { derValue, derValues } from "../x509/der.ts";
 
 export const MAX_RSA_NUMBER_BITS = 16_384;
@@ -16,9 +17,18 @@ export function hasUsableSize(key: KeyObject): boolean {
   return checked.get(key) === true;
 }
 
-/** @throws RangeError for a larger RSA key */
+export const RSA_SIZE_LIMIT = `an RSA key exceeds the limit of ${MAX_RSA_NUMBER_BITS} bits`;
+
+/** Rethrow it where other parse errors get a generic message, so that the client learns the limit. */
+export class RsaSizeError extends VaultError {
+  constructor() {
+    super("invalid_request", RSA_SIZE_LIMIT);
+  }
+}
+
+/** @throws RsaSizeError */
 export function requireUsableSize(key: KeyObject): KeyObject {
-  if (!hasUsableSize(key)) throw new RangeError(`an RSA key can have at most ${MAX_RSA_NUMBER_BITS} bits`);
+  if (!hasUsableSize(key)) throw new RsaSizeError();
   return key;
 }
 

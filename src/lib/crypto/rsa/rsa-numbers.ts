@@ -3,7 +3,7 @@ import { createPublicKey } from "node:crypto";
 import { AsymmetricKey } from "../asymmetric-key.ts";
 import { bigOf, bytesOf, inverse } from "../modular.ts";
 import { parsePrivateKey } from "../parse-private-key.ts";
-import { MAX_RSA_NUMBER_BITS } from "./key-size.ts";
+import { MAX_RSA_NUMBER_BITS, RsaSizeError } from "./key-size.ts";
 
 export interface RsaPublicNumbers {
   n: bigint;
@@ -52,8 +52,7 @@ export function rsaOfNumbers({
   q,
 }: Pick<RsaNumbers, "n" | "e" | "d" | "p" | "q">): AsymmetricKey {
   // First, because the inverse takes quadratic time.
-  if ([n, e, d, p, q].some((number) => number >> BigInt(MAX_RSA_NUMBER_BITS) > 0n))
-    throw new RangeError("the numbers are too long");
+  if ([n, e, d, p, q].some((number) => number >> BigInt(MAX_RSA_NUMBER_BITS) > 0n)) throw new RsaSizeError();
   const belongs = p > 1n && q > 1n && p * q === n && (e * d) % (p - 1n) === 1n && (e * d) % (q - 1n) === 1n;
   if (!belongs) throw new RangeError("the numbers are no RSA key");
   const key = {

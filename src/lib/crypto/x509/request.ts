@@ -1,6 +1,7 @@
 // Certificate signing requests (CSRs; PKCS #10, RFC 2986).
 import { readPem } from "#lib/base/pem.ts";
 import { AsymmetricKey } from "../asymmetric-key.ts";
+import { RsaSizeError } from "../rsa/key-size.ts";
 import { type Extension, readExtensions } from "./certificate.ts";
 import { derValue, derValues, oidText } from "./der.ts";
 import { type SubjectNames, subjectNamesOf } from "./general-names.ts";
@@ -29,11 +30,14 @@ const ATTRIBUTES = 0xa0;
 const LABELS: readonly string[] = ["CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST"];
 
 /** @param source PEM of one request, or DER. `undefined`: no request, or a key of an unknown type. */
-export function readCertificateRequest(source: string | Uint8Array): CertificateRequest | undefined {
+export function readCertificateRequest(
+  source: string | Uint8Array,
+  onOversizedKey?: (message: string) => never,
+): CertificateRequest | undefined {
   try {
     return requestOf(typeof source === "string" ? oneDer(source) : source);
-  } catch {
-    return undefined;
+  } catch (error) {
+    return error instanceof RsaSizeError ? onOversizedKey?.(error.message) : undefined;
   }
 }
 

@@ -3,6 +3,7 @@ import { sameBytes } from "#lib/base/bytes.ts";
 import { pemBlocks, pemOf, readPem } from "#lib/base/pem.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { readKeyStore, writeKeyStore } from "#lib/crypto/pkcs12/key-store.ts";
+import { RsaSizeError } from "#lib/crypto/rsa/key-size.ts";
 import { decryptOaepSync } from "#lib/crypto/rsa/oaep.ts";
 import { type Certificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 import { subjectNamesOf } from "#lib/crypto/x509/general-names.ts";
@@ -21,7 +22,8 @@ function attempt<T>(what: string, run: () => T): T {
   try {
     return run();
   } catch (error) {
-    const reason = error instanceof RangeError ? error.message : "it cannot be read";
+    const reason =
+      error instanceof RangeError || error instanceof RsaSizeError ? error.message : "it cannot be read";
     throw new FunctionError(toBytes(`${what}: ${reason}`));
   }
 }

@@ -16,6 +16,7 @@ import { JsonScanner } from "#lib/base/json/scan-json.ts";
 import type { Logger } from "#lib/base/logger.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { type PublicKey, readPublicKeys } from "#lib/crypto/public-key.ts";
+import { hasUsableSize, RSA_SIZE_LIMIT } from "#lib/crypto/rsa/key-size.ts";
 import type { Egress } from "#sdk/logical/egress.ts";
 
 const MAX_AGE_MS = 300_000;
@@ -185,11 +186,11 @@ export const SIGNATURE_ALGORITHMS: readonly string[] = [
 /** Even tokens with hundreds of groups have only a few kilobytes. */
 const MAX_TOKEN_LENGTH = 256 * 1024;
 
-/** Validates a new configuration; a stored one may have more keys. @throws VaultError naming the field */
+/** Validates a new configuration; a stored one may have more or larger keys. @throws VaultError */
 export function requirePublicKeys(field: string, pems: readonly string[]): void {
   const blocks = pems.reduce((total, pem) => total + pem.split("-----BEGIN ").length - 1, 0);
   if (blocks > MAX_KEYS) throwInvalid(`${field}: exceeds the limit of ${MAX_KEYS} keys and certificates`);
-  parsePublicKeys(field, pems);
+  if (!parsePublicKeys(field, pems).every(hasUsableSize)) throwInvalid(`${field}: ${RSA_SIZE_LIMIT}`);
 }
 
 /** @throws VaultError invalid_request that names the field */
@@ -222,6 +223,7 @@ export async function signedClaims(
 ): Promise<JsonObject | undefined> {
   if (claimsOf(token) === undefined) return undefined;
   for (const key of keys) {
+    if (!hasUsableSize(key)) continue;
     try {
       const { payload } = await compactVerify(token, key, { algorithms: [...algorithms] });
       return JSON.parse(utf8Text(payload)) as JsonObject;

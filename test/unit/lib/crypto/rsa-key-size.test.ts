@@ -7,12 +7,13 @@ import {
   type X509Certificate,
 } from "node:crypto";
 import { test } from "node:test";
+import { SignJWT } from "jose";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { plainJwk } from "#lib/crypto/jws.ts";
-import { readPublicKeys } from "#lib/crypto/public-key.ts";
 import { readRsa } from "#lib/crypto/rsa/key-forms.ts";
 import { rsaOfNumbers } from "#lib/crypto/rsa/rsa-numbers.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
+import { parsePublicKeys, requirePublicKeys, signedClaims } from "#sdk/framework/jwt/key-set.ts";
 
 function jwkOf(modulusBytes: number, exponentBytes: number): Record<string, string> {
   const number = (bytes: number): string => Buffer.alloc(bytes, 0xff).toString("base64url");
@@ -38,11 +39,19 @@ test("rejects a long exponent in DER", () =>
 test("rejects a long exponent in PEM", () =>
   assert.throws(() => AsymmetricKey.ofPublicPem(pem()), /16384 bits/));
 
-test("rejects a long exponent in a JWT validation key", () => assert.equal(readPublicKeys(pem()), undefined));
+test("rejects a long exponent in a JWT validation key", () =>
+  assert.throws(() => requirePublicKeys("pem_keys", [pem()]), /pem_keys: .* 16384 bits/));
+
+test("verifies a JWT with the other keys of a stored configuration", async () => {
+  const { publicKey, privateKey } = generateKeyPairSync("ed25519");
+  const stored = [pem(), String(publicKey.export({ format: "pem", type: "spki" }))];
+  const token = await new SignJWT({ sub: "app" }).setProtectedHeader({ alg: "EdDSA" }).sign(privateKey);
+  assert.deepEqual(await signedClaims(token, parsePublicKeys("pem_keys", stored)), { sub: "app" });
+});
 
 test("rejects long primes", () => {
   const [p, q] = [2n ** 9000n + 1n, 2n ** 9000n + 3n];
-  assert.throws(() => rsaOfNumbers({ n: p * q, e: 1n, d: 1n, p, q }), /too long/);
+  assert.throws(() => rsaOfNumbers({ n: p * q, e: 1n, d: 1n, p, q }), /16384 bits/);
 });
 
 test("does not describe a certificate's key with a long exponent", (t) => {
