@@ -1,4 +1,5 @@
 // Checks where a provider may redirect the browser after a login.
+import { withinHostLimits } from "#lib/base/international-hosts.ts";
 import { LOOPBACK } from "./web-address.ts";
 
 /** The URI to use; `undefined`: not allowed. OpenBao's client doubles the slash after the mount. */
@@ -12,7 +13,7 @@ export function isAllowedRedirect(uri: string, allowed: readonly string[]): bool
   if (!URL.canParse(uri)) return false;
   if (!LOOPBACK.includes(new URL(uri).hostname)) return allowed.includes(uri);
   const wanted = withoutPort(uri);
-  return allowed.some((one) => URL.canParse(one) && withoutPort(one) === wanted);
+  return withinHostLimits(allowed).some((one) => URL.canParse(one) && withoutPort(one) === wanted);
 }
 
 function withoutPort(uri: string): string {
