@@ -5,13 +5,14 @@ import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
-import { type RevocationList, readRevocationLists } from "#lib/crypto/x509/read-revocation-list.ts";
+import type { RevocationList } from "#lib/crypto/x509/read-revocation-list.ts";
 import { isSignedAllowingSha1 } from "#lib/crypto/x509/signer.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { bytesCodec } from "#sdk/logical/record.ts";
 import type { MountViews, ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { ImportedMount, VaultRecord } from "#sdk/logical/vault-import.ts";
 import type { Cert } from "./cert.ts";
+import { readFetchedCrls } from "./fetched-crls.ts";
 import {
   hasSerial,
   type SerialParts,
@@ -156,7 +157,7 @@ export async function fetchList(
     .exchange({ method: "GET", url, ...LARGE })
     .catch((error: unknown) => failed((error as Error).message));
   if (response.status !== 200) failed(`the server responded with ${response.status}`);
-  const lists = readRevocationLists(response.bytes, "the CRL at url");
+  const lists = await readFetchedCrls(response.bytes);
   const split = await splitLists(lists);
   if (!split) return failed("this is not a CRL");
   const authorities = await authoritiesIn(cachedStorage);

@@ -52,8 +52,8 @@ export function readRevocationLists(
   field = "CRL",
   budget = new DerBudget(),
 ): RevocationList[] {
-  // Searching megabytes of DER for PEM would block the thread. No text starts with these bytes.
-  const isDer = typeof source !== "string" && source[0] === SEQUENCE && LONG_LENGTHS.includes(source[1] ?? 0);
+  // Searching megabytes of DER for PEM would block the thread.
+  const isDer = typeof source !== "string" && isLongDer(source);
   const lists = (isDer ? [] : readPem(source)).filter(({ label }) => label.endsWith("CRL"));
   const bytes = () => (typeof source === "string" ? decodeBase64(source.replaceAll(/\s/g, "")) : source);
   const ders = lists.length > 0 ? lists.map(({ der }) => der) : [bytes()];
@@ -64,6 +64,11 @@ export function readRevocationLists(
     if (error instanceof VaultError) throw error;
     return [];
   }
+}
+
+/** No text starts with these bytes. */
+export function isLongDer(source: Uint8Array): boolean {
+  return source[0] === SEQUENCE && LONG_LENGTHS.includes(source[1] ?? 0);
 }
 
 /** TBSCertList has at most this many. */

@@ -1,0 +1,31 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { readFetchedCrls } from "#auth/cert/fetched-crls.ts";
+import { utf8 } from "#lib/base/bytes.ts";
+import { pemOf } from "#lib/base/pem.ts";
+import { bitString, integer, sequence, writeDer } from "#lib/crypto/x509/write-der.ts";
+
+const TIME = writeDer(0x17, utf8("260101000000Z"));
+const LARGE = 200_000;
+
+function crlOf(count: number): string {
+  const entry = sequence(integer(7), TIME);
+  const entries = sequence(Buffer.alloc(entry.length * count, entry));
+  const body = sequence(sequence(), sequence(), TIME, entries);
+  return pemOf("X509 CRL", sequence(body, sequence(), bitString(Uint8Array.of(1))));
+}
+
+test("reads every CRL of a large PEM file", async () => {
+  const file = `Issuer: A\n${crlOf(LARGE)}\n${crlOf(2)}\n`.replaceAll("\n", "\r\n");
+  const lists = await readFetchedCrls(utf8(file));
+  assert.deepEqual(
+    lists.map((list) => [...list.serials()].length),
+    [LARGE, 2],
+  );
+});
+
+test("reads no CRL of a truncated large PEM file", async () =>
+  assert.deepEqual(await readFetchedCrls(utf8(`${crlOf(2)}\n${crlOf(LARGE).slice(0, -40)}`)), []));
+
+test("names the limit for a large file in UTF-16", () =>
+  assert.rejects(readFetchedCrls(Buffer.from(crlOf(LARGE), "utf16le")), /larger than 4 MiB/));
