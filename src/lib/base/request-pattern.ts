@@ -190,11 +190,22 @@ export function allowsEveryReading(patterns: readonly string[], path: string): b
   });
 }
 
-/** A wildcard segment, `;` parameters or a query: as plain text, such a path would deny too little. */
-const ROUTE_SYNTAX = /^\/(?:\*\/|.*(?:\/\*\/|[;?]))/;
+/** A wildcard segment, a path parameter, `;` or a query: as plain text, such a path would deny too little. */
+const ROUTE_SYNTAX = /^(?!\*).*(?:\/\*\/|\/:\w|[;?{<])/;
+const METHOD_PREFIX = /^(\*|[\w-]+) +(?=[/*])/;
 
-/** @param patterns of a policy's `denied_parameters`: with `*` at either end, or like approval rules */
-export function deniesSomeReading(patterns: readonly string[], path: string): boolean {
+/**
+ * @param listed a policy's `denied_parameters`: with `*` at either end, or like approval rules
+ * @param method in upper case; `undefined` if it can be any
+ */
+export function deniesSomeReading(listed: readonly string[], path: string, method?: string): boolean {
+  const patterns = listed.flatMap((pattern) => {
+    const [prefix = "", wanted = "*"] = METHOD_PREFIX.exec(pattern) ?? [];
+    const applies = wanted === "*" || method === undefined || coversMethod(wanted.toUpperCase(), method);
+    if (!applies) return [];
+    // A lone `*` is literal in policies, but not after a method.
+    return pattern === `${prefix}*` && prefix !== "" ? "/*" : pattern.slice(prefix.length);
+  });
   if (pathProblem(path) !== undefined) return true;
   if (isAmbiguous(path)) return patterns.length > 0;
   const readings = looseReadingsOf(path);
@@ -246,10 +257,15 @@ export function namesRequest(patterns: readonly string[], { method, path }: Name
   });
 }
 
+/** `{id}`, `<id>` or `:id`. Replaced before decoding, so that an encoded brace stays literal. */
+const PATH_PARAMETER = /\{[^/{}]*\}|<[^/<>]*>|(?<=\/):\w+/g;
+/** Stands for a path parameter, since a request path cannot contain it. */
+const PARAMETER = "\0";
+
 /** @param readings the segments of each interpretation of a path */
 function matchesRoute(pattern: string, readings: readonly (readonly string[])[]): boolean {
   // Like a query, `;` parameters can be reordered or extended, so a rule covers its path with any of them.
-  const routes = readingsOf(pattern)
+  const routes = readingsOf(pattern.replace(PATH_PARAMETER, PARAMETER))
     .map(beforeDelimiter)
     .flatMap((rule) => [rule, withoutParameters(rule)]);
   const rules = [...new Set(routes)].flatMap((rule) => withAndWithoutFormat(loosely(rule)));
@@ -264,9 +280,18 @@ function matcherOf(pattern: string): (parts: readonly string[]) => boolean {
   return (parts) => {
     if (isOpen ? parts.length <= wanted.length : parts.length !== wanted.length + 1) return false;
     const end = parts[wanted.length] ?? "";
-    if (isOpen ? !end.startsWith(last) : end !== last) return false;
-    return wanted.every((part, at) => part === "*" || part === parts[at]);
+    if (!matchesSegment(last, end, isOpen)) return false;
+    return wanted.every((part, at) => part === "*" || matchesSegment(part, parts[at] ?? "", false));
   };
+}
+
+/** Between its first and last parameter, `wanted` matches any text. */
+function matchesSegment(wanted: string, segment: string, isOpen: boolean): boolean {
+  const first = wanted.indexOf(PARAMETER);
+  if (first < 0) return isOpen ? segment.startsWith(wanted) : segment === wanted;
+  const suffix = wanted.slice(wanted.lastIndexOf(PARAMETER) + 1);
+  if (segment.length <= first + suffix.length || !segment.startsWith(wanted.slice(0, first))) return false;
+  return isOpen ? segment.includes(suffix, first + 1) : segment.endsWith(suffix);
 }
 
 /** @param pattern `api.example.com` or `*.example.com`, with `:port` (default 443) @param host lowercase */

@@ -183,7 +183,29 @@ function rejectCrossedTtls(reader: HclReader, constraints: Constraints, subject:
   throw rejectPolicy(`${subject}: max_wrapping_ttl cannot be less than min_wrapping_ttl`, line);
 }
 
+/** Syntax that no engine interprets in a denied `path`, so that the value would deny too little. */
+const UNSUPPORTED_PATHS: readonly RegExp[] = [
+  /^https?:\/\//i,
+  // A regular expression.
+  /^\^|[[\\|]|\/\.[*+]|\$$/,
+  // A `*` that is neither a whole segment nor at an end.
+  /[^/ ]\*.|.\*[^/]/,
+  // A wildcard segment or path parameter after a leading `*`.
+  /^(?:\S+ +)?\*\S*(?:[{<]|\/:\w|\/\*\/)/,
+  // Several methods.
+  /^(?:any|all|[\w-]+,[\w, -]*) [/*]/i,
+];
+
 function warningsOf({ allowed, denied }: Constraints, subject: string): string[] {
   const hasLoneStar = [...allowed.values(), ...denied.values()].some((values) => values.includes("*"));
-  return hasLoneStar ? [`${subject}: the parameter value "*" matches only itself; [] matches any value`] : [];
+  const literal = (denied.get("path") ?? [])
+    .filter((value) => typeof value === "string")
+    .filter((value) => UNSUPPORTED_PATHS.some((syntax) => syntax.test(value)));
+  return [
+    ...(hasLoneStar ? [`${subject}: the parameter value "*" matches only itself; [] matches any value`] : []),
+    ...literal.map(
+      (value) =>
+        `${subject}: the denied path ${quoted(value)} has unsupported syntax and matches only as literal text`,
+    ),
+  ];
 }

@@ -55,11 +55,17 @@ function meetsParameters(constraints: Constraints, question: AclQuestion): boole
   const allowed = byCurrentNames(constraints.allowed, fields);
   const isAnyNameAllowed = allowed.size === 0 || allowed.has(ANY_NAME);
   const budget = new MatchBudget(SUBJECT);
+  const textOf = (name: string): string | undefined => {
+    const parameter = parameters.get(name);
+    if (parameter === undefined) return undefined;
+    const { read } = valuesOf({ parameter, field: fieldOf(fields, name), budget });
+    return typeof read === "string" ? read : undefined;
+  };
   for (const [name, parameter] of parameters) {
     const given = { parameter, field: fieldOf(fields, name.toLowerCase()), budget, isPatch };
     const key = currentName(fields, name.toLowerCase());
     const rejected = denied.get(key);
-    if (rejected && (rejected.length === 0 || isDenied(given, rejected))) return false;
+    if (rejected && (rejected.length === 0 || isDenied(given, rejected, textOf))) return false;
     const accepted = allowed.get(key);
     const isImplied = startsRecovery && name === SNAPSHOT_PARAMETERS.recover;
     if (accepted === undefined && !isAnyNameAllowed && !isImplied) return false;
@@ -115,14 +121,18 @@ interface GivenParameter {
  * Whether the parameter contains one of the values. Both are interpreted as the path does: `"dev,admin"` is
  * two policies, `"ADMIN"` the policy `admin`, and 3600 is "1h".
  */
-export function isDenied(given: GivenParameter, values: Values): boolean {
+export function isDenied(
+  given: GivenParameter,
+  values: Values,
+  textOf: (name: string) => string | undefined = () => undefined,
+): boolean {
   const { field, budget } = given;
   const listed = listedValues(values, field, budget);
   const { whole, read: parsed } = valuesOf(given);
   const read = whole === null ? meaningOfNull(given) : parsed;
   if (typeof read === "string" && field?.interpretations) {
     spendOnInterpretations(budget, listed.texts, read);
-    if (field.interpretations.isAnyDenied(listed.texts, read)) return true;
+    if (field.interpretations.isAnyDenied(listed.texts, read, textOf)) return true;
   }
   if (listed.asWritten.has(whole, budget) || listed.asParsed.has(read, budget)) return true;
   const hasDeniedText = (value: JsonValue | undefined): boolean =>

@@ -29,7 +29,13 @@ export const useFields = {
   },
   path: {
     ...text("Path of the request, without the query."),
-    interpretations: { areAllAllowed: allowsEveryReading, isAnyDenied: deniesSomeReading },
+    interpretations: {
+      areAllAllowed: allowsEveryReading,
+      isAnyDenied(patterns, path, textOf) {
+        const method = textOf("method")?.toUpperCase();
+        return deniesSomeReading(patterns, path, method === ANY_VALUE ? undefined : method);
+      },
+    },
   },
 } satisfies Fields;
 

@@ -21,7 +21,12 @@ export interface Field<T> {
    */
   interpretations?: {
     areAllAllowed(patterns: readonly string[], text: string): boolean;
-    isAnyDenied(patterns: readonly string[], text: string): boolean;
+    /** @param textOf reads another parameter of the request; `undefined` unless it is a string */
+    isAnyDenied(
+      patterns: readonly string[],
+      text: string,
+      textOf: (name: string) => string | undefined,
+    ): boolean;
   };
   /**
    * The record grants what this field names (policies, or a group's or account's permissions) to later

@@ -27,6 +27,7 @@ const POLICIES = {
   }`,
   "no-delete": constrained('denied_parameters = { method = ["DELETE"] }'),
   "no-admin": constrained('denied_parameters = { path = ["/admin*", "/keys", "*/secrets", "/a%20b/*"] }'),
+  "no-refund": constrained('denied_parameters = { path = ["POST /orders/{id}/refund"] }'),
   orders: constrained('allowed_parameters = { path = ["/orders/*", "*/labels", "/a%2Fb/*"], "*" = [] }'),
   "one-host": constrained('allowed_parameters = { host = ["api.github.com"], method = [], path = [] }'),
   dynamic: path("broker/use/app", "update"),

@@ -310,3 +310,17 @@ test("the number of rules is checked before their content", async () => {
   const { errors } = await core.post("broker/services/github", { paths: Array(1001).fill("no slash") });
   assert.deepEqual(errors, ["paths: at most 1000 entries"]);
 });
+
+test("a denied route applies only to its method", async () => {
+  const { core, token } = await aBroker();
+  const clerk = await token("no-refund");
+  const statusOf = async (method: string): Promise<number> =>
+    (
+      await core.post(
+        "broker/use/github",
+        { host: "api.github.com", method, path: "/orders/7/refund" },
+        clerk,
+      )
+    ).status;
+  assert.deepEqual([await statusOf("post"), await statusOf("GET")], [403, 200]);
+});

@@ -196,6 +196,11 @@ describe("a rule with one spelling of a route", () => {
     ["/@acme%2Fpkg", "/@acme/pkg"],
     ["/orders/*/refund*", "/orders/7/refund"],
     ["/*/refund", "/orders/refund"],
+    ["/orders/{id}/refund", "/orders/7/refund"],
+    ["/orders/<int:id>", "/orders/7"],
+    ["/orders/:id/refund*", "/orders/7/refunds"],
+    ["/v{n}/jobs/{name}:cancel", "/v1/jobs/a:cancel"],
+    ["POST /orders/{id}.json", "/orders/7"],
     ["/orders;action=refund", "/orders;x=1;action=refund"],
     ["/export?all=1", "/export"],
   ] as const;
@@ -206,6 +211,14 @@ describe("a rule with one spelling of a route", () => {
 
   it("does not deny other routes below a wildcard segment", () =>
     assert.ok(!deniesSomeReading(["/orders/*/refund*"], "/orders/7/items")));
+
+  for (const [rule, path] of [
+    ["/orders/{id}", "/orders/7/items"],
+    ["/jobs/{name}:cancel", "/jobs/a:start"],
+    ["/users/%7Bid%7D", "/users/7"],
+    ["POST /orders", "/orders"],
+  ] as const)
+    it(`${rule} does not deny GET ${path}`, () => assert.ok(!deniesSomeReading([rule], path, "GET")));
 
   it("keeps a suffix that is not a format", () =>
     assert.ok(!namesRequest(["/chat.delete"], asks("POST", "/chat.update"))));

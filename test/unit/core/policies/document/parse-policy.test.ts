@@ -207,6 +207,22 @@ test("a value * alone is warned about: it is no wildcard", () => {
   assert.match(warnings[0] ?? "", /matches only itself/);
 });
 
+test("warns about denied paths whose syntax is not supported", () => {
+  const supported = ["/a/*/b*", "*/b", "/a/{id}", "POST /a", "POST */b", "* /a"];
+  const unsupported = [
+    "/a/[0-9]+",
+    "/a/**/b",
+    "/a*/b",
+    "/a/*.json",
+    "*/{id}/b",
+    "GET,PUT /a",
+    "https://example.com/a",
+  ];
+  const warns = (path: string): boolean =>
+    parsePolicy(`path "x" { denied_parameters = { path = ["${path}"] } }`).warnings.length > 0;
+  assert.deepEqual([...supported, ...unsupported].filter(warns), unsupported);
+});
+
 test("a path with an empty segment is warned about; warnings have an end", () => {
   const { warnings } = parsePolicy('path "//a" {}\n'.repeat(25));
   assert.equal(warnings.length, 21);
