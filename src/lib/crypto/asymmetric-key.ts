@@ -83,10 +83,25 @@ export class AsymmetricKey {
     return new AsymmetricKey(publicKey, undefined);
   }
 
+  /** For a certificate from a client. `undefined` if OpenSSL cannot decode its key. */
+  static ofSubmittedCertificate(certificate: X509Certificate): AsymmetricKey | undefined {
+    try {
+      const key = AsymmetricKey.ofCertificate(certificate);
+      // The point at infinity fails only here.
+      key.publicDer();
+      return key;
+    } catch {
+      return undefined;
+    }
+  }
+
   /** Any unencrypted form. @throws TypeError or OpenSSL's error unless `pem` holds one private key */
   static ofSecretPem(pem: string | Uint8Array): AsymmetricKey {
     const secret = parsePrivateKey({ key: onePem(pem, /PRIVATE KEY$/), format: "pem" });
-    return new AsymmetricKey(requireUsableSize(createPublicKey(secret)), secret);
+    const publicHalf = requireUsableSize(createPublicKey(secret));
+    if (secret.asymmetricKeyType !== "rsa") return new AsymmetricKey(publicHalf, secret);
+    // OpenSSL reads private numbers longer than the modulus from PKCS #1, but not from the stored PKCS #8.
+    return AsymmetricKey.ofSecret(secret.export({ format: "der", type: "pkcs8" }));
   }
 
   /** @throws TypeError or OpenSSL's error when `der` is not a public key */

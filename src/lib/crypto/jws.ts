@@ -24,7 +24,7 @@ const MEMBERS: Readonly<Record<string, readonly string[]>> = {
 
 /** The key's required members; `undefined` for an unsupported type. */
 export function plainJwk(jwk: Readonly<Record<string, unknown>>): Jwk | undefined {
-  const names = MEMBERS[String(jwk.kty)];
+  const names = typeof jwk.kty === "string" && Object.hasOwn(MEMBERS, jwk.kty) ? MEMBERS[jwk.kty] : undefined;
   if (!names?.every((name) => typeof jwk[name] === "string")) return undefined;
   const plain = Object.fromEntries(names.map((name) => [name, String(jwk[name])]));
   try {

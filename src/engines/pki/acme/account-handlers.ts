@@ -77,7 +77,7 @@ function contactsOf(value: JsonValue): readonly string[] {
   const isList = Array.isArray(value) && value.length <= MAX_CONTACTS;
   const isContact = (one: JsonValue) => typeof one === "string" && /^mailto:[^\s,]{1,254}$/.test(one);
   if (isList && value.every(isContact)) return value as readonly string[];
-  if (isList && value.some((one) => /^(?!mailto:)[a-z][a-z\d+.-]*:/i.test(String(one))))
+  if (isList && value.some((one) => typeof one === "string" && /^(?!mailto:)[a-z][a-z\d+.-]*:/i.test(one)))
     throw new AcmeProblem("unsupportedContact", "contact must contain addresses like mailto:ann@example.org");
   throw new AcmeProblem(
     "invalidContact",
@@ -172,7 +172,7 @@ export async function revokeByClient(call: AcmeCall): Promise<AcmeResponse> {
 }
 
 function hasKey({ native }: Certificate, jwk: Readonly<Record<string, string>>): boolean {
-  const key = AsymmetricKey.ofCertificate(native);
-  const own = key.kind.type === "other" ? undefined : plainJwk(key.publicJwk());
+  const key = AsymmetricKey.ofSubmittedCertificate(native);
+  const own = !key || key.kind.type === "other" ? undefined : plainJwk(key.publicJwk());
   return own !== undefined && thumbprintOf(own) === thumbprintOf(jwk);
 }

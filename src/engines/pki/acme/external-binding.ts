@@ -98,7 +98,7 @@ export async function useBinding(
 ): Promise<string> {
   const { protected: header = "", payload = "", signature = "" } = given as Record<string, string>;
   const { kid, url } = jsonInBase64url(header) ?? {};
-  const id = /^[\w-]{1,64}$/.test(String(kid)) ? String(kid) : "";
+  const id = typeof kid === "string" && /^[\w-]{1,64}$/.test(kid) ? kid : "";
   const binding = id === "" ? undefined : storage.read(bindingRecord, FOLDER + id);
   const inner = plainJwk(jsonInBase64url(payload) ?? {});
   const isRight =

@@ -191,7 +191,7 @@ async function signOrder(call: AcmeCall, order: Order, csrText: string): Promise
   if (!csr?.isSigned)
     throw new AcmeProblem("badCSR", "csr must be a signed certificate request in base64url");
   requireNamesOf(order, csr);
-  const key = plainJwk(csr.key.publicJwk());
+  const key = csr.key.kind.type === "other" ? undefined : plainJwk(csr.key.publicJwk());
   if (key && thumbprintOf(key) === thumbprintOf(account.jwk))
     throw new AcmeProblem("badCSR", "the certificate's key must differ from the account key");
   const { roleName, issuer } = directory;

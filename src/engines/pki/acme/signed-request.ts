@@ -82,7 +82,7 @@ export function keyOf({ jwk }: JsonObject): Jwk {
 
 export async function requireSignature(jwk: Jwk, { alg }: JsonObject, values: JwsValues): Promise<void> {
   const { protected: header = "", payload = "", signature = "" } = values;
-  if (!SIGNATURE_ALGORITHMS.includes(String(alg)))
+  if (typeof alg !== "string" || !SIGNATURE_ALGORITHMS.includes(alg))
     throw new AcmeProblem("badSignatureAlgorithm", `alg must be one of ${SIGNATURE_ALGORITHMS.join(", ")}`);
   if (!(await isJwsSigned(jwk, { protected: header, payload, signature })))
     throw new AcmeProblem("malformed", "the signature does not match the key");

@@ -173,6 +173,8 @@ async function signSelfIssued(mount: PkiMount, { cachedStorage, fields }: SelfIs
   const root =
     readCertificate(fields.certificate ?? "") ?? throwInvalid("certificate must be one certificate in PEM");
   if (!root.isCa) throwInvalid("certificate is not a CA certificate");
+  if (!AsymmetricKey.ofSubmittedCertificate(root.native))
+    throwInvalid("certificate has a public key that cannot be read");
   if (!isSelfIssued(root)) throwInvalid("certificate is not self-issued: its issuer is another CA");
   const issuer = requireIssuer(cachedStorage, fields.issuer_ref || "default", "issuing-certificates");
   const signing = certificateOf(issuer);

@@ -92,6 +92,8 @@ async function importBundle(
     requireCertificateSize(`certificate ${at + 1}`, der.length);
     const certificate = readCertificate(der) ?? throwInvalid(`certificate ${at + 1} cannot be read`);
     if (!certificate.isCa) throwInvalid(`certificate ${at + 1} is not a CA certificate`);
+    if (!AsymmetricKey.ofSubmittedCertificate(certificate.native))
+      throwInvalid(`certificate ${at + 1} has a public key that cannot be read`);
     return certificate;
   });
   const issuers = await mapInSlices(certificates, (certificate) => {

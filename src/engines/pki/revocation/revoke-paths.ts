@@ -104,7 +104,7 @@ function certificateFor({ storage, fields }: RevokeCall): Certificate {
 
 function requireItsKey({ native }: Certificate, pem: string): void {
   const key = requirePrivateKey(pem, "private_key must be a private key in PEM, without a passphrase");
-  if (!key.matches(AsymmetricKey.ofCertificate(native)))
+  if (!AsymmetricKey.ofSubmittedCertificate(native)?.matches(key))
     throwInvalid("private_key does not belong to the certificate");
 }
 
