@@ -9,7 +9,7 @@ import type { CopiedMount } from "./copy-mounts.ts";
 import { onlyGrants } from "./dropped-restrictions.ts";
 import type { FormerMounts } from "./former-mounts.ts";
 import { attempt, attemptRestriction, type ImportPart } from "./import-part.ts";
-import { knownDataOf } from "./known-mount-data.ts";
+import { checkRawRecord, knownDataOf } from "./known-mount-data.ts";
 import { LocalChanges } from "./local-changes.ts";
 import { changeStorage, mountData, nameInMount } from "./mount-access.ts";
 import { reportLostWrites } from "./replaced-mounts.ts";
@@ -129,6 +129,7 @@ function importedMount(
       enter: (name) => local.admits(name),
       leave: (name) => unread?.close(name, hasFailed),
       watch: (name, record, isListed) => unread?.watch(name, record, isListed),
+      inspect: (name, content) => checkRawRecord(report, { old, entry }, name, content),
       visit,
     }),
     options: entry.options ?? {},

@@ -1,12 +1,12 @@
 // The context shared by all importers, and helpers that write one item through the API.
 import type { StagedCore } from "#backup/staging/staged-core.ts";
 import { ignoredParameters } from "#core/model/read-fields.ts";
-import { isEmpty } from "#core/model/unknown-parameter.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { ErrorCode } from "#lib/base/vault-error.ts";
 import { isNoSpace } from "#storage/disk/disk-space.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { ImportReport } from "../import-report.ts";
+import { isInEffect } from "./unknown-data.ts";
 
 /** One namespace. */
 export interface ImportPart {
@@ -37,7 +37,7 @@ export async function setByRequest(
   const failure = await failureOf(async () => {
     const { warnings } = await core.request("update", path, parameters);
     for (const field of ignoredParameters(warnings))
-      if (parameters[field] && !isEmpty(parameters[field])) report.unknown(`the field ${field} of ${what}`);
+      if (isInEffect(field, parameters[field])) report.unknown(`the field ${field} of ${what}`);
     await finish?.();
     report.came(kind);
   });

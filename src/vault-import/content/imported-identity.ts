@@ -17,6 +17,7 @@ import {
 } from "./deleted-identities.ts";
 import type { ImportPart } from "./import-part.ts";
 import { ENFORCEMENTS, storedEnforcements } from "./imported-mfa.ts";
+import { itemsOf } from "./known-messages.ts";
 import {
   disableWithSuccessors,
   dropChangedIdentities,
@@ -245,16 +246,7 @@ export function entityMessages(vault: StoredVault, prefix: string): AsyncGenerat
 /** The entities may not fit into memory, so each kind is read separately. */
 async function* storedOf(vault: StoredVault, prefix: string, wanted: string): AsyncGenerator<Message> {
   for await (const [, bucket] of vault.entries(prefix))
-    for (const { type, message } of itemsOf(new Message(bucket))) if (type === wanted) yield message;
-}
-
-function* itemsOf(bucket: Message): Generator<{ type: string; message: Message }> {
-  const items = [...bucket.messages(2), ...bucket.messages(3)].map((item) => item.message(2));
-  for (const item of items) {
-    if (!item) continue;
-    const type = item.text(1);
-    yield { type: type.slice(type.lastIndexOf("/") + 1), message: new Message(item.bytes(2)) };
-  }
+    for (const { type, bytes } of itemsOf(bucket)) if (type === wanted) yield new Message(bytes);
 }
 
 function metadataOf(message: Message, number: number): Record<string, string> | null {

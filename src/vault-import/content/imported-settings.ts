@@ -75,16 +75,18 @@ export const POLICIES: Omit<SettingKind, "parametersOf"> = {
   },
 };
 
+/** Vault always allows slashes in template values (GitLab project shop/web); OpenBao has a setting. */
+function allowsSlashes({ Raw: text, AllowSlashesInIdentityTemplates: allows = true }: StoredJson): boolean {
+  return String(text).includes("{{") && allows === true;
+}
+
 function policyParameters(stored: StoredJson, nowMs: number): JsonObject | undefined {
-  const { Raw: policy, AllowSlashesInIdentityTemplates: allowsSlashes = true } = stored;
   const expiresAtMs = timeMsOf(stored.Expiration);
   if (expiresAtMs > 0 && expiresAtMs <= nowMs) return undefined;
-  // Vault always allows slashes in template values (GitLab project shop/web); OpenBao has a setting.
-  const isTemplated = typeof policy === "string" && policy.includes("{{");
   return {
-    policy,
+    policy: stored.Raw,
     cas_required: stored.CASRequired === true,
-    allow_slashes_in_identity_templates: isTemplated && allowsSlashes === true,
+    allow_slashes_in_identity_templates: allowsSlashes(stored),
     ...(expiresAtMs > 0 && { expiration: new Date(expiresAtMs).toISOString() }),
   };
 }
@@ -114,7 +116,8 @@ export function expirationConflict(
 }
 
 /** Replacing a policy that this cluster created would change the access of its holders. */
-async function checkSameNames({ core, vault, report }: ImportPart): Promise<void> {
+async function checkSameNames(part: ImportPart): Promise<void> {
+  const { core, vault, report } = part;
   for await (const { name, isGone } of vault.changes(POLICIES.folder)) {
     const key = POLICIES.folder + name;
     const former = vault.before?.json(key);
@@ -126,12 +129,25 @@ async function checkSameNames({ core, vault, report }: ImportPart): Promise<void
     if (present.text.trim() === String(vault.json(key)?.Raw).trim()) {
       const conflict = expirationConflict(core.namespacePath + name, present, vault.json(key));
       if (conflict) report.obstacle(conflict);
+      checkOtherSettings(part, present, vault.json(key));
     } else if (name !== "default")
       report.obstacle(
         `the policy ${core.namespacePath}${name} differs between this cluster and the old server, and replacing it would change existing access. Make the rules identical, or unassign the policy here, revoke its tokens and delete it. Then import again`,
       );
     else if (present.version > 1) report.overwritten("the policy default");
   }
+}
+
+function checkOtherSettings({ core, report }: ImportPart, present: PolicyRecord, stored: StoredJson): void {
+  const { name, text, version, casRequired } = present;
+  const changesSlashes = text.includes("{{") && Boolean(present.allowsSlashes) !== allowsSlashes(stored);
+  // The old server's default policy always replaces this cluster's.
+  if (changesSlashes && name !== "default")
+    report.obstacle(
+      `the policy ${core.namespacePath}${name} would change existing access, because the old server has allow_slashes_in_identity_templates=${allowsSlashes(stored)}: use the same setting, or rename the policy in this cluster`,
+    );
+  else if ((changesSlashes && version > 1) || (casRequired && stored.CASRequired !== true))
+    report.overwritten(`the policy ${name}`);
 }
 
 export async function importPolicies(part: ImportPart): Promise<void> {

@@ -1,5 +1,9 @@
 // What the old server stores in each type of mount. Anything else may be a restriction and stops the import.
 import type { MountEntry } from "#core/state/mount-entry.ts";
+import { jsonOf } from "#vault-import/reader/stored-vault.ts";
+import type { ImportReport } from "../import-report.ts";
+import { checkMessage, KV_CONFIG, KV_METADATA } from "./known-messages.ts";
+import { isInEffect, wordsOf } from "./unknown-data.ts";
 
 export interface KnownData {
   /** The records that are converted or harmless to skip. A name that ends in a slash is a prefix. */
@@ -102,4 +106,32 @@ export function knownDataOf({
   if (plugin || OPAQUE.has(`${kind}/${type}`)) return undefined;
   const { records = "", fields = "" } = KNOWN[`${kind}/${type}`] ?? {};
   return { records: `${COMMON_RECORDS} ${records}`, fields: `${COMMON_FIELDS} ${fields}` };
+}
+
+/** Includes the fields of key types that Coffer skips. */
+const TRANSIT_KEY_FIELDS =
+  wordsOf(`name key key_size keys derived kdf convergent_encryption convergent_version
+  exportable allow_plaintext_backup deletion_allowed soft_deleted min_decryption_version min_encryption_version
+  min_available_version latest_version archive_version archive_min_version type backup_info restore_info
+  version_template storage_prefix auto_rotate_period Imported AllowImportedKeyRotation public_key_imported
+  managed_key_name ParameterSet parameter_set HybridConfig`);
+
+interface RawMount {
+  readonly old: { readonly backendUuid: string };
+  readonly entry: MountEntry;
+}
+
+/** Checks the records with settings that an importer reads as bytes. */
+export function checkRawRecord(report: ImportReport, mount: RawMount, name: string, bytes: Uint8Array): void {
+  const { type, path, options, plugin } = mount.entry;
+  if (plugin) return;
+  if (type === "transit" && name.startsWith("policy/")) {
+    for (const [field, value] of Object.entries(jsonOf(bytes)))
+      if (!TRANSIT_KEY_FIELDS.has(field) && isInEffect(field, value))
+        report.unknown(`the field ${field} of the transit key ${path}${name.slice("policy/".length)}`);
+  } else if (type === "kv" && options?.version === "2") {
+    const root = `${mount.old.backendUuid}/`;
+    if (name === `${root}config`) checkMessage(report, bytes, KV_CONFIG, ` in ${path}`);
+    else if (name.startsWith(`${root}metadata/`)) checkMessage(report, bytes, KV_METADATA, ` in ${path}`);
+  }
 }

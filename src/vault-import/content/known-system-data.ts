@@ -20,13 +20,18 @@ export const SYSTEM_FIELDS: Readonly<Record<string, string>> = {
   "sys/token/id/": `type id accessor parent policies inline_policy no_identity_policies path meta internal_meta
     display_name num_uses creation_time ttl explicit_max_ttl role period entity_id bound_cidrs namespace_id
     cubbyhole_id external_id Parent DisplayName NumUses CreationTime ExplicitMaxTTL Period`,
-  "sys/policy/": `Raw Version DataVersion Type Templated Modified Expiration CASRequired
-    AllowSlashesInIdentityTemplates AllowWildcardsInIdentityTemplates`,
+  "sys/expire/id/": `lease_id client_token token_type path data secret auth issue_time expire_time
+    last_renewal_time login_role version revokeErr`,
   "sys/quotas/rate-limit/": `id type name namespace_path mount_path path_suffix role rate interval block_interval
     inheritable group_by secondary_rate burst`,
   "sys/quotas/lease-count/":
     "id type name namespace_path mount_path path_suffix role inheritable max_leases counter",
   "core/namespaces/": "id uuid path tainted manually_sealed unlock_key custom_metadata",
+};
+
+export const POLICY_FIELDS: Readonly<Record<string, string>> = {
+  "sys/policy/": `Raw Version DataVersion Type Templated Modified Expiration CASRequired
+    AllowSlashesInIdentityTemplates AllowWildcardsInIdentityTemplates`,
 };
 
 /** By prefix in the identity mount. */

@@ -10,6 +10,7 @@ import { storedEnforcements } from "./imported-mfa.ts";
 import { vaultMounts } from "./imported-mounts.ts";
 import { checkLoginPolicies } from "./login-policies.ts";
 import { listsBelow } from "./policy-names.ts";
+import { checkLoginData } from "./unknown-data.ts";
 
 export async function checkLoginRestrictions(
   part: ImportPart,
@@ -24,6 +25,7 @@ export async function checkLoginRestrictions(
     );
   const mounts = new Map(methods.map((entry) => [entry.accessor, entry]));
   const prefix = (await vaultMounts(vault)).find(({ entry }) => entry.type === "identity")?.prefix;
+  await checkLoginData(part, prefix);
   const entityIds = new Set<string>();
   const ofIdentities = new Set<string>();
   for await (const entity of prefix ? storedIdentities({ ...part, mounts, prefix }) : []) {

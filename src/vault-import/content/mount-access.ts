@@ -14,6 +14,8 @@ export interface RecordVisitor {
   leave(name: string): void;
   /** @returns what the importer gets instead of the record */
   watch?(name: string, record: VaultRecord, isListed: boolean): VaultRecord;
+  /** The importer gets the record as bytes, so `watch` does not see which fields it reads. */
+  inspect?(name: string, content: Uint8Array): void;
   /** The importer begins to convert a changed record; `undefined`: it is done. */
   visit?(name?: string): void;
 }
@@ -21,7 +23,9 @@ export interface RecordVisitor {
 export function mountData(vault: StoredVault, prefix: string, visitor: RecordVisitor): VaultMountData {
   const bytes = (name: string): Uint8Array | undefined => {
     const stored = vault.bytes(prefix + name);
-    return stored && decompressed(stored);
+    const content = stored && decompressed(stored);
+    if (content) visitor.inspect?.(name, content);
+    return content;
   };
   return {
     bytes,
@@ -42,6 +46,7 @@ export function mountData(vault: StoredVault, prefix: string, visitor: RecordVis
     },
     async *changes(below) {
       for await (const change of vault.changedEntries(prefix + below)) {
+        if (!change.isGone) visitor.inspect?.(below + change.name, change.value);
         visitor.visit?.(below + change.name);
         yield change;
         visitor.visit?.();

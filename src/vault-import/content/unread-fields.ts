@@ -2,7 +2,7 @@
 import { mayRestrict } from "#core/model/unknown-parameter.ts";
 import type { VaultRecord } from "#sdk/logical/vault-import.ts";
 import type { ImportReport } from "../import-report.ts";
-import { hasValue, wordsOf } from "./unknown-data.ts";
+import { isInEffect, wordsOf } from "./unknown-data.ts";
 
 /** Records that decide who gets access. */
 const ACCESS_RECORDS = /^(?:(?:static-)?roles?|user|group|cert)\//;
@@ -76,10 +76,7 @@ export class UnreadFields {
   }
 
   #matters(field: string, value: unknown): boolean {
-    // Engines store every option that is off, so `false` matters only for a permission.
-    return (
-      !this.#harmless.has(field) && hasValue(value) && (value !== false || /^(?:allow|enable)/i.test(field))
-    );
+    return !this.#harmless.has(field) && isInEffect(field, value);
   }
 }
 

@@ -38,3 +38,15 @@ test("an imported token role keeps no setting of the role that it replaces", {
   await bringEntries(server, vault.entries);
   assert.equal((await server.root.get("/v1/auth/token/roles/ci")).expect(200).data.token_period, 0);
 });
+
+test("an import stops if it would allow slashes in a policy's templates", {
+  skip: archivesMissing,
+}, async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  const policy = 'path "kv/{{identity.entity.name}}" { capabilities = ["read"] }';
+  (await server.root.put("/v1/sys/policies/acl/own", { policy })).expect(204);
+  const vault = await OldVault.open();
+  vault.put("sys/policy/own", { Raw: policy });
+  const { obstacles } = await planEntries(server, vault.entries);
+  assert.match(String(obstacles), /policy own .* allow_slashes_in_identity_templates=true/);
+});
