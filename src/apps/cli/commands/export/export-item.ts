@@ -2,6 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { type Json, type JsonObject, stringifyJson, textsOf } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { sortedMembers } from "../../output/json.ts";
 
@@ -10,6 +11,15 @@ export interface TargetWrite {
   readonly method: "POST" | "PUT";
   readonly path: string;
   readonly json: JsonObject;
+  readonly readBack?: ReadBack;
+}
+
+/** What a read of the written path must return. */
+export interface ReadBack {
+  readonly what: string;
+  readonly wanted: JsonObject;
+  /** The parameters that restore what the write replaces. Absent: it replaces nothing. */
+  readonly previous?: JsonObject;
 }
 
 export interface ExportItem {
@@ -46,12 +56,12 @@ const MAX_UPGRADE_RETRIES = 300;
 /** Vault and OpenBao reject writes to a new KV v2 mount until they have initialized it. */
 export async function sendWrite(
   target: VaultClient,
-  write: TargetWrite,
+  { method, path, json }: TargetWrite,
   pause: (ms: number) => Promise<unknown> = delay,
 ): Promise<void> {
   for (let retries = 0; ; retries++) {
     try {
-      await target.envelope(write);
+      await target.envelope({ method, path, json });
       return;
     } catch (error) {
       const isUpgrading = String(error).includes("from non-versioned to versioned data");
@@ -68,6 +78,20 @@ export function contentText(data: Json): string {
 
 export function dataOf(envelope: Envelope | undefined): JsonObject {
   return envelope?.data ?? {};
+}
+
+export function isDenied(error: unknown): boolean {
+  return error instanceof ApiError && error.status === 403;
+}
+
+/** `undefined`: permission denied. */
+export async function readIfAllowed(client: VaultClient, path: string): Promise<JsonObject | undefined> {
+  try {
+    return dataOf(await client.read(path));
+  } catch (error) {
+    if (isDenied(error)) return undefined;
+    throw error;
+  }
 }
 
 export async function namesAt(client: VaultClient, path: string): Promise<readonly string[]> {

@@ -19,6 +19,7 @@ import { printTable, printValue } from "../../output/print.ts";
 import { Progress } from "../../output/progress.ts";
 import { sendWrite, type TargetWrite } from "./export-item.ts";
 import { exportedData } from "./exported-data.ts";
+import { verifyWrite } from "./exported-settings.ts";
 
 const flags = {
   "target-token": textFlag("Token for the target server, as @FILE. If omitted, the command prompts for it."),
@@ -68,7 +69,9 @@ export const exportData = defineCommand({
       call.say("Nothing was exported.");
       return;
     }
-    await call.attempt(failure, send(call, spool, target));
+    const undone = await call.attempt(failure, send(call, spool, target));
+    if (undone.length > 0)
+      throw new CliError(`The data was exported, except for these items:\n${undone.join("\n")}`, 2);
     call.say(`Success! The data was exported to ${target.origin}.`);
   },
 });
@@ -137,13 +140,21 @@ async function planOf(
   return plan;
 }
 
-async function send(call: ExportCall, spool: ExportSpool, target: VaultClient): Promise<void> {
+/** @returns the items that were undone, each with the reason */
+async function send(call: ExportCall, spool: ExportSpool, target: VaultClient): Promise<string[]> {
+  const undone: string[] = [];
   let sent = 0;
   using _progress = new Progress(call.terminal, () => `Exported: ${sent}`);
   for await (const writes of spool.all()) {
-    for (const write of writes) await sendWrite(target, write);
+    for (const write of writes) {
+      await sendWrite(target, write);
+      if (!write.readBack) continue;
+      const reason = await verifyWrite(target, write.path, write.readBack);
+      if (reason) undone.push(`* ${write.readBack.what}: ${reason}`);
+    }
     sent++;
   }
+  return undone;
 }
 
 async function printPlan(call: ExportCall, plan: Plan): Promise<void> {

@@ -1,8 +1,6 @@
 // Everything that can be written to another server through its API: policies, and mounts with their content.
 import { isJsonObject, type JsonObject, objectOf } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
-import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
-import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { CliError } from "../../cli-error.ts";
 import {
   contentText,
@@ -12,8 +10,19 @@ import {
   namesAt,
   pathsBelow,
   put,
+  type ReadBack,
+  readIfAllowed,
   type TargetWrite,
 } from "./export-item.ts";
+import { certificates } from "./exported-pki.ts";
+import {
+  checkAndSet,
+  differences,
+  type KnownFields,
+  namesOfSet,
+  omittedSettings,
+  settingsToSet,
+} from "./exported-settings.ts";
 import { versionedSecrets } from "./exported-versions.ts";
 import { TargetFeatures } from "./target-features.ts";
 
@@ -46,42 +55,56 @@ async function* policies({ source, target }: Servers): AsyncGenerator<ExportItem
   for (const name of await namesAt(source, "sys/policies/acl")) {
     if (name === "root") continue;
     const path = `sys/policies/acl/${name}`;
-    const policy = policyParameters(dataOf(await source.read(path)));
-    const other = present.has(name) ? dataOf(await target.read(path)) : undefined;
-    if (other && isSamePolicy(policy, other)) continue;
+    const stored = dataOf(await source.read(path));
+    const there = present.has(name) ? dataOf(await target.read(path)) : undefined;
     const item = { kind: "policies", what: `the policy ${name}` };
+    if (stored.cas_required && !there?.cas_required) yield settingsToSet(item.what, ["cas_required"]);
+    const wanted = policySettings(stored);
+    if (there && differences(wanted, there).length === 0) continue;
     const reason =
       name === "default"
         ? "each server has its own default policy"
-        : await features.reasonAgainstPolicy(policy);
-    if (reason) yield { ...item, reason };
-    else
-      yield {
-        ...item,
-        ...(other !== undefined && {
-          replaces: other.policy === policy.policy ? "different settings" : "different rules",
-        }),
-        writes: [put(path, policy)],
-      };
+        : await features.reasonAgainstPolicy(wanted);
+    yield reason ? { ...item, reason } : { ...item, ...policyWrite(path, { ...item, wanted }, there) };
   }
 }
 
-const SLASHES = "allow_slashes_in_identity_templates";
-
-function policyParameters({ policy = "", expiration, [SLASHES]: allowsSlashes }: JsonObject): JsonObject {
+function policyWrite(
+  path: string,
+  { what, wanted }: ReadBack,
+  there: JsonObject | undefined,
+): Pick<ExportItem, "replaces" | "writes"> {
+  const write = put(path, { ...onlySet(wanted), ...checkAndSet(there) });
+  if (!there) return { writes: [{ ...write, readBack: { what, wanted } }] };
   return {
-    policy,
-    ...(typeof expiration === "string" && { expiration }),
-    ...(allowsSlashes === true && { [SLASHES]: true }),
+    replaces: there.policy === wanted.policy ? "different settings" : "different rules",
+    writes: [{ ...write, readBack: { what, wanted, previous: onlySet(policySettings(there)) } }],
   };
 }
 
-function isSamePolicy(policy: JsonObject, there: JsonObject): boolean {
-  const expiryOf = ({ expiration }: JsonObject): number => Date.parse(String(expiration)) || 0;
-  // Vault has no setting for slashes.
-  const hasSameSlashes = there[SLASHES] === undefined || there[SLASHES] === (policy[SLASHES] ?? false);
-  return there.policy === policy.policy && expiryOf(there) === expiryOf(policy) && hasSameSlashes;
+function policySettings(stored: JsonObject): JsonObject {
+  const { name: _name, version: _version, modified: _modified, cas_required: _cas, ...settings } = stored;
+  // Servers omit it if there is none, but it must be compared.
+  return { expiration: null, ...settings };
 }
+
+function onlySet(settings: JsonObject): JsonObject {
+  return Object.fromEntries(namesOfSet(settings).map((name) => [name, settings[name] ?? null]));
+}
+
+const LEASE_TTLS = ["default_lease_ttl", "max_lease_ttl"];
+/** Of a mount and its `config`. */
+const MOUNT_FIELDS: KnownFields = {
+  handled: [
+    ...LEASE_TTLS,
+    ..."type description options config uuid accessor deprecation_status".split(" "),
+    ..."running_plugin_version running_sha256".split(" "),
+  ],
+  omitted: `local seal_wrap external_entropy_access plugin_version force_no_cache listing_visibility
+    audit_non_hmac_request_keys audit_non_hmac_response_keys passthrough_request_headers
+    allowed_response_headers allowed_managed_keys delegated_auth_accessors identity_token_key
+    trim_request_trailing_slashes`.split(/\s+/),
+};
 
 interface Mounts {
   readonly mount: JsonObject;
@@ -106,7 +129,14 @@ async function* mountData(
     return;
   }
   if (isNew) yield { ...item, writes: mountWrites(path, mount) };
-  yield* exporter({ source, target, path, isNew });
+  const config = objectOf(mount.config);
+  const there = isNew ? {} : { ...present, ...objectOf(present.config) };
+  const tuning = onlySet({ ...mount, ...config });
+  const missing = differences(tuning, there);
+  yield* omittedSettings(path, Object.fromEntries(missing.map((name) => [name, true])), MOUNT_FIELDS);
+  const ttls = missing.filter((name) => LEASE_TTLS.includes(name));
+  if (!isNew && ttls.length > 0) yield settingsToSet(path, ttls);
+  yield* exporter({ source, target, path, isNew }, isNew ? 0 : Number(config.max_lease_ttl ?? 0));
 }
 
 function mountWrites(path: string, mount: JsonObject): TargetWrite[] {
@@ -124,7 +154,7 @@ function mountWrites(path: string, mount: JsonObject): TargetWrite[] {
 
 function leaseTtlsOf(mount: JsonObject): JsonObject {
   const config = objectOf(mount.config);
-  const names = ["default_lease_ttl", "max_lease_ttl"].filter((name) => config[name]);
+  const names = LEASE_TTLS.filter((name) => config[name]);
   return Object.fromEntries(names.map((name) => [name, `${config[name]}s`]));
 }
 
@@ -133,7 +163,8 @@ function kindOf({ type, options }: JsonObject): string {
   return `kv ${isJsonObject(options) && options.version === "2" ? 2 : 1}`;
 }
 
-type Exporter = (route: ExportRoute) => AsyncGenerator<ExportItem>;
+/** @param maxTtl the source mount's `max_lease_ttl` if the target mount already exists; otherwise 0 */
+type Exporter = (route: ExportRoute, maxTtl: number) => AsyncGenerator<ExportItem>;
 
 /** By type and version. */
 const EXPORTERS: Readonly<Record<string, Exporter>> = {
@@ -157,7 +188,24 @@ async function* secretsOfVersion1({ source, target, path, isNew }: ExportRoute):
   }
 }
 
-async function* transitKeys({ source, target, path, isNew }: ExportRoute): AsyncGenerator<ExportItem> {
+/** `disable_upsert` keeps a caller who may encrypt from creating keys. */
+async function* transitSettings({ source, target, path, isNew }: ExportRoute): AsyncGenerator<ExportItem> {
+  const configPath = `${path}config/keys`;
+  const item = { kind: "settings", what: `the settings of ${path}` };
+  const config = await readIfAllowed(source, configPath);
+  if (!config) yield { ...item, reason: `the token may not read ${configPath}` };
+  const wanted = onlySet(config ?? {});
+  if (Object.keys(wanted).length === 0) return;
+  if (isNew) yield { ...item, writes: [put(configPath, wanted)] };
+  else {
+    const missing = differences(wanted, (await readIfAllowed(target, configPath)) ?? {});
+    if (missing.length > 0) yield settingsToSet(path, missing);
+  }
+}
+
+async function* transitKeys(route: ExportRoute): AsyncGenerator<ExportItem> {
+  const { source, target, path, isNew } = route;
+  yield* transitSettings(route);
   const present = new Set(isNew ? [] : await namesAt(target, `${path}keys`));
   const features = new TargetFeatures(target);
   for (const name of await namesAt(source, `${path}keys`)) {
@@ -181,57 +229,4 @@ async function* transitKeys({ source, target, path, isNew }: ExportRoute): Async
 async function backupOf(source: VaultClient, path: string, name: string): Promise<JsonObject> {
   const { backup = "" } = dataOf(await source.read(`${path}backup/${name}`));
   return { backup };
-}
-
-async function* certificates({ source, target, path, isNew }: ExportRoute): AsyncGenerator<ExportItem> {
-  const features = new TargetFeatures(target);
-  const outcome = (reason: string | undefined, write: TargetWrite) =>
-    reason ? { reason } : { writes: [write] };
-  for (const id of await namesAt(source, `${path}issuers`)) {
-    const issuer: JsonObject = dataOf(await source.read(`${path}issuer/${id}`));
-    const pem_bundle = String(issuer.certificate ?? "");
-    yield {
-      kind: "issuer certificates",
-      what: `the issuer ${path}${id}`,
-      ...outcome(
-        await features.reasonAgainstKey(keyTypeOf(pem_bundle)),
-        put(`${path}issuers/import/cert`, { pem_bundle }),
-      ),
-    };
-    if (issuer.key_id)
-      yield {
-        kind: "issuer keys",
-        what: `the key of the issuer ${path}${id}`,
-        reason: "issuer keys cannot be exported: generate a key on the target server and sign its CSR",
-      };
-  }
-  const present = new Set(isNew ? [] : await namesAt(target, `${path}roles`));
-  for (const name of await namesAt(source, `${path}roles`)) {
-    // Coffer 0.1 rejects this obsolete field.
-    const { allow_token_displayname: _obsolete, ...role } = dataOf(await source.read(`${path}roles/${name}`));
-    const there = present.has(name) ? dataOf(await target.read(`${path}roles/${name}`)) : undefined;
-    // Issuer IDs differ between the servers.
-    const copied = { ...role, issuer_ref: there?.issuer_ref ?? "default" };
-    const reason = await features.reasonAgainstRole(role);
-    if (!reason && there && hasSameSettings(copied, there)) continue;
-    yield {
-      kind: "certificate roles",
-      what: `the role ${path}${name}`,
-      ...(there && { replaces: "different settings" }),
-      ...outcome(reason, put(`${path}roles/${name}`, copied)),
-    };
-  }
-}
-
-/** Ignores fields that only one of the servers has. */
-function hasSameSettings(role: JsonObject, there: JsonObject): boolean {
-  return Object.entries(role).every(([name, value]) => {
-    const other = there[name];
-    return other === undefined || contentText(other) === contentText(value ?? null);
-  });
-}
-
-function keyTypeOf(pem: string): string {
-  const certificate = readCertificate(pem);
-  return certificate ? AsymmetricKey.ofCertificate(certificate.native).kind.type : "";
 }

@@ -1,7 +1,6 @@
 // Exports KV v2 secrets with all remaining versions, in order. The API cannot set version numbers, so
 // destroyed placeholders stand in for dropped or deleted versions.
 import { isJsonObject, type JsonObject, objectOf, parseJson } from "#lib/client/json-text.ts";
-import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import {
   contentText,
@@ -10,27 +9,53 @@ import {
   type ExportRoute,
   pathsBelow,
   put,
+  readIfAllowed,
   type TargetWrite,
 } from "./export-item.ts";
+import { type KnownFields, omittedSettings } from "./exported-settings.ts";
 
 const EARLY = ["max_versions", "custom_metadata"];
 const LATE = ["cas_required", "delete_version_after"];
 const DEFAULT_MAX_VERSIONS = 10;
+const FIELDS: KnownFields = {
+  handled: [
+    ...EARLY,
+    ...LATE,
+    ..."versions current_version oldest_version current_metadata_version".split(" "),
+    ..."created_time updated_time last_updated_by".split(" "),
+  ],
+  omitted: ["metadata_cas_required"],
+};
 
 export async function* versionedSecrets(route: ExportRoute): AsyncGenerator<ExportItem> {
   const { source, path, isNew } = route;
   const config = isNew ? dataOf(await source.read(`${path}config`)) : {};
+  yield* omittedSettings(path, config, FIELDS);
   const settings = { kind: "settings", what: `the settings of ${path}` };
   // Set before the secrets, or versions get lost. Settings that block or delete writes come last.
   if (config.max_versions)
     yield { ...settings, writes: [put(`${path}config`, { max_versions: config.max_versions })] };
   const mountLimit = isNew ? 0 : yield* settingsOfExistingMount(route, settings);
   for await (const name of pathsBelow(source, `${path}metadata/`)) {
-    const item = await secretAt(route, name, mountLimit);
+    const metadata = dataOf(await source.read(`${path}metadata/${name}`));
+    yield* omittedSettings(`the secret ${path}${name}`, metadata, FIELDS);
+    const item = await secretAt(route, { name, metadata }, mountLimit);
+    if (item?.earlierVersions !== undefined && hasScheduledDeletion(metadata))
+      yield {
+        kind: "settings",
+        what: `the scheduled deletion of versions of ${path}${name}`,
+        reason: "the API cannot set a deletion time: delete them manually on the target server",
+      };
     if (item) yield item;
   }
   const late = given(config, LATE);
   if (late) yield { ...settings, writes: [put(`${path}config`, late)] };
+}
+
+function hasScheduledDeletion({ versions }: JsonObject): boolean {
+  return Object.values(objectOf(versions))
+    .map((version) => objectOf(version))
+    .some(({ deletion_time, destroyed }) => !destroyed && Date.parse(String(deletion_time)) > Date.now());
 }
 
 /**
@@ -41,7 +66,9 @@ async function* settingsOfExistingMount(
   { source, target, path }: ExportRoute,
   item: Pick<ExportItem, "kind" | "what">,
 ): AsyncGenerator<ExportItem, number> {
-  const [config, there] = [await configOf(source, path), await configOf(target, path)];
+  const config = await readIfAllowed(source, `${path}config`);
+  const there = await readIfAllowed(target, `${path}config`);
+  yield* omittedSettings(path, config ?? {}, FIELDS);
   if (!config || !there) {
     yield { ...item, reason: `a token may not read ${path}config, so the target may keep fewer versions` };
     return 1;
@@ -60,16 +87,6 @@ async function* settingsOfExistingMount(
       reason: `the secrets engine exists: set ${Object.keys(missing).join(" and ")} manually`,
     };
   return wanted > kept ? wanted : Number(there.max_versions ?? 0);
-}
-
-/** `undefined`: permission denied. */
-async function configOf(client: VaultClient, path: string): Promise<JsonObject | undefined> {
-  try {
-    return dataOf(await client.read(`${path}config`));
-  } catch (error) {
-    if (error instanceof ApiError && error.status === 403) return undefined;
-    throw error;
-  }
 }
 
 function maxVersionsOf(config: JsonObject): number {
@@ -113,10 +130,9 @@ type Version = string | undefined;
 /** `undefined`: the target already has the same latest version and metadata. */
 async function secretAt(
   { source, target, path, isNew }: ExportRoute,
-  name: string,
+  { name, metadata }: { readonly name: string; readonly metadata: JsonObject },
   mountLimit: number,
 ): Promise<ExportItem | undefined> {
-  const metadata = dataOf(await source.read(`${path}metadata/${name}`));
   const there = isNew ? undefined : (await target.read(`${path}metadata/${name}`))?.data;
   const numbers = Object.keys(objectOf(metadata.versions)).map(Number);
   const read = (number: number) => versionAt(source, `${path}data/${name}`, number);

@@ -6,6 +6,7 @@ import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import type { JsonObject } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { dataOf } from "./export-item.ts";
+import { namesOfSet } from "./exported-settings.ts";
 
 interface Product {
   readonly name: string;
@@ -21,13 +22,10 @@ const ANY_NODE = [
 
 const FILTER = "list_scan_response_keys_filter_path";
 const FILTER_WITHOUT_LIST = `${FILTER} without the list capability`;
-/** Role fields and their least restrictive values. A target that lacks a field ignores it. */
-const ROLE_LIMITS = {
-  allowed_ip_sans_cidr: "",
-  not_after_bound: "permit",
-  not_before: "",
-  serial_number_source: "json-csr",
-};
+/** Every template value but an ID can contain a slash. */
+const FREE_TEXT_TEMPLATE = /\{\{\s*identity\.[^}]*(?:\.name\s*\}\}|metadata\.)/;
+const SLASHES = "allow_slashes_in_identity_templates";
+const TEMPLATES_WITHOUT_SLASHES = `${SLASHES}=false`;
 const LIST_RULES = [FILTER, "pagination_limit"];
 const ADDED_IN_COFFER_0_2 = ["ML-DSA", "control_group", ...LIST_RULES];
 const ADDED_IN_OPENBAO_2_7 = ["ML-DSA"];
@@ -47,6 +45,7 @@ const NOT_IN_VAULT = [
   "scan",
   ...LIST_RULES,
   "expiration",
+  TEMPLATES_WITHOUT_SLASHES,
   "allowed_ip_sans_cidr",
   "not_after_bound",
   "not_before",
@@ -68,15 +67,20 @@ export class TargetFeatures {
   }
 
   /** @returns why the target cannot take the policy; `undefined`: it can */
-  reasonAgainstPolicy({ policy = "", expiration }: JsonObject): Promise<string | undefined> {
-    return this.#reasonAgainst([...featuresOf(String(policy)), ...(expiration ? ["expiration"] : [])]);
+  reasonAgainstPolicy(policy: JsonObject): Promise<string | undefined> {
+    const text = String(policy.policy ?? "");
+    const limitsTemplates = !policy[SLASHES] && FREE_TEXT_TEMPLATE.test(text);
+    return this.#reasonAgainst([
+      ...featuresOf(text),
+      ...namesOfSet(policy),
+      ...(limitsTemplates ? [TEMPLATES_WITHOUT_SLASHES] : []),
+    ]);
   }
 
   /** @returns why the target cannot enforce the PKI role; `undefined`: it can */
   async reasonAgainstRole(role: JsonObject): Promise<string | undefined> {
-    const limits = Object.entries(ROLE_LIMITS).filter(([name, open]) => String(role[name] ?? open) !== open);
     const reason = await this.reasonAgainstKey(String(role.key_type));
-    return reason ?? (await this.#reasonAgainst(limits.map(([name]) => name)));
+    return reason ?? (await this.#reasonAgainst(namesOfSet(role)));
   }
 
   async #reasonAgainst(features: readonly string[]): Promise<string | undefined> {

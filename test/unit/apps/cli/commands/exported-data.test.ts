@@ -176,6 +176,11 @@ test("export never lowers max_versions of an existing secret", async () => {
   assert.deepEqual(await exportOfExistingMount(source, secretWith(3, "same")), []);
 });
 
+function parametersOf(item: ExportItem | undefined): object {
+  assert.ok(Array.isArray(item?.writes));
+  return item.writes[0].json;
+}
+
 function exportOfExistingRole(role: object, there: object): Promise<ExportItem[]> {
   const shared = { "sys/mounts": { "pki/": { type: "pki" } }, "pki/roles": { keys: ["web"] } };
   const servers = {
@@ -192,13 +197,13 @@ test("export lists a PKI role that it replaces", async () => {
 
 test("export keeps the issuer of a PKI role that it replaces", async () => {
   const [item] = await exportOfExistingRole({ ttl: 1, issuer_ref: "a" }, { ttl: 2, issuer_ref: "b" });
-  assert.deepEqual(item?.writes, [
-    { method: "PUT", path: "pki/roles/web", json: { ttl: 1, issuer_ref: "b" } },
-  ]);
+  assert.deepEqual(parametersOf(item), { ttl: 1, issuer_ref: "b" });
 });
 
 test("export skips a PKI role whose settings the target already has", async () => {
-  assert.deepEqual(await exportOfExistingRole({ ttl: 1, unknown: true }, { ttl: 1, issuer_ref: "b" }), []);
+  const role = { ttl: 1, signature_bits: 0, not_after_bound: "permit", ou: [] };
+  const there = { ttl: 1, signature_bits: 256, ou: null, issuer_ref: "b" };
+  assert.deepEqual(await exportOfExistingRole(role, there), []);
 });
 
 test("export resumes a secret whose newest version is deleted", async () => {
@@ -219,7 +224,7 @@ test("export writes a policy's settings even if the target has the same rules", 
   const json = { ...TEMPORARY, allow_slashes_in_identity_templates: true };
   const there = { "sys/health": { version: "2.7.2" }, "sys/policies/acl/p": { policy: json.policy } };
   const [item] = await exportOfPolicy(json, there);
-  assert.deepEqual(item?.writes, [{ method: "PUT", path: "sys/policies/acl/p", json }]);
+  assert.deepEqual(parametersOf(item), json);
 });
 
 test("export skips an expiring policy that would be permanent on the target", async () => {
@@ -276,5 +281,68 @@ test("export tunes a default lease TTL that may exceed the target's system maxim
 
 test("export omits the obsolete role field that Coffer 0.1 rejects", async () => {
   const [item] = await exportOfExistingRole({ ttl: 1, allow_token_displayname: false }, { ttl: 2 });
-  assert.deepEqual(item?.writes, [put("pki/roles/web", { ttl: 1, issuer_ref: "default" })]);
+  assert.deepEqual(parametersOf(item), { ttl: 1, issuer_ref: "default" });
+});
+
+test("export replaces a policy with cas_required, and keeps that setting", async () => {
+  const there = { "sys/policies/acl/p": { policy: "#", cas_required: true, version: 3 } };
+  const [item] = await exportOfPolicy({ policy: TEMPORARY.policy }, there);
+  assert.deepEqual(parametersOf(item), { policy: TEMPORARY.policy, cas_required: true, cas: 3 });
+});
+
+for (const [value, isSkipped] of [
+  ["name", true],
+  ["metadata.team", true],
+  ["id", false],
+] as const)
+  test(`export to Vault ${isSkipped ? "skips" : "writes"} a template with an entity's ${value}`, async () => {
+    const policy = `path "a/{{identity.entity.${value}}}" { capabilities = ["read"] }`;
+    const [item] = await exportOfPolicy({ policy }, VAULT);
+    assert.equal(item?.writes === undefined, isSkipped);
+  });
+
+/** @returns the items that are not exported */
+async function omissions(
+  source: Record<string, object>,
+  target: Record<string, object> = {},
+): Promise<string[]> {
+  const items = exportedData({ source: serverWith(source), target: serverWith(target) }, []);
+  return (await Array.fromAsync(items)).filter(({ reason }) => reason).map(({ what }) => what);
+}
+
+const pkiMount = (config: object = {}): Record<string, object> => ({
+  "sys/mounts": { "p/": { type: "pki", config } },
+});
+
+test("export lists the tuning and CEL roles that it omits", async () => {
+  const source = { ...pkiMount({ listing_visibility: "hidden" }), "p/cel/roles": { keys: ["c"] } };
+  assert.deepEqual(await omissions(source), ["listing_visibility of p/", "the CEL role p/c"]);
+});
+
+test("export stops at an unknown mount setting", async () => {
+  await assert.rejects(omissions(pkiMount({ new_limit: 1 })), /unknown settings .*new_limit/);
+});
+
+test("export skips a role that relies on a maximum TTL that the target mount lacks", async () => {
+  const roles = { "p/roles": { keys: ["open", "short"] }, "p/roles/short": { max_ttl: 60 } };
+  const omitted = await omissions({ ...pkiMount({ max_lease_ttl: 60 }), ...roles }, pkiMount());
+  assert.deepEqual(omitted, ["max_lease_ttl of p/", "the role p/open"]);
+});
+
+test("export keeps disable_upsert of a transit mount that it enables", async () => {
+  const config = { disable_upsert: true };
+  const source = serverWith({ "sys/mounts": { "t/": { type: "transit" } }, "t/config/keys": config });
+  const items = await Array.fromAsync(exportedData({ source, target: serverWith({}) }, []));
+  assert.deepEqual(items.at(-1)?.writes, [put("t/config/keys", config)]);
+});
+
+test("export adds the prefix length that OpenBao requires in allowed_ip_sans_cidr", async () => {
+  const source = serverWith({
+    ...pkiMount(),
+    "p/roles": { keys: ["r"] },
+    "p/roles/r": { allowed_ip_sans_cidr: ["::1"] },
+  });
+  const target = serverWith({ "sys/health": { version: "2.7.2" } });
+  const items = await Array.fromAsync(exportedData({ source, target }, []));
+  assert.deepEqual(parametersOf(items.at(-1)), { allowed_ip_sans_cidr: ["::1/128"], issuer_ref: "default" });
 });
