@@ -51,6 +51,7 @@ export function isBound(
 
 export const rolePaths = defineRoles<AliCloudLogin>()({
   pattern: "role/:role",
+  keepsOmitted: true,
   listedAt: ["role", "roles"],
   caseless: ["role"],
   fields: roleFields,

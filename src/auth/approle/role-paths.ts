@@ -38,6 +38,7 @@ export const rolesPath = namesPath<Approle>({
 
 export const rolePath = definePath<Approle>()(roleFields, {
   pattern: "role/:role_name",
+  keepsOmitted: true,
   takesBounds: true,
   caseless: ["role_name"],
   summary: "Manage a role that applications log in with.",

@@ -77,6 +77,7 @@ export function readClientConfig(storage: ReadStorageView): ClientConfig {
 
 export const clientPath = definePath<AwsLogin>()(fields, {
   pattern: "config/client",
+  keepsOmitted: true,
   changesAccess: true,
   takesBounds: true,
   summary: "Connection to AWS, for verifying logins.",

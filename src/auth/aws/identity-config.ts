@@ -56,6 +56,7 @@ export function readIdentityConfig(storage: ReadStorageView): IdentityConfig {
 
 export const identityPath = definePath<AwsLogin>()(fields, {
   pattern: "config/identity",
+  keepsOmitted: true,
   changesAccess: true,
   takesBounds: true,
   summary: "Entity alias and metadata settings for logins.",

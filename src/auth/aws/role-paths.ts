@@ -80,6 +80,7 @@ type RoleFields = typeof roleFields;
 
 export const rolePaths = defineRoles<AwsLogin>()({
   pattern: "role/:role",
+  keepsOmitted: true,
   listedAt: ["role", "roles"],
   caseless: ["role"],
   fields: roleFields,

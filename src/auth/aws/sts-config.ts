@@ -34,6 +34,7 @@ export const stsPaths: AnyPath<AwsLogin>[] = [
   }),
   definePath<AwsLogin>()(fields, {
     pattern: "config/sts/:account_id",
+    keepsOmitted: true,
     changesAccess: true,
     summary: "Role for looking up users, roles and instances of another account.",
     exists: (_aws, { storage, fields: { account_id: id = "" } }) => storage.has(STS + id),

@@ -91,6 +91,7 @@ function describeRetries({ most, firstDelaySeconds, longestDelaySeconds }: Retri
 
 export const configPath = definePath<AzureLogin>()(fields, {
   pattern: "config",
+  keepsOmitted: true,
   changesAccess: true,
   takesBounds: true,
   summary: "Tenant and audience of the tokens, and access to Azure.",

@@ -60,6 +60,7 @@ type RoleFields = typeof roleFields;
 
 export const rolePaths = defineRoles<AzureLogin>()({
   pattern: "role/:name",
+  keepsOmitted: true,
   caseless: ["name"],
   fields: roleFields,
   summary: "Manage a role, which maps Azure identities to tokens.",

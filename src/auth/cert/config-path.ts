@@ -33,6 +33,7 @@ const DEFAULTS: Config = {
 
 export const configPath = definePath<Cert>()(configFields, {
   pattern: "config",
+  keepsOmitted: true,
   changesAccess: true,
   summary: "Settings of the mount.",
   operations: {

@@ -34,6 +34,7 @@ export const rolesPath = namesPath<Cert>({
 
 export const rolePath = definePath<Cert>()(roleFields, {
   pattern: "certs/:name",
+  keepsOmitted: true,
   takesBounds: true,
   caseless: ["name"],
   summary: "Manage a role, which defines the certificates that can log in.",

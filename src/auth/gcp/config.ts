@@ -160,6 +160,7 @@ export function readConfig(cachedStorage: ReadStorageView): Config {
 
 export const configPath = definePath<GcpLogin>()(fields, {
   pattern: "config",
+  keepsOmitted: true,
   changesAccess: true,
   takesBounds: true,
   summary: "Access to Google Cloud, aliases and metadata.",

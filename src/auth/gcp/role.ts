@@ -114,6 +114,7 @@ export function readRole(storage: ReadStorageView, name: string): Role | undefin
 
 export const rolePaths = defineRoles<GcpLogin>()({
   pattern: "role/:name",
+  keepsOmitted: true,
   listedAt: ["role", "roles"],
   caseless: ["name"],
   fields: roleFields,

@@ -43,6 +43,7 @@ const KEY = "config";
 
 export const configPath = definePath<Github>()(fields, {
   pattern: "config",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "The organization whose members may log in.",
   operations: {

@@ -188,6 +188,7 @@ type Given = FieldValues<typeof roleFields>;
 
 export const rolePaths = defineRoles<Jwt>()({
   pattern: "role/:name",
+  keepsOmitted: true,
   caseless: ["name"],
   fields: roleFields,
   summary: "Manage a role, which maps token claims to policies.",

@@ -62,6 +62,7 @@ export function readRole(storage: ReadStorageView, name: string): Role | undefin
 
 export const rolePaths = defineRoles<Kubernetes>()({
   pattern: "role/:name",
+  keepsOmitted: true,
   caseless: ["name"],
   fields: roleFields,
   summary: "Manage a role, which maps service accounts to tokens.",

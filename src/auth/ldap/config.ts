@@ -73,6 +73,7 @@ const configFields = {
 
 export const configPath = definePath<Ldap>()(configFields, {
   pattern: "config",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "LDAP server and user search configuration.",
   operations: {

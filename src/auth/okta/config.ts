@@ -58,6 +58,7 @@ const BYPASSED =
 
 export const configPath = definePath<Okta>()(fields, {
   pattern: "config",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "The Okta organization.",
   exists: (_okta, { cachedStorage }) => cachedStorage.has(KEY),

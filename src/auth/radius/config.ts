@@ -71,6 +71,7 @@ const KEY = "config";
 
 export const configPath = definePath<Radius>()(fields, {
   pattern: "config",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "The RADIUS server.",
   exists: (_radius, { cachedStorage }) => cachedStorage.has(KEY),

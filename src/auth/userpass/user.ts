@@ -82,6 +82,7 @@ export const usersPath = namesPath<Userpass>({
 
 export const userPath = definePath<Userpass>()(userFields, {
   pattern: "users/:username",
+  keepsOmitted: true,
   takesBounds: true,
   caseless: ["username"],
   summary: "A user.",

@@ -86,7 +86,7 @@ function pathItem(path: AnyPath<unknown>, given: readonly JsonObject[]): JsonObj
     ...(exists && { "x-vault-createSupported": true }),
     ...(parameters.length > 0 && { parameters }),
     ...(operations.update && {
-      post: operation(path, "update", { requestBody: content("application/json", body) }),
+      post: operation(path, "update", { requestBody: content("application/json", body), ...keepsFlag(path) }),
     }),
     ...(operations.patch && { patch: operation(path, "patch", { requestBody: content(MERGE_PATCH, body) }) }),
     ...((operations.read || operations.list) && { get: get(path) }),
@@ -116,6 +116,11 @@ function operation(path: AnyPath<unknown>, name: DeclaredOperation, more: JsonOb
 function accessFlag(access: Access | undefined): JsonObject {
   if (access === "none") return { "x-vault-unauthenticated": true };
   return access === "sudo" || access === "node" ? { "x-vault-sudo": true } : {};
+}
+
+function keepsFlag({ keepsOmitted }: AnyPath<unknown>): JsonObject {
+  if (!keepsOmitted) return {};
+  return { "x-coffer-keepsOmitted": { except: keepsOmitted === true ? [] : keepsOmitted.except } };
 }
 
 export function pathParameter(name: string, description = "", more: JsonObject = {}): JsonObject {

@@ -100,6 +100,7 @@ function tunePath(
   const pathOf = ({ fields }: { fields: TuneCall["fields"] }) => storedPath(kind, `${fields.path}/`);
   return systemPath(TUNING, {
     ...declared,
+    keepsOmitted: true,
     dataAtTop: true,
     takesBounds: true,
     summary: "Read or change the settings of a mount.",

@@ -50,6 +50,7 @@ export function rotationPaths(dependencies: RotationDependencies): AnyPath<unkno
     rotatePath("rotate/keyring"),
     systemPath(CONFIG, {
       pattern: "rotate/config",
+      keepsOmitted: true,
       summary: "Automatic rotation settings for the barrier key.",
       operations: {
         read: systemReads(() => ({ data: configBody(configOf(dependencies.cache)) })),

@@ -36,6 +36,7 @@ export function rolePaths({ roles, limitsOf }: RolePathOptions): AnyPath<unknown
     }),
     systemPath(ROLE_FIELDS, {
       pattern: "roles/:role_name",
+      keepsOmitted: true,
       takesBounds: true,
       exists: (_engine, call) => find(roles, call as ReadRole) !== undefined,
       summary: "Manage a token role.",

@@ -179,6 +179,7 @@ function endpointOf(name: string, given: string): string {
 
 export const configPath = definePath<AliCloudMount>()(fields, {
   pattern: "config",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "Connection to Alibaba Cloud.",
   exists: (_mount, { cachedStorage }) => cachedStorage.has(CONFIG),

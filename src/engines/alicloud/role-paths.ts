@@ -44,6 +44,7 @@ export const storedRoles = roleSettings.storedIn<RoleRecord>("role/", "alicloud-
 
 export const rolePaths = defineRoles<AliCloudMount>()({
   pattern: "role/:name",
+  keepsOmitted: true,
   caseless: ["name"],
   fields,
   summary: "Manage a role, which defines the permissions of its credentials.",

@@ -128,6 +128,7 @@ export class AzureMount {
 
 export const configPath = definePath<AzureMount>()(configFields, {
   pattern: "config",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "Connection to Azure.",
   exists: (_mount, { cachedStorage }) => cachedStorage.has(CONFIG),

@@ -89,6 +89,7 @@ export const storedRoles = new StoredFolder(
 );
 export const rolePaths = defineRoles<AzureMount>()({
   pattern: "roles/:name",
+  keepsOmitted: true,
   caseless: ["name"],
   fields,
   summary: "Manage a role, which defines the permissions of its credentials.",

@@ -37,6 +37,7 @@ type AccessFields = typeof fields;
 
 export const accessPath = definePath<ConsulMount>()(fields, {
   pattern: "config/access",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "Access to Consul.",
   exists: (_mount, { cachedStorage }) => cachedStorage.has(KEY),

@@ -79,6 +79,7 @@ export function readConfig(cachedStorage: ReadStorageView): ConfigRecord {
 
 export const configPath = definePath<GcpMount>()(fields, {
   pattern: "config",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "Connection to Google Cloud.",
   operations: {

@@ -38,6 +38,7 @@ export const impersonatedPaths: AnyPath<GcpMount>[] = [
   ...accountLists(IMPERSONATED, "Names of all impersonated accounts."),
   definePath<GcpMount>()(fields, {
     pattern: "impersonated-account/:name",
+    keepsOmitted: true,
     takesBounds: true,
     summary: "An impersonated account: a service account whose tokens are created without a key.",
     exists: (_mount, { cachedStorage, fields: { name = "" } }) => cachedStorage.has(IMPERSONATED + name),

@@ -82,6 +82,7 @@ type ConfigFields = typeof fields;
 
 export const configPath = definePath<KubernetesMount>()(fields, {
   pattern: "config",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "Access to the cluster.",
   exists: (_mount, { cachedStorage }) => cachedStorage.has(CONFIG),

@@ -55,6 +55,7 @@ export const storedRoles = roleSettings.storedIn<RoleRecord>("role/", "kubernete
 
 export const rolePaths = defineRoles<KubernetesMount>()({
   pattern: "roles/:name",
+  keepsOmitted: true,
   fields: roleFields,
   summary: "A role for creating tokens of service accounts.",
   listSummary: "Roles for creating tokens of service accounts.",

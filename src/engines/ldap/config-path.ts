@@ -45,6 +45,7 @@ type ConfigFields = typeof fields;
 
 export const configPath = definePath<LdapMount>()(fields, {
   pattern: "config",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "LDAP server address and bind credentials.",
   exists: (_mount, { cachedStorage }) => cachedStorage.has(CONFIG),

@@ -43,6 +43,7 @@ type AccessFields = typeof fields;
 
 export const accessPath = definePath<NomadMount>()(fields, {
   pattern: "config/access",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "Access to Nomad.",
   exists: (_mount, { cachedStorage }) => cachedStorage.has(KEY),

@@ -24,6 +24,7 @@ export const storedRoles = roleSettings.storedIn<RoleRecord>("role/", "nomad-rol
 
 export const rolePaths = defineRoles<NomadMount>()({
   pattern: "role/:name",
+  keepsOmitted: true,
   fields: roleFields,
   summary: "A role for creating tokens.",
   listSummary: "Roles for creating tokens.",

@@ -15,7 +15,7 @@ import { namesPath } from "./list-names.ts";
 import type { StoredFolder } from "./stored-folder.ts";
 
 export interface Roles<E, F extends Fields, T>
-  extends Pick<PathDeclaration<E, F>, "fields" | "defaults" | "caseless" | "summary"> {
+  extends Pick<PathDeclaration<E, F>, "fields" | "defaults" | "keepsOmitted" | "caseless" | "summary"> {
   /** Such as `roles/:name`. */
   readonly pattern: string;
   /** Where the names are listed. Default: at the pattern without its last part. */
@@ -50,6 +50,7 @@ export function defineRoles<E>(): <const F extends Fields, T>(roles: Roles<E, F,
         takesBounds: true,
         summary: roles.summary,
         ...(roles.defaults && { defaults: roles.defaults }),
+        ...(roles.keepsOmitted && { keepsOmitted: roles.keepsOmitted }),
         ...(roles.caseless && { caseless: roles.caseless }),
         exists: (_mount, call) => stored.has(call[area], nameOf(call)),
         operations: {

@@ -168,6 +168,11 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   itemPaths?: (item: ListedItem) => readonly string[];
   /** Defaults of a new record, by the names of fields. Forms and documentation show it. */
   defaults?: JsonObject;
+  /**
+   * An update of an existing record keeps the fields that it omits, so forms send only the changed fields and
+   * those in `except`. Default: they send the whole record. The engine contract checks both cases.
+   */
+  keepsOmitted?: true | { readonly except: readonly (keyof F & string)[] };
   /** Default "token". */
   access?: Access;
   /** Default "leader". */

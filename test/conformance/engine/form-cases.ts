@@ -38,6 +38,7 @@ export function formCases(subject: EngineSubject): EngineCase[] {
       name: "changing one field in a form of the web UI changes only that field",
       check: check(oneFieldFaults),
     },
+    { name: "a form of the web UI resends only what its path needs", check: check(resendingFaults) },
   ];
 }
 
@@ -76,16 +77,16 @@ export async function formFaults(
 ): Promise<string[]> {
   const faults: string[] = [];
   const variants = [...(subject.variants ?? []), ...VARIANTS];
-  for (const sample of declaredBy(subject).filter(isSetting)) {
+  const all = declaredBy(subject);
+  for (const sample of all.filter((one) => isSetting(one) || isConfigOf(all, one))) {
     const { path } = sample;
     const request = { ...sample.request, ...subject.forms?.[path.pattern] } as TestRequest;
     const declared = { ...sample, request };
     const isException = (name: string): boolean => isFormException(subject.engine, path, name);
     if (isException("")) continue;
-    const [described] = pathsIn(openApiOf([{ base: "/", parameters: [], paths: [path] }]));
     const body = { ...request.body, ...subject.settings?.[path.pattern] } as JsonObject;
     const title = `${subject.engine.kind} ${subject.engine.type} ${path.pattern}`;
-    const fields = described?.fields ?? [];
+    const fields = fieldsOf(path);
     const form = { client: await open(), declared, fields, body, title, variants, open, isException };
     const { errors } = await write(form, body);
     const found = (await read(form))
@@ -96,12 +97,25 @@ export async function formFaults(
   return [...new Set(faults)];
 }
 
+function fieldsOf(path: Declared["path"]): readonly ApiField[] {
+  return pathsIn(openApiOf([{ base: "/", parameters: [], paths: [path] }]))[0]?.fields ?? [];
+}
+
+/** Such as `keys/:name/config`, whose form shows what is read at the key. */
+function isConfigOf(all: readonly Declared[], { path, operation }: Declared): boolean {
+  const isOwner = (one: Declared): boolean =>
+    one.operation === "read" && `${one.path.pattern}/config` === path.pattern;
+  return operation === "update" && !path.operations.read && all.some(isOwner);
+}
+
 function write({ client, declared }: Form, body: JsonObject) {
   return client.request({ ...declared.request, body });
 }
 
 async function read({ client, declared }: Form): Promise<JsonObject | undefined> {
-  const { status, body } = await client.request(readOf(declared.request.path));
+  const { path } = declared.request;
+  const at = declared.path.operations.read ? path : path.replace(/\/config$/, "");
+  const { status, body } = await client.request(readOf(at));
   return status === 200 ? storedIn({ body, data: body?.data ?? {} }) : undefined;
 }
 
@@ -175,14 +189,7 @@ async function variantFaults(given: Form, covered: JsonObject): Promise<string[]
   for (const variant of given.variants) {
     const names = Object.keys(variant).filter((name) => variant[name] !== undefined);
     if (!names.some((name) => left.has(name)) || !names.every((name) => name in fields)) continue;
-    const entries = Object.entries({ ...given.body, ...variant }).filter(([, value]) => value !== undefined);
-    const form = { ...given, client: await given.open(), body: Object.fromEntries(entries) };
-    // The record may exist as another kind, which a write cannot change.
-    let { status, errors } = await write(form, form.body);
-    if (status >= 300) {
-      await form.client.request({ method: "DELETE", path: form.declared.request.path });
-      ({ status, errors } = await write(form, form.body));
-    }
+    const { form, status, errors } = await withVariant(given, variant);
     for (const name of names.filter((one) => left.has(one))) {
       if (status < 300) left.delete(name);
       else left.set(name, String(errors));
@@ -190,6 +197,17 @@ async function variantFaults(given: Form, covered: JsonObject): Promise<string[]
     if (status < 300) faults.push(...(await savingFaults(form)));
   }
   return [...faults, ...[...left].map(([name, why]) => `${name} is untested (see form-examples.ts): ${why}`)];
+}
+
+async function withVariant(given: Form, variant: JsonObject) {
+  const entries = Object.entries({ ...given.body, ...variant }).filter(([, value]) => value !== undefined);
+  const form = { ...given, client: await given.open(), body: Object.fromEntries(entries) };
+  const first = await write(form, form.body);
+  if (first.status < 300) return { form, status: first.status, errors: first.errors };
+  // The record may exist as another kind, which a write cannot change.
+  await form.client.request({ method: "DELETE", path: form.declared.request.path });
+  const { status, errors } = await write(form, form.body);
+  return { form, status, errors };
 }
 
 async function savingFaults(form: Form): Promise<string[]> {
@@ -206,17 +224,27 @@ async function savingFaults(form: Form): Promise<string[]> {
 }
 
 export async function oneFieldFaults(given: Form): Promise<string[]> {
-  const form = await full(given);
+  const { fields, keepsOmitted } = given.declared.path;
+  const faults = await eachFieldFaults(await full(given));
+  // A new value of one field may reset an omitted one that only a variant has.
+  for (const variant of keepsOmitted ? given.variants : []) {
+    if (!Object.keys(variant).every((name) => name in fields || variant[name] === undefined)) continue;
+    const { form, status } = await withVariant(given, variant);
+    if (status < 300) faults.push(...(await eachFieldFaults(form)));
+  }
+  return faults;
+}
+
+async function eachFieldFaults(form: Form): Promise<string[]> {
   const faults: string[] = [];
   for (const field of form.fields.filter(({ name }) => !form.isException(name))) {
     await write(form, form.body);
     const input = await opened(form);
     const secrets = storedSecrets(form);
-    for (const text of inputsFor(field).filter((one) => one !== input.before[field.name])) {
+    for (const text of inputsFor(form, field).filter((one) => one !== input.before[field.name])) {
       const changed = { ...input, typed: { ...input.typed, [field.name]: text } };
-      // A rejected change is safe. The unchanged form is known to be accepted.
-      if ((await write(form, bodyOf(changed))).status >= 300) continue;
-      const others = await differences(form, changed, secrets, field.name);
+      const others = await changeFaults(form, changed, secrets, field.name);
+      if (!others) continue;
       faults.push(...others.map((fault) => `with a new ${field.name}, ${fault}`));
       break;
     }
@@ -224,7 +252,70 @@ export async function oneFieldFaults(given: Form): Promise<string[]> {
   return faults;
 }
 
-function inputsFor({ type, isDuration, options }: ApiField): readonly string[] {
+/** @returns undefined if the path rejects the new value, which is safe */
+async function changeFaults(form: Form, changed: Sent, secrets: readonly string[], own: string) {
+  const { keepsOmitted } = form.declared.path;
+  const { status, errors } = await write(form, bodyOf(changed));
+  if (status >= 300) {
+    const fields = changed.fields.map((field) => ({ ...field, isKept: false }));
+    const needsMore = keepsOmitted && (await write(form, bodyOf({ ...changed, fields }))).status < 300;
+    return needsMore ? [`only the whole record is accepted: ${errors}`] : undefined;
+  }
+  const faults = await differences(form, changed, secrets, own);
+  // The first value may have been the default, to which a path resets an omitted field.
+  const next = keepsOmitted ? await savingFaults(form) : [];
+  return [...faults, ...next.map((fault) => `on the next save, ${fault}`)];
+}
+
+/** The other checks fail if `keepsOmitted` claims too much, and this one if it claims too little. */
+export async function resendingFaults(given: Form): Promise<string[]> {
+  const { keepsOmitted } = given.declared.path;
+  if (keepsOmitted === true) return [];
+  if (!keepsOmitted) return undeclaredFaults(given);
+  const faults: string[] = [];
+  for (const name of keepsOmitted.except) {
+    const others = keepsOmitted.except.filter((one) => one !== name);
+    if (await isSafe(given, others)) faults.push(`${name} is kept: remove it from keepsOmitted.except`);
+  }
+  return faults;
+}
+
+/** Whether the form would pass the other checks with `keepsOmitted: { except }`. */
+async function isSafe(given: Form, except: readonly string[]): Promise<boolean> {
+  const path = { ...given.declared.path, keepsOmitted: { except } };
+  const form = { ...given, declared: { ...given.declared, path }, fields: fieldsOf(path) };
+  await write(form, form.body);
+  for (const check of [savingFaults, oneFieldFaults, unchangedFaults])
+    if ((await check(form)).length > 0) return false;
+  return true;
+}
+
+async function undeclaredFaults(given: Form): Promise<string[]> {
+  const form = await full(given);
+  const whole = bodyOf(await opened(form));
+  const names = Object.keys(whole);
+  const needed: string[] = [];
+  for (const name of names) {
+    await write(form, form.body);
+    const [input, secrets] = [await opened(form), storedSecrets(form)];
+    const { [name]: _, ...others } = whole;
+    const isRejected = (await write(form, others)).status >= 300;
+    if (isRejected || (await differences(form, input, secrets)).length > 0) needed.push(name);
+  }
+  // Even a path that replaces its record seems to keep the fields that have their default values.
+  const isMissing = needed.length * 2 < names.length && (await isSafe(given, needed));
+  return isMissing ? [`declare keepsOmitted: omitted fields are kept, except [${needed}]`] : [];
+}
+
+function inputsFor({ declared, variants }: Form, field: ApiField): readonly string[] {
+  const { name } = field;
+  const records = [declared.request.body as JsonObject | undefined, ...variants];
+  const examples = [...(EXAMPLES[name] ?? []), ...records.map((record) => record?.[name])];
+  const texts = examples.map((value) => typedOf([field], { [name]: value })[name] ?? "");
+  return [...genericInputs(field), ...texts.filter((text) => text !== "")];
+}
+
+function genericInputs({ type, isDuration, options }: ApiField): readonly string[] {
   if (isDuration) return ["2h", "2m"];
   if (type === "boolean") return ["true", "false"];
   if (type === "integer") return ["3", "4096"];

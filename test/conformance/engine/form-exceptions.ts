@@ -15,12 +15,30 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
   ],
   "is derived from the field that the user changed": [
     "rotation_period > next_vault_rotation",
+    "rotation_schedule > next_vault_rotation",
+    ...["client_email", "client_id", "private_key_id", "project_id"].map(
+      (name) => `auth gcp config credentials > ${name}`,
+    ),
     "identity_token_audience > identity_token_ttl",
     "ttl > expiration",
     "credential_type > credential_config",
     "secret pki roles/:name key_type > key_bits",
+    "secret transit keys/:name/config min_decryption_version > keys",
   ],
-  "selects which other fields the object has": ["secret ssh roles/:role key_type > *"],
+  "selects which other fields the object has": [
+    "secret kmip scope/:scope/role/:role operation_all > *",
+    "secret kmip scope/:scope/role/:role operation_none > *",
+    "secret ssh roles/:role key_type > *",
+  ],
+  "is replaced by the field that the user changed": [
+    "rotation_period > rotation_schedule",
+    "rotation_period > rotation_window",
+    "rotation_schedule > rotation_period",
+  ],
+  "is announced in the form": [
+    "secret broker services/:name template > *",
+    "secret gcp roleset/:name bindings > service_account_email",
+  ],
   "renames the object, so that its path is gone": [
     "secret pki issuer/:issuer_ref issuer_name",
     "secret pki key/:key_ref key_name",

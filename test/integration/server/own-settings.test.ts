@@ -13,6 +13,7 @@ import {
   type FormClient,
   formFaults,
   oneFieldFaults,
+  resendingFaults,
   unchangedFaults,
 } from "../../conformance/engine/form-cases.ts";
 import { type Client, readBackFaults } from "../../conformance/engine/read-back-cases.ts";
@@ -124,6 +125,7 @@ test("each setting of the server is read as it was written, and a blank removes 
 for (const [name, check] of [
   ["saving an unchanged form of the web UI changes nothing", unchangedFaults],
   ["changing one field in a form of the web UI changes only that field", oneFieldFaults],
+  ["a form of the web UI resends only what its path needs", resendingFaults],
 ] as const) {
   test(name, async () => {
     assert.deepEqual(await faultsOf((client, subject) => formFaults(async () => client, subject, check)), []);

@@ -99,6 +99,7 @@ function settingsPath(kind: Tidied, name: string): AnyPath<AwsLogin> {
   const key = settingsKey(kind);
   return definePath<AwsLogin>()(settingsFields, {
     pattern: `config/tidy/${name}`,
+    keepsOmitted: true,
     summary: "When expired entries are removed.",
     exists: (_aws, { storage }) => storage.has(key),
     operations: {

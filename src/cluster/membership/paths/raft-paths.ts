@@ -119,6 +119,7 @@ export function autopilotPaths(cluster: MembershipOperations): AnyPath<unknown>[
     }),
     systemPath(CONFIGURATION, {
       pattern: "storage/raft/autopilot/configuration",
+      keepsOmitted: true,
       summary: "Autopilot's settings.",
       operations: {
         read: systemReads((call) => ({ data: cluster.autopilotSettings(call.transaction) })),

@@ -54,6 +54,7 @@ const listPath = systemPath({
 const enforcementPath = (identity: Identity) =>
   systemPath(FIELDS, {
     pattern: "mfa/login-enforcement/:name",
+    keepsOmitted: { except: ["mfa_method_ids"] },
     changesAccess: true,
     takesBounds: true,
     summary: "Manage an MFA login enforcement.",

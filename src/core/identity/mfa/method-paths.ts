@@ -92,6 +92,7 @@ export function methodPaths(identity: Identity): AnyPath<unknown>[] {
 function methodPath(pattern: string): AnyPath<unknown> {
   return systemPath(methodFields, {
     pattern,
+    keepsOmitted: true,
     changesAccess: true,
     takesBounds: true,
     summary: "An MFA method.",

@@ -47,6 +47,7 @@ export function keyPaths(keyWork: KeyWork): AnyPath<unknown>[] {
     listPath("oidc/key", KEYS, [DEFAULT_KEY.name]),
     systemPath(KEY_FIELDS, {
       pattern: "oidc/key/:name",
+      keepsOmitted: true,
       changesAccess: true,
       takesBounds: true,
       summary: "A key that signs identity tokens and rotates automatically.",
@@ -84,6 +85,7 @@ export function rolePaths(keyWork: KeyWork): AnyPath<unknown>[] {
     listPath("oidc/role", ROLES, []),
     systemPath(ROLE_FIELDS, {
       pattern: "oidc/role/:name",
+      keepsOmitted: true,
       changesAccess: true,
       takesBounds: true,
       summary: "A role for identity tokens: key, audience, claims and TTL.",

@@ -53,6 +53,7 @@ function pathsBelow(stem: string, identity: Identity): AnyPath<unknown>[] {
     }),
     systemPath(FIELDS, {
       pattern: `${stem}/id/:id`,
+      keepsOmitted: true,
       changesAccess: true,
       summary: "Manage an entity alias by ID.",
       operations: {

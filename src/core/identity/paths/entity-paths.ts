@@ -138,6 +138,7 @@ function recordPaths(identity: Identity): AnyPath<unknown>[] {
     }),
     systemPath(FIELDS, {
       pattern: "entity/id/:id",
+      keepsOmitted: true,
       takesBounds: true,
       summary: "Manage an entity by ID.",
       operations: operationsOf(byId),
@@ -150,6 +151,7 @@ function recordPaths(identity: Identity): AnyPath<unknown>[] {
     }),
     systemPath(NAMED, {
       pattern: "entity/name/:name*",
+      keepsOmitted: true,
       takesBounds: true,
       summary: "Manage an entity by name.",
       operations: operationsOf(byName),

@@ -92,6 +92,7 @@ export function groupPaths(identity: Identity, jobs: JobService): AnyPath<unknow
     }),
     systemPath(FIELDS, {
       pattern: "group/id/:id",
+      keepsOmitted: true,
       takesBounds: true,
       summary: "Manage a group by ID.",
       operations: operationsOf(byId),
@@ -104,6 +105,7 @@ export function groupPaths(identity: Identity, jobs: JobService): AnyPath<unknow
     }),
     systemPath(NAMED, {
       pattern: "group/name/:name*",
+      keepsOmitted: true,
       takesBounds: true,
       summary: "Manage a group by name.",
       operations: operationsOf(byName),

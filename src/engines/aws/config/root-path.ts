@@ -23,6 +23,7 @@ type RootFields = typeof fields;
 
 export const rootPath = definePath<AwsMount>()(fields, {
   pattern: "config/root",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "Connection to AWS.",
   exists: (_mount, { cachedStorage }) => cachedStorage.has(ROOT_KEY),

@@ -40,6 +40,7 @@ export const servicePaths = [
   }),
   definePath<BrokerMount>()(serviceFields, {
     pattern: "services/:name",
+    keepsOmitted: true,
     takesBounds: true,
     summary: "An API that applications use without seeing its credential.",
     description:

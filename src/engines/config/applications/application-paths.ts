@@ -34,6 +34,7 @@ export const applicationPaths = [
   }),
   definePath<ConfigMount>()(fields, {
     pattern: "apps/:application",
+    keepsOmitted: true,
     takesBounds: true,
     summary: "An application.",
     exists: (_mount, { cachedStorage, fields: { application = "" } }) =>
@@ -118,6 +119,7 @@ export const accessKeyPaths = [
   }),
   definePath<ConfigMount>()(keyFields, {
     pattern: "access-keys/:application/:key",
+    keepsOmitted: true,
     takesBounds: true,
     summary: "An access key of an application.",
     description:

@@ -150,6 +150,7 @@ export const itemPaths = [
   }),
   definePath<ConfigMount>()(itemFields, {
     pattern: "items/:application/:cluster/:namespace/:item*",
+    keepsOmitted: true,
     printable: ["item"],
     summary: "An item of a draft.",
     exists: (_mount, call) => findItem(call) !== undefined,

@@ -63,6 +63,7 @@ export const namespacePaths = [
   }),
   definePath<ConfigMount>()(fields, {
     pattern: "namespaces/:application/:namespace",
+    keepsOmitted: true,
     changesAccess: true,
     summary: "A namespace: a set of settings that are released together.",
     exists: (_mount, call) => findDefinition(call.cachedStorage, nameOf(call)) !== undefined,

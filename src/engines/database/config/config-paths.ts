@@ -92,6 +92,7 @@ const listPath = namesPath<DatabaseMount>({
 
 const configPath = definePath<DatabaseMount>()(fields, {
   pattern: "config/:name",
+  keepsOmitted: { except: ["verify_connection"] },
   takesBounds: true,
   // External plugins define their own settings.
   keepsOthers: ({ plugin_name: plugin }) => plugin !== undefined && !PLUGIN_NAMES.includes(plugin),

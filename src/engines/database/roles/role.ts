@@ -51,6 +51,7 @@ const NEW_ROLE: RoleRecord = { ...roleSettings.first, credential: { type: "passw
 
 export const rolePaths = defineRoles<DatabaseMount>()({
   pattern: "roles/:name",
+  keepsOmitted: true,
   fields,
   summary: "Manage a role, which defines the permissions of dynamic credentials.",
   listSummary: "List the roles.",

@@ -63,6 +63,7 @@ export const staticRolePaths = [
   }),
   definePath<DatabaseMount>()(fields, {
     pattern: "static-roles/:name",
+    keepsOmitted: true,
     takesBounds: true,
     summary: "Manage a static role: an existing account whose password Coffer rotates.",
     exists: (_mount, { cachedStorage, fields: { name = "" } }) => staticRoles.has(cachedStorage, name),

@@ -32,6 +32,7 @@ export const rolesetPaths: AnyPath<GcpMount>[] = [
   ...accountLists(ROLESETS, "Names of all role sets."),
   definePath<GcpMount>()(fields, {
     pattern: "roleset/:name",
+    keepsOmitted: true,
     takesBounds: true,
     summary: "A role set: a service account that the engine creates, with its roles.",
     exists: (_mount, { cachedStorage, fields: { name = "" } }) => cachedStorage.has(ROLESETS + name),
@@ -115,6 +116,7 @@ export const staticAccountPaths: AnyPath<GcpMount>[] = [
   ...accountLists(STATIC_ACCOUNTS, "Names of all static accounts."),
   definePath<GcpMount>()(staticFields, {
     pattern: "static-account/:name",
+    keepsOmitted: true,
     takesBounds: true,
     summary: "A static account: an existing service account whose keys and tokens the engine creates.",
     exists: (_mount, { cachedStorage, fields: { name = "" } }) => cachedStorage.has(STATIC_ACCOUNTS + name),

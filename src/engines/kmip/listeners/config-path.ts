@@ -66,6 +66,7 @@ const KEY = "config";
 
 export const configPath = definePath<KmipMount>()(fields, {
   pattern: "config",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "The default listener and certificate settings.",
   defaults: { listen_addrs: [DEFAULT_ADDRESS] },

@@ -25,6 +25,7 @@ export const listenerPaths: readonly AnyPath<KmipMount>[] = [
   }),
   definePath<KmipMount>()(fields, {
     pattern: "listener/:name",
+    keepsOmitted: true,
     changesAccess: true,
     takesBounds: true,
     summary: "An additional listener.",

@@ -21,6 +21,8 @@ export const rolePaths: readonly AnyPath<KmipMount>[] = [
   }),
   definePath<KmipMount>()(roleFields, {
     pattern: "scope/:scope/role/:role",
+    // If omitted, a single operation replaces it.
+    keepsOmitted: { except: ["operation_all"] },
     changesAccess: true,
     takesBounds: true,
     summary: "A role, which defines what its clients may do in the scope.",

@@ -40,6 +40,7 @@ const BYTES_PER_VERSION = 200;
 
 export const metadataPath = definePath<KvMount>()(metadataFields, {
   pattern: "metadata/:path*",
+  keepsOmitted: true,
   runsOn: "any",
   summary: "Settings and versions of a secret, and the names of secrets.",
   exists: secretExists,

@@ -102,6 +102,7 @@ function signedSeconds(description: string): Field<number> {
 // <mount>/config: settings for all keys of a mount.
 export const configPath = definePath<KvMount>()(configFields, {
   pattern: "config",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "Settings of this mount.",
   operations: {

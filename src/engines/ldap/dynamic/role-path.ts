@@ -40,6 +40,7 @@ export const storedRoles = roleSettings.storedIn<RoleRecord>("role/", "ldap-role
 
 export const rolePath = definePath<LdapMount>()(roleFields, {
   pattern: "role/:name*",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "A role for creating accounts.",
   exists: (_mount, { cachedStorage, fields: { name = "" } }) => storedRoles.has(cachedStorage, name),

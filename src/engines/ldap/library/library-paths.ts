@@ -49,6 +49,7 @@ export const LIBRARIES = "library/";
 
 export const libraryPath = definePath<LdapMount>()(fields, {
   pattern: "library/:name*",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "Manage a library: a set of accounts that one user at a time can check out.",
   exists: (_mount, { cachedStorage, fields: { name = "" } }) => cachedStorage.has(LIBRARIES + name),

@@ -80,6 +80,7 @@ export const staticCredential = defineCredential<LdapMount>({
 export const staticPaths = [
   definePath<LdapMount>()(fields, {
     pattern: "static-role/:name*",
+    keepsOmitted: true,
     takesBounds: true,
     summary: "Manage a static role: an account whose password is rotated automatically.",
     exists: (_mount, { cachedStorage, fields: { name = "" } }) => cachedStorage.has(STATIC_ROLES + name),

@@ -59,6 +59,7 @@ const nonceKeyRecord = jsonRecord<{ key: string }>("pki-acme-nonce-key", 1);
 
 export const acmeConfigPath = definePath<PkiMount>()(fields, {
   pattern: "config/acme",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "ACME configuration.",
   operations: {

@@ -133,6 +133,7 @@ const clusterFields = {
 
 const urlsConfig = definePath<PkiMount>()(allUrlFields, {
   pattern: "config/urls",
+  keepsOmitted: true,
   summary: "URLs to embed in issued certificates.",
   operations: {
     read: reads((_mount, { cachedStorage }) => ({ data: { ...urlsOf(cachedStorage) } })),
@@ -150,6 +151,7 @@ const urlsConfig = definePath<PkiMount>()(allUrlFields, {
 
 const clusterConfig = definePath<PkiMount>()(clusterFields, {
   pattern: "config/cluster",
+  keepsOmitted: true,
   summary: "URL at which clients reach this mount.",
   operations: {
     read: reads((_mount, { cachedStorage }) => ({ data: { ...clusterOf(cachedStorage) } })),

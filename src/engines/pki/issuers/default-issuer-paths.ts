@@ -15,6 +15,7 @@ const defaultFields = {
 const replaceField = { default: text('ID or name of the new default issuer; default "next".') };
 const issuersConfig = definePath<PkiMount>()(defaultFields, {
   pattern: "config/issuers",
+  keepsOmitted: { except: ["default"] },
   summary: "The default issuer.",
   operations: {
     read: reads((_mount, { cachedStorage }) => ({ data: shownDefault(cachedStorage) })),

@@ -49,6 +49,7 @@ const fields = {
 
 export const crlConfigPath = definePath<PkiMount>()(fields, {
   pattern: "config/crl",
+  keepsOmitted: true,
   summary: "CRL and OCSP configuration.",
   operations: {
     read: reads((_mount, { cachedStorage }) => ({ data: { ...writtenConfig(cachedStorage) } })),

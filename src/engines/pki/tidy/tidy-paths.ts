@@ -51,6 +51,8 @@ const statusPath = definePath<PkiMount>()({
 
 const autoPath = definePath<PkiMount>()(autoTidyFields, {
   pattern: "config/auto-tidy",
+  // If omitted, it follows a new safety_buffer.
+  keepsOmitted: { except: ["revoked_safety_buffer"] },
   summary: "Tidy automatically.",
   operations: {
     read: reads((_mount, { cachedStorage }) => ({ data: { ...autoTidyOf(cachedStorage) } })),

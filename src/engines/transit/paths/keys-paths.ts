@@ -43,6 +43,7 @@ const keyFields = {
 
 export const keyPath = definePath<TransitMount>()(keyFields, {
   pattern: "keys/:name",
+  keepsOmitted: true,
   runsOn: "any",
   takesBounds: true,
   summary: "A named key.",
@@ -158,6 +159,7 @@ type ConfigCall = WriteCall<typeof configFields>;
 
 export const keyConfigPath = definePath<TransitMount>()(configFields, {
   pattern: "keys/:name/config",
+  keepsOmitted: true,
   takesBounds: true,
   summary: "Configuration of a key.",
   operations: { update: writes(configure, { summary: "Change the given settings and keep the others." }) },

@@ -40,6 +40,7 @@ export function staticUserPaths<M extends KeyedMount>(
     }),
     definePath<M>()(fields, {
       pattern: "static-roles/:name",
+      keepsOmitted: true,
       takesBounds: true,
       summary: "A static role: rotates the access key of an existing user.",
       exists: (_mount, { cachedStorage, fields: { name = "" } }) => staticRoles.has(cachedStorage, name),

@@ -14,8 +14,12 @@ import {
   typedOf,
 } from "#apps/ui/screens/api/field-values.ts";
 import { type ApiField, pathsIn } from "#apps/ui/screens/api/open-api.ts";
+import { awsLoginEngine } from "#auth/aws/aws-login-engine.ts";
+import { githubEngine } from "#auth/github/github-engine.ts";
 import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
 import { openApiOf } from "#core/help/open-api.ts";
+import { awsEngine } from "#engines/aws/aws-engine.ts";
+import { configEngine } from "#engines/config/config-engine.ts";
 import { nameList, objects, textList, wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { type AnyPath, writes } from "#sdk/logical/path.ts";
 
@@ -66,36 +70,42 @@ test("other maps reject a repeated key", () => {
   assert.throws(() => bodyOf(input), { field: "metadata", reason: "nameTwice", subject: "team" });
 });
 
+function fieldsAt({ paths }: { paths: unknown }, pattern: string): ApiField[] {
+  const declared = (paths as AnyPath<unknown>[]).filter((path) => path.pattern === pattern);
+  return [...(pathsIn(openApiOf([{ base: "/", parameters: [], paths: declared }]))[0]?.fields ?? [])];
+}
+
 test("a token setting is saved under the name that it was written with", () => {
-  const declared = userpassEngine.paths as AnyPath<unknown>[];
-  const paths = pathsIn(openApiOf([{ base: "/", parameters: [], paths: declared }]));
-  const { fields = [] } = paths.find(({ template }) => /^users\/[^/]+$/.test(template)) ?? {};
   const stored = { policies: ["a"], token_policies: ["a"], ttl: 60, token_ttl: 60, token_max_ttl: 600 };
-  assert.deepEqual(bodyOf(form([...fields], stored, { token_ttl: "2m" })), {
-    policies: ["a"],
-    ttl: "2m",
-    token_max_ttl: 600,
-  });
+  const input = form(fieldsAt(userpassEngine, "users/:username"), stored, { token_ttl: "2m" });
+  assert.deepEqual(bodyOf(input), { ttl: "2m" });
 });
 
 test("a new GitHub organization is saved without the ID of the previous one", () => {
-  const fields = [field("organization", "string"), field("organization_id", "integer")];
-  const input = form(fields, { organization: "acme", organization_id: 1 }, { organization: "newco" });
+  const stored = { organization: "acme", organization_id: 1 };
+  const input = form(fieldsAt(githubEngine, "config"), stored, { organization: "newco" });
   assert.deepEqual(bodyOf(input), { organization: "newco" });
 });
 
-test("unchanged ARNs of an AWS auth role are not sent, so they are not resolved again", () => {
-  const stored = { bound_iam_principal_arn: ["arn:aws:iam::123456789012:role/web"] };
-  assert.deepEqual(bodyOf(form([field("bound_iam_principal_arn", "array")], stored)), {});
-});
+for (const [engine, pattern, stored] of [
+  [awsLoginEngine, "role/:role", { bound_iam_principal_arn: ["arn:aws:iam::123456789012:role/web"] }],
+  [configEngine, "namespaces/:application/:namespace", { inherits: "database" }],
+  [awsEngine, "roles/:name", { credential_type: "iam_user,federation_token" }],
+] as const) {
+  const [name = ""] = Object.keys(stored);
+  test(`an unchanged ${name} is not sent, so the server does not interpret it again`, () => {
+    const fields = fieldsAt(engine, pattern).filter((one) => one.name === name);
+    assert.deepEqual([fields.length, bodyOf(form(fields, stored))], [1, {}]);
+  });
+}
 
-test("the unchanged parent of a config namespace is not sent, so it is not resolved again", () => {
-  assert.deepEqual(bodyOf(form([field("inherits", "string")], { inherits: "database" })), {});
-});
-
-test("a legacy AWS role is saved without its two credential types", () => {
-  const stored = { credential_type: "iam_user,federation_token" };
-  assert.deepEqual(bodyOf(form([field("credential_type", "string")], stored)), {});
+test("a path without x-coffer-keepsOmitted, such as a plugin's, gets the whole record", () => {
+  const schema = { properties: { a: { type: "string" }, b: { type: "string" } } };
+  const [path] = pathsIn({ paths: { "/a": { post: { requestBody: { content: { json: { schema } } } } } } });
+  assert.deepEqual(bodyOf(form([...(path?.fields ?? [])], { a: "1", b: "2" }, { b: "3" })), {
+    a: "1",
+    b: "3",
+  });
 });
 
 test("the labels of a Google Cloud auth role are saved as a list", () => {

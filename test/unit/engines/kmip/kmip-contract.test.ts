@@ -27,7 +27,7 @@ runEngineContract({
     "scope/:scope/role/:role": { operation_get: true },
     "listener/:name": { ca: "second", address: "127.0.0.1:5697" },
   },
-  variants: [{ additional_client_cas: ["second"] }],
+  variants: [{ additional_client_cas: ["second"] }, { operation_all: true, operation_get: undefined }],
   async prepare(core) {
     await done(core.post("kmip/config"));
     await done(core.post("kmip/ca/second/generate"));

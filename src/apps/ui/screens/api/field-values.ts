@@ -70,7 +70,7 @@ export interface Sent {
   readonly typed: Typed;
   /** The values when the form was opened. */
   readonly before: Typed;
-  /** The stored object. A write may replace all of it, so unchanged fields must be sent, too. */
+  /** The stored object, for paths that need its unchanged fields too. */
   readonly stored?: JsonObject | undefined;
 }
 
@@ -89,21 +89,12 @@ export class InputError extends Error {
   }
 }
 
-/** Stored values, as "name value", that are sent only if they changed. Their paths keep omitted fields. */
-const NOT_RESENT = [
-  // An OIDC provider returns its issuer with a path that writes reject.
-  /^issuer .*\/identity\/oidc\/provider\//,
-  // GitHub logins are checked against this ID, which would override a new organization name.
-  /^organization_id /,
-  // AWS auth would bind to the current unique IDs, and so admit a recreated user or role.
-  /^bound_iam_principal_arn /,
-  // A config namespace could switch from a public parent to a newer private one of the same name.
-  /^inherits /,
-  // An AWS role with the legacy `policy` parameter returns two types, which writes reject.
-  /^credential_type .*,/,
-];
-
-/** @throws InputError */
+/**
+ * Sends an unchanged field only if the path would not keep it. The server treats every field as new input:
+ * it may resolve a name again, or require a permission for it.
+ *
+ * @throws InputError
+ */
 export function bodyOf({ fields, typed, before, stored }: Sent): JsonObject {
   const given = fields.flatMap((field): [string, unknown][] => {
     const { name } = field;
@@ -115,8 +106,7 @@ export function bodyOf({ fields, typed, before, stored }: Sent): JsonObject {
     // Not converted to text and back, which could alter it.
     const kept = stored?.[name] ?? undefined;
     const isSet = value !== "" || kept === 0 || typedValue(field, field.byDefault) !== "";
-    const isResent = !NOT_RESENT.some((pattern) => pattern.test(`${name} ${value}`));
-    return kept !== undefined && isSet && isResent ? [[key, kept]] : [];
+    return kept !== undefined && isSet && !field.isKept ? [[key, kept]] : [];
   });
   return Object.fromEntries(given);
 }

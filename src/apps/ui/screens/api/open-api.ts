@@ -48,6 +48,7 @@ function fieldsOf(operation: JsonObject): readonly ApiField[] {
   const [content] = Object.values(objectOf(objectOf(operation.requestBody).content));
   const { properties } = objectOf(objectOf(content).schema);
   const all = objectOf(properties);
+  const { except } = objectOf(operation["x-coffer-keepsOmitted"]);
   const fields = Object.entries(all).map(([name, value]): ApiField => {
     const field = objectOf(value);
     const description = textOf(field.description).replaceAll("`", "");
@@ -61,6 +62,7 @@ function fieldsOf(operation: JsonObject): readonly ApiField[] {
       options: field.type === "string" && OPEN_ENDED.test(description) ? [] : optionsOf(description),
       byDefault: field.default,
       hasKeepFlag: `${name}_set` in all,
+      isKept: Array.isArray(except) && !except.includes(name),
       ...(field["x-coffer-splitsItems"] === true && { splitsItems: true }),
       ...(objectOf(all[oldName]).description === `Deprecated alias of ${name}.` && { oldName }),
     };
@@ -97,6 +99,8 @@ export interface ApiField {
   readonly byDefault: unknown;
   /** A write that omits this secret deletes it, unless it sends `NAME_set`. */
   readonly hasKeepFlag: boolean;
+  /** A write that omits this field keeps its stored value. */
+  readonly isKept?: boolean;
   /** The server splits the items of this list at commas. In other lists, a comma is data. */
   readonly splitsItems?: boolean;
   /** The deprecated alias of a `token_*` field. */

@@ -226,22 +226,15 @@ function isOpen({ name, isSensitive }: ApiField): boolean {
   return !isSensitive && !HOLDS_SECRETS.test(name);
 }
 
-/**
- * Paths that keep omitted fields. Unchanged ones would override the settings of a new broker template,
- * store the TTLs that a mount inherits, or require an access key's policies of a user who only disables it.
- */
-const PARTIAL = /^services\/\{name\}$|^access-keys\/|\/tune$/;
-
 /** Reads the object again, since it may have changed while the form was open. */
-async function current({ read, template }: ApiPath, written: string, input: Input): Promise<Input> {
+async function current({ read }: ApiPath, written: string, input: Input): Promise<Input> {
   if (!input.stored) return input;
-  // A key's `config` is read at the key, and changes only the fields that it gets.
+  // A key's `config` is read at the key.
   const path = read === undefined ? written.replace(/\/config$/, "") : written;
   try {
     const found = await unless([404], send({ ...readOf(path), isQuiet: true }));
     if (!found) throw new Error(fill(t.changedMeanwhile, { name: path }));
-    const isPartial = read === undefined || PARTIAL.test(template);
-    return { ...rebased(input, storedIn(found, path)), ...(isPartial && { stored: undefined }) };
+    return rebased(input, storedIn(found, path));
   } catch (error) {
     // The next form starts with the current values.
     if (error instanceof InputError) announceChange();

@@ -97,6 +97,7 @@ function pathsOf(type: ServiceType): AnyPath<unknown>[] {
     }),
     systemPath(fields, {
       pattern: `mfa/method/${type}/:method_id`,
+      keepsOmitted: true,
       changesAccess: true,
       takesBounds: true,
       summary: "Manage an MFA method of an external provider.",

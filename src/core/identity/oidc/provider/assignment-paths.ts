@@ -19,6 +19,7 @@ export function assignmentPaths(): AnyPath<unknown>[] {
     listPath("oidc/assignment", assignments),
     systemPath(FIELDS, {
       pattern: "oidc/assignment/:name",
+      keepsOmitted: true,
       changesAccess: true,
       takesBounds: true,
       summary: "Manage an assignment: the entities and groups that can log in to a client.",

@@ -34,6 +34,7 @@ export function clientPaths(keyWork: KeyWork): AnyPath<unknown>[] {
     listPath("oidc/client", clients, describe),
     systemPath(FIELDS, {
       pattern: "oidc/client/:name",
+      keepsOmitted: true,
       changesAccess: true,
       takesBounds: true,
       summary: "Manage an OIDC client.",

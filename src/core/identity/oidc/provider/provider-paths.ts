@@ -77,6 +77,7 @@ export function providerPaths(apiAddress: ApiAddress): AnyPath<unknown>[] {
     }),
     systemPath(FIELDS, {
       pattern: "oidc/provider/:name",
+      keepsOmitted: true,
       changesAccess: true,
       takesBounds: true,
       summary: "Manage an OIDC provider.",

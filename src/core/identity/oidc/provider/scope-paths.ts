@@ -22,6 +22,7 @@ export function scopePaths(): AnyPath<unknown>[] {
     listPath("oidc/scope", scopes),
     systemPath(FIELDS, {
       pattern: "oidc/scope/:name",
+      keepsOmitted: true,
       changesAccess: true,
       summary: "Manage an OIDC scope: the claims that a client can request.",
       exists: (_engine, { storage, fields }) => scopes.has(storage, fields.name ?? ""),
