@@ -20,6 +20,7 @@ import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
 import { openApiOf } from "#core/help/open-api.ts";
 import { awsEngine } from "#engines/aws/aws-engine.ts";
 import { configEngine } from "#engines/config/config-engine.ts";
+import { kmipEngine } from "#engines/kmip/kmip-engine.ts";
 import { nameList, objects, textList, wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { type AnyPath, writes } from "#sdk/logical/path.ts";
 
@@ -98,6 +99,13 @@ for (const [engine, pattern, stored] of [
     assert.deepEqual([fields.length, bodyOf(form(fields, stored))], [1, {}]);
   });
 }
+
+for (const whole of ["operation_all", "operation_none"])
+  test(`a KMIP role switches from single operations to ${whole} in one save`, () => {
+    const fields = fieldsAt(kmipEngine, "scope/:scope/role/:role");
+    const input = form(fields, { operation_get: true }, { operation_get: "false", [whole]: "true" });
+    assert.deepEqual(bodyOf(input), { [whole]: true });
+  });
 
 test("a path without x-coffer-keepsOmitted, such as a plugin's, gets the whole record", () => {
   const schema = { properties: { a: { type: "string" }, b: { type: "string" } } };
