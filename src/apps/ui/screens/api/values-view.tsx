@@ -194,8 +194,8 @@ export function SettingsView({ data, fields, type, areSecret = false }: Settings
     const byDefault = fields.find((field) => field.name === name)?.byDefault;
     return byDefault === undefined ? !isUnset(value) : JSON.stringify(value) !== JSON.stringify(byDefault);
   };
-  // Some responses have a placeholder instead of a secret.
-  const entries = Object.entries(data).filter(([name]) => data[`${name}_set`] !== true);
+  // Some responses have a placeholder instead of a secret. The keys of a KV secret are user-defined.
+  const entries = Object.entries(data).filter(([name]) => areSecret || data[`${name}_set`] !== true);
   const set = entries.filter(isSet);
   const hidden = entries.length - set.length;
   return (
