@@ -190,6 +190,14 @@ test("settings are shown without secrets, and a secret goes to no other server",
   assert.deepEqual((await core.list("identity/mfa/method")).data.keys, [methodId]);
 });
 
+test("Duo: a read lists both write-only keys as set", async () => {
+  const core = await identityCore({});
+  const settings = { secret_key: "s", integration_key: "i", api_hostname: "duo.example" };
+  const { method_id } = (await core.post("identity/mfa/method/duo", settings)).data;
+  const { body } = await core.get(`identity/mfa/method/duo/${method_id}`);
+  assert.deepEqual(body.secrets_set, ["secret_key", "integration_key"]);
+});
+
 for (const [type, settings, reason] of [
   ["duo", { secret_key: "s", integration_key: "i", api_hostname: "http://duo.example" }, /api_hostname/],
   [

@@ -35,7 +35,7 @@ const COMMON_FIELDS = {
 };
 const DUO_FIELDS = {
   secret_key: secretText("Duo: secret key of the application."),
-  integration_key: text("Duo: integration key of the application."),
+  integration_key: secretText("Duo: integration key of the application."),
   api_hostname: text("Duo: its API hostname."),
   push_info: text(
     "Duo: additional text for the notification, encoded as a query string: from=Coffer&domain=example.com.",
@@ -54,8 +54,12 @@ const PINGID_FIELDS = {
 };
 const FIELDS = { ...COMMON_FIELDS, ...DUO_FIELDS, ...OKTA_FIELDS, ...PINGID_FIELDS };
 const FIELDS_OF = { duo: DUO_FIELDS, okta: OKTA_FIELDS, pingid: PINGID_FIELDS };
-/** Each type requires its secret. */
-const SECRET_OF = { duo: "secret_key", okta: "api_token", pingid: "settings_file_base64" };
+/** The write-only fields, which each type requires. */
+const SECRETS_OF = {
+  duo: ["secret_key", "integration_key"],
+  okta: ["api_token"],
+  pingid: ["settings_file_base64"],
+};
 type Sent = FieldValues<typeof FIELDS>;
 type WriteMethod = SystemWriteCall<typeof FIELDS>;
 type Common = Pick<ServiceMethod, "id" | "name" | "usernameFormat">;
@@ -104,7 +108,7 @@ function pathsOf(type: ServiceType): AnyPath<unknown>[] {
       operations: {
         read: systemReads((call) => {
           const method = methodOf(call, type);
-          return method && { data: describeService(method, call.request), secretsSet: [SECRET_OF[type]] };
+          return method && { data: describeService(method, call.request), secretsSet: SECRETS_OF[type] };
         }),
         update: systemWrites((call) => {
           const before = methodOf(call, type) ?? throwInvalid("MFA method of this type not found");
