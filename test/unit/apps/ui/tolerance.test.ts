@@ -25,6 +25,10 @@ for (const [others, tolerance] of [
     assert.equal(toleranceOf(cluster(others)), tolerance);
   });
 
+test("with shared storage, all but one of the unsealed nodes may fail", () => {
+  assert.equal(toleranceOf(cluster(["unsealed", "unsealed", "sealed"]), "postgresql"), 2);
+});
+
 for (const state of ["unsealed", "sealed", "down", "non-voter"] as const) {
   const canLead = state === "unsealed";
   test(`a follower (${state}) ${canLead ? "can" : "cannot"} replace the leader`, () => {

@@ -91,7 +91,7 @@ function Overview() {
 export function toleranceText(all: readonly ClusterNode[]): string | undefined {
   const nodes = all.length;
   if (nodes < 2) return nodes === 1 ? t.oneNode : undefined;
-  const count = toleranceOf(all);
+  const count = toleranceOf(all, nodeState.value?.storageType);
   return fill([t.toleratesNone, t.toleratesOne][count] ?? t.tolerates, { nodes, count });
 }
 

@@ -151,7 +151,7 @@ function Amount({ label, count, perSecond }: AmountProps) {
 
 async function remove({ id }: ClusterNode, nodes: readonly ClusterNode[]): Promise<void> {
   const left = nodes.filter((node) => node.id !== id);
-  const values = { id, nodes: left.length, tolerance: toleranceOf(left) };
+  const values = { id, nodes: left.length, tolerance: toleranceOf(left, nodeState.value?.storageType) };
   if (!(await confirmed(fill(t.removeNodeQuestion, values), t.removeNode))) return;
   const command = `vault operator raft remove-peer ${shellWord(id)}`;
   await send({ method: "POST", path: "sys/storage/raft/remove-peer", body: { server_id: id }, command });

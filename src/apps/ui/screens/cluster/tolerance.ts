@@ -25,8 +25,11 @@ export function hasSuccessor(members: readonly Member[], id: string): boolean {
 /**
  * How many more nodes may fail. The server notices a failed node only after some seconds, so nodes without a
  * response count as failed.
+ *
+ * @param storageType with other storage than Raft, the nodes share a store and need no quorum
  */
-export function toleranceOf(members: readonly Member[]): number {
-  const quorum = Math.floor(members.filter(({ isVoter }) => isVoter).length / 2) + 1;
+export function toleranceOf(members: readonly Member[], storageType = "raft"): number {
+  const quorum =
+    storageType === "raft" ? Math.floor(members.filter(({ isVoter }) => isVoter).length / 2) + 1 : 1;
   return Math.max(0, Math.min(members.filter(votes).length - quorum, members.filter(canLead).length - 1));
 }

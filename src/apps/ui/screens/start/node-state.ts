@@ -19,6 +19,7 @@ export interface NodeState {
   readonly hasAutoUnseal: boolean;
   readonly clusterName: string;
   readonly version: string;
+  readonly storageType: string;
 }
 
 /** `undefined` until the node has responded once. */
@@ -40,6 +41,7 @@ async function fetchState(at: Pick<Call, "address"> = {}): Promise<NodeState> {
     hasAutoUnseal: data.recovery_seal === true,
     clusterName: textOf(data.cluster_name),
     version: textOf(data.coffer_version),
+    storageType: textOf(data.storage_type),
   };
 }
 
