@@ -100,9 +100,9 @@ export function bodyOf({ fields, typed, before, stored }: Sent): JsonObject {
     const { name } = field;
     const [value = "", first = ""] = [typed[name], before[name]];
     if (value === KEPT) return field.hasKeepFlag ? [[`${name}_set`, true]] : [];
-    // A KMIP role rejects single operations, even cleared ones, next to the choice of all or none.
-    const isWhole = [typed.operation_all, typed.operation_none].includes("true");
-    if (isWhole && value === "false" && /^operation_(?!all|none)/.test(name)) return [];
+    // A KMIP role rejects cleared checkboxes next to the choice of all or no operations.
+    const isWhole = typed.operation_all === "true" || typed.operation_none === "true";
+    if (isWhole && value === "false") return [];
     // Reads return a deprecated name only until the setting is written under its current name.
     const key = field.oldName && typedValue(field, stored?.[field.oldName]) !== "" ? field.oldName : name;
     if (value !== first) return [[key, sentValue(field, value)]];

@@ -63,7 +63,7 @@ function fieldsOf(operation: JsonObject): readonly ApiField[] {
       byDefault: field.default,
       hasKeepFlag: `${name}_set` in all,
       isKept: Array.isArray(except) && !except.includes(name),
-      ...(field["x-coffer-splitsItems"] === true && { splitsItems: true }),
+      splitsItems: field["x-coffer-splitsItems"] === true,
       ...(objectOf(all[oldName]).description === `Deprecated alias of ${name}.` && { oldName }),
     };
   });
