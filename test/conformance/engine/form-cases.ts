@@ -83,6 +83,7 @@ export async function formFaults(
     const request = { ...sample.request, ...subject.forms?.[path.pattern] } as TestRequest;
     const declared = { ...sample, request };
     const isException = (name: string): boolean => isFormException(subject.engine, path, name);
+    if (isException("") && path.keepsOmitted) faults.push(`${path.pattern}: keepsOmitted is untested`);
     if (isException("")) continue;
     const body = { ...request.body, ...subject.settings?.[path.pattern] } as JsonObject;
     const title = `${subject.engine.kind} ${subject.engine.type} ${path.pattern}`;
