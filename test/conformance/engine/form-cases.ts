@@ -284,11 +284,9 @@ export async function resendingFaults(given: Form): Promise<string[]> {
 /** Whether the form would pass the other checks with `keepsOmitted: { except }`. */
 async function isSafe(given: Form, except: readonly string[]): Promise<boolean> {
   const path = { ...given.declared.path, keepsOmitted: { except } };
-  const form = { ...given, declared: { ...given.declared, path }, fields: fieldsOf(path) };
-  await write(form, form.body);
-  for (const check of [savingFaults, oneFieldFaults, unchangedFaults])
-    if ((await check(form)).length > 0) return false;
-  return true;
+  const declared = { ...given.declared, path };
+  const { form } = await withVariant({ ...given, declared, fields: fieldsOf(path) }, {});
+  return (await savingFaults(form)).length === 0 && (await oneFieldFaults(form)).length === 0;
 }
 
 async function undeclaredFaults(given: Form): Promise<string[]> {
