@@ -24,6 +24,10 @@ export class Message {
     }
   }
 
+  get fieldNumbers(): number[] {
+    return [...this.#fields.keys()];
+  }
+
   /** Empty when the field is absent. */
   bytes(number: number): Uint8Array {
     const value = this.#fields.get(number)?.at(-1);
@@ -35,7 +39,7 @@ export class Message {
   }
 
   texts(number: number): string[] {
-    return this.#all(number).map(utf8Text);
+    return this.allBytes(number).map(utf8Text);
   }
 
   /** 0 when the field is absent. */
@@ -57,7 +61,7 @@ export class Message {
   }
 
   messages(number: number): Message[] {
-    return this.#all(number).map((bytes) => new Message(bytes));
+    return this.allBytes(number).map((bytes) => new Message(bytes));
   }
 
   textMap(number: number): Record<string, string> {
@@ -75,7 +79,8 @@ export class Message {
     return this.message(number)?.number(1) ?? 0;
   }
 
-  #all(number: number): Uint8Array[] {
+  /** The values of a repeated field. */
+  allBytes(number: number): Uint8Array[] {
     return (this.#fields.get(number) ?? []).filter((value) => value instanceof Uint8Array);
   }
 }

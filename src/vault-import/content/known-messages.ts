@@ -1,5 +1,4 @@
 // The protobuf records of the old server. Any other field may be a restriction and stops the import.
-import { BinaryReader } from "@bufbuild/protobuf/wire";
 import { Message } from "#sdk/vault-format/message.ts";
 import type { ImportReport } from "../import-report.ts";
 
@@ -46,12 +45,10 @@ export const KV_METADATA: KnownMessage = {
 
 /** Protobuf omits unset fields, so each one that is present has a value. @param place ends the name */
 export function checkMessage(report: ImportReport, bytes: Uint8Array, known: KnownMessage, place = ""): void {
-  const reader = new BinaryReader(bytes);
-  while (reader.pos < reader.len) {
-    const [number, type] = reader.tag();
+  const message = new Message(bytes);
+  for (const number of message.fieldNumbers) {
     const nested = known.nested?.[number];
-    if (nested) checkMessage(report, reader.bytes(), nested, place);
-    else reader.skip(type, number);
+    if (nested) for (const item of message.allBytes(number)) checkMessage(report, item, nested, place);
     if (number > known.upTo && !known.others?.includes(number))
       report.unknown(`the field number ${number} of ${known.title}${place}`);
   }

@@ -25,7 +25,7 @@ export function wordsOf(list: string): ReadonlySet<string> {
 }
 
 /** `false` counts as a value, because it can turn off a permission. */
-export function hasValue(value: unknown): boolean {
+function hasValue(value: unknown): boolean {
   return value !== undefined && value !== 0 && value !== NEVER && !isEmpty(value);
 }
 
