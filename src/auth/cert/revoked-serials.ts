@@ -2,8 +2,9 @@
 // content-addressed parts: a login reads one part, and an update writes only those that changed.
 import { ByteWriter } from "#lib/base/byte-writer.ts";
 import { crc32c } from "#lib/base/crc32c.ts";
-import { VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { bytesRecord } from "#sdk/logical/record.ts";
 import type { MountViews, ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -17,6 +18,10 @@ interface Serials {
 const PART_BYTES = 64 * 1024;
 /** Parts per log entry, which is limited to 1 MiB by default. */
 const PARTS_AT_ONCE = 8;
+/** One long serial number pads all others. A CRL of 128 MiB with 20-byte numbers needs about 66 MiB. */
+const MAX_TOTAL_MIB = 80;
+/** Only repeated or crafted serial numbers fill one part this far. */
+const MAX_PART_MIB = 1;
 /** The thread yields after this many numbers. */
 const NUMBERS_AT_ONCE = 10_000;
 
@@ -30,24 +35,28 @@ export interface SplitSerials extends SerialParts {
   readonly contents: readonly Uint8Array[];
 }
 
-/** @throws RangeError when an entry is damaged */
+/** @throws RangeError when an entry is damaged, VaultError invalid_request above a limit */
 export async function splitSerials(lists: readonly Serials[]): Promise<SplitSerials> {
   let [count, width] = [0, 1];
   await forEach(lists, (serial) => {
     count++;
     width = Math.max(width, serial.length);
+    if (count * width > MAX_TOTAL_MIB * 2 ** 20)
+      throwInvalid(`the CRL's entries times its longest serial number exceed ${MAX_TOTAL_MIB} MiB`);
   });
   // The part count is a power of two: otherwise each change of it would move all serial numbers.
   const most = Math.max(1, (count * width) / PART_BYTES);
   const writers = Array.from({ length: 2 ** Math.ceil(Math.log2(most)) }, () => new ByteWriter());
   await forEach(lists, (serial) => {
-    writers[partOf(serial, writers.length)]?.raw(new Uint8Array(width - serial.length)).raw(serial);
+    const writer = writers[partOf(serial, writers.length)] as ByteWriter;
+    if (writer.raw(new Uint8Array(width - serial.length)).raw(serial).length > MAX_PART_MIB * 2 ** 20)
+      throwInvalid(`the CRL has more than ${MAX_PART_MIB} MiB of repeated serial numbers`);
   });
-  const contents = writers.map((writer) => writer.finish());
+  const contents = await mapInSlices(writers, (writer) => writer.finish());
   return {
     width,
     contents,
-    parts: contents.map((content, at) => `${at}-${sha256(content).toHex().slice(0, 24)}`),
+    parts: await mapInSlices(contents, (content, at) => `${at}-${sha256(content).toHex().slice(0, 24)}`),
   };
 }
 

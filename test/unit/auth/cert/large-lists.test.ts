@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import { certEngine } from "#auth/cert/cert-engine.ts";
 import { listRecord } from "#auth/cert/revocation-lists.ts";
+import { splitSerials } from "#auth/cert/revoked-serials.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { objectId, sequence, TAGS, writeDer } from "#lib/crypto/x509/write-der.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
@@ -79,3 +80,12 @@ test("a list of 130,000 certificates is kept whole, and stored anew only where i
   server.closeAllConnections();
   server.close();
 });
+
+function copiesOfLongSerial(count: number): ReturnType<typeof splitSerials> {
+  return splitSerials([{ serials: () => Array<Uint8Array>(count).fill(new Uint8Array(128)) }]);
+}
+
+test("limits the padded size of all serial numbers", () =>
+  assert.rejects(copiesOfLongSerial(700_000), /exceed 80 MiB/));
+
+test("limits repeated serial numbers", () => assert.rejects(copiesOfLongSerial(10_000), /repeated serial/));
