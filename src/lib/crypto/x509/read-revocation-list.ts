@@ -32,7 +32,7 @@ interface ReadEntry {
 
 const INTEGER = 0x02;
 const SEQUENCE = 0x30;
-const LONG_LENGTHS: readonly number[] = [0x82, 0x83, 0x84];
+const LONG_LENGTHS: readonly number[] = [0x81, 0x82, 0x83, 0x84];
 const UTC_TIME = 0x17;
 const GENERALIZED_TIME = 0x18;
 const EXTENSION_LIST = 0xa0;
@@ -59,7 +59,7 @@ export function readRevocationLists(
   const ders = lists.length > 0 ? lists.map(({ der }) => der) : [bytes()];
   budget.addBlocks(field, ders.length);
   try {
-    return ders.map((der) => listOf(der ?? EMPTY_BYTES, field, budget));
+    return ders.flatMap((der) => listsOf(der ?? EMPTY_BYTES, field, budget));
   } catch (error) {
     if (error instanceof VaultError) throw error;
     return [];
@@ -71,12 +71,31 @@ export function isLongDer(source: Uint8Array): boolean {
   return source[0] === SEQUENCE && LONG_LENGTHS.includes(source[1] ?? 0);
 }
 
+const MAX_PADDING_BYTES = 4096;
+const SPACE = 0x20;
+
+/** Reads concatenated CRLs: ignoring data after the first one would admit revoked certificates. */
+function listsOf(der: Uint8Array, field: string, budget: DerBudget): RevocationList[] {
+  const lists: RevocationList[] = [];
+  for (let rest = der; ; budget.addBlocks(field, 1)) {
+    const list = derValue(rest);
+    lists.push(listOf(list, field, budget));
+    rest = rest.subarray(endOf(list, rest));
+    if (rest.length <= MAX_PADDING_BYTES && rest.every((byte) => byte <= SPACE)) return lists;
+  }
+}
+
+/** The offset after a value in the bytes that it was read from. */
+function endOf({ content }: DerValue, source: Uint8Array): number {
+  return content.byteOffset - source.byteOffset + content.length;
+}
+
 /** TBSCertList has at most this many. */
 const MAX_FIELDS = 7;
 
 /** Entries do not count toward the budget: there can be millions, and callers read them in slices. */
-function listOf(der: Uint8Array, field: string, budget: DerBudget): RevocationList {
-  const [body, algorithm, bits] = derValues(derValue(der).content);
+function listOf({ content }: DerValue, field: string, budget: DerBudget): RevocationList {
+  const [body, algorithm, bits] = derValues(content);
   if (!body || !algorithm || !bits) throw new RangeError("a revocation list lacks a field");
   const fields = [...derValues(body.content).take(MAX_FIELDS)];
   if (fields[0]?.tag === INTEGER) fields.shift();

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readFetchedCrls } from "#auth/cert/fetched-crls.ts";
 import { utf8 } from "#lib/base/bytes.ts";
-import { pemOf } from "#lib/base/pem.ts";
+import { pemBlocks, pemOf } from "#lib/base/pem.ts";
 import { bitString, integer, sequence, writeDer } from "#lib/crypto/x509/write-der.ts";
 
 const TIME = writeDer(0x17, utf8("260101000000Z"));
@@ -29,3 +29,13 @@ test("reads no CRL of a truncated large PEM file", async () =>
 
 test("names the limit for a large file in UTF-16", () =>
   assert.rejects(readFetchedCrls(Buffer.from(crlOf(LARGE), "utf16le")), /larger than 4 MiB/));
+
+function derFileOf(counts: readonly number[], trailer: string): Uint8Array {
+  return Buffer.concat([...pemBlocks(counts.map(crlOf).join("\n")).map(({ der }) => der), utf8(trailer)]);
+}
+
+test("reads concatenated DER CRLs", async () =>
+  assert.equal((await readFetchedCrls(derFileOf([20, 2], "\r\n"))).length, 2));
+
+test("reads no DER CRL that other data follows", async () =>
+  assert.deepEqual(await readFetchedCrls(derFileOf([8], crlOf(2))), []));
