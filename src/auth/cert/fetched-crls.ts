@@ -15,7 +15,10 @@ const SLICE_BYTES = 64 * 1024;
 const BEGIN = "-----BEGIN X509 CRL-----";
 const END = "-----END X509 CRL-----";
 
-/** @returns none if any is unreadable. @throws VaultError invalid_request above a limit */
+/**
+ * Large PEM is decoded in place, which overwrites `bytes`.
+ * @returns none if any is unreadable. @throws VaultError invalid_request above a limit
+ */
 export async function readFetchedCrls(bytes: Uint8Array): Promise<RevocationList[]> {
   if (bytes.length <= MAX_UNSLICED_MIB * 2 ** 20 || isLongDer(bytes))
     return readRevocationLists(bytes, FIELD);
@@ -48,7 +51,7 @@ async function find(text: Buffer, marker: string, from: number, pause: Pause): P
 }
 
 async function decode(base64: Buffer, pause: Pause): Promise<Uint8Array> {
-  const der = new Uint8Array(Math.ceil((base64.length * 3) / 4));
+  const der = new Uint8Array(base64.buffer, base64.byteOffset, base64.length);
   let length = 0;
   let rest = "";
   for (let at = 0; at < base64.length; at += SLICE_BYTES) {

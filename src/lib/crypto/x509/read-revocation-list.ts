@@ -113,7 +113,7 @@ function listOf({ content }: DerValue, field: string, budget: DerBudget): Revoca
     nextUpdateMs: rest[0] && timeOf(rest[0]),
     extensions: extensions ? readExtensions(derValue(extensions.content).content) : [],
     signature: {
-      body: writeDer(body.tag, body.content),
+      body: content.subarray(0, endOf(body, content)),
       algorithm: algorithm.content,
       bytes: bits.content.subarray(1),
     },

@@ -39,3 +39,9 @@ test("reads concatenated DER CRLs", async () =>
 
 test("reads no DER CRL that other data follows", async () =>
   assert.deepEqual(await readFetchedCrls(derFileOf([8], crlOf(2))), []));
+
+test("does not copy a large PEM CRL", async () => {
+  const file = utf8(crlOf(LARGE));
+  const [list] = await readFetchedCrls(file);
+  assert.ok(list?.signature.body.buffer === file.buffer);
+});
