@@ -4,7 +4,7 @@ import { sameBytes } from "#lib/base/bytes.ts";
 import { MatchBudget } from "#lib/base/match-budget.ts";
 import { type Certificate, extensionText } from "#lib/crypto/x509/certificate.ts";
 import { trustedChains } from "#lib/crypto/x509/trusted-chain.ts";
-import { timeSlices } from "#sdk/framework/time-slices.ts";
+import { filterInSlices, type Pause, timeSlices } from "#sdk/framework/time-slices.ts";
 import type { ReadCall } from "#sdk/logical/path.ts";
 import type { Cert } from "./cert.ts";
 import { readConfig } from "./config-path.ts";
@@ -60,7 +60,7 @@ export async function matchingRole(
   let isTrusted = false;
   for (const named of roles) {
     await pause();
-    const chains = chainsTo(named.role, presented, nowMs);
+    const chains = await chainsTo(named.role, presented, nowMs, pause);
     isTrusted ||= chains.length > 0;
     const reason =
       rejectionOf(named.role, presented.client, chains, isRevoked) ??
@@ -96,7 +96,7 @@ async function rejectionByServers(
   if (isOwnIssuer) return undefined;
   // A directly trusted certificate identifies its issuer by its signature.
   const known = [...chains.flatMap(([, issuer]) => issuer ?? []), ...certificatesOf(role), ...intermediates];
-  const issuer = known.find(({ native }) => {
+  const [issuer] = await filterInSlices([...new Set(known)], ({ native }) => {
     return certificate.native.checkIssued(native) && certificate.native.verify(native.publicKey);
   });
   const { ocsp_cache_size: cacheSize } = readConfig(cachedStorage);
@@ -112,11 +112,16 @@ async function rejectionByServers(
  * A role whose first certificate is no CA trusts that certificate alone. It is compared as a whole, since its
  * serial number and its key can be those of another one (CVE-2024-2048, CVE-2025-6037).
  */
-function chainsTo(role: Role, { client, intermediates }: Presented, nowMs: number): readonly Chain[] {
+async function chainsTo(
+  role: Role,
+  { client, intermediates }: Presented,
+  nowMs: number,
+  pause: Pause,
+): Promise<readonly Chain[]> {
   const trusted = certificatesOf(role);
   const [first] = trusted;
   if (first && !first.isCa) return sameBytes(first.der, client.der) ? [[client]] : [];
-  return [...trustedChains({ client, trusted, intermediates, nowMs })];
+  return await Array.fromAsync(trustedChains({ client, trusted, intermediates, nowMs, pause }));
 }
 
 /** The first constraint that the certificate does not meet; `undefined`: it meets all of them. */

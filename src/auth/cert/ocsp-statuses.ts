@@ -8,6 +8,7 @@ import {
   type ProvenStatus,
   provenStatus,
 } from "#lib/crypto/x509/ocsp-proof.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { Egress } from "#sdk/logical/egress.ts";
 import type { OcspSettings } from "./role.ts";
 
@@ -120,7 +121,7 @@ export class OcspStatuses {
     if (response.status !== 200) return `the server responded with ${response.status}`;
     new DerBudget().addDer("the response", response.bytes);
     const responders = readCertificates(settings.ocsp_ca_certificates).filter((one) => one !== undefined);
-    const status = provenStatus(response.bytes, { ...question, responders });
+    const status = await provenStatus(response.bytes, { ...question, responders, pause: timeSlices() });
     const maxAgeMs = settings.ocsp_this_update_max_age * 1000;
     if (typeof status === "string" || maxAgeMs === 0 || nowMs - status.thisUpdateMs <= maxAgeMs)
       return status;

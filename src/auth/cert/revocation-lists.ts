@@ -7,7 +7,7 @@ import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import type { Certificate } from "#lib/crypto/x509/certificate.ts";
 import type { RevocationList } from "#lib/crypto/x509/read-revocation-list.ts";
 import { isSignedAllowingSha1 } from "#lib/crypto/x509/signer.ts";
-import { mapInSlices } from "#sdk/framework/time-slices.ts";
+import { mapInSlices, type Pause, timeSlices } from "#sdk/framework/time-slices.ts";
 import { bytesCodec } from "#sdk/logical/record.ts";
 import type { MountViews, ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { ImportedMount, VaultRecord } from "#sdk/logical/vault-import.ts";
@@ -161,20 +161,30 @@ export async function fetchList(
   const split = await splitLists(lists);
   if (!split) return failed("this is not a CRL");
   const authorities = await authoritiesIn(cachedStorage);
-  if (!lists.every((list) => isAcceptable(list, authorities)))
-    failed("it is not signed by its issuer, a CA of a role");
+  const pause = timeSlices();
+  for (const list of lists)
+    if (!(await isAcceptable(list, authorities, pause)))
+      failed("it is not signed by its issuer, a CA of a role");
   const ends = lists.flatMap(({ nextUpdateMs }) => nextUpdateMs ?? []);
   const validUntilMs = ends.length === 0 ? 0 : Math.min(...ends);
   return { split, source: { url, validUntilMs, fetchedAtMs: nowMs } };
 }
 
 /** Whether one of the CAs has signed it. A CRL of an unknown issuer is trusted because of its URL. */
-function isAcceptable({ issuer, signature }: RevocationList, authorities: readonly Certificate[]): boolean {
+async function isAcceptable(
+  { issuer, signature }: RevocationList,
+  authorities: readonly Certificate[],
+  pause: Pause,
+): Promise<boolean> {
+  await pause();
   const issuers = authorities.filter(({ subject }) => sameBytes(subject, issuer));
-  return (
-    issuers.length === 0 ||
-    issuers.some(({ native }) => isSignedAllowingSha1(signature, AsymmetricKey.ofCertificate(native)))
-  );
+  // Each check hashes the whole CRL, and many roles can trust the same key.
+  for (const { native } of new Map(issuers.map((one) => [one.publicKey.toBase64(), one])).values()) {
+    await pause();
+    const key = AsymmetricKey.ofSubmittedCertificate(native);
+    if (key && isSignedAllowingSha1(signature, key)) return true;
+  }
+  return issuers.length === 0;
 }
 
 /** All revoked serial numbers. `undefined`: there is no CRL, or one has a corrupt entry. */

@@ -50,7 +50,8 @@ export async function importedClientOf(
     const authority = readAuthority(cachedStorage, name);
     const issuer = authority?.clients && readCertificate(authority.certificate);
     if (!issuer || !authority.clients) continue;
-    const [chain] = trustedChains({ client, trusted: [issuer], intermediates, nowMs: validMs });
+    const search = { client, trusted: [issuer], intermediates, nowMs: validMs, pause };
+    const { value: chain } = await trustedChains(search).next();
     if (!chain || chain.length >= shortest) continue;
     shortest = chain.length;
     const { scope, role } = authority.clients;

@@ -6,6 +6,7 @@ import {
   type CertificateStatus,
   isIssuedBy,
   type OcspIssuer,
+  type OcspResponse,
   readOcspResponse,
   writeOcspRequest,
 } from "./ocsp.ts";
@@ -19,6 +20,8 @@ export interface OcspQuery {
   /** Trusted responders, in addition to the issuer and its delegates. */
   readonly responders: readonly Certificate[];
   readonly nowMs: number;
+  /** Awaited before each signature check, since there can be hundreds of slow ones. */
+  readonly pause?: () => Promise<void> | undefined;
 }
 
 export interface ProvenStatus {
@@ -43,7 +46,7 @@ export function ocspRequestFor({
 }
 
 /** @returns the status, or why the response proves nothing */
-export function provenStatus(result: Uint8Array, query: OcspQuery): ProvenStatus | string {
+export async function provenStatus(result: Uint8Array, query: OcspQuery): Promise<ProvenStatus | string> {
   const response = readOcspResponse(result);
   if (!response) return "the response is malformed or unsuccessful";
   const { certificate, issuer, nowMs } = query;
@@ -51,16 +54,28 @@ export function provenStatus(result: Uint8Array, query: OcspQuery): ProvenStatus
     ({ id }) => id.serialNumber === certificate.serialNumber && isIssuedBy(id, issuerOf(issuer)),
   );
   if (!own) return "the response is for another certificate";
-  const sent = response.certificates.map((der) => readCertificate(der)).filter((one) => one !== undefined);
-  const delegates = sent.filter((one) => isDelegate(one, issuer, nowMs));
-  const isProven = [issuer, ...query.responders, ...delegates].some(({ native }) =>
-    isSignedAllowingSha1(response.signature, AsymmetricKey.ofCertificate(native)),
-  );
-  if (!isProven) return "the response is not signed by the issuer or its delegated responder";
+  if (!(await isProven(response, query)))
+    return "the response is not signed by the issuer or its delegated responder";
   const { status, thisUpdateMs, nextUpdateMs } = own;
   if (thisUpdateMs > nowMs + SKEW_MS) return "the response is dated in the future";
   if (nextUpdateMs !== undefined && nextUpdateMs + SKEW_MS < nowMs) return "the response is too old";
   return { kind: status.kind, thisUpdateMs, nextUpdateMs };
+}
+
+async function isProven({ signature, certificates }: OcspResponse, query: OcspQuery): Promise<boolean> {
+  const { issuer, responders, nowMs, pause } = query;
+  const isSigner = ({ native }: Certificate): boolean =>
+    isSignedAllowingSha1(signature, AsymmetricKey.ofCertificate(native));
+  for (const trusted of [issuer, ...responders]) {
+    await pause?.();
+    if (isSigner(trusted)) return true;
+  }
+  for (const der of certificates) {
+    await pause?.();
+    const sent = readCertificate(der);
+    if (sent && isDelegate(sent, issuer, nowMs) && isSigner(sent)) return true;
+  }
+  return false;
 }
 
 /** The OCSP URLs in a certificate (RFC 5280 §4.2.2.1). */

@@ -12,6 +12,8 @@ export interface ChainSearch {
   /** Sent by the client: they may be in a chain, but nothing is trusted because of them. */
   readonly intermediates: readonly Certificate[];
   readonly nowMs: number;
+  /** Awaited before each signature check, which takes milliseconds with some keys. */
+  readonly pause?: () => Promise<void> | undefined;
 }
 
 const MAX_CHAIN_LENGTH = 8;
@@ -46,7 +48,7 @@ const UNDERSTOOD: ReadonlySet<string> = new Set([
  * Chains with the client's certificate first and a trusted one last.
  * @throws VaultError invalid_request if checking name constraints takes too many steps
  */
-export function* trustedChains(search: ChainSearch): Generator<readonly Certificate[], void> {
+export async function* trustedChains(search: ChainSearch): AsyncGenerator<readonly Certificate[], void> {
   const { client, trusted, nowMs } = search;
   if (!isUsable(client, nowMs)) return;
   // A self-signed certificate of `openssl req -x509` is its own CA.
@@ -54,11 +56,11 @@ export function* trustedChains(search: ChainSearch): Generator<readonly Certific
   yield* longer(search, [client], { links: 0, signatureChecks: 0, constraints: constraintBudget() });
 }
 
-function* longer(
+async function* longer(
   search: ChainSearch,
   chain: readonly Certificate[],
   work: Work,
-): Generator<readonly Certificate[], void> {
+): AsyncGenerator<readonly Certificate[], void> {
   const last = chain.at(-1);
   if (!last || chain.length >= MAX_CHAIN_LENGTH) return;
   // Self-issued certificates do not count toward the path length (§4.2.1.9).
@@ -69,7 +71,7 @@ function* longer(
   };
   for (const issuer of search.trusted) {
     const whole = [...chain, issuer];
-    if (next(issuer) && isValid(whole, work)) yield whole;
+    if (next(issuer) && (await isValid(search, whole, work))) yield whole;
   }
   for (const issuer of search.intermediates) {
     if (next(issuer)) yield* longer(search, [...chain, issuer], work);
@@ -80,9 +82,10 @@ function* longer(
  * Verifies signatures from the trust anchor down, and constraints last. The client's certificates can have
  * keys and constraints that are slow to evaluate, so they are used only once a trusted CA has signed them.
  */
-function isValid(chain: readonly Certificate[], work: Work): boolean {
+async function isValid({ pause }: ChainSearch, chain: readonly Certificate[], work: Work): Promise<boolean> {
   for (let at = chain.length - 1; at > 0; at--) {
     if (work.signatureChecks++ >= MAX_SIGNATURE_CHECKS) return false;
+    await pause?.();
     if (!isSignedBy(chain[at - 1] as Certificate, chain[at] as Certificate)) return false;
   }
   return chain.every((issuer, at) => allowsAll(issuer, chain.slice(0, at), work)) && hasValidPolicies(chain);

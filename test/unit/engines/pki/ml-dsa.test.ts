@@ -59,7 +59,12 @@ test("an ML-DSA issuer signs CRLs and OCSP responses", async () => {
   assert.ok(certificate && issuer);
   const req = Buffer.from(ocspRequestFor({ certificate, issuer })).toString("base64");
   const { body } = await core.post("pki/ocsp", { req });
-  const status = provenStatus(body, { certificate, issuer, responders: [], nowMs: core.clock.wallMs() });
+  const status = await provenStatus(body, {
+    certificate,
+    issuer,
+    responders: [],
+    nowMs: core.clock.wallMs(),
+  });
   assert.equal(typeof status === "string" ? status : status.kind, "revoked");
   const [, wrapped] = derValues(derValue(body).content);
   const [, basic] = derValues(derValue(wrapped?.content ?? body).content);

@@ -73,7 +73,7 @@ async function judge(levels: readonly (readonly Extension[])[]): Promise<{ own: 
   ];
   const { status } = spawnSync("openssl", ["verify", ...options, "client"], { cwd: folder });
 
-  return { own: !trustedChains(search).next().done, openssl: status === 0 };
+  return { own: !(await trustedChains(search).next()).done, openssl: status === 0 };
 }
 
 test("a CA below which certificates must have a policy is understood", async () => {

@@ -31,7 +31,7 @@ async function isTrusted(root: Ca, below: readonly Ca[]): Promise<boolean> {
     intermediates,
     nowMs: START_MS,
   });
-  return !chains.next().done;
+  return !(await chains.next()).done;
 }
 
 test("a CA that has issued itself a new certificate does not use up the length of the path", async () => {
@@ -50,5 +50,14 @@ test("the key of a CA that no trusted CA has signed is never used", async (t) =>
   const client = read((await issue({}, forged)).der);
   const verify = t.mock.method(client.native, "verify");
   const search = { client, trusted: [read(root.der)], intermediates: [read(forged.der)], nowMs: START_MS };
-  assert.deepEqual([[...trustedChains(search)].length, verify.mock.callCount()], [0, 0]);
+  assert.deepEqual([(await Array.fromAsync(trustedChains(search))).length, verify.mock.callCount()], [0, 0]);
+});
+
+test("pauses before each signature check", async (t) => {
+  const [first, second] = [await makeCa("CN=root", 1), await makeCa("CN=root", 1)];
+  const client = read((await issue({}, second)).der);
+  const pause = t.mock.fn((): undefined => undefined);
+  const trusted = [read(first.der), read(second.der)];
+  await Array.fromAsync(trustedChains({ client, trusted, intermediates: [], nowMs: START_MS, pause }));
+  assert.equal(pause.mock.callCount(), 2);
 });
