@@ -1,6 +1,7 @@
 // Matches HTTP requests against rules such as `POST /repos/*/merges`. Servers disagree on how often they
 // decode a path and on the meaning of `%2F`, `//` and `;`, so a rule is checked against every interpretation.
 import { matchesAtEnds } from "./glob.ts";
+import { indexOfText } from "./text-search.ts";
 
 /** Empty lists allow everything. */
 export interface RequestRules {
@@ -291,7 +292,7 @@ function matchesSegment(wanted: string, segment: string, isOpen: boolean): boole
   if (first < 0) return isOpen ? segment.startsWith(wanted) : segment === wanted;
   const suffix = wanted.slice(wanted.lastIndexOf(PARAMETER) + 1);
   if (segment.length <= first + suffix.length || !segment.startsWith(wanted.slice(0, first))) return false;
-  return isOpen ? segment.includes(suffix, first + 1) : segment.endsWith(suffix);
+  return isOpen ? indexOfText(segment, suffix, first + 1) >= 0 : segment.endsWith(suffix);
 }
 
 /** @param pattern `api.example.com` or `*.example.com`, with `:port` (default 443) @param host lowercase */

@@ -229,3 +229,10 @@ describe("a rule with one spelling of a route", () => {
   it("keeps a suffix that is the whole name", () =>
     assert.ok(!deniesSomeReading(["*.json", "*/.json"], "/files/")));
 });
+
+it("searches for a long text after a path parameter without the quadratic native search", (t) => {
+  const suffix = `b${"a".repeat(300)}`;
+  const includes = t.mock.method(String.prototype, "includes");
+  assert.ok(deniesSomeReading([`/{id}${suffix}*`], `/7${suffix}/x`));
+  assert.ok(includes.mock.calls.every((call) => call.arguments[0] !== suffix));
+});
