@@ -258,8 +258,8 @@ export function namesRequest(patterns: readonly string[], { method, path }: Name
   });
 }
 
-/** `{id}`, `<id>` or `:id`. Replaced before decoding, so that an encoded brace stays literal. */
-const PATH_PARAMETER = /\{[^/{}]*\}|<[^/<>]*>|(?<=\/):\w+/g;
+/** `{id}`, `{{id}}`, `${id}`, `<id>` or `:id`. Replaced before decoding, so encoded braces stay literal. */
+const PATH_PARAMETER = /\$?\{{1,2}[^/{}]*\}{1,2}|<[^/<>]*>|(?<=\/):\w[\w-]*/g;
 /** Stands for a path parameter, since a request path cannot contain it. */
 const PARAMETER = "\0";
 
