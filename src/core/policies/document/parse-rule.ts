@@ -192,8 +192,10 @@ const UNSUPPORTED_PATHS: readonly RegExp[] = [
   /[^/ ]\*.|.\*[^/]/,
   // A wildcard segment or path parameter after a leading `*`.
   /^(?:\S+ +)?\*\S*(?:[{<]|\/:\w|\/\*\/)/,
+  // A path parameter for several segments or a query.
+  /\{[+?/]|(?:\+|\.\.\.)\}|<path:/,
   // Several methods.
-  /^(?:any|all|[\w-]+,[\w, -]*) [/*]/i,
+  /^(?:any|all|[\w-]+,[\w, -]*|[\w-]+(?:[ /][\w-]+)+) [/*]/i,
 ];
 
 function warningsOf({ allowed, denied }: Constraints, subject: string): string[] {
@@ -205,7 +207,7 @@ function warningsOf({ allowed, denied }: Constraints, subject: string): string[]
     ...(hasLoneStar ? [`${subject}: the parameter value "*" matches only itself; [] matches any value`] : []),
     ...literal.map(
       (value) =>
-        `${subject}: the denied path ${quoted(value)} has unsupported syntax and matches only as literal text`,
+        `${subject}: the denied path ${quoted(value)} has unsupported syntax and may deny less than intended`,
     ),
   ];
 }

@@ -216,6 +216,10 @@ test("warns about denied paths whose syntax is not supported", () => {
     "/a/*.json",
     "*/{id}/b",
     "GET,PUT /a",
+    "GET PUT /a",
+    "/a/{proxy+}",
+    "/a/<path:rest>",
+    "/a{?query}",
     "https://example.com/a",
   ];
   const warns = (path: string): boolean =>
