@@ -2,7 +2,12 @@
 import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/base/request-pattern.ts";
 import { BrokerRejection } from "../broker-rejection.ts";
 import type { Service } from "../cluster/broker-cluster.ts";
-import { holdsPlaceholder, placeOfOtherCredential, type RequestHead } from "./place-credential.ts";
+import {
+  countPlaceholders,
+  holdsPlaceholder,
+  placeOfOtherCredential,
+  type RequestHead,
+} from "./place-credential.ts";
 
 interface Place {
   readonly host: string;
@@ -30,6 +35,9 @@ export function overrideIn({ target, headers }: RequestHead): string | undefined
     : undefined;
 }
 
+/** Each one grows the request by the credential, which can be much longer than a custom placeholder. */
+const MAX_PLACEHOLDERS = 16;
+
 /** The host's services whose placeholders the request has; some APIs take two. @throws BrokerRejection */
 export function chooseServices(services: readonly Service[], head: RequestHead): readonly Service[] {
   const chosen = services.filter((service) => holdsPlaceholder(head, service));
@@ -42,6 +50,8 @@ export function chooseServices(services: readonly Service[], head: RequestHead):
   const [path = ""] = head.target.split("?");
   for (const service of chosen) {
     const { name, methods, paths, approve } = service;
+    if (countPlaceholders(head, service) > MAX_PLACEHOLDERS)
+      throw new BrokerRejection(400, `the request has the placeholder more than ${MAX_PLACEHOLDERS} times`);
     const isRestricted = methods.length + paths.length + approve.length > 0;
     if (isRestricted && override !== undefined)
       throw new BrokerRejection(

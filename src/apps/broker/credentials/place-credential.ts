@@ -20,6 +20,15 @@ export function holdsPlaceholder(head: RequestHead, service: Service): boolean {
   return target !== head.target || headers !== head.headers;
 }
 
+/** About how often `withCredential` inserts the credential: a Basic header counts up to four times. */
+export function countPlaceholders(head: RequestHead, service: Service): number {
+  const lengthWith = (credential: string): number => {
+    const { target, headers } = withCredential(head, service, credential);
+    return Object.values(headers).reduce((total, value) => total + value.length, target.length);
+  };
+  return lengthWith("xx") - lengthWith("x");
+}
+
 /** @returns the request with `credential` instead of the placeholder; the same parts where there is none */
 export function withCredential(head: RequestHead, service: Service, credential: string): Filled {
   const { target, headers } = head;

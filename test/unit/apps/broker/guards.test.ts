@@ -184,3 +184,9 @@ async function fetchPlainly({ proxyPort }: BrokerLab, url: string, headers: Reco
     asking.end();
   });
 }
+
+test("limits how often a request repeats the placeholder", async () => {
+  await using lab = await BrokerLab.start({ api: never });
+  const { text } = await lab.request({ headers: { authorization: PLACEHOLDER.repeat(17) } });
+  assert.match(text, /placeholder more than 16 times/);
+});
