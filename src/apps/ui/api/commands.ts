@@ -87,7 +87,8 @@ function commandOf(request: RepeatableRequest): string {
   const fields = Object.entries(given);
   if (fields.length === 0) words.splice(2, 0, "-f");
   if (fields.some(([, value]) => typeof value === "object" || namesInput(value))) {
-    return `echo ${shellWord(JSON.stringify(given))} | ${words.join(" ")} -`;
+    // In zsh and dash, `echo` would interpret the backslashes of JSON.
+    return `printf %s ${shellWord(JSON.stringify(given))} | ${words.join(" ")} -`;
   }
   for (const [name, value] of fields) words.push(shellWord(`${name}=${textOf(value)}`));
   return words.join(" ");

@@ -6,7 +6,7 @@ import { asCommand, asCurl } from "#apps/ui/api/commands.ts";
 test("a value that the CLI would read from a file or standard input is sent as JSON", () => {
   for (const description of ["@team", "-", "\\@team"]) {
     const command = asCommand({ method: "POST", path: "sys/mounts/a/tune", body: { description } });
-    assert.equal(command, `echo '${JSON.stringify({ description })}' | vault write sys/mounts/a/tune -`);
+    assert.equal(command, `printf %s '${JSON.stringify({ description })}' | vault write sys/mounts/a/tune -`);
   }
 });
 
