@@ -4,7 +4,7 @@ import { sameBytes } from "#lib/base/bytes.ts";
 import { MatchBudget } from "#lib/base/match-budget.ts";
 import { type Certificate, extensionText } from "#lib/crypto/x509/certificate.ts";
 import { trustedChains } from "#lib/crypto/x509/trusted-chain.ts";
-import { filterInSlices, type Pause, timeSlices } from "#sdk/framework/time-slices.ts";
+import { findInSlices, type Pause, timeSlices } from "#sdk/framework/time-slices.ts";
 import type { ReadCall } from "#sdk/logical/path.ts";
 import type { Cert } from "./cert.ts";
 import { readConfig } from "./config-path.ts";
@@ -96,7 +96,7 @@ async function rejectionByServers(
   if (isOwnIssuer) return undefined;
   // A directly trusted certificate identifies its issuer by its signature.
   const known = [...chains.flatMap(([, issuer]) => issuer ?? []), ...certificatesOf(role), ...intermediates];
-  const [issuer] = await filterInSlices([...new Set(known)], ({ native }) => {
+  const issuer = await findInSlices([...new Set(known)], ({ native }) => {
     return certificate.native.checkIssued(native) && certificate.native.verify(native.publicKey);
   });
   const { ocsp_cache_size: cacheSize } = readConfig(cachedStorage);

@@ -36,3 +36,16 @@ export async function filterInSlices<T>(items: readonly T[], isKept: (item: T) =
   }
   return kept;
 }
+
+/** For signature checks, which take milliseconds with some keys. */
+export async function findInSlices<T>(
+  items: readonly T[],
+  isWanted: (item: T) => boolean,
+): Promise<T | undefined> {
+  const pause = timeSlices();
+  for (const item of items) {
+    await pause();
+    if (isWanted(item)) return item;
+  }
+  return undefined;
+}

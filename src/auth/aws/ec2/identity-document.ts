@@ -7,6 +7,7 @@ import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { signedContent } from "#lib/crypto/x509/signed-data.ts";
 import { isRsaSigned } from "#lib/crypto/x509/signer.ts";
+import { findInSlices } from "#sdk/framework/time-slices.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { ownCertificates } from "./own-certificates.ts";
 import { MESSAGE_CERTIFICATES, SIGNATURE_CERTIFICATES } from "./region-certificates.ts";
@@ -63,8 +64,10 @@ async function signedDocument(
   signature: Uint8Array,
 ): Promise<Uint8Array | undefined> {
   const own = await ownCertificates(storage, "identity");
-  const keys = [...regionKeys(), ...own.map(({ native }) => AsymmetricKey.ofCertificate(native))];
-  return keys.some((key) => isRsaSigned(document, signature, key)) ? document : undefined;
+  const isSigner = (key: AsymmetricKey): boolean => isRsaSigned(document, signature, key);
+  if (regionKeys().some(isSigner)) return document;
+  const signer = await findInSlices(own, ({ native }) => isSigner(AsymmetricKey.ofCertificate(native)));
+  return signer && document;
 }
 
 function bytesOf(field: keyof DocumentProof, base64: string): Uint8Array {

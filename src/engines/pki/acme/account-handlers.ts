@@ -163,7 +163,7 @@ export async function revokeByClient(call: AcmeCall): Promise<AcmeResponse> {
     throw new AcmeProblem("alreadyRevoked", "the certificate is already revoked");
   await parsedIssuers(call.cachedStorage);
   try {
-    revokeCertificate(mount, call, { certificate, reason: Number(reason ?? 0) });
+    await revokeCertificate(mount, call, { certificate, reason: Number(reason ?? 0) });
   } catch (error) {
     if (error instanceof VaultError) throw new AcmeProblem("malformed", error.message);
     throw error;

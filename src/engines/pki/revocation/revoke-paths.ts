@@ -6,6 +6,7 @@ import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { requireSerialSize } from "#lib/crypto/x509/submitted-certificates.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
+import { findInSlices } from "#sdk/framework/time-slices.ts";
 import { defineStoredSecret } from "#sdk/logical/effects/leased-secret.ts";
 import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
@@ -117,7 +118,7 @@ async function revoke(
     (one) => certificateOf(one).serialNumber === certificate.serialNumber,
   );
   if (isIssuer) throwInvalid("this is an issuer's certificate: revoke it with issuer/<ref>/revoke");
-  const revoked = revokeCertificate(mount, call, { certificate, reason: 0 });
+  const revoked = await revokeCertificate(mount, call, { certificate, reason: 0 });
   if (revoked !== undefined) return { data: revocationResponse(revoked) };
   return {
     warnings: [
@@ -138,17 +139,17 @@ function revocationResponse(revokedAtMs: number): JsonObject {
  * Idempotent. @returns the revocation time; `undefined`: the certificate has expired
  * @throws VaultError invalid_request when the mount has not issued it
  */
-export function revokeCertificate(
+export async function revokeCertificate(
   mount: PkiMount,
   { cachedStorage, storage, nowMs }: Pick<RevokeCall, "cachedStorage" | "storage" | "nowMs">,
   { certificate, reason }: { readonly certificate: Certificate; readonly reason: number },
-): number | undefined {
+): Promise<number | undefined> {
   const { serialNumber: serial, notAfterMs, der } = certificate;
   const before = findRevocation(storage, serial);
   if (before) return before.revokedAtMs;
   const stored = findCertificate(storage, serial);
   const issuer =
-    (stored && issuerById(cachedStorage, stored.issuerId)) ?? issuerOf(cachedStorage, certificate);
+    (stored && issuerById(cachedStorage, stored.issuerId)) ?? (await issuerOf(cachedStorage, certificate));
   if (stored && !Buffer.from(stored.der).equals(der))
     throwInvalid("another certificate has this serial number");
   if (!issuer && !stored) throwInvalid("certificate was not issued by an issuer of this mount");
@@ -165,8 +166,8 @@ export function revokeCertificate(
   return revokedAtMs;
 }
 
-function issuerOf(cachedStorage: ReadStorageView, { native }: Certificate): Issuer | undefined {
-  return allIssuers(cachedStorage).find((issuer) => {
+function issuerOf(cachedStorage: ReadStorageView, { native }: Certificate): Promise<Issuer | undefined> {
+  return findInSlices(allIssuers(cachedStorage), (issuer) => {
     const other = certificateOf(issuer).native;
     return native.checkIssued(other) && native.verify(other.publicKey);
   });
@@ -178,10 +179,10 @@ async function revokeIssuer(mount: PkiMount, call: WriteCall<typeof issuerField>
   const issuer = requireIssuer(cachedStorage, fields.issuer_ref ?? "");
   if (issuer.revokedAtMs > 0) return { data: describeIssuer(cachedStorage, issuer) };
   const certificate = certificateOf(issuer);
-  const above = issuerOf(cachedStorage, certificate);
+  const above = await issuerOf(cachedStorage, certificate);
   // A root cannot be in its own CRL: clients must remove it from their trust stores.
   const isInList = above !== undefined && caIdOf(certificateOf(above)) !== caIdOf(certificate);
-  if (isInList) revokeCertificate(mount, call, { certificate, reason: 0 });
+  if (isInList) await revokeCertificate(mount, call, { certificate, reason: 0 });
   const revoked: Issuer = {
     ...issuer,
     revokedAtMs: mount.wallMs(),
@@ -203,6 +204,6 @@ export const certificateSecret = defineStoredSecret<PkiMount>({
     const certificate = stored && readCertificate(stored.der);
     // An expired or tidied certificate needs no CRL entry.
     if (certificate && certificate.notAfterMs > mount.wallMs())
-      revokeCertificate(mount, views, { certificate, reason: 0 });
+      await revokeCertificate(mount, views, { certificate, reason: 0 });
   },
 });
