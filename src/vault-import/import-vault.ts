@@ -29,6 +29,7 @@ import {
   removeIdentityKeys,
 } from "./content/imported-signatures.ts";
 import { importTokens } from "./content/imported-tokens.ts";
+import { checkLdapAliases } from "./content/ldap-aliases.ts";
 import { checkLoginRestrictions } from "./content/login-restrictions.ts";
 import { checkMovedMounts } from "./content/moved-mounts.ts";
 import { checkPolicyNames, ownPolicies } from "./content/policy-names.ts";
@@ -124,6 +125,7 @@ async function importCallers(
     await importIdentityTokens(common, identity.prefix);
     await removeIdentityKeys(common, identity.prefix);
     await checkExternalGroups({ ...common, prefix: identity.prefix });
+    await checkLdapAliases({ ...common, prefix: identity.prefix }, copied);
     await checkPolicyTemplates({ ...common, prefix: identity.prefix });
   }
   const cubbyhole = builtIn("cubbyhole");
