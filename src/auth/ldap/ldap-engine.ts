@@ -14,7 +14,7 @@ import { secret, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
-import type { VaultImport } from "#sdk/logical/vault-import.ts";
+import type { VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf } from "#sdk/vault-format/values.ts";
 import { configPath, type Ldap, nameAsWritten, nameIn, readConfig } from "./config.ts";
 import { type Credentials, findUser } from "./directory-user.ts";
@@ -119,8 +119,18 @@ async function renewLogin(ldap: Ldap, internal: JsonObject, call: ReadCall): Pro
   return grant;
 }
 
-const EMPTY_GROUP_FILTER =
-  "an empty groupfilter means the default filter on some servers and no groups on others; set groupfilter, or clear groupdn";
+/** Why Coffer may find other groups than the old server. Groups can grant and deny, so no guess is safe. */
+function groupSearchDifference(config: VaultRecord): string | undefined {
+  if (!config.groupdn || config.use_token_groups) return undefined;
+  if (config.groupfilter === "")
+    return "an empty groupfilter means the default filter on some servers and no groups on others; set groupfilter, or clear groupdn";
+  if ((config.dereference_aliases || "never") !== "never")
+    return "Coffer does not find groups through LDAP aliases; set dereference_aliases=never";
+  // It affects only the names that are taken from DNs.
+  if (config.use_pre111_group_cn_behavior && config.groupattr !== "cn")
+    return "Coffer names a group by the common name in its DN, even after a lowercase cn=; set use_pre111_group_cn_behavior=false";
+  return undefined;
+}
 
 const vaultImport: VaultImport = {
   async fill(mount) {
@@ -128,9 +138,8 @@ const vaultImport: VaultImport = {
     const directory = directoryParameters(config ?? {});
     if (config) {
       await mount.write("config", { ...directory, ...rotationOfVault(config), ...tokenParameters(config) });
-      // Groups can grant and deny, so neither meaning is a safe guess.
-      if (config.groupfilter === "" && config.groupdn && !config.use_token_groups)
-        mount.stop("config", EMPTY_GROUP_FILTER);
+      const difference = groupSearchDifference(config);
+      if (difference) mount.stop("config", difference);
     }
     /** Such a record remains from before case_sensitive_names was turned off. */
     const isUnused = (kind: string, name: string): boolean => {

@@ -27,3 +27,14 @@ for (const [isCaseSensitive, status] of [
     for (const path of ["groups/Admins", "users/Ada"])
       assert.equal((await core.get(`auth/old/${path}`)).status, status, path);
   });
+
+for (const [stops, settings] of [
+  [true, { dereference_aliases: "always" }],
+  [false, { dereference_aliases: "never" }],
+  [true, { use_pre111_group_cn_behavior: true, groupattr: "memberOf" }],
+  [false, { use_pre111_group_cn_behavior: true, groupattr: "cn" }],
+] satisfies [boolean, object][])
+  test(`a group search with ${JSON.stringify(settings)} ${stops ? "stops" : "does not stop"} the import`, async () => {
+    const { stopped } = await imported(ldapEngine, { config: { ...CONFIG, ...settings } });
+    assert.deepEqual(stopped, stops ? ["config"] : []);
+  });
