@@ -248,7 +248,8 @@ function configParameters(config: VaultRecord) {
     token_reviewer_jwt: config.token_reviewer_jwt ?? "",
     pem_keys: listOf(config.pem_keys),
     issuer: config.issuer ?? "",
-    disable_iss_validation: config.disable_iss_validation ?? true,
+    // Versions without this field always validate the issuer.
+    disable_iss_validation: config.disable_iss_validation ?? false,
     disable_local_ca_jwt: config.disable_local_ca_jwt ?? false,
     use_annotations_as_alias_metadata: config.use_annotations_as_alias_metadata ?? false,
   };

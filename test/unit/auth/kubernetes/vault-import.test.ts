@@ -45,3 +45,10 @@ test("a token that a Vault has given to a pod is renewed", async () => {
   const { status, errors } = await core.post("auth/token/renew", { token: auth.client_token });
   assert.equal(status, 200, errors.join());
 });
+
+const OLD_CONFIG = { host: "https://127.0.0.1:6443", disable_local_ca_jwt: true };
+
+test("a configuration that predates disable_iss_validation still validates the issuer", async () => {
+  const { core } = await imported(kubernetesEngine, { config: OLD_CONFIG });
+  assert.equal((await core.get("auth/old/config")).data.disable_iss_validation, false);
+});
