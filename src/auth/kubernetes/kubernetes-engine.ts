@@ -50,6 +50,11 @@ const vaultImport: VaultImport = {
   async fill(mount) {
     const config = mount.data.json("config");
     if (config) await mount.write("config", configParameters(config));
+    if (config && !config.disable_iss_validation && !config.issuer)
+      mount.left(
+        "logins with an issuer other than kubernetes/serviceaccount",
+        "some versions of Vault allow them: if your pods need that, set issuer or disable_iss_validation=true",
+      );
     for await (const [name, record] of mount.data.records("role/")) {
       await mount.write(`role/${name}`, {
         ...tokenParameters(record),

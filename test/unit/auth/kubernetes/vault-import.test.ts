@@ -52,3 +52,10 @@ test("a configuration that predates disable_iss_validation still validates the i
   const { core } = await imported(kubernetesEngine, { config: OLD_CONFIG });
   assert.equal((await core.get("auth/old/config")).data.disable_iss_validation, false);
 });
+
+test("the plan lists issuer validation without an issuer", async () => {
+  const { left } = await imported(kubernetesEngine, {
+    config: { ...OLD_CONFIG, disable_iss_validation: false },
+  });
+  assert.match(left.join(), /issuer other than/);
+});
