@@ -247,7 +247,7 @@ function cidrOf({ IP: address, Mask: mask }: VaultRecord): string {
 }
 
 /** Legacy permissions, which apply only if set. */
-const OLD_RIGHTS = new Set(["allow_base_domain", "allow_token_displayname"]);
+const OLD_RIGHTS = new Set(["allow_base_domain", "allow_token_displayname", "AllowExpirationPastCA"]);
 
 function isSet(name: string, value: unknown): boolean {
   return OLD_RIGHTS.has(name) ? value === true : value !== null && value !== "";

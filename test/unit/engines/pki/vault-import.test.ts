@@ -148,3 +148,11 @@ test("an ACME account that was deactivated here stays deactivated in a repeated 
   await revokeAgain?.();
   assert.equal((await read())?.status, "deactivated");
 });
+
+test("an obsolete permission that is off in an old role is not passed on as an unknown field", async (t) => {
+  const { mount, again } = await imported(pkiEngine, {});
+  const write = t.mock.method(mount, "write");
+  await again({ "role/web": { allow_any_name: true, AllowExpirationPastCA: false } });
+  const role = write.mock.calls.find(({ arguments: [path] }) => path === "roles/web");
+  assert.ok(role && !("AllowExpirationPastCA" in role.arguments[1]));
+});
