@@ -52,11 +52,16 @@ export function hasHelp(route: Route | undefined): route is Route {
 /** Help text with Vault's sections: the request, its parameters, a description. */
 export function helpOf({ match, mount, relative }: Route): MaybePromise<JsonObject> {
   const { engine } = mount;
-  if (engine.help) return engine.help(mount.instance, relative);
+  if (engine.help) return engine.help(mount.instance, relative).then(marked);
   const isWhole = relative === "" || match === undefined;
-  return {
+  return marked({
     help: isWhole ? mountText(engine) : pathText(match.path, relative),
     openapi: openApiOf([{ base: "/", parameters: [], paths: isWhole ? engine.paths : [match.path] }]),
     see_also: null,
-  };
+  });
+}
+
+/** Lets the web UI recognize a 0.1.0 leader, which does not declare what a write keeps. */
+function marked(help: JsonObject): JsonObject {
+  return { ...help, openapi: { ...(help.openapi as JsonObject), "x-coffer-partialUpdates": true } };
 }

@@ -181,3 +181,7 @@ for (const [path, data, written] of [
   test(`the form of ${path} starts with the stored text`, () => {
     assert.deepEqual(storedIn({ data, body: {} }, path), written);
   });
+
+test("a description from a 0.1.0 leader is outdated", () => {
+  assert.equal(pathsIn({ paths: { "/config": {} } })[0]?.isOutdated, true);
+});

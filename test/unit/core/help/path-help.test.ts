@@ -79,3 +79,8 @@ test("what does not exist has no help", async () => {
   assert.equal((await help(core, "auth/userpass/nowhere")).status, 404);
   assert.equal((await help(core, "nowhere/x", null)).status, 403);
 });
+
+test("help tells the web UI that partial updates are declared", async () => {
+  const { body } = await help(await withEngines(), "kv/");
+  assert.equal(body.openapi["x-coffer-partialUpdates"], true);
+});

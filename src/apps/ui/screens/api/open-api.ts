@@ -13,12 +13,15 @@ export interface ApiPath {
   readonly fields: readonly ApiField[];
   /** Descriptions of the path parameters. */
   readonly parameters: Readonly<Record<string, string>>;
+  /** Described by a 0.1.0 leader, so a form cannot know which fields a write keeps. */
+  readonly isOutdated?: boolean;
 }
 
 export function pathsIn(document: JsonObject): readonly ApiPath[] {
-  return Object.entries(objectOf(document.paths)).map(([template, item]) =>
-    pathOf(template.slice(1), objectOf(item)),
-  );
+  return Object.entries(objectOf(document.paths)).map(([template, item]) => ({
+    ...pathOf(template.slice(1), objectOf(item)),
+    isOutdated: !document["x-coffer-partialUpdates"],
+  }));
 }
 
 function pathOf(template: string, item: JsonObject): ApiPath {

@@ -194,6 +194,7 @@ async function confirmLoss(
   input: Input,
   address: string,
 ): Promise<boolean> {
+  if (input.stored && path.isOutdated && !(await confirmed(t.oldLeaderQuestion, t.save))) return false;
   for (const [secrets, question, action] of [
     [droppedSecrets(input), t.dropSecretQuestion, t.remove],
     [secretsAtRisk(input), t.movedSecretQuestion, t.save],
