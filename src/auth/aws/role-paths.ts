@@ -194,7 +194,8 @@ function instanceAfter(before: Role, given: Given, isEc2: boolean): InstanceBoun
     given[name] ?? before.instance?.[BOUNDS[name]] ?? [],
   ]);
   if (isEc2 || type !== "") return { region, ...Object.fromEntries(entries) };
-  const unusable = BOUND_NAMES.find((name) => given[name]?.length);
+  // Includes stored bounds: dropping them silently would admit more logins.
+  const unusable = BOUND_NAMES.find((name) => (given[name] ?? before.instance?.[BOUNDS[name]])?.length);
   if (unusable)
     throwInvalid(`specified ${unusable} but not specifying ec2 auth_type or inferring ec2_instance`);
   return undefined;

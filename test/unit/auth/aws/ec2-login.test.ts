@@ -185,6 +185,19 @@ describe("logins of instances", () => {
     }
   });
 
+  test("turning off inference is rejected while the role has instance bounds", async () => {
+    const aws = await core({
+      auth_type: "iam",
+      bound_iam_principal_arn: "arn:aws:iam::123456789012:role/*",
+      resolve_aws_unique_ids: false,
+      inferred_entity_type: "ec2_instance",
+      inferred_aws_region: "us-east-1",
+    });
+    const off = { inferred_entity_type: "", inferred_aws_region: "" };
+    assert.match((await aws.post("auth/aws/role/web", off)).errors.join(), /specified bound_ami_id/);
+    assert.equal((await aws.post("auth/aws/role/web", { ...off, bound_ami_id: [] })).status, 204);
+  });
+
   test("instances are forgotten some days after their tokens have ended", async () => {
     const aws = await core();
     assert.equal((await logIn(aws)).status, 200);
