@@ -12,6 +12,7 @@ import {
   storedIn,
   type Typed,
   typedOf,
+  unclearedFields,
 } from "#apps/ui/screens/api/field-values.ts";
 import { type ApiField, pathsIn } from "#apps/ui/screens/api/open-api.ts";
 import { awsLoginEngine } from "#auth/aws/aws-login-engine.ts";
@@ -184,4 +185,10 @@ for (const [path, data, written] of [
 
 test("a description from a 0.1.0 leader is outdated", () => {
   assert.equal(pathsIn({ paths: { "/config": {} } })[0]?.isOutdated, true);
+});
+
+test("a removed secret that the server kept is reported", () => {
+  const fields = [field("secret_key", "string"), field("region", "string")];
+  const input = form(fields, { secret_key_set: true, region: "us-east-1" }, { secret_key: "", region: "" });
+  assert.deepEqual(unclearedFields(input, { secret_key_set: true, region: "" }), [fields[0]]);
 });

@@ -138,6 +138,17 @@ export function rebased(input: Sent, stored: JsonObject): Sent {
   return { ...input, typed, before, stored };
 }
 
+/** Fields that the user emptied or turned off. */
+export function clearedFields(input: Sent): readonly ApiField[] {
+  return changedFields(input).filter(({ name }) => /^(false)?$/.test(input.typed[name] ?? ""));
+}
+
+/** Cleared fields that still have their value, since some paths treat an empty value as omitted. */
+export function unclearedFields(input: Sent, saved: JsonObject): readonly ApiField[] {
+  const after = typedOf(input.fields, saved);
+  return clearedFields(input).filter(({ name }) => after[name] === input.before[name]);
+}
+
 /** Write-only secrets that saving would delete. */
 export function droppedSecrets({ fields, typed, before }: Sent): readonly ApiField[] {
   return fields.filter(({ name }) => before[name] === KEPT && !typed[name]);

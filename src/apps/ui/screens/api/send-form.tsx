@@ -1,9 +1,10 @@
 // The form for an operation, filled with the stored values.
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type ApiResponse, send } from "../../api/client.ts";
+import { type ApiResponse, type Call, send } from "../../api/client.ts";
 import { isObject, type JsonObject } from "../../api/json.ts";
 import { unless } from "../../api/read.ts";
+import { addWarnings } from "../../api/warnings.ts";
 import { type Change, Changes } from "../../parts/changes.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
@@ -23,6 +24,7 @@ import {
   lossOf,
   overwritesUnread,
   rotatedAccounts,
+  runsOperation,
   WITH_ACCESS_KEYS,
 } from "./destructive.ts";
 import { firstConnection, following } from "./field-follow.ts";
@@ -31,6 +33,7 @@ import { FieldGroups } from "./field-input.tsx";
 import {
   bodyOf,
   changedFields,
+  clearedFields,
   droppedSecrets,
   fieldNamedBy,
   type Sent as Input,
@@ -41,6 +44,7 @@ import {
   storedIn,
   type Typed,
   typedOf,
+  unclearedFields,
 } from "./field-values.ts";
 import { filled, nameOf } from "./match.ts";
 import { keepOneTimeSecrets } from "./one-time-secrets.ts";
@@ -129,11 +133,9 @@ export function SendForm(props: SendFormProps) {
       if (props.makesNew && !fitsInPath(address)) throw new Error(t.nameNotInPath);
       if (!stored && isStored(path) && !(await mayCreate(mount + address, address))) return;
       if (!(await confirmLoss(props, input, address))) return;
-      const body = bodyOf(await current(path, mount + address, input));
       // Writing settings is idempotent. Other actions may create something each time.
       const isRepeatable = wrapTtl === undefined && (stored !== undefined || props.makesNew === true);
-      const given = await send({ ...request(), body, isRepeatable });
-      if (!props.show) keepOneTimeSecrets(mount + address, given, isStored(path));
+      const given = await write(props, input, { ...request(), isRepeatable });
       setResponse(given);
       markSent();
       onSent?.(given, address);
@@ -168,6 +170,14 @@ export function SendForm(props: SendFormProps) {
         ))}
     </section>
   );
+}
+
+async function write(props: SendFormProps, input: Input, call: Call): Promise<ApiResponse> {
+  const { path, stored, show } = props;
+  const response = await send({ ...call, body: bodyOf(await current(path, call.path, input)) });
+  if (!show) keepOneTimeSecrets(call.path, response, isStored(path));
+  if (stored && !runsOperation(path)) await warnOfUncleared(props, call.path, input);
+  return response;
 }
 
 function wrongField(error: unknown, fields: readonly ApiField[]) {
@@ -227,11 +237,25 @@ function isOpen({ name, isSensitive }: ApiField): boolean {
   return !isSensitive && !HOLDS_SECRETS.test(name);
 }
 
+/** A key's `config` is read at the key. */
+function readPathOf({ read }: ApiPath, written: string): string {
+  return read === undefined ? written.replace(/\/config$/, "") : written;
+}
+
+/** A successful write does not prove that a secret or setting was removed. */
+async function warnOfUncleared({ type, path }: SendFormProps, written: string, input: Input): Promise<void> {
+  if (clearedFields(input).length === 0) return;
+  const at = readPathOf(path, written);
+  // The write succeeded, so a failed read must not be reported as a failed save.
+  const found = await send({ ...readOf(at), isQuiet: true }).catch(() => undefined);
+  const kept = found ? unclearedFields(input, storedIn(found, at)) : [];
+  addWarnings(kept.map(({ name }) => fill(t.notCleared, { name: labelOf({ name, type }) })));
+}
+
 /** Reads the object again, since it may have changed while the form was open. */
-async function current({ read }: ApiPath, written: string, input: Input): Promise<Input> {
+async function current(described: ApiPath, written: string, input: Input): Promise<Input> {
   if (!input.stored) return input;
-  // A key's `config` is read at the key.
-  const path = read === undefined ? written.replace(/\/config$/, "") : written;
+  const path = readPathOf(described, written);
   try {
     const found = await unless([404], send({ ...readOf(path), isQuiet: true }));
     if (!found) throw new Error(fill(t.changedMeanwhile, { name: path }));
