@@ -37,7 +37,7 @@ interface ConnectionLimits {
 }
 
 interface Dialer {
-  request(options: RequestOptions): ClientRequest;
+  request(options: RequestOptions & { readonly tunnelSignal?: AbortSignal }): ClientRequest;
   agent: Agent;
   /** Fingerprints of its certificate files. */
   files?: FileFingerprints | undefined;
@@ -139,7 +139,7 @@ export class NodeTransport implements Transport {
   #open(scheme: ServerAddress["scheme"], proxy: string | undefined): Promise<Dialer> {
     const { tls, connections, lookup } = this.#options;
     const pool = { ...POOL, ...poolOption(connections), ...proxyOption(proxy), ...(lookup && { lookup }) };
-    return scheme === "https" ? secureDialer(tls ?? {}, pool) : plainDialer(pool);
+    return scheme === "https" ? secureDialer(tls ?? {}, pool, proxy !== undefined) : plainDialer(pool);
   }
 
   /** New connections use the certificates that the files hold now. */
@@ -160,8 +160,9 @@ async function plainDialer(pool: AgentOptions): Promise<Dialer> {
   return { request, agent: new Agent(pool) };
 }
 
-async function secureDialer(tls: TlsSettings, pool: AgentOptions): Promise<Dialer> {
-  const { Agent, request } = process.getBuiltinModule("node:https");
+async function secureDialer(tls: TlsSettings, pool: AgentOptions, isProxied: boolean): Promise<Dialer> {
+  const { Agent: DirectAgent, request } = process.getBuiltinModule("node:https");
+  const Agent = isProxied ? (await import("./tunnel-agent.ts")).TunnelAgent : DirectAgent;
   const { loadTlsSettings, tlsFiles } = await import("./tls-settings.ts");
   const { FileFingerprints } = await import("./file-fingerprints.ts");
   // Taken before the files are read, so that no change is missed.
@@ -181,6 +182,7 @@ function open(dialer: Dialer, request: WireRequest): ClientRequest {
       ...connectionOf(request.address),
       ...requestOptionsOf(request),
       agent: dialer.agent,
+      tunnelSignal: request.signal,
     });
   } catch (error) {
     const code = error instanceof Error && "code" in error ? String(error.code) : "UNKNOWN";

@@ -2,6 +2,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { proxyFor } from "#lib/client/proxy.ts";
 import { parseServerAddress } from "#lib/client/server-address.ts";
+import { VaultClient } from "#lib/client/vault-client.ts";
+import { startStalledProxy } from "#test/fakes/stalled-proxy.ts";
 
 const proxy = "http://proxy.example:3128";
 
@@ -57,4 +59,33 @@ test("each scheme has its proxy; an address without a scheme is http, one that c
     () => proxyFor(secure, { https: "socks5://user:hunter2@proxy.example" }),
     /^Error: the proxy's address \(socks5:\/\/…\) is not valid: write it as http:\/\/host:port$/,
   );
+});
+
+function clientBehind(url: string, timeoutMs = 0): VaultClient {
+  return new VaultClient({ address: "https://vault.invalid", proxy: { https: url }, retries: 0, timeoutMs });
+}
+
+for (const [stage, reply] of Object.entries({
+  CONNECT: "",
+  "the TLS handshake": "HTTP/1.1 200 OK\r\n\r\n",
+})) {
+  test(`the timeout applies while a proxy stalls ${stage}`, async () => {
+    using stalled = await startStalledProxy(reply);
+    using client = clientBehind(stalled.url, 200);
+    await assert.rejects(client.read("a"), /time limit/);
+  });
+}
+
+test("closing the client aborts a pending tunnel", async () => {
+  using stalled = await startStalledProxy();
+  const client = clientBehind(stalled.url);
+  void stalled.requested.then(() => client.close());
+  await assert.rejects(client.read("a"), /tunnel was aborted/);
+});
+
+test("closes a tunnel that the proxy rejects", async () => {
+  using stalled = await startStalledProxy("HTTP/1.1 403 Forbidden\r\n\r\n");
+  using client = clientBehind(stalled.url);
+  await assert.rejects(client.read("a"), /403/);
+  await stalled.closed;
 });
