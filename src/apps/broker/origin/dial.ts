@@ -14,10 +14,10 @@ export interface Target {
 
 const TIMEOUT_MS = 30_000;
 
-/** @throws BrokerRejection, also that of `lookup` */
-export function dial(target: Target, lookup: LookupFunction): Promise<Duplex> {
+/** @param signal closes the connection, also once it is open. @throws BrokerRejection, also from `lookup` */
+export function dial(target: Target, lookup: LookupFunction, signal: AbortSignal): Promise<Duplex> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ ...target, lookup, noDelay: true, keepAlive: true });
+    const socket = connect({ ...target, lookup, signal, noDelay: true, keepAlive: true });
     const fail = (error: Error): void => {
       socket.destroy();
       const reason = `cannot reach ${formatHostPort(target)}: ${error.message}`;
@@ -38,14 +38,19 @@ export interface ProxyPlace {
   readonly url: string;
   /** The CAs of a TLS proxy. Absent: Node's. */
   readonly secureContext?: SecureContext | undefined;
+  /** Closes the connection, also once the tunnel is open. */
+  readonly signal?: AbortSignal;
 }
 
 /** @throws BrokerRejection with the proxy's message */
-export function dialThrough({ url, secureContext }: ProxyPlace, target: Target): Promise<Duplex> {
+export function dialThrough({ url, secureContext, signal }: ProxyPlace, target: Target): Promise<Duplex> {
   const { protocol, hostname, port, username, password } = new URL(url);
   const place = {
     host: withoutBrackets(hostname),
     port: Number(port) || (protocol === "https:" ? 443 : 80),
+    // The timeout of a request does not start on a socket from `createConnection`.
+    timeout: TIMEOUT_MS,
+    ...(signal && { signal }),
   };
   const named = isIP(place.host) === 0 ? { servername: place.host } : {};
   const pair = `${decodeURIComponent(username)}:${decodeURIComponent(password)}`;
@@ -70,7 +75,11 @@ export function dialThrough({ url, secureContext }: ProxyPlace, target: Target):
       fail(`rejected ${formatHostPort(target)} with status ${statusCode}`),
     );
     asking.once("connect", ({ statusCode }, socket, head) => {
-      if (statusCode !== 200) return fail(`rejected ${formatHostPort(target)} with status ${statusCode}`);
+      if (statusCode !== 200) {
+        // The request no longer owns the socket.
+        socket.destroy();
+        return fail(`rejected ${formatHostPort(target)} with status ${statusCode}`);
+      }
       socket.setTimeout(0);
       socket.unshift(head);
       resolve(socket);

@@ -42,6 +42,8 @@ export class Origins {
   readonly #proxy: ProxySettings;
   readonly #tls: TlsSettings;
   readonly #pools = new Map<string, Pool>();
+  /** Closes tunnels and gRPC connections, which would keep the process alive if their host stalls. */
+  readonly #closing = new AbortController();
 
   constructor({ furtherCa, proxy }: OriginOptions) {
     this.#proxy = proxy;
@@ -70,14 +72,16 @@ export class Origins {
     access.require(target.host);
     const address: ServerAddress = { ...target, scheme: "https", socketPath: undefined, basePath: "" };
     const proxy = proxyFor(address, this.#proxy);
+    const { signal } = this.#closing;
     return proxy === undefined
-      ? await dial(target, access.lookup)
-      : await dialThrough({ url: proxy }, target);
+      ? await dial(target, access.lookup, signal)
+      : await dialThrough({ url: proxy, signal }, target);
   }
 
   close(): void {
     for (const pool of this.#pools.values()) for (const transport of Object.values(pool)) transport.close();
     this.#pools.clear();
+    this.#closing.abort();
   }
 
   #poolOf(owner: Owner): Pool {

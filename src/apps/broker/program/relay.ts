@@ -33,6 +33,7 @@ export class Relay implements AsyncDisposable {
       ? createSecureContext({ ca: [...systemAuthorities(), ca] })
       : undefined;
     const open = new Set<Socket>();
+    const closing = new AbortController();
     const server = createServer({ noDelay: true, allowHalfOpen: true }, async (socket) => {
       open.add(socket);
       const fail = (): void => void socket.destroy();
@@ -40,7 +41,7 @@ export class Relay implements AsyncDisposable {
       socket.on("error", fail);
       try {
         if (!(await admits(socket))) throw new Error("the connection is from another user");
-        const tunnel = await dialThrough({ url, secureContext }, RELAY);
+        const tunnel = await dialThrough({ url, secureContext, signal: closing.signal }, RELAY);
         pipeline(socket, tunnel, () => {});
         pipeline(tunnel, socket, () => {});
       } catch (error) {
@@ -48,6 +49,8 @@ export class Relay implements AsyncDisposable {
         fail();
       }
     });
+    // A tunnel that the proxy has not confirmed would keep the process alive.
+    server.once("close", () => closing.abort());
     await listen(server, { host: "127.0.0.1", port: 0 });
     return new Relay(server, open);
   }

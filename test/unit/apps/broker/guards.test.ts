@@ -4,8 +4,10 @@ import type { AddressInfo } from "node:net";
 import { createServer } from "node:net";
 import { test } from "node:test";
 import { dialThrough } from "#apps/broker/origin/dial.ts";
+import { Origins } from "#apps/broker/origin/origins.ts";
 import { type Api, BrokerLab, TOKEN } from "#test/broker/broker-lab.ts";
 import { PLACEHOLDER, SECRET } from "#test/broker/fake-broker-cluster.ts";
+import { startStalledProxy } from "#test/fakes/stalled-proxy.ts";
 import { until } from "#test/until.ts";
 
 const never: Api = () => assert.fail("a request reached the API");
@@ -189,4 +191,19 @@ test("limits how often a request repeats the placeholder", async () => {
   await using lab = await BrokerLab.start({ api: never });
   const { text } = await lab.request({ headers: { authorization: PLACEHOLDER.repeat(17) } });
   assert.match(text, /placeholder more than 16 times/);
+});
+
+const UPSTREAM = { host: "api.invalid", port: 443 };
+
+test("closing the proxy aborts a pending upstream tunnel", async () => {
+  using stalled = await startStalledProxy();
+  const origins = new Origins({ furtherCa: "", proxy: { https: stalled.url } });
+  void stalled.requested.then(() => origins.close());
+  await assert.rejects(origins.dial(UPSTREAM, []), /aborted/);
+});
+
+test("closes a tunnel that the upstream proxy rejects", async () => {
+  using stalled = await startStalledProxy("HTTP/1.1 403 Forbidden\r\n\r\n");
+  await assert.rejects(dialThrough({ url: stalled.url }, UPSTREAM), /status 403/);
+  await stalled.closed;
 });

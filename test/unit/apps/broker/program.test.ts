@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import files from "node:fs/promises";
 import { syncBuiltinESMExports } from "node:module";
 import type { AddressInfo } from "node:net";
-import { createServer } from "node:net";
+import { connect, createServer } from "node:net";
 import { test } from "node:test";
 import { getCACertificates, setDefaultCACertificates } from "node:tls";
 import {
@@ -16,6 +16,7 @@ import { isOfSameUser, userOf } from "#apps/broker/program/same-user.ts";
 import { type Api, BrokerLab, TOKEN } from "#test/broker/broker-lab.ts";
 import { PLACEHOLDER } from "#test/broker/fake-broker-cluster.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
+import { startStalledProxy } from "#test/fakes/stalled-proxy.ts";
 
 const access = { port: 4711, caFile: "/tmp/ca.pem", javaTrustStore: "/tmp/ca.jks" };
 const github = {
@@ -194,4 +195,14 @@ test("a generated placeholder cannot replace the proxy or turn off certificate c
 test("a trust store path with a space is one Java option", () => {
   const { JAVA_TOOL_OPTIONS = "" } = programEnvironment({}, [], { ...access, javaTrustStore: "/a b/ca.jks" });
   assert.match(JAVA_TOOL_OPTIONS, /trustStore="\/a b\/ca\.jks" /);
+});
+
+test("closing the relay aborts a pending tunnel", async () => {
+  using stalled = await startStalledProxy();
+  const proxy = { url: stalled.url, ca: "" };
+  const relay = await Relay.start({ proxy, admits: async () => true, onRejected: () => {} });
+  connect(relay.port, "127.0.0.1").on("error", () => undefined);
+  await stalled.requested;
+  await relay[Symbol.asyncDispose]();
+  await stalled.closed;
 });
