@@ -3,6 +3,7 @@ import { describeDurationFault, parseDurationMs } from "#lib/base/duration.ts";
 import type { HclItem, HclObject, HclValue } from "#lib/base/hcl/ast.ts";
 import { toList, unfit } from "#lib/base/hcl/convert-hcl.ts";
 import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
+import { UNSUPPORTED_PARAMETER } from "#lib/base/request-pattern.ts";
 import { bitOfWord, bitsOfLegacyWord, type CapabilitySet, DENY, NOTHING, unite } from "../capability-set.ts";
 import { parseControlGroup } from "./parse-control-group.ts";
 import { parseListRule } from "./parse-list-rule.ts";
@@ -193,7 +194,8 @@ const UNSUPPORTED_PATHS: readonly RegExp[] = [
   // A wildcard segment or path parameter after a leading `*`.
   /^(?:\S+ +)?\*\S*(?:[{<]|\/:\w|\/\*\/)/,
   // A path parameter for several segments or a query.
-  /\{[+?/]|(?:\+|\.\.\.)\}|<path:/,
+  /\{[+?/]|(?:\+|\.\.\.)\}|<path:|:path\}/,
+  UNSUPPORTED_PARAMETER,
   // Several methods.
   /^(?:any|all|[\w-]+,[\w, -]*|[\w-]+(?:[ /][\w-]+)+) [/*]/i,
 ];

@@ -1,7 +1,7 @@
 // A brokered service: its allowed hosts, how the credential is injected, and its source.
 import { encodeHex } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { pathProblem } from "#lib/base/request-pattern.ts";
+import { pathProblem, UNSUPPORTED_PARAMETER } from "#lib/base/request-pattern.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
@@ -181,7 +181,7 @@ function requireApprovalRule(rule: string): string {
   const [, path] = /^(?:(?:\*|[\w-]+) +)?(\/\S*)$/.exec(rule) ?? [];
   if (path === undefined) throwInvalid("approve: expected one method and a path, such as POST /merges");
   if (/^(?:ANY|ALL) /i.test(rule)) throwInvalid("approve: omit the method to match all methods");
-  if (/\/(?:\{[^/]*\}|<[^/]*>|:\w+)(?=[/*.:]|$)/.test(path))
+  if (/\/(?:\{[^/]*\}|<[^/]*>|:\w+)(?=[/*.:]|$)/.test(path) || UNSUPPORTED_PARAMETER.test(path))
     throwInvalid("approve: use * instead of a path parameter such as {id} or :id");
   if (/[[\\]|\/\.[*+]|\|[^/|]*\)|\$$/.test(path))
     throwInvalid("approve: use * instead of a regular expression, and percent-encode literal characters");

@@ -207,6 +207,8 @@ test("an approval rule in another router's syntax is rejected", async () => {
   const write = (approve: string) => core.post("broker/services/github", { approve });
   for (const rule of ["POST /orders/{id}/refund", "/orders/:id", "/orders/<int:id>*", "/orders/{id}:cancel"])
     assert.match(String((await write(rule)).errors), /use \* instead of a path parameter/);
+  for (const rule of ["/flights/:from-:to", "/@:user", "/v:n/refund", "/orders/:id?/refund", "/files/:path+"])
+    assert.match(String((await write(rule)).errors), /instead of a path parameter/, rule);
   assert.match(String((await write("ANY /admin*")).errors), /omit the method/);
   assert.match(String((await write("POST /a/../b")).errors), /".." segment/);
   for (const rule of ["/orders/.*", "/orders/[0-9]+", "/orders/\\d+", "/(refund|cancel)", "/refund$"])

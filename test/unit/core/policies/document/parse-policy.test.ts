@@ -219,6 +219,9 @@ test("warns about denied paths whose syntax is not supported", () => {
     "GET PUT /a",
     "/a/{proxy+}",
     "/a/<path:rest>",
+    "/a/{rest:path}",
+    "/a/:name.:ext",
+    "/a(.:format)",
     "/a{?query}",
     "https://example.com/a",
   ];
