@@ -53,6 +53,8 @@ export class Supervisor {
   /** @param signal default: the one of the settings. @returns the program's exit code; 0 if never started */
   async stop(signal = this.#options.settings.stopSignal): Promise<number> {
     this.#startNoMore();
+    // During a restart, the program has only received the signal of the settings.
+    if (this.#ending !== undefined && signal !== this.#options.settings.stopSignal) this.signal(signal);
     return await this.#end(signal);
   }
 

@@ -109,3 +109,14 @@ test("output goes to the files of the settings; one that cannot be opened is nam
   );
   assert.match(await run("out", "missing/errors"), /^127 .*cannot be started: ENOENT.*missing/);
 });
+
+test("forwards a different stop signal during a restart", async () => {
+  await using program = new SlowProgram();
+  program.use("one");
+  await program.hasSeen("one");
+  program.use("two");
+  await program.hasSeen("one", "ending");
+  const stopped = program.supervisor.stop("SIGKILL");
+  program.mayEnd();
+  assert.equal(await stopped, 137);
+});
