@@ -12,8 +12,8 @@ import { type Pause, timeSlices } from "#sdk/framework/time-slices.ts";
 const FIELD = "the CRL at url";
 const MAX_UNSLICED_MIB = 4;
 const SLICE_BYTES = 64 * 1024;
-const BEGIN = "-----BEGIN X509 CRL-----";
-const END = "-----END X509 CRL-----";
+/** Small files accept `CRL` too, and skipping such a block would admit revoked certificates. */
+const LABELS: readonly string[] = ["X509 CRL", "CRL"];
 
 /**
  * Large PEM is decoded in place, which overwrites `bytes`.
@@ -25,20 +25,25 @@ export async function readFetchedCrls(bytes: Uint8Array): Promise<RevocationList
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   const [budget, pause] = [new DerBudget(), timeSlices()];
   const lists: RevocationList[] = [];
-  let begin = await find(text, BEGIN, 0, pause);
-  if (begin < 0) rejectEncoding();
-  while (begin >= 0) {
-    const end = await find(text, END, begin + BEGIN.length, pause);
-    if (end < 0) return [];
-    const der = await decode(text.subarray(begin + BEGIN.length, end), pause);
-    // `readRevocationLists` would search anything else for more PEM.
-    if (der.length > SLICE_BYTES && !isLongDer(der)) return [];
-    const read = readRevocationLists(der, FIELD, budget);
-    if (read.length === 0) return [];
-    lists.push(...read);
-    begin = await find(text, BEGIN, end + END.length, pause);
+  for (const label of LABELS) {
+    const [header, footer] = [`-----BEGIN ${label}-----`, `-----END ${label}-----`];
+    let begin = await find(text, header, 0, pause);
+    while (begin >= 0) {
+      const end = await find(text, footer, begin + header.length, pause);
+      if (end < 0) return [];
+      const read = await readBlock(text.subarray(begin + header.length, end), budget, pause);
+      if (read.length === 0) return [];
+      lists.push(...read);
+      begin = await find(text, header, end + footer.length, pause);
+    }
   }
-  return lists;
+  return lists.length > 0 ? lists : rejectEncoding();
+}
+
+async function readBlock(base64: Buffer, budget: DerBudget, pause: Pause): Promise<RevocationList[]> {
+  const der = await decode(base64, pause);
+  // `readRevocationLists` would search anything else for more PEM.
+  return der.length > SLICE_BYTES && !isLongDer(der) ? [] : readRevocationLists(der, FIELD, budget);
 }
 
 async function find(text: Buffer, marker: string, from: number, pause: Pause): Promise<number> {

@@ -45,3 +45,8 @@ test("does not copy a large PEM CRL", async () => {
   const [list] = await readFetchedCrls(file);
   assert.ok(list?.signature.body.buffer === file.buffer);
 });
+
+test("reads a block with the label CRL in a large PEM file", async () => {
+  const file = `${crlOf(LARGE)}\n${crlOf(2).replaceAll("X509 CRL", "CRL")}`;
+  assert.equal((await readFetchedCrls(utf8(file))).length, 2);
+});
