@@ -1,6 +1,7 @@
 // Opens a connection to a host, directly or through the proxy that the environment names.
+import { addAbortListener } from "node:events";
 import { request } from "node:http";
-import { connect, isIP, type LookupFunction } from "node:net";
+import { connect, isIP, type LookupFunction, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectTls, type SecureContext } from "node:tls";
 import { formatHostPort, withoutBrackets } from "#lib/base/host-port.ts";
@@ -17,7 +18,7 @@ const TIMEOUT_MS = 30_000;
 /** @param signal closes the connection, also once it is open. @throws BrokerRejection, also from `lookup` */
 export function dial(target: Target, lookup: LookupFunction, signal: AbortSignal): Promise<Duplex> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ ...target, lookup, signal, noDelay: true, keepAlive: true });
+    const socket = closedOnAbort(connect({ ...target, lookup, noDelay: true, keepAlive: true }), signal);
     const fail = (error: Error): void => {
       socket.destroy();
       const reason = `cannot reach ${formatHostPort(target)}: ${error.message}`;
@@ -50,7 +51,6 @@ export function dialThrough({ url, secureContext, signal }: ProxyPlace, target: 
     port: Number(port) || (protocol === "https:" ? 443 : 80),
     // The timeout of a request does not start on a socket from `createConnection`.
     timeout: TIMEOUT_MS,
-    ...(signal && { signal }),
   };
   const named = isIP(place.host) === 0 ? { servername: place.host } : {};
   const pair = `${decodeURIComponent(username)}:${decodeURIComponent(password)}`;
@@ -63,7 +63,10 @@ export function dialThrough({ url, secureContext, signal }: ProxyPlace, target: 
       headers: { Host: formatHostPort(target), ...headers },
       timeout: TIMEOUT_MS,
       createConnection: () =>
-        protocol === "https:" ? connectTls({ ...place, ...named, secureContext }) : connect(place),
+        closedOnAbort(
+          protocol === "https:" ? connectTls({ ...place, ...named, secureContext }) : connect(place),
+          signal,
+        ),
     });
     const fail = (reason: string): void => {
       asking.destroy();
@@ -86,4 +89,11 @@ export function dialThrough({ url, secureContext, signal }: ProxyPlace, target: 
     });
     asking.end();
   });
+}
+
+/** Node's `signal` option keeps its listener after the socket closes, so a long-lived signal would leak. */
+function closedOnAbort(socket: Socket, signal: AbortSignal | undefined): Socket {
+  if (signal === undefined) return socket;
+  const listener = addAbortListener(signal, () => socket.destroy(new Error("the connection was aborted")));
+  return socket.once("close", () => listener[Symbol.dispose]());
 }

@@ -1,5 +1,6 @@
 // What a program may try, or be talked into, each with the guard that stops it.
 import assert from "node:assert/strict";
+import { getEventListeners, once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:net";
 import { test } from "node:test";
@@ -206,4 +207,12 @@ test("closes a tunnel that the upstream proxy rejects", async () => {
   using stalled = await startStalledProxy("HTTP/1.1 403 Forbidden\r\n\r\n");
   await assert.rejects(dialThrough({ url: stalled.url }, UPSTREAM), /status 403/);
   await stalled.closed;
+});
+
+test("a closed tunnel leaves no listener on the shared signal", async () => {
+  using proxy = await startStalledProxy("HTTP/1.1 200 OK\r\n\r\n");
+  const { signal } = new AbortController();
+  const tunnel = await dialThrough({ url: proxy.url, signal }, UPSTREAM);
+  await once(tunnel.destroy(), "close");
+  assert.deepEqual(getEventListeners(signal, "abort"), []);
 });
