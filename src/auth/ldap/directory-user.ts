@@ -50,6 +50,8 @@ async function authenticate(
   if (!isRight || (isSearched && !entry)) return undefined;
   if (hasAccount) await bindAccount(directory, config);
   const dn = isSearched || upndomain === "" ? bindName : await nameOfPrincipal(directory, config, principal);
+  // The whole domain can bind, and groups cannot be found without the entry.
+  if (dn === "" && userdn !== "") return undefined;
   const values = entry?.attributes.get(userattr.toLowerCase()) ?? [];
   const alias = config.username_as_alias ? username : (values[0] ?? bindName);
   // The directory's spelling of the name is authoritative.

@@ -132,6 +132,10 @@ function groupSearchDifference(config: VaultRecord): string | undefined {
   return undefined;
 }
 
+function isSearched(config: VaultRecord): boolean {
+  return Boolean(config.discoverdn || (config.binddn && config.bindpass));
+}
+
 const vaultImport: VaultImport = {
   async fill(mount) {
     const config = mount.data.json("config");
@@ -140,6 +144,8 @@ const vaultImport: VaultImport = {
       await mount.write("config", { ...directory, ...rotationOfVault(config), ...tokenParameters(config) });
       const difference = groupSearchDifference(config);
       if (difference) mount.stop("config", difference);
+      if (directory.upndomain && directory.enable_samaccountname_login && !isSearched(directory))
+        mount.left("logins by sAMAccountName", "Coffer needs a search for them: set binddn and bindpass");
     }
     /** Such a record remains from before case_sensitive_names was turned off. */
     const isUnused = (kind: string, name: string): boolean => {

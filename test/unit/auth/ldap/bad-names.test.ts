@@ -127,3 +127,25 @@ test("the directory is asked the same for an unknown user and a wrong password, 
     assert.equal(await conversation("ann"), await conversation("eve"));
   }
 });
+
+for (const [name, status] of [
+  ["ann", 200],
+  ["eve", 400],
+] as const)
+  test(`with upndomain, a user ${status === 200 ? "with" : "without"} an entry below userdn gets ${status}`, async () => {
+    const directory: Directory = {
+      bind: async () => true,
+      changePassword: async () => {},
+      change: async () => "done",
+      search: async (_base, { filter }) =>
+        filter.includes("ann@") ? [{ dn: `uid=ann,${PEOPLE}`, attributes: new Map() }] : [],
+    };
+    const egress: Egress = { ...connectOnlyTo([]), withDirectory: (_server, work) => work(directory) };
+    const core = await aCore({ engines: [ldapEngine], mounts, egress: () => egress });
+    await core.post("auth/ldap/config", {
+      url: "ldap://127.0.0.1:1",
+      userdn: PEOPLE,
+      upndomain: "example.org",
+    });
+    assert.equal((await core.post(`auth/ldap/login/${name}`, { password: "x" }, null)).status, status);
+  });

@@ -38,3 +38,8 @@ for (const [stops, settings] of [
     const { stopped } = await imported(ldapEngine, { config: { ...CONFIG, ...settings } });
     assert.deepEqual(stopped, stops ? ["config"] : []);
   });
+
+test("the plan lists logins by sAMAccountName without a Bind DN", async () => {
+  const config = { ...CONFIG, upndomain: "example.org", EnableSamaccountnameLogin: true };
+  assert.deepEqual((await imported(ldapEngine, { config })).left, ["logins by sAMAccountName"]);
+});
