@@ -75,7 +75,7 @@ async function searchUser(
   const usual = fillFilter(config.userfilter, values);
   const filter =
     upndomain !== "" && config.enable_samaccountname_login
-      ? `(|${usual}${fillFilter("(sAMAccountName={{.Username}})", { Username: username })})`
+      ? `(|${usual}${fillFilter(config.userfilter, { UserAttr: "sAMAccountName", Username: username })})`
       : usual;
   const entries = await directory.search(userdn, { filter, attributes: [userattr], pageSize });
   return entries.length === 1 ? entries[0] : undefined;

@@ -183,6 +183,17 @@ describe("ldap", { skip: slapdMissing() }, () => {
     for (const name of ["dora17", "dora"]) assert.equal((await login(core, name, "dora-pw")).status, 200);
   });
 
+  test("userfilter also restricts logins by sAMAccountName", async () => {
+    const userfilter = "(&({{.UserAttr}}={{.Username}})(!(sn=dora)))";
+    const core = await withLdap({
+      ...ADMIN,
+      upndomain: "example.org",
+      enable_samaccountname_login: true,
+      userfilter,
+    });
+    assert.equal((await login(core, "dora17", "dora-pw")).status, 400);
+  });
+
   test("names here differ by case where the mount wants it", async () => {
     const core = await withLdap({ case_sensitive_names: true, username_as_alias: true });
     await core.post("auth/ldap/groups/Ops", { policies: "ops-as-written" });
