@@ -19,22 +19,24 @@ export async function checkLdapAliases(
       const lost = aliases.find((one) => one.mountAccessor === entry.accessor && !matchesLogin(one, config));
       if (!lost) continue;
       report.obstacle(
-        `logins at ${core.namespacePath}${entry.path} would not match aliases such as ${lost.name}, so users would lose their entities and those entities' restrictions: on the old server, set binddn or discoverdn and turn off username_as_alias, or delete such aliases if they are unused. Then import again`,
+        `logins at ${core.namespacePath}${entry.path} may not match aliases such as ${lost.name}, so users could lose their entities and those entities' restrictions: on the old server, set binddn and bindpass and turn off username_as_alias, or delete such aliases if they are unused. Then import again`,
       );
       break;
     }
   }
 }
 
-/** Coffer searches for the user, and names the alias by the entry's `userattr`. */
+/** The Bind DN finds the user, and the entry's `userattr` names the alias. */
 function usesAttribute(config: StoredJson): boolean {
-  return !config.username_as_alias && Boolean(config.discoverdn || (config.binddn && config.bindpass));
+  return !config.username_as_alias && Boolean(config.binddn && config.bindpass);
 }
 
 /** Otherwise, Coffer names it by the login name, or by the DN or principal of the bind. */
 function matchesLogin({ name, metadata }: Alias, config: StoredJson): boolean {
   const normalized = (text: string): string => text.trim().toLowerCase();
   if (config.username_as_alias) return normalized(name) === normalized(metadata?.name ?? name);
+  // Vault reads `userattr` as the user. An anonymous search may not return it, and Coffer then uses the DN.
+  if (config.discoverdn) return false;
   return normalized(name).endsWith(
     normalized(config.upndomain ? `@${config.upndomain}` : `,${config.userdn}`),
   );

@@ -16,6 +16,7 @@ for (const [title, stops, alias, config] of [
   ["a common name with upndomain", true, "Ada Lovelace", { upndomain: "example.org" }],
   ["a principal with upndomain", false, "ada@example.org", { upndomain: "example.org" }],
   ["a common name with a search", false, "Ada Lovelace", SEARCH],
+  ["a common name with an anonymous search", true, "Ada Lovelace", { discoverdn: true }],
   ["a common name with username_as_alias", true, "ada lovelace", { ...SEARCH, username_as_alias: true }],
   ["a username with username_as_alias", false, "Ada", { username_as_alias: true }],
 ] satisfies [string, boolean, string, object][])
