@@ -136,6 +136,16 @@ function isSearched(config: VaultRecord): boolean {
   return Boolean(config.discoverdn || (config.binddn && config.bindpass));
 }
 
+/** Recent versions of Vault give all of a user's login names one entity, and Coffer gives each its own. */
+function hasSeveralLoginNames(config: VaultRecord): boolean {
+  if (!config.username_as_alias || !isSearched(config)) return false;
+  const names = String(config.userfilter ?? "").match(/\.Username\b/g) ?? [];
+  return names.length > 1 || Boolean(config.upndomain && config.enable_samaccountname_login);
+}
+
+const SEVERAL_NAMES =
+  "with username_as_alias, each of a user's login names would get its own entity; allow only one name in userfilter, and turn off enable_samaccountname_login";
+
 const vaultImport: VaultImport = {
   async fill(mount) {
     const config = mount.data.json("config");
@@ -144,6 +154,7 @@ const vaultImport: VaultImport = {
       await mount.write("config", { ...directory, ...rotationOfVault(config), ...tokenParameters(config) });
       const difference = groupSearchDifference(config);
       if (difference) mount.stop("config", difference);
+      if (hasSeveralLoginNames(directory)) mount.stop("config", SEVERAL_NAMES);
       if (directory.upndomain && directory.enable_samaccountname_login && !isSearched(directory))
         mount.left("logins by sAMAccountName", "Coffer needs a search for them: set binddn and bindpass");
     }

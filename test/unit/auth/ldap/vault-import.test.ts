@@ -43,3 +43,13 @@ test("the plan lists logins by sAMAccountName without a Bind DN", async () => {
   const config = { ...CONFIG, upndomain: "example.org", EnableSamaccountnameLogin: true };
   assert.deepEqual((await imported(ldapEngine, { config })).left, ["logins by sAMAccountName"]);
 });
+
+for (const [stops, settings] of [
+  [true, { userfilter: "(|(uid={{.Username}})(mail={{.Username}}))" }],
+  [true, { upndomain: "example.org", EnableSamaccountnameLogin: true }],
+  [false, { userfilter: "(uid={{.Username}})" }],
+] satisfies [boolean, object][])
+  test(`username_as_alias with ${JSON.stringify(settings)} ${stops ? "stops" : "does not stop"} the import`, async () => {
+    const config = { ...CONFIG, discoverdn: true, username_as_alias: true, ...settings };
+    assert.deepEqual((await imported(ldapEngine, { config })).stopped, stops ? ["config"] : []);
+  });
