@@ -119,6 +119,8 @@ async function renewLogin(ldap: Ldap, internal: JsonObject, call: ReadCall): Pro
   return grant;
 }
 
+const GROUP_ATTRIBUTES = ["memberOf", "sAMAccountName", "displayName", "description", "name", "ou", "uid"];
+
 /** Why Coffer may find other groups than the old server. Groups can grant and deny, so no guess is safe. */
 function groupSearchDifference(config: VaultRecord): string | undefined {
   if (!config.groupdn || config.use_token_groups) return undefined;
@@ -129,6 +131,9 @@ function groupSearchDifference(config: VaultRecord): string | undefined {
   // It affects only the names that are taken from DNs.
   if (config.use_pre111_group_cn_behavior && config.groupattr !== "cn")
     return "Coffer names a group by the common name in its DN, even after a lowercase cn=; set use_pre111_group_cn_behavior=false";
+  const attribute = GROUP_ATTRIBUTES.find((one) => one.toLowerCase() === config.groupattr?.toLowerCase());
+  if (attribute && attribute !== config.groupattr)
+    return `Vault ignores a groupattr with the wrong case, and Coffer does not; set groupattr=cn to keep the current groups, or groupattr=${attribute}`;
   return undefined;
 }
 

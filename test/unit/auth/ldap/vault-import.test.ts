@@ -31,6 +31,8 @@ for (const [isCaseSensitive, status] of [
 for (const [stops, settings] of [
   [true, { dereference_aliases: "always" }],
   [false, { dereference_aliases: "never" }],
+  [true, { groupattr: "memberof" }],
+  [false, { groupattr: "memberOf" }],
   [true, { use_pre111_group_cn_behavior: true, groupattr: "memberOf" }],
   [false, { use_pre111_group_cn_behavior: true, groupattr: "cn" }],
 ] satisfies [boolean, object][])
