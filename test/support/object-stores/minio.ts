@@ -33,7 +33,8 @@ export async function startMinio(): Promise<KeyValueServer> {
       MINIO_KMS_SECRET_KEY: `backups:${Buffer.alloc(32, 7).toString("base64")}`,
       MINIO_UPDATE: "off",
     },
-    ready: "/minio/health/live",
+    // The liveness probe succeeds before MinIO accepts S3 requests.
+    ready: "/minio/health/cluster",
   });
 }
 
