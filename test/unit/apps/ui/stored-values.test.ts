@@ -8,6 +8,7 @@ import {
   changedFields,
   droppedSecrets,
   namesAclPolicies,
+  omittedSecrets,
   rebased,
   storedIn,
   type Typed,
@@ -191,4 +192,19 @@ test("a removed secret that the server kept is reported", () => {
   const fields = [field("secret_key", "string"), field("region", "string")];
   const input = form(fields, { secret_key_set: true, region: "us-east-1" }, { secret_key: "", region: "" });
   assert.deepEqual(unclearedFields(input, { secret_key_set: true, region: "" }), [fields[0]]);
+});
+
+test("an unchanged save resends the fields that a plugin declares by reference", () => {
+  const content = { "application/json": { schema: { $ref: "#/components/schemas/Group" } } };
+  const [path] = pathsIn({
+    paths: { "/groups/{name}": { post: { requestBody: { content } } } },
+    components: { schemas: { Group: { properties: { policies: { type: "array" } } } } },
+  });
+  const stored = { policies: ["app"] };
+  assert.deepEqual(bodyOf(form([...(path?.fields ?? [])], stored)), stored);
+});
+
+test("a plugin's secret that saving omits is reported", () => {
+  const fields = [field("token", "string", { isSensitive: true, isExternal: true })];
+  assert.deepEqual(omittedSecrets(form(fields, {})), fields);
 });

@@ -165,6 +165,14 @@ export function secretsAtRisk(input: Sent): readonly ApiField[] {
   return input.fields.filter(({ name, hasKeepFlag }) => input.typed[name] === KEPT && !hasKeepFlag);
 }
 
+/** Secrets that an external plugin may delete, because saving omits them. */
+export function omittedSecrets({ fields, typed, stored }: Sent): readonly ApiField[] {
+  return fields.filter(
+    ({ name, isExternal, isSensitive }) =>
+      stored && isExternal && (typed[name] === KEPT || (isSensitive && !typed[name])),
+  );
+}
+
 function sentValue({ name, type, isDuration }: ApiField, value: string): unknown {
   if (type === "boolean") return value === "true";
   if (type === "array") return STATEMENTS.test(name) && value.trim() !== "" ? [value.trim()] : linesOf(value);

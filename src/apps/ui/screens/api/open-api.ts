@@ -18,13 +18,14 @@ export interface ApiPath {
 }
 
 export function pathsIn(document: JsonObject): readonly ApiPath[] {
+  const schemas = objectOf(objectOf(document.components).schemas);
   return Object.entries(objectOf(document.paths)).map(([template, item]) => ({
-    ...pathOf(template.slice(1), objectOf(item)),
+    ...pathOf(template.slice(1), objectOf(item), schemas),
     isOutdated: !document["x-coffer-partialUpdates"],
   }));
 }
 
-function pathOf(template: string, item: JsonObject): ApiPath {
+function pathOf(template: string, item: JsonObject, schemas: JsonObject): ApiPath {
   const [get, post, patch] = [item.get, item.post, item.patch].map((one) =>
     isObject(one) ? one : undefined,
   );
@@ -42,14 +43,16 @@ function pathOf(template: string, item: JsonObject): ApiPath {
     list: flag ? textOf(get?.summary) : undefined,
     write: write && textOf(write.summary),
     delete: isObject(item.delete) ? textOf(item.delete.summary) : undefined,
-    fields: fieldsOf(write ?? {}),
+    fields: fieldsOf(write ?? {}, schemas),
     parameters: Object.fromEntries(parameters),
   };
 }
 
-function fieldsOf(operation: JsonObject): readonly ApiField[] {
+function fieldsOf(operation: JsonObject, schemas: JsonObject): readonly ApiField[] {
   const [content] = Object.values(objectOf(objectOf(operation.requestBody).content));
-  const { properties } = objectOf(objectOf(content).schema);
+  const schema = objectOf(objectOf(content).schema);
+  // External plugins refer to their schemas by name.
+  const { properties } = objectOf(schemas[textOf(schema.$ref).replace(/.*\//, "")] ?? schema);
   const all = objectOf(properties);
   const { except } = objectOf(operation["x-coffer-keepsOmitted"]);
   const fields = Object.entries(all).map(([name, value]): ApiField => {
@@ -66,6 +69,7 @@ function fieldsOf(operation: JsonObject): readonly ApiField[] {
       byDefault: field.default,
       hasKeepFlag: `${name}_set` in all,
       isKept: Array.isArray(except) && !except.includes(name),
+      isExternal: schema.$ref !== undefined,
       splitsItems: field["x-coffer-splitsItems"] === true,
       ...(objectOf(all[oldName]).description === `Deprecated alias of ${name}.` && { oldName }),
     };
@@ -104,6 +108,8 @@ export interface ApiField {
   readonly hasKeepFlag: boolean;
   /** A write that omits this field keeps its stored value. */
   readonly isKept?: boolean;
+  /** Declared by an external plugin, which does not say what a write keeps. */
+  readonly isExternal?: boolean;
   /** The server splits the items of this list at commas. In other lists, a comma is data. */
   readonly splitsItems?: boolean;
   /** The deprecated alias of a `token_*` field. */

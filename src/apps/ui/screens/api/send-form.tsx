@@ -38,6 +38,7 @@ import {
   fieldNamedBy,
   type Sent as Input,
   InputError,
+  omittedSecrets,
   readOf,
   rebased,
   secretsAtRisk,
@@ -208,6 +209,7 @@ async function confirmLoss(
   for (const [secrets, question, action] of [
     [droppedSecrets(input), t.dropSecretQuestion, t.remove],
     [secretsAtRisk(input), t.movedSecretQuestion, t.save],
+    [omittedSecrets(input), t.omittedSecretQuestion, t.save],
   ] as const) {
     const names = secrets.map(({ name }) => labelOf({ name, type })).join(", ");
     if (names !== "" && !(await confirmed(fill(question, { names }), action))) return false;
