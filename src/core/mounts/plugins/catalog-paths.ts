@@ -3,7 +3,7 @@ import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import type { Response } from "#sdk/logical/response.ts";
+import { namesSet, type Response } from "#sdk/logical/response.ts";
 import type { EngineNames } from "../../model/engine-catalog.ts";
 import {
   type SystemReadCall,
@@ -15,7 +15,14 @@ import {
 import type { MountEntry } from "../../state/mount-entry.ts";
 import type { RegisteredPlugin } from "../../state/plugin-registration.ts";
 import type { PluginRegistry } from "./plugin-registry.ts";
-import { PLUGIN_TYPES, pluginType, pluginVersion, REGISTRATION, registrationOf } from "./registration.ts";
+import {
+  PLUGIN_TYPES,
+  pluginType,
+  pluginVersion,
+  REGISTRATION,
+  registrationOf,
+  withStoredEnv,
+} from "./registration.ts";
 
 /** The version that responses show for every built-in plugin, in Vault's format. */
 export const BUILTIN_VERSION = "v1.21.0+builtin.vault";
@@ -51,7 +58,8 @@ export function pluginCatalogPaths(
     const requestedVersion = isOwn ? "" : pluginVersion(version);
     for (const type of types) {
       const registered = registry.find({ type, name, version: requestedVersion });
-      if (registered) return { data: describe(registered) };
+      if (registered)
+        return { data: describe(registered), secretsSet: namesSet({ env: registered.env.length }) };
       const own = isOwn && builtIn.some((plugin) => plugin.name === name && plugin.type === type);
       if (own) return { data: describeBuiltIn(name) };
     }
@@ -98,7 +106,9 @@ function registrationWrites(registry: PluginRegistry) {
   return {
     update: systemWrites(async (call: WriteCall) => {
       requireRoot(call);
-      await registry.add(call.transaction, registrationOf(call.fields));
+      const given = registrationOf(call.fields);
+      const keepsEnv = call.fields.env_set === true && call.fields.env === undefined;
+      await registry.add(call.transaction, keepsEnv ? withStoredEnv(given, registry.find(given)) : given);
       return undefined;
     }),
     // Like Vault, removing an unknown plugin succeeds.

@@ -2,6 +2,7 @@
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { keepFlag } from "#sdk/logical/fields/keep-flag.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { PluginType, RegisteredPlugin } from "../../state/plugin-registration.ts";
 
@@ -16,6 +17,7 @@ export const REGISTRATION = {
   command: text("Name of the file in the plugin directory."),
   args: textList("Arguments to pass to the plugin."),
   env: textList("Environment variables for the plugin, as NAME=value. Never returned."),
+  env_set: keepFlag("env"),
   oci_image: text("Not supported: plugins do not run in containers."),
   runtime: text("Not supported: plugins do not run in containers."),
   oci: boolean("Not supported: plugins do not run in containers."),
@@ -43,6 +45,13 @@ export function registrationOf(given: RegistrationFields): RegisteredPlugin {
     env,
     sha256: sha256.toLowerCase(),
   };
+}
+
+/** The environment may hold secrets, so another program does not inherit it. @throws VaultError */
+export function withStoredEnv(plugin: RegisteredPlugin, stored?: RegisteredPlugin): RegisteredPlugin {
+  if (stored?.command !== plugin.command)
+    throwInvalid("env is missing: it is kept only for the same plugin version and command");
+  return { ...plugin, env: stored.env };
 }
 
 /** Older clients append the arguments to the command. */

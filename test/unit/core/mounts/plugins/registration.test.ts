@@ -131,3 +131,18 @@ for (const [body, error] of [
     assert.match(errors[0] ?? "", error);
   });
 }
+
+const PLUGIN = "sys/plugins/catalog/secret/a";
+
+test("env_set keeps the stored environment", async () => {
+  const core = await aServer();
+  await core.post(PLUGIN, { ...program, env: ["PASSWORD=secret"] });
+  assert.equal((await core.post(PLUGIN, { ...program, env_set: true })).status, 204);
+  assert.deepEqual((await core.get(PLUGIN)).body.secrets_set, ["env"]);
+});
+
+test("another command does not inherit the stored environment", async () => {
+  const core = await aServer();
+  await core.post(PLUGIN, { ...program, env: ["PASSWORD=secret"] });
+  assert.equal((await core.post(PLUGIN, { sha256, command: "other", env_set: true })).status, 400);
+});
