@@ -15,6 +15,7 @@ import {
   typedOf,
   unclearedFields,
 } from "#apps/ui/screens/api/field-values.ts";
+import { itemOf } from "#apps/ui/screens/api/match.ts";
 import { type ApiField, pathsIn } from "#apps/ui/screens/api/open-api.ts";
 import { awsLoginEngine } from "#auth/aws/aws-login-engine.ts";
 import { githubEngine } from "#auth/github/github-engine.ts";
@@ -207,4 +208,9 @@ test("an unchanged save resends the fields that a plugin declares by reference",
 test("a plugin's secret that saving omits is reported", () => {
   const fields = [field("token", "string", { isSensitive: true, isExternal: true })];
   assert.deepEqual(omittedSecrets(form(fields, {})), fields);
+});
+
+test("a plugin's list finds the path that creates its items", () => {
+  const paths = pathsIn({ paths: { "/groups/": {}, "/groups/{name}": {} } });
+  assert.equal(itemOf(paths, paths[0]?.template ?? "")?.template, "groups/{name}");
 });

@@ -19,8 +19,12 @@ export interface ApiPath {
 
 export function pathsIn(document: JsonObject): readonly ApiPath[] {
   const schemas = objectOf(objectOf(document.components).schemas);
-  return Object.entries(objectOf(document.paths)).map(([template, item]) => ({
-    ...pathOf(template.slice(1), objectOf(item), schemas),
+  const paths = objectOf(document.paths);
+  // The list paths of external plugins end with a slash.
+  const plain = (template: string): string =>
+    template.slice(0, -1) in paths ? template : template.replace(/\/$/, "");
+  return Object.entries(paths).map(([template, item]) => ({
+    ...pathOf(plain(template).slice(1), objectOf(item), schemas),
     isOutdated: !document["x-coffer-partialUpdates"],
   }));
 }
