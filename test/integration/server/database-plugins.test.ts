@@ -90,3 +90,12 @@ test("a database that nobody has registered is refused", async () => {
   const { errors } = (await write("database/config/x", { plugin_name: "nobodys-db" })).expect(400).json;
   assert.match(errors[0], /there is no such plugin/);
 });
+
+test("a plugin's stored secret is not sent to a new server", async () => {
+  const path = "database/config/moved";
+  const unverified = { password: "p", verify_connection: false };
+  (await write(path, { ...CONFIG, ...unverified, url: "http://old.invalid" })).expect(204);
+  const moved = { ...unverified, url: "http://new.invalid" };
+  assert.match((await write(path, moved)).expect(400).json.errors[0], /^api_token is missing: a new server/);
+  (await write(path, { ...CONFIG, ...moved })).expect(204);
+});

@@ -13,6 +13,7 @@ import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
+import { jsonOf } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { namesSet, type Response } from "#sdk/logical/response.ts";
 import { accountName } from "../accounts/account.ts";
@@ -244,7 +245,7 @@ function changed({ context }: DatabaseMount, call: ReadCall<ConfigFields>): Conn
 
 /** Stored passwords, of the connection or its static roles, are never sent to a new server. */
 function requireOwnServers(
-  { credentials, fields }: ReadCall<ConfigFields>,
+  { credentials, fields, request }: ReadCall<ConfigFields>,
   place: Pick<ConnectionRecord, "plugin" | "details">,
   before: ConnectionRecord | undefined,
 ): void {
@@ -253,6 +254,14 @@ function requireOwnServers(
   const isKept = fields.password === undefined && stored.some((password) => password !== "");
   if (before && (isKept || isSelfManaged(before)))
     requireKnownServers({ secret: "password", before: serversOf(before), after });
+  if (!before || PLUGIN_NAMES.includes(place.plugin)) return;
+  // An external plugin may send any of its secret settings to the server.
+  for (const [secret, value] of Object.entries(before.details)) {
+    if (!isSecretDetail(secret) || typeof value !== "string" || value === "") continue;
+    const given = request.parameters.get(secret);
+    if (given === undefined || jsonOf(given) === null)
+      requireKnownServers({ secret, before: serversOf(before), after });
+  }
 }
 
 function requireRotatable(plugin: string, sent: FieldValues<ConfigFields>): void {
