@@ -29,7 +29,6 @@ import {
   removeIdentityKeys,
 } from "./content/imported-signatures.ts";
 import { importTokens } from "./content/imported-tokens.ts";
-import { checkLdapAliases } from "./content/ldap-aliases.ts";
 import { checkLoginRestrictions } from "./content/login-restrictions.ts";
 import { checkMovedMounts } from "./content/moved-mounts.ts";
 import { checkPolicyNames, ownPolicies } from "./content/policy-names.ts";
@@ -38,6 +37,7 @@ import { checkPolicyTemplates } from "./content/policy-templates.ts";
 import { checkSharedCredentials } from "./content/shared-credentials.ts";
 import { checkSystemData } from "./content/unknown-data.ts";
 import { EVERY_MOUNT, type ImportChoice } from "./import-choice.ts";
+import { type OldServer, oldServerOf } from "./reader/server-version.ts";
 
 /** Mounts with their paths on both servers, by the path of their namespace. */
 type MountsByNamespace = ReadonlyMap<string, readonly CopiedMount[]>;
@@ -50,7 +50,8 @@ export async function importVault(root: ImportPart, choice: ImportChoice): Promi
     report.warning(
       "without -since, this import restores the imported mounts, tokens, leases and other items that this cluster has deleted or revoked",
     );
-  const copied = new Map([["", await importMounts(root, choice)]]);
+  const server = await oldServerOf(vault);
+  const copied = new Map([["", await importMounts(root, server, choice)]]);
   if (!isWhole) return await finishChosen(root, copied.get("") ?? [], choice);
   const imported: ImportedNamespace[] = [{ part: root, copied: copied.get("") ?? [] }];
   await importCallers(root, copied.get("") ?? [], []);
@@ -60,7 +61,7 @@ export async function importVault(root: ImportPart, choice: ImportChoice): Promi
       vault: vault.below(folderOf(namespace)),
       report: root.report.in(namespace),
     };
-    const mounts = await importMounts(part, EVERY_MOUNT, namespace);
+    const mounts = await importMounts(part, server, EVERY_MOUNT, namespace);
     const above = imported
       .map((one) => one.part)
       .filter((one) => namespace.path.startsWith(one.core.namespacePath));
@@ -75,6 +76,7 @@ export async function importVault(root: ImportPart, choice: ImportChoice): Promi
 
 async function importMounts(
   part: ImportPart,
+  server: OldServer,
   choice: ImportChoice,
   namespace?: NamespaceRecord,
 ): Promise<CopiedMount[]> {
@@ -91,7 +93,7 @@ async function importMounts(
   if (isWhole) await importPlugins(part);
   if (isWhole) await listWorkflows(part);
   if (isWhole) await listTaintedMounts(part);
-  for (const one of copied) await fillMount(part, one, former);
+  for (const one of copied) await fillMount({ ...part, server }, one, former);
   return copied;
 }
 
@@ -125,7 +127,6 @@ async function importCallers(
     await importIdentityTokens(common, identity.prefix);
     await removeIdentityKeys(common, identity.prefix);
     await checkExternalGroups({ ...common, prefix: identity.prefix });
-    await checkLdapAliases({ ...common, prefix: identity.prefix }, copied);
     await checkPolicyTemplates({ ...common, prefix: identity.prefix });
   }
   const cubbyhole = builtIn("cubbyhole");

@@ -15,6 +15,7 @@ type Records = Readonly<Record<string, VaultRecord>>;
 export async function imported(
   engine: AnyEngine,
   records: Records,
+  { serverVersion = "vault-2.0.1", servers = [] as string[] } = {},
 ): Promise<{
   core: TestCore;
   left: string[];
@@ -32,13 +33,17 @@ export async function imported(
   const open = { ...engine, paths: [...engine.paths, changePath] };
   const core = await aCore({
     engines: [open],
-    mounts: [{ path: folder, type: engine.type }],
-    egress: () => connectOnlyTo([]),
+    mounts: [
+      { path: "identity/", type: "identity" },
+      { path: folder, type: engine.type },
+    ],
+    egress: () => connectOnlyTo(servers),
   });
   const left: string[] = [];
   const stopped: string[] = [];
   const mount = {
     data: dataOf(records),
+    serverVersion,
     async write(path: string, parameters: Record<string, unknown>) {
       const { status, errors } = await core.post(folder + path, parameters);
       assert.ok(status < 300, `${path}: ${errors.join()}`);

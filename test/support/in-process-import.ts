@@ -61,9 +61,8 @@ function bucket(type: string, content: Uint8Array): Uint8Array {
 }
 
 /** Its name and the name of its alias are its ID. */
-export function anEntity(id: string, accessor: string, { isDisabled = false, loginName = "" } = {}): Entries {
-  const metadata = loginName ? message([6, message([1, "name"], [2, loginName])]) : message();
-  const alias = concatBytes(message([1, `alias-${id}`], [4, accessor], [7, id]), metadata);
+export function anEntity(id: string, accessor: string, { isDisabled = false } = {}): Entries {
+  const alias = message([1, `alias-${id}`], [4, accessor], [7, id]);
   const disabled = new BinaryWriter().tag(11, WireType.Varint).bool(isDisabled).finish();
   const entity = concatBytes(message([1, alias], [2, id], [3, id]), disabled);
   return { [`logical/id/packer/${id}`]: bucket("identity.Entity", entity) };

@@ -25,21 +25,27 @@ import {
   withTokenFields,
 } from "#sdk/framework/token-settings.ts";
 import type { Egress } from "#sdk/logical/egress.ts";
-import { ignored } from "#sdk/logical/fields/scalars.ts";
+import { ignored, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
+import { loginRulesOf } from "./login-compatibility.ts";
 
 export interface Config {
   directory: DirectorySettings;
   token: RoleTokenSettings;
   /** When the password of `binddn` changes automatically. */
   rotation: RotationSchedule;
+  /** The server whose login rules apply. Absent: Coffer's own. */
+  loginCompatibility?: string;
 }
 
-const configRecord = jsonRecord<Config>("ldap-config", 1, {
+const configRecord = jsonRecord<Config>("ldap-config", 2, {
+  oldest: 1,
+  // Earlier releases would give users new entities, without the restrictions of their own.
+  versionOf: ({ loginCompatibility }) => (loginCompatibility ? 2 : 1),
   defaults: { directory: DIRECTORY_DEFAULTS, token: DEFAULT_ROLE_TOKEN_SETTINGS, rotation: NO_ROTATION },
 });
 const CONFIG = "config";
@@ -66,6 +72,9 @@ function writeConfig(cachedStorage: StorageView, config: Config): void {
 
 const configFields = {
   ...DIRECTORY_FIELDS,
+  login_compatibility: text(
+    "Find users, entity aliases and groups as this server does, such as vault-1.20.2. Set by coffer import.",
+  ),
   rotation_policy: ignored("Vault Enterprise only"),
   ...ROTATION_FIELDS,
   ...TOKEN_FIELDS,
@@ -83,7 +92,12 @@ export const configPath = definePath<Ldap>()(configFields, {
 });
 
 function showConfig(_ldap: Ldap, { cachedStorage }: ReadCall): Response {
-  const { directory, token, rotation } = readConfig(cachedStorage) ?? {
+  const {
+    directory,
+    token,
+    rotation,
+    loginCompatibility = "",
+  }: Config = readConfig(cachedStorage) ?? {
     directory: DIRECTORY_DEFAULTS,
     token: DEFAULT_ROLE_TOKEN_SETTINGS,
     rotation: NO_ROTATION,
@@ -95,6 +109,7 @@ function showConfig(_ldap: Ldap, { cachedStorage }: ReadCall): Response {
     data: {
       ...describeDirectory(directory),
       userattr,
+      ...(loginCompatibility && { login_compatibility: loginCompatibility }),
       rotation_period: 0,
       ...describeRotation(rotation),
       ...describeTokenSettings(token),
@@ -102,28 +117,31 @@ function showConfig(_ldap: Ldap, { cachedStorage }: ReadCall): Response {
   };
 }
 
-function saveConfig(_ldap: Ldap, call: WriteCall<typeof configFields>): undefined {
+function saveConfig(ldap: Ldap, call: WriteCall<typeof configFields>): undefined {
   const { cachedStorage, fields, warn } = call;
   const before = readConfig(cachedStorage);
   const directory = withDirectoryFields(before?.directory ?? DIRECTORY_DEFAULTS, fields, ["openldap", "ad"]);
   if (directory.dereference_aliases !== "never")
     warn("dereference_aliases: alias entries are not followed yet");
+  const loginCompatibility = fields.login_compatibility ?? before?.loginCompatibility;
+  if (fields.login_compatibility) {
+    loginRulesOf(fields.login_compatibility);
+    ldap.requireUpgraded?.();
+  }
+  if (before && (before.loginCompatibility ?? "") !== (loginCompatibility ?? ""))
+    warn("login_compatibility changed: users whose entity alias changes will get new entities");
   const token = withTokenFields(before?.token ?? DEFAULT_ROLE_TOKEN_SETTINGS, fields);
-  const config = { directory, token, rotation: withRotationFields(before?.rotation ?? NO_ROTATION, fields) };
+  const rotation = withRotationFields(before?.rotation ?? NO_ROTATION, fields);
+  const config = { directory, token, rotation, ...(loginCompatibility && { loginCompatibility }) };
   writeConfig(cachedStorage, config);
   keepBindPassword(call, config, fields.bindpass);
-}
-
-export interface FoundUser {
-  /** For the alias of the user's entity. */
-  readonly alias: string;
-  readonly groups: readonly string[];
 }
 
 export interface Ldap {
   readonly egress: Egress;
   readonly makePassword: MountContext["makePassword"];
   readonly logger: Logger;
+  readonly requireUpgraded: MountContext["requireUpgraded"];
   /** Caches directory lookups across the attempts of one request. */
   readonly asked: OncePerRequest;
 }

@@ -1,20 +1,9 @@
-// Verifies a password against the directory, and finds the user's groups.
-import {
-  comparable,
-  escapeNameValue,
-  fillFilter,
-  groupNameOf,
-  sidText,
-} from "#sdk/framework/directory/names.ts";
-import {
-  bindAccount,
-  nameOfPrincipal,
-  type SearchedDirectory,
-  withSomeServer,
-} from "#sdk/framework/directory/server.ts";
-import type { DirectorySettings } from "#sdk/framework/directory/settings.ts";
-import { type Directory, type DirectoryEntry, type Egress, EgressError } from "#sdk/logical/egress.ts";
-import type { FoundUser } from "./config.ts";
+// Verifies a password against the directory, and identifies the user.
+import { comparable, escapeNameValue, fillFilter, groupNameOf } from "#sdk/framework/directory/names.ts";
+import { bindAccount, nameOfPrincipal, type SearchedDirectory } from "#sdk/framework/directory/server.ts";
+import type { Directory, DirectoryEntry } from "#sdk/logical/egress.ts";
+import type { AuthGrant } from "#sdk/logical/grants.ts";
+import { groupsOf } from "./directory-groups.ts";
 
 export interface Credentials {
   /** Normalized. */
@@ -24,40 +13,60 @@ export interface Credentials {
   readonly password: string;
 }
 
-/** `undefined`: name or password is wrong. @throws EgressError if no server responds */
-export function findUser(
-  egress: Egress,
-  config: SearchedDirectory,
-  credentials: Credentials,
-): Promise<FoundUser | undefined> {
-  return withSomeServer(egress, config, (directory) => authenticate(directory, config, credentials));
+export interface FoundUser {
+  readonly alias: AuthGrant["alias"];
+  /** The name of the record below `users/`. */
+  readonly name: string;
+  readonly groups: readonly string[];
 }
 
-async function authenticate(
+/** `undefined`: name or password is wrong. */
+export async function authenticate(
   directory: Directory,
   config: SearchedDirectory,
   { username, written, password }: Credentials,
 ): Promise<FoundUser | undefined> {
+  const { userdn, upndomain } = config;
+  const bound = await bindUser(directory, config, username, password);
+  if (!bound) return undefined;
+  const { bindName, entry, values } = bound;
+  const dn = entry || upndomain === "" ? bindName : await nameOfPrincipal(directory, config, bindName);
+  // The whole domain can bind, and groups cannot be found without the entry.
+  if (dn === "" && userdn !== "") return undefined;
+  const name = config.username_as_alias ? username : (values[0] ?? bindName);
+  const alias = { name, metadata: { name: username } };
+  // The directory's spelling of the name is authoritative.
+  const own = values.find((value) => comparable(value, false) === comparable(username, false)) ?? written;
+  const search = { dn, username: own, isExactCase: false, nameOf: groupNameOf };
+  return { alias, name: username, groups: await groupsOf(directory, config, search) };
+}
+
+export interface BoundUser {
+  readonly bindName: string;
+  /** `undefined`: the user bound without a search. */
+  readonly entry: DirectoryEntry | undefined;
+  /** The entry's `userattr` values. */
+  readonly values: readonly string[];
+}
+
+/** Binds as the user, and then as the Bind DN if there is one. `undefined`: name or password is wrong. */
+export async function bindUser(
+  directory: Directory,
+  config: SearchedDirectory,
+  username: string,
+  password: string,
+): Promise<BoundUser | undefined> {
   const { userattr, userdn, upndomain } = config;
   const hasAccount = config.binddn !== "" && config.bindPasswords.some((one) => one !== "");
   const isSearched = config.discoverdn || hasAccount;
-  const principal = `${username}@${upndomain}`;
   const direct = `${userattr}=${escapeNameValue(username)},${userdn}`;
   const entry = isSearched ? await searchUser(directory, config, username) : undefined;
-  const bindName = entry?.dn ?? (upndomain !== "" && !isSearched ? principal : direct);
+  const bindName = entry?.dn ?? (upndomain !== "" && !isSearched ? `${username}@${upndomain}` : direct);
   // An unknown user causes a bind too, so that the response takes as long.
   const isRight = await directory.bind(bindName, password);
   if (!isRight || (isSearched && !entry)) return undefined;
   if (hasAccount) await bindAccount(directory, config);
-  const dn = isSearched || upndomain === "" ? bindName : await nameOfPrincipal(directory, config, principal);
-  // The whole domain can bind, and groups cannot be found without the entry.
-  if (dn === "" && userdn !== "") return undefined;
-  const values = entry?.attributes.get(userattr.toLowerCase()) ?? [];
-  const alias = config.username_as_alias ? username : (values[0] ?? bindName);
-  // The directory's spelling of the name is authoritative.
-  const own = values.find((value) => comparable(value, false) === comparable(username, false)) ?? written;
-  if (config.anonymous_group_search) await directory.bind("", "");
-  return { alias, groups: await groupsOf(directory, config, { dn, username: own }) };
+  return { bindName, entry, values: entry?.attributes.get(userattr.toLowerCase()) ?? [] };
 }
 
 /** Finds the single matching entry. */
@@ -79,44 +88,4 @@ async function searchUser(
       : usual;
   const entries = await directory.search(userdn, { filter, attributes: [userattr], pageSize });
   return entries.length === 1 ? entries[0] : undefined;
-}
-
-async function groupsOf(
-  directory: Directory,
-  config: DirectorySettings,
-  { dn, username }: { dn: string; username: string },
-): Promise<string[]> {
-  const { groupdn, groupattr, groupfilter, max_page_size: pageSize } = config;
-  if (config.use_token_groups) return await tokenGroupsOf(directory, dn);
-  if (groupdn === "" || groupfilter === "") return [];
-  const filter = fillFilter(groupfilter, { UserDN: dn, Username: username });
-  const entries = await directory.search(groupdn, { filter, attributes: [groupattr], pageSize });
-  const names = entries.flatMap((entry) => {
-    const values = entry.attributes.get(groupattr.toLowerCase()) ?? [];
-    return values.length > 0 ? values : [entry.dn];
-  });
-  return [...new Set(names.map(groupNameOf))];
-}
-
-const TOKEN_GROUPS = "tokenGroups";
-const ANYTHING = "(objectClass=*)";
-
-/** Active Directory computes this list of a user's groups, including nested ones. */
-async function tokenGroupsOf(directory: Directory, dn: string): Promise<string[]> {
-  const entry = { scope: "entry", filter: ANYTHING, pageSize: 0 } as const;
-  const search = { ...entry, attributes: [TOKEN_GROUPS], binary: [TOKEN_GROUPS] };
-  const [user] = await directory.search(dn, search);
-  const ids = (user?.attributes.get(TOKEN_GROUPS.toLowerCase()) ?? []).flatMap((hex) => sidText(hex) ?? []);
-  const found = ids.map(async (id) => {
-    try {
-      const [group] = await directory.search(`<SID=${id}>`, { ...entry, attributes: ["1.1"] });
-      return group?.dn;
-    } catch (error) {
-      // Groups of other domains cannot be looked up here.
-      if (error instanceof EgressError && error.failure === "unusable answer") return undefined;
-      throw error;
-    }
-  });
-  const names = (await Promise.all(found)).filter((name) => name !== undefined);
-  return [...new Set(names.map(groupNameOf))];
 }

@@ -4,16 +4,19 @@ import { utf8Text } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { bindCredential, bindPasswords, rotateBindPath } from "#sdk/framework/directory/bind-password.ts";
+import { type SearchedDirectory, withSomeServer } from "#sdk/framework/directory/server.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { requireSamePolicies, settingsAt } from "#sdk/framework/token-settings.ts";
-import { EgressError } from "#sdk/logical/egress.ts";
+import { type Egress, EgressError } from "#sdk/logical/egress.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { secret, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import { authenticateCompatibly } from "./compatible-user.ts";
 import { configPath, type Ldap, nameAsWritten, nameIn, readConfig } from "./config.ts";
-import { type Credentials, findUser } from "./directory-user.ts";
+import { authenticate, type Credentials, type FoundUser } from "./directory-user.ts";
+import { loginRulesOf } from "./login-compatibility.ts";
 import { grantedLogins, policiesOf, policyPaths } from "./policy-paths.ts";
 import { vaultImport } from "./vault-import.ts";
 
@@ -68,25 +71,40 @@ async function grantFor(ldap: Ldap, call: ReadCall, credentials: Credentials): P
   const directory = {
     ...config.directory,
     bindPasswords: bindPasswords(call.credentials, config.directory),
+    loginCompatibility: config.loginCompatibility,
   };
   const ask = () => findUser(ldap.egress, directory, credentials);
   const user = await ldap.asked
     .run(request, ask, JSON.stringify(directory))
     .catch((error: unknown) => rejectUnanswered(ldap, error));
   if (!user) throw wrong();
-  const { policies, groups } = policiesOf(call, username, user.groups);
+  const { policies, groups } = policiesOf(call, user.name, user.groups);
   const all = [...new Set([...token.policies, ...policies])];
   return {
     settings: { ...settingsAt(token, request.connection.remoteAddress), policies: all },
     displayName: username,
     metadata: { username },
-    alias: { name: user.alias, metadata: { name: username } },
+    alias: user.alias,
     groupAliases: groups,
     directoryGroups: user.groups,
     renewable: true,
     // A renewal checks the directory again, as in Vault: tokens of locked accounts are not renewed.
     internal: { username, written, password, policies: all },
   };
+}
+
+/** `undefined`: name or password is wrong. @throws EgressError if no server responds */
+function findUser(
+  egress: Egress,
+  config: SearchedDirectory & { readonly loginCompatibility: string | undefined },
+  credentials: Credentials,
+): Promise<FoundUser | undefined> {
+  const rules = config.loginCompatibility && loginRulesOf(config.loginCompatibility);
+  return withSomeServer(egress, config, (directory) =>
+    rules
+      ? authenticateCompatibly(directory, config, rules, credentials)
+      : authenticate(directory, config, credentials),
+  );
 }
 
 const WRONG = "invalid credentials";
@@ -123,10 +141,11 @@ export const ldapEngine = defineEngine<Ldap>({
   paths: [configPath, rotateRootPath, ...policyPaths, loginPath],
   credentials: [bind],
   vaultImport,
-  open: ({ egress, logger, makePassword }) => ({
+  open: ({ egress, logger, makePassword, requireUpgraded }) => ({
     egress,
     logger,
     makePassword,
+    requireUpgraded,
     asked: new OncePerRequest(),
   }),
   renew: renewLogin,

@@ -1,57 +1,56 @@
-// Imports an ldap mount, and stops at settings that Coffer would apply differently.
+// Imports an ldap mount, whose logins then follow the rules of the old server's version.
+
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { directoryParameters } from "#sdk/framework/directory/vault-settings.ts";
 import { rotationOfVault } from "#sdk/framework/rotation-schedule.ts";
 import { tokenParameters } from "#sdk/framework/token-settings.ts";
 import type { VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf } from "#sdk/vault-format/values.ts";
+import { loginRulesOf } from "./login-compatibility.ts";
 
-const GROUP_ATTRIBUTES = ["memberOf", "sAMAccountName", "displayName", "description", "name", "ou", "uid"];
+function loginParameters(config: VaultRecord, serverVersion: string): JsonObject {
+  const { groupfilter, groupattr } = config;
+  // The versions that read the entry also replace empty settings with their defaults.
+  const keepsEmpty = loginRulesOf(serverVersion).alias !== "entry";
+  return {
+    // Records from before these settings existed keep the earlier behavior.
+    case_sensitive_names: true,
+    use_pre111_group_cn_behavior: true,
+    ...directoryParameters(config),
+    ...(keepsEmpty && !groupfilter && { groupfilter: "" }),
+    ...(keepsEmpty && !groupattr && { groupattr: "" }),
+    login_compatibility: serverVersion,
+  };
+}
 
-/** Why Coffer may find other groups than the old server. Groups can grant and deny, so no guess is safe. */
-function groupSearchDifference(config: VaultRecord): string | undefined {
-  if (!config.groupdn || config.use_token_groups) return undefined;
-  if (config.groupfilter === "")
-    return "an empty groupfilter means the default filter on some servers and no groups on others; set groupfilter, or clear groupdn";
+/** Why Coffer may find other users or groups than the old server. Groups can deny, so no guess is safe. */
+function searchDifference(config: VaultRecord, serverVersion: string): string | undefined {
   if ((config.dereference_aliases || "never") !== "never")
-    return "Coffer does not find groups through LDAP aliases; set dereference_aliases=never";
-  // It affects only the names that are taken from DNs.
-  if (config.use_pre111_group_cn_behavior && config.groupattr !== "cn")
-    return "Coffer names a group by the common name in its DN, even after a lowercase cn=; set use_pre111_group_cn_behavior=false";
-  const attribute = GROUP_ATTRIBUTES.find((one) => one.toLowerCase() === config.groupattr?.toLowerCase());
-  if (attribute && attribute !== config.groupattr)
-    return `Vault ignores a groupattr with the wrong case, and Coffer does not; set groupattr=cn to keep the current groups, or groupattr=${attribute}`;
+    return "Coffer does not follow LDAP aliases; set dereference_aliases=never";
+  if (loginRulesOf(serverVersion).alias !== "login name") return undefined;
+  const unknown = (setting: string, since: string): string =>
+    `versions of Vault before ${since} apply ${setting} differently; upgrade the old server to 1.9 or later`;
+  // These servers do not record their version, but the fields of the record show a lower limit.
+  const isSearched = config.discoverdn || (config.binddn && config.bindpass);
+  if (config.upndomain && isSearched && !("anonymous_group_search" in config))
+    return unknown("upndomain", "1.4");
+  if (config.groupdn && config.groupattr !== "cn" && !("use_pre111_group_cn_behavior" in config))
+    return unknown("groupattr", "1.2");
   return undefined;
 }
 
-function isSearched(config: VaultRecord): boolean {
-  return Boolean(config.discoverdn || (config.binddn && config.bindpass));
-}
-
-/** Recent versions of Vault give all of a user's login names one entity, and Coffer gives each its own. */
-function hasSeveralLoginNames(config: VaultRecord): boolean {
-  if (!config.username_as_alias || !isSearched(config)) return false;
-  const names = String(config.userfilter ?? "").match(/\.Username\b/g) ?? [];
-  return names.length > 1 || Boolean(config.upndomain && config.enable_samaccountname_login);
-}
-
-const SEVERAL_NAMES =
-  "with username_as_alias, each of a user's login names would get its own entity; allow only one name in userfilter, and turn off enable_samaccountname_login";
-
 export const vaultImport: VaultImport = {
+  dependsOnServerVersion: true,
   async fill(mount) {
     const config = mount.data.json("config");
-    const directory = directoryParameters(config ?? {});
-    if (config) {
-      await mount.write("config", { ...directory, ...rotationOfVault(config), ...tokenParameters(config) });
-      const difference = groupSearchDifference(config);
-      if (difference) mount.stop("config", difference);
-      if (hasSeveralLoginNames(directory)) mount.stop("config", SEVERAL_NAMES);
-      if (directory.upndomain && directory.enable_samaccountname_login && !isSearched(directory))
-        mount.left("logins by sAMAccountName", "Coffer needs a search for them: set binddn and bindpass");
-    }
+    const login = config && loginParameters(config, mount.serverVersion);
+    if (config)
+      await mount.write("config", { ...login, ...rotationOfVault(config), ...tokenParameters(config) });
+    const difference = config && searchDifference(config, mount.serverVersion);
+    if (difference) mount.stop("config", difference);
     /** Such a record remains from before case_sensitive_names was turned off. */
     const isUnused = (kind: string, name: string): boolean => {
-      if (directory.case_sensitive_names !== false || name === name.toLowerCase()) return false;
+      if (login?.case_sensitive_names !== false || name === name.toLowerCase()) return false;
       mount.left(
         `the ${kind} ${name}`,
         "without case_sensitive_names, the old server uses only lowercase names",

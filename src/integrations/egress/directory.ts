@@ -106,7 +106,7 @@ class DirectoryConnection implements Directory {
   }
 
   async search(base: string, search: DirectorySearch): Promise<readonly DirectoryEntry[]> {
-    const { filter, attributes, pageSize, scope = "subtree", binary = [] } = search;
+    const { filter, attributes, pageSize, scope = "subtree", binary = [], isExactCase } = search;
     const ask = () =>
       this.#client.search(base, {
         scope: scope === "entry" ? "base" : "sub",
@@ -129,7 +129,9 @@ class DirectoryConnection implements Directory {
     return searchEntries.map(({ dn, ...values }) => ({
       dn,
       attributes: new Map(
-        Object.entries(values).map(([name, value]) => [name.toLowerCase(), [value].flat().map(textOf)]),
+        Object.entries(values)
+          .filter(([name]) => !isExactCase || attributes.includes(name))
+          .map(([name, value]) => [name.toLowerCase(), [value].flat().map(textOf)]),
       ),
     }));
   }

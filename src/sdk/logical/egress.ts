@@ -131,6 +131,8 @@ export interface DirectorySearch {
   readonly scope?: "subtree" | "entry";
   /** The binary ones among `attributes`, returned as hex. */
   readonly binary?: readonly string[];
+  /** Omits attributes whose name the server capitalizes differently than `attributes` does. */
+  readonly isExactCase?: boolean;
 }
 
 /** Bytes, since an Active Directory password is not UTF-8. */

@@ -42,6 +42,8 @@ export interface ImportViews extends MountViews {
 export interface ImportedMount {
   readonly data: VaultMountData;
   readonly options: Readonly<Record<string, string>>;
+  /** The old server, such as `vault-2.0.1` or `openbao-2.6.2`. */
+  readonly serverVersion: string;
   /** Vault's second mount ID, under which some engines store their data. */
   readonly backendUuid: string;
   /** Writes to a path of the mount with full permissions. A failure is reported, not thrown. */
@@ -103,6 +105,8 @@ export interface VaultImport {
    * the last import is emptied and refilled.
    */
   readonly takesChanges?: true;
+  /** `fill` reads `serverVersion`, so an upgrade of the old server counts as a change to the mount. */
+  readonly dependsOnServerVersion?: true;
   /** With `takesChanges`: a full import keeps the imported records too, because new ones depend on them. */
   readonly editsInPlace?: true;
   /**

@@ -4,6 +4,7 @@ import { ignoredParameters } from "#core/model/read-fields.ts";
 import { canonicalPath } from "#lib/http/request-target.ts";
 import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
 import { storageKey } from "#storage/key-areas.ts";
+import type { OldServer } from "#vault-import/reader/server-version.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
 import { onlyGrants } from "./dropped-restrictions.ts";
@@ -16,14 +17,18 @@ import { reportLostWrites } from "./replaced-mounts.ts";
 import { checkRecords } from "./unknown-data.ts";
 import { UnreadFields } from "./unread-fields.ts";
 
+interface MountPart extends ImportPart {
+  readonly server: OldServer;
+}
+
 /** The data to import; `undefined`: nothing has changed since the last import. */
 async function sourceFor(
-  part: ImportPart,
+  part: MountPart,
   { old, entry, presentData }: CopiedMount,
   importer: VaultImport,
   { isSame, local }: { readonly isSame: boolean; readonly local: LocalChanges },
 ): Promise<StoredVault | undefined> {
-  const { core, vault } = part;
+  const { core, vault, server } = part;
   const prefixes = (["logical", "settings"] as const).map((area) =>
     storageKey(area, core.namespace, `${entry.uuid}/`),
   );
@@ -39,10 +44,11 @@ async function sourceFor(
     if (!vault.isIncremental && !importer.editsInPlace) core.replace(...prefixes);
     return vault;
   }
-  if (!vault.before || !(await vault.hasChanged(old.prefix))) return undefined;
+  const isOutdated = importer.dependsOnServerVersion && server.version !== server.formerVersion;
+  if (!vault.before || !(isOutdated || (await vault.hasChanged(old.prefix)))) return undefined;
   for await (const { isGone } of vault.changes(old.prefix))
     if (isGone) part.report.removed(`storage entries in ${core.namespacePath}${entry.path}`);
-  await local.find(importer, vault.before);
+  await local.find(importer, vault.before, server.formerVersion);
   await forgetCredentials(core, entry, (key) => !core.isChangedHere(key));
   core.replace(...prefixes);
   return vault.whole;
@@ -64,7 +70,7 @@ async function forgetCredentials(
   }
 }
 
-export async function fillMount(part: ImportPart, copied: CopiedMount, former: FormerMounts): Promise<void> {
+export async function fillMount(part: MountPart, copied: CopiedMount, former: FormerMounts): Promise<void> {
   const { core, vault, report } = part;
   const { old, entry } = copied;
   await checkMount(part, copied, former);
@@ -107,7 +113,7 @@ interface Checks {
 }
 
 function importedMount(
-  { core, report }: ImportPart,
+  { core, report, server }: MountPart,
   { old, entry }: CopiedMount,
   source: StoredVault,
   { local, unread }: Checks,
@@ -133,6 +139,7 @@ function importedMount(
       visit,
     }),
     options: entry.options ?? {},
+    serverVersion: server.version,
     backendUuid: old.backendUuid,
     write: async (path, parameters) => {
       local.checkWrite(path);

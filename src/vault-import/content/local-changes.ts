@@ -36,11 +36,13 @@ export class LocalChanges {
   }
 
   /** To be called while the mount's present data is still visible. */
-  async find(importer: VaultImport, before: StoredVault): Promise<void> {
+  async find(importer: VaultImport, before: StoredVault, serverVersion: string): Promise<void> {
     const { core, report } = this.#part;
     const { entry } = this.#copied;
     this.#shared = importer.sharedRecords;
-    const failure = await failureOf(() => core.dryRun((run) => importer.fill(this.#dryMount(run, before))));
+    const failure = await failureOf(() =>
+      core.dryRun((run) => importer.fill(this.#dryMount(run, before, serverVersion))),
+    );
     if (failure !== undefined)
       report.obstacle(
         `cannot determine what this cluster has deleted in ${core.namespacePath}${entry.path} (${failure}): run a full import`,
@@ -75,7 +77,7 @@ export class LocalChanges {
       );
   }
 
-  #dryMount(run: DryRun, before: StoredVault): ImportedMount {
+  #dryMount(run: DryRun, before: StoredVault, serverVersion: string): ImportedMount {
     const { core } = this.#part;
     const { old, entry } = this.#copied;
     const open: string[] = [];
@@ -84,6 +86,7 @@ export class LocalChanges {
     return {
       data: mountData(before, old.prefix, visitor),
       options: entry.options ?? {},
+      serverVersion,
       backendUuid: old.backendUuid,
       write: async (path, parameters) => {
         // A rejected write creates nothing, as in the last import.

@@ -42,6 +42,18 @@ export function groupNameOf(text: string): string {
   return unescaped(found).trim();
 }
 
+/** The attributes in a DN, in order; none if the text is not a DN. */
+export function attributesOfDn(text: string): readonly { type: string; value: string }[] {
+  const parts = text.match(/(?:\\.|[^,+;\\])+/g) ?? [];
+  if (!parts.every((part) => part.includes("="))) return [];
+  return parts.map((part) => {
+    const at = part.indexOf("=");
+    // An escaped space at the end belongs to the value.
+    const value = part.slice(at + 1).replace(/\\./g, (pair) => (pair === "\\ " ? "\\20" : pair));
+    return { type: part.slice(0, at).trim(), value: unescaped(value.trim()) };
+  });
+}
+
 function unescaped(text: string): string {
   return text.replace(ESCAPED, (_, hex: string | undefined, letter = "") =>
     hex === undefined ? letter : Buffer.from(hex.replaceAll("\\", ""), "hex").toString(),

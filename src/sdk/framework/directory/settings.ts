@@ -44,7 +44,9 @@ export const DIRECTORY_FIELDS = {
   use_token_groups: boolean(
     "Use Active Directory's tokenGroups, which includes nested groups, instead of groupfilter.",
   ),
-  use_pre111_group_cn_behavior: boolean("For data from old Vault versions; has no effect."),
+  use_pre111_group_cn_behavior: boolean(
+    "Take group names only from an uppercase CN=. Needs login_compatibility.",
+  ),
   starttls: boolean("Use StartTLS on ldap:// connections."),
   insecure_tls: boolean("Skip verification of the server's certificate. Dangerous."),
   certificate: holdingPem(text("PEM CA certificates that verify the server's certificate.")),

@@ -3,16 +3,12 @@ import { test } from "node:test";
 import { ldapEngine } from "#auth/ldap/ldap-engine.ts";
 import { imported } from "#test/imported-mount.ts";
 
-const CONFIG = { url: "ldap://127.0.0.1:1", groupdn: "dc=example", CaseSensitiveNames: false };
-
-for (const [title, stopsAt, config] of [
-  ["stops", ["config"], CONFIG],
-  ["without a groupdn does not stop", [], { ...CONFIG, groupdn: "" }],
-] satisfies [string, string[], object][])
-  test(`an empty groupfilter ${title} the import`, async () => {
-    const { stopped } = await imported(ldapEngine, { config: { ...config, groupfilter: "" } });
-    assert.deepEqual(stopped, stopsAt);
-  });
+const CONFIG = {
+  url: "ldap://127.0.0.1:1",
+  groupdn: "dc=example",
+  groupattr: "cn",
+  CaseSensitiveNames: false,
+};
 
 for (const [isCaseSensitive, status] of [
   [false, 404],
@@ -28,30 +24,47 @@ for (const [isCaseSensitive, status] of [
       assert.equal((await core.get(`auth/old/${path}`)).status, status, path);
   });
 
-for (const [stops, settings] of [
-  [true, { dereference_aliases: "always" }],
-  [false, { dereference_aliases: "never" }],
-  [true, { groupattr: "memberof" }],
-  [false, { groupattr: "memberOf" }],
-  [true, { use_pre111_group_cn_behavior: true, groupattr: "memberOf" }],
-  [false, { use_pre111_group_cn_behavior: true, groupattr: "cn" }],
-] satisfies [boolean, object][])
-  test(`a group search with ${JSON.stringify(settings)} ${stops ? "stops" : "does not stop"} the import`, async () => {
-    const { stopped } = await imported(ldapEngine, { config: { ...CONFIG, ...settings } });
+for (const [serverVersion, isKept] of [
+  ["openbao-2.6.2", true],
+  ["vault-1.15.6", true],
+  ["vault-1.16.0", false],
+] as const)
+  test(`an empty groupfilter of ${serverVersion} ${isKept ? "finds no groups" : "is the default"}`, async () => {
+    const { core } = await imported(
+      ldapEngine,
+      { config: { ...CONFIG, groupfilter: "" } },
+      { serverVersion },
+    );
+    assert.equal((await core.get("auth/old/config")).data.groupfilter === "", isKept);
+  });
+
+const SEARCHED_UPN = { upndomain: "example.org", discoverdn: true };
+for (const [stops, serverVersion, settings] of [
+  [true, "vault-2.0.1", { dereference_aliases: "always" }],
+  [false, "vault-2.0.1", { dereference_aliases: "never" }],
+  [true, "vault-1.8", SEARCHED_UPN],
+  [false, "vault-1.8", { ...SEARCHED_UPN, anonymous_group_search: false }],
+  [false, "vault-1.9.0", SEARCHED_UPN],
+  [true, "vault-1.8", { groupattr: "memberOf" }],
+  [false, "vault-1.8", { groupattr: "memberOf", use_pre111_group_cn_behavior: false }],
+] satisfies [boolean, string, object][])
+  test(`${JSON.stringify(settings)} of ${serverVersion} ${stops ? "stops" : "does not stop"} the import`, async () => {
+    const { stopped } = await imported(ldapEngine, { config: { ...CONFIG, ...settings } }, { serverVersion });
     assert.deepEqual(stopped, stops ? ["config"] : []);
   });
 
-test("the plan lists logins by sAMAccountName without a Bind DN", async () => {
-  const config = { ...CONFIG, upndomain: "example.org", EnableSamaccountnameLogin: true };
-  assert.deepEqual((await imported(ldapEngine, { config })).left, ["logins by sAMAccountName"]);
+test("login_compatibility stays until it is cleared", async () => {
+  const { core } = await imported(ldapEngine, { config: CONFIG });
+  const after = async (body: Record<string, unknown>) => {
+    await core.post("auth/old/config", body);
+    return (await core.get("auth/old/config")).data.login_compatibility;
+  };
+  assert.equal(await after({ userattr: "uid" }), "vault-2.0.1");
+  assert.equal(await after({ login_compatibility: "" }), undefined);
 });
 
-for (const [stops, settings] of [
-  [true, { userfilter: "(|(uid={{.Username}})(mail={{.Username}}))" }],
-  [true, { upndomain: "example.org", EnableSamaccountnameLogin: true }],
-  [false, { userfilter: "(uid={{.Username}})" }],
-] satisfies [boolean, object][])
-  test(`username_as_alias with ${JSON.stringify(settings)} ${stops ? "stops" : "does not stop"} the import`, async () => {
-    const config = { ...CONFIG, discoverdn: true, username_as_alias: true, ...settings };
-    assert.deepEqual((await imported(ldapEngine, { config })).stopped, stops ? ["config"] : []);
-  });
+test("a login_compatibility that is not a version is rejected", async () => {
+  const { core } = await imported(ldapEngine, { config: CONFIG });
+  const { errors } = await core.post("auth/old/config", { login_compatibility: "vault" });
+  assert.match(errors.join(), /invalid login_compatibility/);
+});
