@@ -12,6 +12,8 @@ import { type Pause, timeSlices } from "#sdk/framework/time-slices.ts";
 const FIELD = "the CRL at url";
 const MAX_UNSLICED_MIB = 4;
 const SLICE_BYTES = 64 * 1024;
+/** The tag of each serial number in DER, which no text contains. */
+const DER_INTEGER = 0x02;
 /** Small files accept `CRL` too, and skipping such a block would admit revoked certificates. */
 const LABELS: readonly string[] = ["X509 CRL", "CRL"];
 
@@ -20,10 +22,12 @@ const LABELS: readonly string[] = ["X509 CRL", "CRL"];
  * @returns none if any is unreadable. @throws VaultError invalid_request above a limit
  */
 export async function readFetchedCrls(bytes: Uint8Array): Promise<RevocationList[]> {
-  if (bytes.length <= MAX_UNSLICED_MIB * 2 ** 20 || isLongDer(bytes))
-    return readRevocationLists(bytes, FIELD);
+  if (isLongDer(bytes)) return readRevocationLists(bytes, FIELD);
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   const [budget, pause] = [new DerBudget(), timeSlices()];
+  if (text.includes(DER_INTEGER) && (await find(text, "-----BEGIN ", 0, pause)) >= 0)
+    throwInvalid(`${FIELD} mixes PEM and binary data; it must be all PEM or all DER`);
+  if (bytes.length <= MAX_UNSLICED_MIB * 2 ** 20) return readRevocationLists(bytes, FIELD);
   const lists: RevocationList[] = [];
   for (const label of LABELS) {
     const [header, footer] = [`-----BEGIN ${label}-----`, `-----END ${label}-----`];

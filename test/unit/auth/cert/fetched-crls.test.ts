@@ -50,3 +50,9 @@ test("reads a block with the label CRL in a large PEM file", async () => {
   const file = `${crlOf(LARGE)}\n${crlOf(2).replaceAll("X509 CRL", "CRL")}`;
   assert.equal((await readFetchedCrls(utf8(file))).length, 2);
 });
+
+test("rejects a DER CRL that follows a PEM one", () =>
+  assert.rejects(
+    readFetchedCrls(Buffer.concat([utf8(crlOf(2)), derFileOf([8], "")])),
+    /mixes PEM and binary/,
+  ));
