@@ -85,6 +85,7 @@ export class SealWatch {
       try {
         await this.#checkNow();
       } catch (error) {
+        if (signal.aborted) return;
         this.#options.logger.error("the health check of the seal failed", { reason: String(error) });
       }
     }
@@ -102,6 +103,8 @@ export class SealWatch {
     const { seal, logger } = this.#options;
     await this.#showKeysInUse();
     const health = await seal.checkHealth();
+    // A shutdown closes the seal, which fails a running check.
+    if (this.#stopping.signal.aborted) return;
     if (!health.healthy && this.#isHealthy) {
       logger.error("the seal is not available: after a restart this node may stay sealed", {
         seal: seal.type,

@@ -162,6 +162,7 @@ export class PeerSession {
     try {
       await this.#take(token);
     } catch (error) {
+      if (this.#closing.signal.aborted) return;
       this.#report(describePeerFailure(error), isRejection(error) && !token.isFromLogin);
       this.#keep(token, { ...token, nextMs: this.#nowMs + RETRY_MS });
     }

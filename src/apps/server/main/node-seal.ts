@@ -162,11 +162,13 @@ export class NodeSeal {
   }
 
   async close(): Promise<void> {
+    // Not awaited yet: a running check lasts until the seal is closed.
+    const watchStopped = this.#watch?.stop();
     await this.migration.stop();
     await this.seal?.close();
     await this.#previous?.close();
     await this.#unsealer?.stop();
-    await this.#watch?.stop();
+    await watchStopped;
     await this.#siteRootKey?.stop();
   }
 

@@ -77,6 +77,22 @@ test("a peer that cannot be used is said once, looked at every ten seconds, and 
   assert.deepEqual(seconds, [60, 10, 10, 10, 60]);
 });
 
+test("a health check that fails during a shutdown is not logged", async () => {
+  await using stage = await watched();
+  const { guarded, seal, watch } = stage;
+  const health = Promise.withResolvers<SealHealth>();
+  let isAsked = false;
+  seal.checkHealth = () => {
+    isAsked = true;
+    return health.promise;
+  };
+  await guarded.until("the check", () => isAsked);
+  const stopped = watch.stop();
+  health.resolve({ healthy: false, reason: "closed" });
+  await stopped;
+  assert.equal(guarded.said(/the seal is not available/), 0);
+});
+
 test("once the peer's key is rotated, the leader wraps the root key anew: under the new key it opens", async () => {
   await using stage = await watched();
   const { guarded, watch } = stage;
