@@ -1,6 +1,9 @@
 // Nobody is bound to this server: what another one can take through its API goes there in one command.
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { test } from "node:test";
 import { runCommand } from "#test/run-command.ts";
@@ -108,4 +111,42 @@ test("a truncated plan says how many rows it omits", async () => {
   };
   await Promise.all(Array.from({ length: 20 }, create));
   assert.match((await exportToNamespace(server, "-plan")).stdout, /^\.\.\. and 2 more\./m);
+});
+
+test("export continues after a name that the target rejects", async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  for (const mount of ["bad", "kv"]) {
+    (await server.root.put(`/v1/sys/mounts/${mount}`, { type: "kv" })).expect(204);
+    for (const name of ["a..b", "bad", "good"])
+      (await server.root.put(`/v1/${mount}/${name}`, { a: 1 })).expect(204);
+  }
+  const written: string[] = [];
+  await using target = createServer(({ method, url = "" }, response) => {
+    const statusOf = (): number => {
+      if (url.includes("..")) return 500;
+      if (url.endsWith("/bad")) return 400;
+      return method === "GET" ? 404 : 204;
+    };
+    response.statusCode = statusOf();
+    if (response.statusCode === 204) written.push(url);
+    const hasMount = url === "/v1/sys/mounts" && written.length > 0;
+    if (hasMount) response.statusCode = 200;
+    response.end(JSON.stringify(hasMount ? { data: { "kv/": { type: "kv" } } } : { errors: [] }));
+  }).listen(0, "127.0.0.1");
+  await once(target, "listening");
+  const token = join(server.process.folder, "token");
+  writeFileSync(token, "token");
+  const address = `http://127.0.0.1:${(target.address() as AddressInfo).port}`;
+  const environment = {
+    VAULT_ADDR: server.process.address,
+    VAULT_TOKEN: server.rootToken,
+    VAULT_MAX_RETRIES: "0",
+  };
+  const run = (...flags: string[]) =>
+    runCommand(["export", ...flags, "-only=kv/", `-target-token=@${token}`, address], { environment });
+  const { code, stderr } = await run("-yes", "-only=bad/");
+  assert.equal(code, 2, stderr);
+  assert.deepEqual(written, ["/v1/sys/mounts/kv", "/v1/kv/good"]);
+  assert.equal(stderr.match(/the target server rejects it/g)?.length, 3);
+  assert.match((await run("-plan")).stdout, /^the secret kv\/bad +the target server rejects it/m);
 });

@@ -1,8 +1,8 @@
 // The items of an export. They are processed one at a time, so memory does not grow with the data.
 import { setTimeout as delay } from "node:timers/promises";
 import type { Envelope } from "#lib/client/envelope.ts";
-import { type Json, type JsonObject, stringifyJson, textsOf } from "#lib/client/json-text.ts";
-import { ApiError } from "#lib/client/response.ts";
+import { type Json, type JsonObject, parseJson, stringifyJson, textsOf } from "#lib/client/json-text.ts";
+import { ApiError, reasonInOneLine } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { sortedMembers } from "../../output/json.ts";
 
@@ -33,6 +33,8 @@ export interface ExportItem {
   readonly reason?: string;
   /** In this order. A function fetches data that only the export itself needs, not its plan. */
   readonly writes?: readonly TargetWrite[] | (() => Promise<readonly TargetWrite[]>);
+  /** The path of the mount that it creates. */
+  readonly enables?: string;
   /** For a secret: the number of versions besides the newest one. */
   readonly earlierVersions?: number;
 }
@@ -74,6 +76,32 @@ export async function sendWrite(
 /** A canonical form: servers order fields differently. */
 export function contentText(data: Json): string {
   return stringifyJson(sortedMembers(data));
+}
+
+/** The `contentText` that a KV v2 mount of Vault returns. It converts numbers to doubles, so 1.0 becomes 1. */
+export function withDoubles(content: string): string {
+  return JSON.stringify(JSON.parse(content), (_name, value) =>
+    Object.is(value, -0) ? parseJson("-0") : value,
+  );
+}
+
+/** Why the target rejects one item, such as for its name. @throws errors that may affect all items */
+export function rejectionOf(error: unknown): string {
+  if (!(error instanceof ApiError)) throw error;
+  // Vault's KV v1 engine reports a name with two consecutive dots as an internal error.
+  const isOfItem =
+    [400, 404, 405].includes(error.status) || (error.status === 500 && error.url.includes(".."));
+  if (!isOfItem) throw error;
+  return `the target server rejects it (${reasonInOneLine(error.errors.join("; ") || `status ${error.status}`)})`;
+}
+
+/** @returns the data at the path of an item, or why the target rejects that path */
+export function readTarget(
+  { target, isNew }: ExportRoute,
+  path: string,
+): Promise<JsonObject | string | undefined> {
+  if (isNew) return Promise.resolve(undefined);
+  return target.read(path).then((envelope) => envelope?.data ?? undefined, rejectionOf);
 }
 
 export function dataOf(envelope: Envelope | undefined): JsonObject {

@@ -17,7 +17,7 @@ import { readTextFile } from "../../input/text.ts";
 import { openClient } from "../../open-client.ts";
 import { printTable, printValue } from "../../output/print.ts";
 import { Progress } from "../../output/progress.ts";
-import { sendWrite, type TargetWrite } from "./export-item.ts";
+import { type ExportItem, rejectionOf, sendWrite, type TargetWrite } from "./export-item.ts";
 import { exportedData } from "./exported-data.ts";
 import { verifyWrite } from "./exported-settings.ts";
 
@@ -128,10 +128,16 @@ async function planOf(
   };
   let found = 0;
   using _progress = new Progress(call.terminal, () => `Found: ${found}`);
-  for await (const { kind, what, replaces, reason, writes, earlierVersions = 0 } of data) {
+  for await (const { kind, what, replaces, reason, writes, enables, earlierVersions = 0 } of data) {
     if (reason !== undefined && hasRoom("left_behind")) plan.left_behind.push({ what, reason });
     if (!writes) continue;
-    if (!call.flags.plan) await spool.add(typeof writes === "function" ? await writes() : writes);
+    if (!call.flags.plan)
+      await spool.add({
+        kind,
+        what,
+        ...(enables && { enables }),
+        writes: typeof writes === "function" ? await writes() : writes,
+      });
     add(kind, 1);
     add("earlier versions of secrets", earlierVersions);
     if (replaces && hasRoom("replaced")) plan.replaced.push({ what, what_is_there: replaces });
@@ -140,21 +146,39 @@ async function planOf(
   return plan;
 }
 
-/** @returns the items that were undone, each with the reason */
+interface SpooledItem extends Pick<ExportItem, "kind" | "what" | "enables"> {
+  readonly writes: readonly TargetWrite[];
+}
+
+/** @returns the items that were rejected or undone, each with the reason */
 async function send(call: ExportCall, spool: ExportSpool, target: VaultClient): Promise<string[]> {
   const undone: string[] = [];
   let sent = 0;
   using _progress = new Progress(call.terminal, () => `Exported: ${sent}`);
-  for await (const writes of spool.all()) {
-    for (const write of writes) {
-      await sendWrite(target, write);
-      if (!write.readBack) continue;
-      const reason = await verifyWrite(target, write.path, write.readBack);
-      if (reason) undone.push(`* ${write.readBack.what}: ${reason}`);
+  let rejectedMount: string | undefined;
+  for await (const item of spool.all()) {
+    // Its data could otherwise end up in a mount above that path.
+    if (rejectedMount !== undefined && item.writes[0]?.path.startsWith(rejectedMount)) continue;
+    const reason = await sendItem(target, item);
+    if (reason === undefined) sent++;
+    else {
+      undone.push(`* ${item.what}${item.enables ? " and its data" : ""}: ${reason}`);
+      rejectedMount = item.enables ?? rejectedMount;
     }
-    sent++;
   }
   return undone;
+}
+
+/** @returns why the item was not exported, if it was not */
+async function sendItem(target: VaultClient, { kind, writes }: SpooledItem): Promise<string | undefined> {
+  for (const write of writes) {
+    const sending = sendWrite(target, write).then(() => undefined);
+    // Later items depend on settings, for example to keep all their versions.
+    const rejection = await (kind === "settings" ? sending : sending.catch(rejectionOf));
+    const reason = rejection ?? (write.readBack && (await verifyWrite(target, write.path, write.readBack)));
+    if (reason) return reason;
+  }
+  return undefined;
 }
 
 async function printPlan(call: ExportCall, plan: Plan): Promise<void> {
@@ -212,8 +236,8 @@ class ExportSpool implements AsyncDisposable {
     }
   }
 
-  async add(writes: readonly TargetWrite[]): Promise<void> {
-    const sealed = seal(this.#key, utf8(stringifyJson(writes as unknown as Json)), EMPTY_BYTES);
+  async add(item: SpooledItem): Promise<void> {
+    const sealed = seal(this.#key, utf8(stringifyJson(item as unknown as Json)), EMPTY_BYTES);
     const length = new Uint8Array(LENGTH_BYTES);
     setUint32At(length, 0, sealed.length);
     await this.#file.write(concatBytes(length, sealed), 0, LENGTH_BYTES + sealed.length, this.#end);
@@ -221,12 +245,12 @@ class ExportSpool implements AsyncDisposable {
   }
 
   /** In insertion order. */
-  async *all(): AsyncGenerator<readonly TargetWrite[]> {
+  async *all(): AsyncGenerator<SpooledItem> {
     for (let at = 0; at < this.#end; ) {
       const length = uint32At(await this.#read(at, LENGTH_BYTES), 0);
       const text = decrypt(this.#key, await this.#read(at + LENGTH_BYTES, length), EMPTY_BYTES);
       if (!text) throw new Error("the temporary export file was modified");
-      yield parseJson(utf8Text(text)) as unknown as TargetWrite[];
+      yield parseJson(utf8Text(text)) as unknown as SpooledItem;
       at += LENGTH_BYTES + length;
     }
   }

@@ -12,6 +12,7 @@ import {
   put,
   type ReadBack,
   readIfAllowed,
+  readTarget,
   type TargetWrite,
 } from "./export-item.ts";
 import { certificates } from "./exported-pki.ts";
@@ -128,7 +129,7 @@ async function* mountData(
     yield { ...item, reason: `the target server has ${kindOf(present)} at that path` };
     return;
   }
-  if (isNew) yield { ...item, writes: mountWrites(path, mount) };
+  if (isNew) yield { ...item, enables: path, writes: mountWrites(path, mount) };
   const config = objectOf(mount.config);
   const there = isNew ? {} : { ...present, ...objectOf(present.config) };
   const tuning = onlySet({ ...mount, ...config });
@@ -174,14 +175,19 @@ const EXPORTERS: Readonly<Record<string, Exporter>> = {
   pki: certificates,
 };
 
-async function* secretsOfVersion1({ source, target, path, isNew }: ExportRoute): AsyncGenerator<ExportItem> {
+async function* secretsOfVersion1(route: ExportRoute): AsyncGenerator<ExportItem> {
+  const { source, path } = route;
   for await (const name of pathsBelow(source, path)) {
-    const present = isNew ? undefined : (await target.read(path + name))?.data;
+    const item = { kind: "secrets", what: `the secret ${path}${name}` };
+    const present = await readTarget(route, path + name);
+    if (typeof present === "string") {
+      yield { ...item, reason: present };
+      continue;
+    }
     const data = dataOf(await source.read(path + name));
     if (present && contentText(present) === contentText(data)) continue;
     yield {
-      kind: "secrets",
-      what: `the secret ${path}${name}`,
+      ...item,
       ...(present && { replaces: "a different value" }),
       writes: [put(path + name, data)],
     };

@@ -10,7 +10,9 @@ import {
   pathsBelow,
   put,
   readIfAllowed,
+  readTarget,
   type TargetWrite,
+  withDoubles,
 } from "./export-item.ts";
 import { type KnownFields, omittedSettings } from "./exported-settings.ts";
 
@@ -39,7 +41,11 @@ export async function* versionedSecrets(route: ExportRoute): AsyncGenerator<Expo
   for await (const name of pathsBelow(source, `${path}metadata/`)) {
     const metadata = dataOf(await source.read(`${path}metadata/${name}`));
     yield* omittedSettings(`the secret ${path}${name}`, metadata, FIELDS);
-    const item = await secretAt(route, { name, metadata }, mountLimit);
+    const there = await readTarget(route, `${path}metadata/${name}`);
+    const item: ExportItem | undefined =
+      typeof there === "string"
+        ? { kind: "secrets", what: `the secret ${path}${name}`, reason: there }
+        : await secretAt(route, { name, metadata, there }, mountLimit);
     if (item?.earlierVersions !== undefined && hasScheduledDeletion(metadata))
       yield {
         kind: "settings",
@@ -127,13 +133,25 @@ function given(
 /** The content as text; `undefined`: deleted or destroyed. */
 type Version = string | undefined;
 
+/** One-sided, so that a target with exact numbers still receives changes beyond a double's precision. */
+function isCopy(there: Version, version: Version): boolean {
+  if (there === undefined || version === undefined) return there === version;
+  return there === version || there === withDoubles(version);
+}
+
+interface ListedSecret {
+  readonly name: string;
+  readonly metadata: JsonObject;
+  /** Its metadata on the target. */
+  readonly there: JsonObject | undefined;
+}
+
 /** `undefined`: the target already has the same latest version and metadata. */
 async function secretAt(
-  { source, target, path, isNew }: ExportRoute,
-  { name, metadata }: { readonly name: string; readonly metadata: JsonObject },
+  { source, target, path }: ExportRoute,
+  { name, metadata, there }: ListedSecret,
   mountLimit: number,
 ): Promise<ExportItem | undefined> {
-  const there = isNew ? undefined : (await target.read(`${path}metadata/${name}`))?.data;
   const numbers = Object.keys(objectOf(metadata.versions)).map(Number);
   const read = (number: number) => versionAt(source, `${path}data/${name}`, number);
   numbers.sort((a, b) => a - b);
@@ -143,7 +161,7 @@ async function secretAt(
   const item = { kind: "secrets", what: `the secret ${path}${name}` };
   const current = Number(there?.current_version ?? 0);
   // An interrupted export can also leave the target without a readable newest version.
-  if (there && newestThere === last && (last !== undefined || current >= numbers.length)) {
+  if (there && isCopy(newestThere, last) && (last !== undefined || current >= numbers.length)) {
     const max_versions = safeMaxVersions(metadata, { there, mountLimit, addedCount: 0 });
     const changed = given({ ...metadata, max_versions }, [...EARLY, ...LATE], there);
     return (
@@ -158,7 +176,8 @@ async function secretAt(
   for (const number of numbers.slice(0, -1)) versions.push(await read(number));
   if (newest !== undefined) versions.push(last);
   // An earlier export has already written it.
-  const known = there && newestThere !== undefined ? versions.lastIndexOf(newestThere) + 1 : 0;
+  const known =
+    there && newestThere !== undefined ? versions.findLastIndex((one) => isCopy(newestThere, one)) + 1 : 0;
   const added = versions.slice(known);
   const limit = there && {
     max_versions: safeMaxVersions(metadata, { there, mountLimit, addedCount: added.length }),

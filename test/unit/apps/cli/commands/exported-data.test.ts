@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type ExportItem, put, sendWrite } from "#apps/cli/commands/export/export-item.ts";
 import { exportedData } from "#apps/cli/commands/export/exported-data.ts";
+import { parseJson } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { done, ROOT, withPki } from "../../../engines/pki/pki-stage.ts";
 
@@ -345,4 +346,19 @@ test("export adds the prefix length that OpenBao requires in allowed_ip_sans_cid
   const target = serverWith({ "sys/health": { version: "2.7.2" } });
   const items = await Array.fromAsync(exportedData({ source, target }, []));
   assert.deepEqual(parametersOf(items.at(-1)), { allowed_ip_sans_cidr: ["::1/128"], issuer_ref: "default" });
+});
+
+test("export adds no versions to a secret whose numbers Vault has reformatted", async () => {
+  const withData = (text: string) =>
+    serverWith({
+      "sys/mounts": { "kv/": { type: "kv", options: { version: "2" } } },
+      "kv/metadata/": { keys: ["app"] },
+      "kv/metadata/app": { versions: { 1: {}, 2: {} }, current_version: 2 },
+      "kv/data/app": { data: parseJson(text) },
+    });
+  const source = withData('{"a":1.0,"b":[1e3,-0.0],"c":12345678901234567891}');
+  const countFor = async (text: string) =>
+    (await Array.fromAsync(exportedData({ source, target: withData(text) }, ["kv/"]))).length;
+  assert.equal(await countFor('{"a":1,"b":[1000,-0],"c":12345678901234567000}'), 0);
+  assert.equal(await countFor('{"a":1.0,"b":[1e3,-0.0],"c":12345678901234567892}'), 1);
 });
