@@ -3,10 +3,11 @@ import { rotateRootPath } from "#integrations/clouds/access-keys/credentials.ts"
 import { federationOfVault } from "#integrations/clouds/gcp/federation-fields.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { caselessRecords } from "#sdk/framework/caseless-records.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { KeySet } from "#sdk/framework/jwt/key-set.ts";
 import { CachedByKey, OncePerRequest } from "#sdk/framework/once-per-request.ts";
-import { settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
+import { requireSamePolicies, settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
@@ -25,7 +26,15 @@ import {
   readConfig,
   rootCredential,
 } from "./config.ts";
-import { listEditPaths, ROLES, type Role, readRole, rolePaths, roleRecord } from "./role.ts";
+import {
+  listEditPaths,
+  MAX_TOKEN_SECONDS,
+  ROLES,
+  type Role,
+  readRole,
+  rolePaths,
+  roleRecord,
+} from "./role.ts";
 import { readToken } from "./signed-token.ts";
 
 const fields = {
@@ -44,15 +53,25 @@ const loginPath = definePath<GcpLogin>()(fields, {
 
 const vaultImport: VaultImport = {
   async fill(mount) {
-    const config = mount.data.json("config");
-    if (config) await mount.write("config", configParameters(config));
-    for await (const [name, record] of mount.data.records("role/")) {
+    const haveIds = new Set<boolean>();
+    for await (const [name, record] of caselessRecords(mount, "role/")) {
+      haveIds.add(Boolean(record.role_id));
+      if (record.role_type === "gce" && listOf(record.bound_service_accounts).includes("*")) {
+        mount.left(
+          `the role ${name}`,
+          "Vault does not treat * as a wildcard in gce roles: remove it to allow all service accounts",
+        );
+        continue;
+      }
       await mount.write(`role/${name}`, { ...roleParameters(record), ...tokenParameters(record) });
       await keepId(mount, name, record.role_id);
       mount.came("Google Cloud roles");
     }
+    // Vault names aliases after role IDs by default, unlike Coffer and the versions that predate these IDs.
+    const usualAlias = haveIds.has(true) || haveIds.size === 0 ? "role_id" : "";
+    await mount.write("config", configParameters(mount.data.json("config") ?? {}, usualAlias));
   },
-  login({ metadata }) {
+  login({ metadata, policies }) {
     const { role, service_account_id: subject, instance_id: instanceId } = metadata;
     // Vault cannot renew it either, if its settings omit these.
     if (!role || !subject) return undefined;
@@ -64,7 +83,7 @@ const vaultImport: VaultImport = {
       zone: metadata.zone ?? "",
       createdAt: metadata.instance_creation_timestamp ?? "",
     };
-    return { role, candidate: { subject, ...(machine && { machine }) } };
+    return { role, policies, candidate: { subject, ...(machine && { machine }) } };
   },
 };
 
@@ -161,15 +180,27 @@ function grantOf(input: GrantInput, { request }: ReadCall): AuthGrant {
     alias: { name: isShared ? role.id : own, metadata },
     groupAliases: groups,
     renewable: true,
-    internal: { role: roleName, candidate: candidate as unknown as JsonObject },
+    internal: {
+      role: roleName,
+      policies: role.settings.policies,
+      candidate: candidate as unknown as JsonObject,
+    },
   };
+}
+
+interface StoredLogin {
+  readonly role: string;
+  readonly candidate: Candidate;
+  /** Absent in tokens of earlier releases. */
+  readonly policies?: readonly string[];
 }
 
 /** Repeats the checks against Google Cloud. */
 async function renewLogin(gcp: GcpLogin, internal: JsonObject, call: ReadCall): Promise<AuthGrant> {
-  const { role: roleName, candidate } = internal as unknown as { role: string; candidate: Candidate };
+  const { role: roleName, candidate, policies } = internal as unknown as StoredLogin;
   const role =
     readRole(call.storage, roleName) ?? throwInvalid(`role ${JSON.stringify(roleName)} no longer exists`);
+  if (policies) requireSamePolicies(policies, role.settings.policies);
   const config = readConfig(call.cachedStorage);
   const credentials = credentialsOf(call);
   const ask = () => admit(gcp, { credentials, role }, candidate);
@@ -177,7 +208,7 @@ async function renewLogin(gcp: GcpLogin, internal: JsonObject, call: ReadCall): 
   return grantOf({ role, roleName, config, candidate, admitted }, call);
 }
 
-function configParameters(config: VaultRecord): JsonObject {
+function configParameters(config: VaultRecord, usualAlias: string): JsonObject {
   const { credentials, iam_auth_metadata_handler: ofAccount, gce_auth_metadata_handler: ofMachine } = config;
   return {
     // Vault stores the key file's fields without `type`.
@@ -186,8 +217,8 @@ function configParameters(config: VaultRecord): JsonObject {
     custom_endpoint: Object.fromEntries(
       ["api", "iam", "crm", "compute"].map((name) => [name, config[`${name}_custom_endpoint`] ?? ""]),
     ),
-    iam_alias: config.iam_alias ?? "",
-    gce_alias: config.gce_alias ?? "",
+    iam_alias: config.iam_alias || usualAlias,
+    gce_alias: config.gce_alias || usualAlias,
     iam_metadata: ofAccount?.auth_metadata ?? ["default"],
     gce_metadata: ofMachine?.auth_metadata ?? ["default"],
   };
@@ -196,21 +227,26 @@ function configParameters(config: VaultRecord): JsonObject {
 function roleParameters(record: VaultRecord): JsonObject {
   const { role_type: type } = record;
   const labels = Object.entries(record.bound_labels ?? {}).map((pair) => pair.join(":"));
+  // Early versions stored a single value under another name.
+  const listOr = (list: readonly string[] | undefined, single: string | undefined) =>
+    list?.length || !single ? listOf(list) : [single];
   return {
     type,
     bound_service_accounts: listOf(record.bound_service_accounts),
-    bound_projects: listOf(record.bound_projects),
+    bound_projects: listOr(record.bound_projects, record.project_id),
     add_group_aliases: record.add_group_aliases ?? false,
     add_group_label_aliases: record.add_group_label_aliases ?? false,
     ...(type === "iam"
       ? {
           max_jwt_exp: secondsOf(record.max_jwt_exp),
-          allow_gce_inference: record.allow_gce_inference ?? false,
+          // Vault applies max_jwt_exp to instance tokens too, which are valid for an hour.
+          allow_gce_inference:
+            record.allow_gce_inference === true && secondsOf(record.max_jwt_exp) >= MAX_TOKEN_SECONDS,
         }
       : {
-          bound_zones: listOf(record.bound_zones),
-          bound_regions: listOf(record.bound_regions),
-          bound_instance_groups: listOf(record.bound_instance_groups),
+          bound_zones: listOr(record.bound_zones, record.bound_zone),
+          bound_regions: listOr(record.bound_regions, record.bound_region),
+          bound_instance_groups: listOr(record.bound_instance_groups, record.bound_instance_group),
           bound_labels: labels,
         }),
   };

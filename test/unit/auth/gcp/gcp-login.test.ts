@@ -259,3 +259,12 @@ test("the account's key is replaced by one that nobody has seen", async () => {
   assert.ok(iam.keys.has(data.private_key_id));
   assert.equal((await core.get("auth/gcp/config")).data.private_key_id, data.private_key_id);
 });
+
+test("a token is not renewed after its role's policies change", async () => {
+  const core = await configured();
+  await core.post("auth/gcp/role/web", { type: "iam", bound_service_accounts: "*", token_policies: "admin" });
+  const { auth } = await login(core, await google.signedByRobot());
+  await core.post("auth/gcp/role/web", { token_policies: "readers" });
+  const { errors } = await core.post("auth/token/renew-self", {}, auth.client_token);
+  assert.match(errors.join(), /policies have changed/);
+});
