@@ -3,6 +3,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
+import { caselessRecords } from "#sdk/framework/caseless-records.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { OncePerRequest } from "#sdk/framework/once-per-request.ts";
 import { requireSamePolicies, settingsAt, tokenParameters } from "#sdk/framework/token-settings.ts";
@@ -130,7 +131,7 @@ function renewLogin(_userpass: Userpass, internal: JsonObject, call: ReadCall): 
 
 const vaultImport: VaultImport = {
   async fill(mount) {
-    for await (const [name, record] of mount.data.records("user/")) {
+    for await (const [name, record] of caselessRecords(mount, "user/")) {
       const hash = utf8Text(decodeBase64(String(record.PasswordHash ?? "")) ?? EMPTY_BYTES);
       if (hash === "") {
         mount.left(
