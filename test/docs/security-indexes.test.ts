@@ -67,7 +67,7 @@ test("test/security/bad-inputs.md lists the tests of bad inputs", () => {
 test("what stands there as without a test has none", () => {
   const tested = new Set([...advisoriesInTests(), ...badInputsInTests()].flatMap(({ ids }) => ids));
   const due = [...dueIn(ADVISORIES), ...dueIn("../test/security/bad-inputs.md")];
-  assert.ok(due.includes("CVE-2025-3879"));
+  assert.ok(due.includes("CVE-2020-8567"));
   assert.deepEqual(
     due.filter((id) => tested.has(id)),
     [],

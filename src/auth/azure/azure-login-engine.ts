@@ -25,7 +25,7 @@ import {
   currentConfig,
   rootCredential,
 } from "./config.ts";
-import { needsMachine, requireMachine } from "./machine.ts";
+import { needsMachine, requireIssuedTo, requireMachine } from "./machine.ts";
 import { type Bounds, isForAll, type Role, readRole, rolePaths } from "./role.ts";
 
 const fields = {
@@ -69,6 +69,13 @@ const vaultImport: VaultImport = {
         ...identityOfVault(config),
       });
     for await (const [name, record] of mount.data.records("role/")) {
+      if (!record.bound_service_principal_ids?.length && !record.bound_group_ids?.length) {
+        mount.left(
+          `the role ${name}`,
+          "Vault 1.20 and later deny its logins: set bound_service_principal_ids or bound_group_ids",
+        );
+        continue;
+      }
       const bounds = Object.keys(record)
         .filter((member) => member.startsWith("bound_") && member !== "bound_cidrs")
         .map((member) => [member, listOf(record[member])]);
@@ -128,6 +135,7 @@ async function login(azure: AzureLogin, call: WriteCall<LoginFields>): Promise<R
       scaleSet: sent.vmss_name ?? "",
       resource: sent.resource_id ?? "",
     };
+    requireIssuedTo(named, claims);
     const place = { config, bounds: role.bounds };
     const ask = () => requireMachine(azure, place, named, identity.objectId);
     await azure.asked.run(request, ask, JSON.stringify(place));

@@ -4,6 +4,7 @@ import { azureClient } from "#integrations/clouds/azure/azure-client.ts";
 import { mountAccount } from "#integrations/clouds/azure/mount-account.ts";
 import { isCloudFailure } from "#integrations/clouds/rejected-call.ts";
 import { isAbsent } from "#integrations/clouds/service-call.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { CredentialError } from "#sdk/framework/secret-location.ts";
 import type { AzureLogin, Config } from "./config.ts";
@@ -29,6 +30,22 @@ export function needsMachine(bounds: Bounds): boolean {
   return [bound_subscription_ids, bound_resource_groups, bound_locations, bound_scale_sets].some(
     (ids) => ids.length > 0,
   );
+}
+
+/**
+ * Machines can share a user-assigned identity, so only the token's resource claims tell them apart
+ * (CVE-2025-3879). @throws VaultError invalid_request
+ */
+export function requireIssuedTo(named: NamedMachine, { xms_az_rid, xms_mirid }: JsonObject): void {
+  const { machine, scaleSet } = named;
+  if (machine === "" && scaleSet === "") return;
+  const path = machinePath(named).toLowerCase();
+  // The machines of a flexible scale set are separate resources whose names start with the set's.
+  const member = `${machinePath({ ...named, machine: scaleSet || machine, scaleSet: "" })}_`.toLowerCase();
+  const isNamed = (id: string): boolean =>
+    id === path || (scaleSet !== "" && (id.startsWith(`${path}/`) || id.startsWith(member)));
+  if (![xms_az_rid, xms_mirid].some((id) => typeof id === "string" && isNamed(id.toLowerCase())))
+    throwInvalid("the token's xms_az_rid and xms_mirid claims do not match the machine that the login names");
 }
 
 /** @param objectId of the identity that logs in. @throws VaultError */

@@ -67,6 +67,7 @@ test("tokens of others, for others, or of another time are refused", async () =>
 });
 
 const MACHINE = "subscriptions/sub/resourcegroups/web/providers/microsoft.compute/virtualmachines/vm1";
+const ON_MACHINE = { xms_az_rid: `/${MACHINE}` };
 const PLACE = { subscription_id: "sub", resource_group_name: "web", vm_name: "vm1" };
 
 test("a role that is bound to a place admits the identities of machines there", async () => {
@@ -77,7 +78,7 @@ test("a role that is bound to a place admits the identities of machines there", 
   });
   await core.post("auth/azure/role/web", { bound_resource_groups: "Web", bound_locations: "westeurope" });
   const statusOf = async (oid: string, place: object) =>
-    (await login(core, { jwt: await tenant.tokenOf(oid), ...place })).status;
+    (await login(core, { jwt: await tenant.tokenOf(oid, ON_MACHINE), ...place })).status;
   assert.deepEqual(
     [
       await statusOf("ann", PLACE),
@@ -90,7 +91,7 @@ test("a role that is bound to a place admits the identities of machines there", 
   );
   for (const elsewhere of [{ bound_subscription_ids: "other" }, { bound_scale_sets: "front" }]) {
     await core.post("auth/azure/role/other", { bound_resource_groups: "web", ...elsewhere });
-    const jwt = await tenant.tokenOf("ann");
+    const jwt = await tenant.tokenOf("ann", ON_MACHINE);
     assert.equal(
       (await login(core, { role: "other", jwt, ...PLACE })).status,
       400,
@@ -100,7 +101,7 @@ test("a role that is bound to a place admits the identities of machines there", 
   }
   await core.post("auth/azure/role/web", { bound_locations: "eastus" });
   assert.match(
-    (await login(core, { jwt: await tenant.tokenOf("ann"), ...PLACE })).errors[0] ?? "",
+    (await login(core, { jwt: await tenant.tokenOf("ann", ON_MACHINE), ...PLACE })).errors[0] ?? "",
     /location not/,
   );
 });
@@ -118,7 +119,8 @@ test("machines are looked up as the server itself, or as an application that tru
   });
   tenant.resources.set(MACHINE, { location: "westeurope", identity: { principalId: "ann" } });
   await core.post("auth/azure/role/web", { bound_resource_groups: "web" });
-  const logIn = async () => (await login(core, { jwt: await tenant.tokenOf("ann"), ...PLACE })).status;
+  const logIn = async () =>
+    (await login(core, { jwt: await tenant.tokenOf("ann", ON_MACHINE), ...PLACE })).status;
   await core.post("auth/azure/config", { client_id: "", client_secret: "" });
   assert.equal(await logIn(), 200);
   const manager = "https://management.azure.com";
@@ -170,11 +172,32 @@ test("the application's secret is replaced by one that nobody has seen", async (
   tenant.secrets.delete(APPLICATION.client_secret);
   await core.post("auth/azure/role/web", { bound_resource_groups: "Web" });
   tenant.resources.set(MACHINE, { location: "westeurope", identity: { principalId: "ann" } });
-  const response = await login(core, { jwt: await tenant.tokenOf("ann"), ...PLACE });
+  const response = await login(core, { jwt: await tenant.tokenOf("ann", ON_MACHINE), ...PLACE });
   assert.equal(response.status, 200, response.errors.join());
   // Written again without the secret, which nobody can read.
   await core.post("auth/azure/config", { client_id: APPLICATION.client_id, root_password_ttl: "24h" });
-  const again = await login(core, { jwt: await tenant.tokenOf("ann"), ...PLACE });
+  const again = await login(core, { jwt: await tenant.tokenOf("ann", ON_MACHINE), ...PLACE });
   assert.equal(again.status, 200, again.errors.join());
   tenant.secrets.add(APPLICATION.client_secret);
+});
+
+test("a shared identity cannot log in as another machine (CVE-2025-3879)", async () => {
+  const core = await configured();
+  const scaleSet = MACHINE.replace("virtualmachines/vm1", "virtualmachinescalesets/front");
+  for (const path of [MACHINE, scaleSet])
+    tenant.resources.set(path, { identity: { userAssignedIdentities: { "/one": { principalId: "bob" } } } });
+  await core.post("auth/azure/role/web", { bound_resource_groups: "web" });
+  const inSet = { ...PLACE, vmss_name: "front" };
+  for (const [claims, place, status] of [
+    [{ xms_mirid: `/${MACHINE.toUpperCase()}` }, PLACE, 200],
+    [{ xms_az_rid: `/${scaleSet}` }, inSet, 200],
+    [{ xms_az_rid: `/${MACHINE.replace("vm1", "front_1a2b")}` }, inSet, 200],
+    [{ xms_az_rid: `/${MACHINE.replace("/web/", "/lab/")}` }, PLACE, 400],
+    [{ xms_az_rid: `/${MACHINE}0` }, PLACE, 400],
+    [ON_MACHINE, inSet, 400],
+    [{}, PLACE, 400],
+  ] as const) {
+    const jwt = await tenant.tokenOf("bob", claims);
+    assert.equal((await login(core, { jwt, ...place })).status, status, JSON.stringify(claims));
+  }
 });
