@@ -56,7 +56,12 @@ const vaultImport: VaultImport = {
         namedAsInApi({ ...config, ocsp_cache_size: config.ocsp_cache_size || null }),
       );
     for await (const [name, record] of mount.data.records("cert/")) {
-      await mount.write(`certs/${name}`, { ...namedAsInApi(record), ...tokenParameters(record) });
+      await mount.write(`certs/${name}`, {
+        ...namedAsInApi(record),
+        ...tokenParameters(record),
+        // Vault denies a login that has no name for its alias.
+        require_cn: true,
+      });
       mount.came("certificate auth roles");
     }
     for await (const [name, record] of mount.data.records("crls/")) await importList(mount, name, record);

@@ -73,13 +73,14 @@ export async function matchingRole(
 }
 
 function rejectionOf(
-  { constraints }: Role,
+  { constraints, requiresCommonName }: Role,
   client: Certificate,
   chains: readonly Chain[],
   isRevoked: (certificate: Certificate) => boolean,
 ): string | undefined {
   if (chains.length === 0) return "the certificate is not trusted";
   if (chains.every((chain) => chain.some(isRevoked))) return "the certificate or its CA is revoked";
+  if (requiresCommonName && client.commonName === "") return "the certificate does not meet require_cn";
   const unmet = unmetConstraint(constraints, client);
   return unmet && `the certificate does not meet ${unmet}`;
 }

@@ -65,6 +65,7 @@ function saveRole(_cert: Cert, call: WriteCall<typeof roleFields>): undefined {
     certificate,
     displayName: (fields.display_name ?? before?.displayName) || name,
     constraints: constraintsAfter(before, fields),
+    ...((fields.require_cn ?? before?.requiresCommonName) && { requiresCommonName: true }),
     metadataExtensions: fields.allowed_metadata_extensions ?? before?.metadataExtensions ?? [],
     ocsp: ocspAfter(before?.ocsp ?? OCSP_DEFAULTS, fields),
     ...tokensAfter(before ?? NEW_ROLE_TOKENS, given),

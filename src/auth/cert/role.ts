@@ -67,6 +67,7 @@ export const roleFields = {
     "OIDs of extensions whose values are added to the metadata of tokens.",
   ),
   ...CONSTRAINT_FIELDS,
+  require_cn: narrowing(boolean("Deny certificates without a common name.")),
   ...OCSP_FIELDS,
   lease: oldNameOf("token_ttl", integer),
   ...oldTokenFields,
@@ -80,15 +81,19 @@ export interface Role extends RoleTokens {
   certificate: string;
   displayName: string;
   constraints: Constraints;
+  requiresCommonName?: true;
   metadataExtensions: readonly string[];
   ocsp: OcspSettings;
 }
 
-export const roleRecord = jsonRecord<Role>("cert-role", 3, {
+export const roleRecord = jsonRecord<Role>("cert-role", 4, {
   oldest: 1,
   defaults: { constraints: { allowed_organizations: [] }, ocsp: OCSP_DEFAULTS, ...NEW_ROLE_TOKENS },
-  // Earlier releases would allow every organization.
-  versionOf: ({ constraints }) => (constraints.allowed_organizations.length > 0 ? 3 : 2),
+  // Earlier releases would ignore these constraints.
+  versionOf({ constraints, requiresCommonName }) {
+    if (requiresCommonName) return 4;
+    return constraints.allowed_organizations.length > 0 ? 3 : 2;
+  },
 });
 export const ROLES = "role/";
 
@@ -103,6 +108,7 @@ export function describeRole(role: Role): JsonObject {
     certificate,
     display_name: displayName,
     ...constraints,
+    ...(role.requiresCommonName && { require_cn: true }),
     allowed_metadata_extensions: metadataExtensions,
     ...ocsp,
     ...describeTokens(role),

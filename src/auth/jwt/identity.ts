@@ -60,13 +60,14 @@ export function identityOf(claims: JsonObject, roleName: string, role: Role): Id
   return { role: roleName, user, metadata, groups: groupsOf(claims, role) };
 }
 
-function groupsOf(claims: JsonObject, { groupsClaim }: Role): string[] {
+function groupsOf(claims: JsonObject, { groupsClaim, requiresGroups }: Role): string[] {
   if (groupsClaim === "") return [];
   const value = claimAt(claims, groupsClaim);
   if (value === undefined || value === null) {
     const isElsewhere = claimAt(claims, `/_claim_names/${groupsClaim.replace(/^\//, "")}`) !== undefined;
     if (isElsewhere)
       throwInvalid(`claim "${groupsClaim}": the token contains only a link to the user's groups`);
+    if (requiresGroups) throwInvalid(`"${groupsClaim}" claim not found in token`);
     // Many providers leave the claim out for users who have no groups.
     return [];
   }

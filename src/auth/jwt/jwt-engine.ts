@@ -24,6 +24,12 @@ const DURATIONS = new Set(["expiration_leeway", "not_before_leeway", "clock_skew
 const vaultImport: VaultImport = {
   async fill(mount) {
     const config = mount.data.json("config");
+    // Without the lookup, users could leave the external groups that restrict them.
+    if (config?.provider_config?.provider === "azure" && config.provider_config.fetch_groups)
+      mount.stop(
+        "config",
+        "Coffer does not support fetch_groups: add the groups claim to the provider's tokens, and turn it off",
+      );
     if (config) {
       try {
         await mount.write("config", settingsOf(config));
@@ -35,7 +41,12 @@ const vaultImport: VaultImport = {
       }
     }
     for await (const [name, record] of mount.data.records("role/")) {
-      await mount.write(`role/${name}`, { ...settingsOf(record), ...tokenParameters(record) });
+      await mount.write(`role/${name}`, {
+        ...settingsOf(record),
+        ...tokenParameters(record),
+        role_type: record.role_type || "jwt",
+        require_groups_claim: Boolean(record.groups_claim),
+      });
       mount.came("JWT roles");
     }
     for await (const [name, record] of mount.data.records("cel/role/")) {

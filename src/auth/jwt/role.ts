@@ -115,6 +115,11 @@ const ownFields = {
   user_claim: setting("userClaim", text("Claim that names the user.")),
   user_claim_json_pointer: setting("userClaimIsPointer", boolean("user_claim is a JSON pointer.")),
   groups_claim: setting("groupsClaim", text("Claim, or JSON pointer to it, that lists the user's groups.")),
+  require_groups_claim: setting(
+    "requiresGroups",
+    narrowing(boolean("Deny logins whose token lacks the claim that groups_claim names.")),
+    { show: (isRequired) => isRequired || undefined },
+  ),
 };
 const roleSettings = settingsOf(ownFields);
 export const roleFields = {
@@ -137,10 +142,11 @@ export const NEW_ROLE: Role = {
   ...NEW_ROLE_TOKENS,
 };
 
-export const roleRecord = jsonRecord<Role>("jwt-role", 2, {
+export const roleRecord = jsonRecord<Role>("jwt-role", 3, {
   oldest: 1,
   // Roles of the first releases had no type.
   defaults: { ...NEW_ROLE, type: "jwt" },
+  versionOf: ({ requiresGroups }) => (requiresGroups ? 3 : 2),
 });
 const ROLES = "role/";
 

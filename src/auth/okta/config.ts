@@ -13,7 +13,7 @@ import {
   tokensAfter,
 } from "#sdk/framework/token-settings.ts";
 import { isSafeAddress } from "#sdk/framework/web-address.ts";
-import { type FieldValues, oldNameOf } from "#sdk/logical/fields/field.ts";
+import { type FieldValues, narrowing, oldNameOf } from "#sdk/logical/fields/field.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { definePath, reads, writes } from "#sdk/logical/path.ts";
@@ -40,6 +40,11 @@ const fields = {
   ),
   production: boolean("Deprecated. Selects okta.com (true) or oktapreview.com (false)."),
   bypass_okta_mfa: setting("bypassesMfa", boolean("Accept the password alone, even if Okta requires MFA.")),
+  require_mfa_on_renewal: setting(
+    "requiresMfaOnRenewal",
+    narrowing(boolean("Send a push at each token renewal, if Okta requires MFA.")),
+    { show: (isRequired) => isRequired || undefined },
+  ),
   ttl: OLD_TOKEN_FIELDS.ttl,
   max_ttl: OLD_TOKEN_FIELDS.max_ttl,
   ...TOKEN_FIELDS,
@@ -50,7 +55,11 @@ export interface Config extends SettingsOf<ConfigFields> {
 }
 
 const configSettings = settingsOf(fields);
-const configRecord = jsonRecord<Config>("okta-config", 1);
+const configRecord = jsonRecord<Config>("okta-config", 2, {
+  oldest: 1,
+  defaults: { requiresMfaOnRenewal: false },
+  versionOf: ({ requiresMfaOnRenewal }) => (requiresMfaOnRenewal ? 2 : 1),
+});
 const KEY = "config";
 
 const BYPASSED =

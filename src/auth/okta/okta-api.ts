@@ -18,7 +18,7 @@ export interface OktaCredentials {
   readonly passcode: string;
   /** "": any. */
   readonly provider: string;
-  /** A renewal skips MFA, which the login has already passed. */
+  /** By default, a renewal skips MFA, which the login has already passed. */
   readonly isRenewal: boolean;
   /** Called with the number to tap when the phone shows several. */
   onNumber(response: number): Promise<void>;
@@ -64,7 +64,8 @@ export async function logInAtOkta(
   const api = new OktaApi(waiting.egress, config);
   const { username, password, isRenewal } = credentials;
   const first = await api.post("/api/v1/authn", { username, password });
-  const isEnough = WANTS_MORE.has(first.status) && (config.bypassesMfa || isRenewal);
+  const isEnough =
+    WANTS_MORE.has(first.status) && (config.bypassesMfa || (isRenewal && !config.requiresMfaOnRenewal));
   const last =
     first.status === "MFA_REQUIRED" && !isEnough ? await confirm(api, waiting, first, credentials) : first;
   const userId = last._embedded?.user?.id ?? first._embedded?.user?.id;

@@ -52,6 +52,7 @@ const vaultImport: VaultImport = {
         ...(config.base_url && { base_url: config.base_url }),
         ...(typeof config.is_production === "boolean" && { production: config.is_production }),
         bypass_okta_mfa: config.bypass_okta_mfa === true,
+        require_mfa_on_renewal: true,
         ...tokenParameters(config),
       });
     }
@@ -195,14 +196,16 @@ function rejectLogin(error: unknown): never {
   throw error;
 }
 
-/** Sends no push notification. @throws VaultError if the password or the policies have changed */
+/** @throws VaultError if the password or the policies have changed */
 async function renewLogin(okta: Okta, internal: JsonObject, call: ReadCall): Promise<AuthGrant> {
   const { username, password, policies } = internal as unknown as {
     readonly username: string;
     readonly password: string;
     readonly policies: readonly string[];
   };
-  const onNumber = async (): Promise<void> => undefined;
+  const onNumber = (): never => {
+    throw new OktaRejection("a renewal cannot show Okta's number challenge: log in again");
+  };
   const credentials = { username, password, passcode: "", provider: "", onNumber, isRenewal: true };
   const grant = await grantFor(okta, call, credentials);
   requireSamePolicies(policies, grant.settings.policies);

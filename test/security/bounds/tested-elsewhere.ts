@@ -26,6 +26,7 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
       "auth/azure bound_resource_groups bound_locations bound_scale_sets bound_subscription_ids",
   },
   "unit/auth/cert/login.test.ts": {
+    "require_cn denies a certificate without a common name": "auth/cert require_cn",
     "${field} decides who may log in, and the audit log says so":
       "auth/cert allowed_names allowed_common_names allowed_dns_sans allowed_email_sans allowed_uri_sans allowed_organizations allowed_organizational_units required_extensions",
   },
@@ -49,7 +50,11 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
     "who gave a password at the provider too long ago does not get in": "auth/jwt max_age",
     "the browser is sent only where the role allows it": "auth/jwt allowed_redirect_uris",
   },
+  "unit/auth/okta/login.test.ts": {
+    "require_mfa_on_renewal sends a push at each renewal": "auth/okta require_mfa_on_renewal",
+  },
   "unit/auth/jwt/login.test.ts": {
+    "require_groups_claim denies a token without the claim": "auth/jwt require_groups_claim",
     "a token with ${what} is refused": "auth/jwt bound_issuer",
   },
   "unit/auth/kubernetes/login.test.ts": {

@@ -210,3 +210,13 @@ test("a revoked certificate neither logs in nor renews, after a restart too (CVE
   await again.delete("auth/cert/crls/root");
   assert.equal((await login(again, [client])).status, 200);
 });
+
+test("require_cn denies a certificate without a common name", async () => {
+  const core = await withCert();
+  const client = await root.issue({ subject: "O=shop", names: [{ type: "dns", value: "web" }] });
+  await saveRole(core, "web", { certificate: root.own.pem, require_cn: true });
+  await saveRole(core, "web", { token_ttl: "1h" });
+  assert.deepEqual((await login(core, [client])).errors, [UNMET]);
+  await saveRole(core, "web", { require_cn: false });
+  assert.equal((await login(core, [client])).status, 200);
+});

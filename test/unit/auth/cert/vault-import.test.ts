@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { certEngine } from "#auth/cert/cert-engine.ts";
+import { TestAuthority } from "#test/certificates/test-authority.ts";
 import { imported } from "#test/imported-mount.ts";
 
 for (const [stored, expected] of [
@@ -14,3 +15,9 @@ for (const [stored, expected] of [
     const { data } = await core.get("auth/old/config");
     assert.deepEqual([data.disable_binding, data.ocsp_cache_size], [true, expected]);
   });
+
+test("an imported role requires a common name", async () => {
+  const { own } = await TestAuthority.root("CN=root");
+  const { core } = await imported(certEngine, { "cert/web": { Certificate: own.pem } });
+  assert.equal((await core.get("auth/old/certs/web")).data.require_cn, true);
+});

@@ -73,6 +73,12 @@ test("a user for whom the provider sends no groups has none", async () => {
     assert.equal((await login(core, await tokenOf(core, claims))).status, 200);
 });
 
+test("require_groups_claim denies a token without the claim", async () => {
+  const core = await withRole({ groups_claim: "groups", require_groups_claim: true });
+  assert.match((await login(core, await tokenOf(core))).errors.join(), /"groups" claim not found/);
+  assert.equal((await login(core, await tokenOf(core, { groups: [] }))).status, 200);
+});
+
 const rejected: [string, object, JWTPayload, RegExp][] = [
   ["another issuer", {}, { iss: "https://other" }, /invalid issuer/],
   ["another audience", {}, { aud: ["a", "b"] }, /audience claim does not match/],

@@ -103,3 +103,14 @@ test("the token of the organisation is not shown, and goes to no other server", 
   await core.post("auth/okta/groups/everyone", { policies: "all" });
   assert.deepEqual((await login(core)).auth.policies, ["default"]);
 });
+
+test("require_mfa_on_renewal sends a push at each renewal", async () => {
+  await using okta = await FakeOkta.start([{ ...ANN, phone: ["SUCCESS"] }]);
+  const core = await withOkta(okta, { require_mfa_on_renewal: true });
+  const { auth } = await login(core);
+  const renew = () => core.post("auth/token/renew-self", {}, auth.client_token);
+  okta.users[0] = { ...ANN, phone: ["SUCCESS"] };
+  assert.equal((await renew()).status, 200);
+  okta.users[0] = { ...ANN, phone: ["REJECTED"] };
+  assert.match((await renew()).errors.join(), /authentication denied/);
+});

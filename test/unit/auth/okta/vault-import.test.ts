@@ -12,3 +12,8 @@ test("entries whose names differ only in case stop the import", async () => {
   });
   assert.deepEqual(stopped, ["groups/ops"]);
 });
+
+test("an imported mount requires MFA at renewals", async () => {
+  const { core } = await imported(oktaEngine, { config: { organization: "acme" } });
+  assert.equal((await core.get("auth/old/config")).data.require_mfa_on_renewal, true);
+});
