@@ -57,6 +57,8 @@ export interface Role extends SettingsOf<typeof ROLE_FIELDS>, RoleTokens {
   folder: string;
   /** Secret IDs imported from Vault are looked up by their HMAC under this key. */
   importedKey?: string;
+  /** Set by an import: as in Vault, the server's maximum TTL also limits the role's secret IDs. */
+  obeysServerTtl?: true;
 }
 
 const roleRecord = jsonRecord<Role>("approle-role", 1, { defaults: NEW_ROLE_TOKENS });

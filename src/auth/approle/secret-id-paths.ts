@@ -144,12 +144,13 @@ async function listOfRole(_approle: Approle, call: ReadCall<typeof listFields>):
   return { data: { keys: await listAccessors(call, role, { ...fields, nowMs }) } };
 }
 
-function createSecretId({ ownMaxTtlSeconds: most }: Approle, call: NewCall, id: string): Response {
+function createSecretId(approle: Approle, call: NewCall, id: string): Response {
   const { fields, nowMs } = call;
   const name = fields.role_name ?? "";
   const role = requireRole(call.cachedStorage, name);
   if (!role.bindSecretId) throwInvalid("bind_secret_id is not set on the role");
   const wantedSeconds = ttlOf(role, fields.ttl);
+  const most = role.obeysServerTtl ? approle.maxTtlSeconds : approle.ownMaxTtlSeconds;
   const ttlSeconds = Math.min(wantedSeconds, most ?? wantedSeconds);
   if (ttlSeconds < wantedSeconds)
     call.warn(`the secret ID expires after ${ttlSeconds} seconds, the max_lease_ttl of the mount`);

@@ -3,7 +3,7 @@
 // changes:
 // the secret IDs that this cluster has issued depend on the mount's salt and on each role's folder.
 import { encodeHex, utf8, utf8Text } from "#lib/base/bytes.ts";
-import { hmacSha256 } from "#lib/crypto/sha256.ts";
+import { hmacSha256, sha256 } from "#lib/crypto/sha256.ts";
 import { isSet } from "#sdk/framework/setting.ts";
 import { tokenParameters } from "#sdk/framework/token-settings.ts";
 import type { ImportedMount, VaultChange, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
@@ -74,12 +74,18 @@ async function fillRole(
     secret_id_num_uses: record.secret_id_num_uses ?? 0,
     secret_id_ttl: secondsOf(record.secret_id_ttl),
     secret_id_bound_cidrs:
-      [record.secret_id_bound_cidrs, record.bound_cidr_list_list, record.bound_cidr_list].find(isSet) ?? [],
+      // As in Vault, the legacy fields take precedence.
+      [record.bound_cidr_list_list, record.bound_cidr_list, record.secret_id_bound_cidrs].find(isSet) ?? [],
   });
   const isWritten = await mount.change(({ cachedStorage }) => {
     const role = readRole(cachedStorage, name);
     if (role)
-      writeRole(cachedStorage, name, { ...role, folder: folder ?? role.folder, importedKey: keyOf(record) });
+      writeRole(cachedStorage, name, {
+        ...role,
+        folder: folder ?? role.folder,
+        importedKey: keyOf(record),
+        obeysServerTtl: true,
+      });
     return role !== undefined;
   }, ROLES + name);
   if (isWritten) mount.came("AppRoles");
@@ -97,6 +103,11 @@ async function fillSecretIds(mount: ImportedMount, stored: string, isCreated: bo
   const prefix = `${record.secret_id_prefix || "secret_id/"}${folder}/`;
   const path = `${ROLES}${name}/secret-id`;
   const add = async (hash: string, secretId: VaultRecord): Promise<void> => {
+    if (!hasAccessor(mount, record, secretId))
+      return mount.left(
+        `a secret ID of ${name}`,
+        "the old server rejects it, because its accessor was deleted",
+      );
     await mount.change((views) => putSecretId(views, role, secretIdOf(secretId, hash, name)), path);
     mount.came("secret IDs");
   };
@@ -111,11 +122,25 @@ async function fillSecretIds(mount: ImportedMount, stored: string, isCreated: bo
     ];
     // Vault may have destroyed a custom secret ID and registered it again.
     const isSame = former?.secret_id_accessor === now?.secret_id_accessor;
-    const uses = isSame ? (former.secret_id_num_uses ?? 0) - (now.secret_id_num_uses ?? 0) : Infinity;
+    const uses = isSame ? usesOf(former) - usesOf(now) : Infinity;
     if (former && uses > 0 && (await mount.change((views) => spend(views, role, former, uses), path)))
       mount.removed("secret IDs");
     if (now && !isSame) await add(change.name, now);
   }
+}
+
+/** An interrupted deletion can leave a secret ID without its accessor. */
+function hasAccessor({ data }: ImportedMount, role: VaultRecord, secretId: VaultRecord): boolean {
+  const salt = data.bytes("salt");
+  if (!salt) return true;
+  const folder = role.secret_id_prefix === LOCAL_SECRET_IDS ? "accessor_local/" : "accessor/";
+  const hash = sha256(utf8(utf8Text(salt) + secretId.secret_id_accessor));
+  return data.bytes(folder + encodeHex(hash)) !== undefined;
+}
+
+/** Early versions stored the limit under another name. The lower one applies; 0: no limit. */
+function usesOf({ secret_id_num_uses: uses, SecretIDNumUses: legacy }: VaultRecord): number {
+  return Math.min(uses || legacy || 0, legacy || uses || 0);
 }
 
 /** Deducts the old server's logins from what is left in this cluster. @returns whether that removes it */
@@ -134,7 +159,7 @@ function secretIdOf(record: VaultRecord, hash: string, role: string): SecretId {
     accessor: record.secret_id_accessor,
     hash,
     role,
-    numUses: record.secret_id_num_uses ?? 0,
+    numUses: usesOf(record),
     ttlSeconds: secondsOf(record.secret_id_ttl),
     createdAtMs: timeMsOf(record.creation_time),
     expiresAtMs: timeMsOf(record.expiration_time),

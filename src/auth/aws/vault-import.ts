@@ -81,8 +81,16 @@ async function fillInstance(mount: ImportedMount, id: string, instance: VaultRec
 
 async function fillRole(mount: ImportedMount, name: string, role: VaultRecord): Promise<void> {
   const isEc2 = role.auth_type === "ec2";
+  const stored = listOf(role.bound_iam_principal_arn_list);
+  const arns = stored.filter((arn) => canMatch(arn, role.resolve_aws_unique_ids === true));
+  for (const arn of stored.filter((one) => !arns.includes(one)))
+    mount.left(
+      arns.length > 0 ? `${arn} of the role ${name}` : `the role ${name}`,
+      "Vault matches no principal to an ARN with an inner *, or with a path but no wildcard or unique ID",
+    );
+  if (stored.length > 0 && arns.length === 0) return;
   await mount.write(`role/${name}`, {
-    bound_iam_principal_arn: listOf(role.bound_iam_principal_arn_list),
+    bound_iam_principal_arn: arns,
     // The IDs are known, so no AWS lookup is needed.
     resolve_aws_unique_ids: false,
     ...(isEc2 && ec2Parameters(role)),
@@ -103,6 +111,12 @@ async function fillRole(mount: ImportedMount, name: string, role: VaultRecord): 
     });
     mount.came("AWS auth roles");
   });
+}
+
+/** Coffer would expand an inner `*` and remove a path. Vault compares both literally. */
+function canMatch(arn: string, resolvesIds: boolean): boolean {
+  if (arn.endsWith("*")) return !arn.slice(0, -1).includes("*");
+  return resolvesIds || arn.split("/").length <= 2;
 }
 
 function ec2Parameters(role: VaultRecord) {

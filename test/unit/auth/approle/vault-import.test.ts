@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { approleEngine } from "#auth/approle/approle-engine.ts";
 import { encodeHex, utf8 } from "#lib/base/bytes.ts";
-import { hmacSha256 } from "#lib/crypto/sha256.ts";
+import { hmacSha256, sha256 } from "#lib/crypto/sha256.ts";
 import { imported } from "#test/imported-mount.ts";
 
 const hash = (text: string): string => encodeHex(hmacSha256(utf8("key"), utf8(text)));
@@ -69,4 +69,25 @@ test("two roles can swap their role IDs", async () => {
   const { again, logsIn } = await aMount({ ...role(), ...job("job"), ...secretId("id") });
   await again({ ...role({ role_id: "job" }), ...job("web"), ...secretId("id") });
   assert.deepEqual([await logsIn("id", "job"), await logsIn("id", "web")], [true, false]);
+});
+
+test("a secret ID whose accessor was deleted stays invalid", async () => {
+  const index = { salt: utf8("salt-"), [`accessor/${encodeHex(sha256("salt-kept"))}`]: {} };
+  const { logsIn } = await aMount({ ...role(), ...index, ...secretId("orphan"), ...secretId("kept") });
+  assert.deepEqual([await logsIn("orphan"), await logsIn("kept")], [false, true]);
+});
+
+test("legacy use limits and CIDRs apply", async () => {
+  const { core, logsIn } = await aMount({
+    ...role({ bound_cidr_list_list: ["127.0.0.0/8"], secret_id_bound_cidrs: ["0.0.0.0/0"] }),
+    [`secret_id/${hash("web")}/${hash("id")}`]: { secret_id_accessor: "id", SecretIDNumUses: 1 },
+  });
+  assert.deepEqual((await core.get("auth/old/role/web")).data.secret_id_bound_cidrs, ["127.0.0.0/8"]);
+  assert.deepEqual([await logsIn("id"), await logsIn("id")], [true, false]);
+});
+
+test("the server's maximum TTL limits the secret IDs of an imported role", async () => {
+  const { core, issue } = await aMount(role());
+  await core.post("auth/old/role/web", { secret_id_ttl: "8760h" });
+  assert.equal((await issue("own")).data.secret_id_ttl, 768 * 3600);
 });

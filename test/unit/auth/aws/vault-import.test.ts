@@ -58,3 +58,16 @@ test("roles for instances come with what signs their tags, and known instances w
   // Only a tag that the role has signed is taken.
   assert.deepEqual((await core.list("auth/old/roletag-denylist")).data.keys, [TAG]);
 });
+
+test("ARNs that match no principal on Vault are skipped", async () => {
+  const arn = (name: string) => `arn:aws:iam::123456789012:role/${name}`;
+  const role = (...names: string[]) => ({ auth_type: "iam", bound_iam_principal_arn_list: names.map(arn) });
+  const { core, left } = await imported(awsLoginEngine, {
+    "role/some": role("a-*-b*", "team/app", "team/*", "web"),
+    "role/none": { ...role("a-*-b*"), inferred_entity_type: "ec2_instance", bound_vpc_id_list: ["vpc-1"] },
+  });
+  assert.equal(left.length, 3);
+  const { data } = await core.get("auth/old/role/some");
+  assert.deepEqual(data.bound_iam_principal_arn, ["team/*", "web"].map(arn));
+  assert.equal((await core.get("auth/old/role/none")).status, 404);
+});
