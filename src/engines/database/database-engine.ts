@@ -63,13 +63,15 @@ async function fillConnection(mount: ImportedMount, name: string, record: VaultR
 }
 
 async function fillRole(mount: ImportedMount, name: string, record: VaultRecord): Promise<void> {
-  const { creation, revocation, rollback, renewal } = record.statements ?? {};
+  const { creation, revocation, rollback, renewal, ...legacy } = record.statements ?? {};
+  // Early versions stored each kind as one string.
+  const listOr = (list: readonly string[] | undefined, text = "") => (list?.length ? list : [text]);
   await mount.write(`roles/${name}`, {
     db_name: record.db_name,
-    creation_statements: listOf(creation),
-    revocation_statements: listOf(revocation),
-    rollback_statements: listOf(rollback),
-    renew_statements: listOf(renewal),
+    creation_statements: listOr(creation, legacy.creation_statements),
+    revocation_statements: listOr(revocation, legacy.revocation_statements),
+    rollback_statements: listOr(rollback, legacy.rollback_statements),
+    renew_statements: listOr(renewal, legacy.renew_statements),
     default_ttl: secondsOf(record.default_ttl),
     max_ttl: secondsOf(record.max_ttl),
     ...credentialOf(record),

@@ -232,6 +232,8 @@ function roleParameters(record: VaultRecord): JsonObject {
   ]);
   for (const [name, value] of named.sort(([, , a], [, , b]) => Number(a) - Number(b)))
     if (isSet(String(name), value)) parameters[String(name)] = value;
+  parameters.ttl ||= record.ttl || record.lease;
+  parameters.max_ttl ||= record.max_ttl || record.lease_max;
   for (const name of ["ttl", "max_ttl", "not_before_duration"])
     parameters[name] = secondsOf(parameters[name]);
   if (Array.isArray(record.allowed_ip_sans_cidr))

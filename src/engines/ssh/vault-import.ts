@@ -29,7 +29,18 @@ export const vaultImport: VaultImport = {
     await fillIssuers(mount);
     await fillSingleCa(mount);
     for await (const [name, record] of mount.data.records("roles/")) {
-      await mount.write(`roles/${name}`, roleParameters(record));
+      // Coffer would allow the default user.
+      const isDenied =
+        record.key_type === "ca" && record.default_user && !/[^\s,]/.test(record.allowed_users ?? "");
+      if (isDenied)
+        mount.left(
+          `default_user of the role ${name}`,
+          "the old server denies that user, because allowed_users is empty",
+        );
+      await mount.write(`roles/${name}`, {
+        ...roleParameters(record),
+        ...(isDenied && { default_user: "" }),
+      });
       mount.came("SSH roles");
     }
     await fillZeroAddress(mount);

@@ -39,3 +39,19 @@ test("accounts keep their present passwords and keys", async () => {
   assert.equal((await core.get("old/static-creds/by-password")).data.password, "p1");
   assert.equal((await core.get("old/static-creds/by-key")).data.rsa_private_key, PEM);
 });
+
+test("a role keeps the statements of its legacy fields", async () => {
+  const { core } = await imported(databaseEngine, {
+    "config/shop": {
+      plugin_name: "mysql-database-plugin",
+      allowed_roles: ["*"],
+      connection_details: { connection_url: "{{username}}:{{password}}@tcp(127.0.0.1:1)/", username: "root" },
+    },
+    "role/web": { db_name: "shop", statements: { creation_statements: "A", revocation_statements: "B" } },
+  });
+  const { data } = await core.get("old/roles/web");
+  assert.deepEqual(
+    [data.creation_statements, data.revocation_statements, data.renew_statements],
+    [["A"], ["B"], []],
+  );
+});

@@ -156,3 +156,11 @@ test("an obsolete permission that is off in an old role is not passed on as an u
   const role = write.mock.calls.find(({ arguments: [path] }) => path === "roles/web");
   assert.ok(role && !("AllowExpirationPastCA" in role.arguments[1]));
 });
+
+test("a role keeps the TTLs of its legacy fields", async () => {
+  const { core } = await imported(pkiEngine, {
+    "role/web": { lease: "1h", lease_max: "2h", ttl: "", max_ttl: "", ttl_duration: 0, max_ttl_duration: 0 },
+  });
+  const { ttl, max_ttl } = await done(core.get("old/roles/web"));
+  assert.deepEqual([ttl, max_ttl], [3600, 7200]);
+});

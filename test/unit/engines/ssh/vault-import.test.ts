@@ -71,3 +71,16 @@ test("an imported issuer does not take the name of this cluster's issuer", async
   const { core } = await generatedOnBothSides();
   assert.equal((await core.get(`old/issuer/${ID}`)).data.issuer_name, "");
 });
+
+test("a default user whom Vault denies gets no certificate", async () => {
+  const role = { key_type: "ca", allow_user_certificates: true, default_user: "root", allowed_users: "" };
+  const { core, left } = await imported(sshEngine, {
+    ...WITH_DEFAULT,
+    "roles/denied": role,
+    "roles/allowed": { ...role, allowed_users: "root" },
+  });
+  assert.deepEqual(left, ["default_user of the role denied"]);
+  const issue = async (name: string) =>
+    (await core.post(`old/issue/${name}`, { key_type: "ed25519" })).status;
+  assert.deepEqual([await issue("denied"), await issue("allowed")], [400, 200]);
+});
