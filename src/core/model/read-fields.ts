@@ -30,6 +30,7 @@ interface GivenFields {
   isPatch?: boolean;
   anyCase?: true | undefined;
   takesBounds?: boolean;
+  keepsItems?: true | undefined;
   /** Fields that must be printable names, also when they are sent as parameters. */
   printable?: readonly string[] | undefined;
   /** Whether the path also accepts unknown parameters. */
@@ -55,11 +56,27 @@ export function readFields(given: GivenFields): ReadFields {
   const unknown = keepsOthers?.(values) ? [] : [...others.keys()];
   limitNames(unknown);
   if (takesBounds) rejectBounds(unknown, fields);
+  rejectSplitItems(values, given);
   normalizeNames(values, given.printable);
   for (const [name, text] of captured) values[name] = parse(fields, name, text);
   limitPemFields(fields, values);
   const warnings = [...warningsOf(unknown.sort(), replaced.sort()), ...shortened];
   return { values, hasUnknown: unknown.length + shortened.length > 0, warnings };
+}
+
+/** Vault reads `["a,b"]` as one name that matches nothing, so splitting it would allow more. */
+function rejectSplitItems(values: Record<string, unknown>, { parameters, keepsItems }: GivenFields): void {
+  if (!keepsItems) return;
+  for (const [name, parameter] of parameters) {
+    const items = values[name];
+    if (!Array.isArray(items)) continue;
+    const given = jsonOf(parameter);
+    if (!Array.isArray(given)) continue;
+    if (items.length > given.filter((item) => typeof item !== "string" || item.trim() !== "").length)
+      throwInvalid(
+        `${name} has an item with a comma or line break, which Coffer would read as several: split it`,
+      );
+  }
 }
 
 const MAX_COLLECTIONS_MIB = 4;

@@ -81,6 +81,7 @@ export function authorizeRequest({
     anyCase: path.anyCase,
     printable: path.printable,
     keepsOthers: path.keepsOthers,
+    keepsItems: request.keepsItems,
     takesBounds: path.takesBounds === true && !isReadOperation(operation) && operation !== "delete",
   });
   return {

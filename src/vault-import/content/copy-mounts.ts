@@ -142,7 +142,8 @@ async function adoptMount(options: Options, old: MountEntry): Promise<MountEntry
   const present = core.parts.mounts.at(core.namespace, old.path);
   if (former.hasTable(old)) return present;
   // Only the configuration of a built-in mount is imported.
-  if (present) listTuning(options, { ...old, config: present.config }, old);
+  const last = former.get(old) ?? old;
+  if (present) listTuning(options, { ...last, config: present.config }, { ...last, config: old.config });
   // The cache has the previous accessor until its next refresh.
   return (await core.run((transaction) => adoptAccessor(transaction, old))).result;
 }

@@ -50,3 +50,37 @@ test("an import stops if it would allow slashes in a policy's templates", {
   const { obstacles } = await planEntries(server, vault.entries);
   assert.match(String(obstacles), /policy own .* allow_slashes_in_identity_templates=true/);
 });
+
+test("an import does not split a list item that Vault reads as one name", {
+  skip: archivesMissing,
+}, async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  const vault = await OldVault.open();
+  vault.put("sys/token/roles/joined", { allowed_policies: ["admin,web"] });
+  const role = { bound_service_account_names: ["web"], bound_service_account_namespaces: ["shop"] };
+  const roles = { "role/joined": { ...role, token_policies: ["admin,web"] }, "role/plain": role };
+  vault.mount("core/auth", "kubernetes", roles, "pods");
+  const plan = await bringEntries(server, vault.entries);
+  assert.match(JSON.stringify(plan.left_behind), /token_policies has an item with a comma/);
+  for (const path of ["token/roles", "pods/role"])
+    (await server.root.get(`/v1/auth/${path}/joined`)).expect(404);
+  (await server.root.get("/v1/auth/pods/role/plain")).expect(200);
+});
+
+test("-since lists the tuning of auth/token/ only if this cluster changed it", {
+  skip: archivesMissing,
+}, async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  const vault = await OldVault.open();
+  await bringEntries(server, vault.entries);
+  const overwrittenBy = async (fields: object) => {
+    vault.changeMount("core/auth", "token/", fields);
+    return (await bringEntries(server, vault.entries, { since: true })).overwritten;
+  };
+  const lasting = (hours: number) => ({ config: { token_type: 3, max_lease_ttl: hours * 3.6e12 } });
+  assert.equal(await overwrittenBy(lasting(5)), undefined);
+  assert.equal(await overwrittenBy({ description: "one" }), undefined);
+  assert.equal(await overwrittenBy({ ...lasting(4), description: "two" }), undefined);
+  (await server.root.put("/v1/sys/auth/token/tune", { max_lease_ttl: "1h" })).expect(204);
+  assert.deepEqual(await overwrittenBy(lasting(3)), ["the tuning of auth/token/"]);
+});
