@@ -75,11 +75,12 @@ export const certEngine = defineEngine<Cert>({
   grantedLogins: [grantedRoles({ folder: "certs", storedBelow: "role/", read: readRole })],
   paths: [rolesPath, rolePath, revocationListsPath, revocationListPath, configPath, loginPath],
   vaultImport,
-  open: ({ egress, logger, commitPart, wallMs }) => ({
+  open: ({ egress, logger, commitPart, wallMs, requireUpgraded }) => ({
     egress,
     logger,
     commitPart,
     wallMs,
+    requireUpgraded,
     statuses: new OcspStatuses(egress, logger),
   }),
   renew: renewLogin,

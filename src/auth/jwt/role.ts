@@ -20,6 +20,7 @@ import {
 import { object, textList, textMap, urlList } from "#sdk/logical/fields/collections.ts";
 import { type Field, type FieldValues, narrowing } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import type { MountContext } from "#sdk/logical/mount-context.ts";
 import { type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
@@ -216,7 +217,7 @@ function describeRole(role: Role): JsonObject {
   };
 }
 
-function saveRole(_jwt: Jwt, { storage, fields, warn }: WriteCall<typeof roleFields>): undefined {
+function saveRole(jwt: Jwt, { storage, fields, warn }: WriteCall<typeof roleFields>): undefined {
   const { name = "" } = fields;
   const before = readRole(storage, name) ?? NEW_ROLE;
   const role: Role = {
@@ -226,6 +227,7 @@ function saveRole(_jwt: Jwt, { storage, fields, warn }: WriteCall<typeof roleFie
     ...tokensAfter(before, fields),
   };
   requireUsable(role);
+  if (role.requiresGroups) jwt.requireUpgraded?.();
   if (role.browser.isVerbose)
     warn(
       "verbose_oidc_logging has been enabled for this role: the log may contain its users' personal data.",
@@ -252,4 +254,5 @@ export interface Jwt {
   readonly asked: OncePerRequest;
   readonly logger: Logger;
   readonly wallMs: () => number;
+  readonly requireUpgraded: MountContext["requireUpgraded"];
 }
