@@ -141,7 +141,8 @@ export function curveOf({ curve }: Pick<ManagedKeyRecord, "curve">) {
 }
 
 function slotOf(text: string): string {
-  return /^(0x[0-9a-f]{1,13}|\d{0,15})$/i.test(text) ? text : throwInvalid("slot must be a number");
+  const isSlot = /^(0x[0-9a-f]{1,16}|\d{0,20})$/i.test(text) && BigInt(text) < 2n ** 64n;
+  return isSlot ? text : throwInvalid("slot must be a number");
 }
 
 function idOf(text: string): string {

@@ -226,7 +226,7 @@ class TokenKey implements ManagedKey {
 
   #ask<K extends OperationName>(operation: K, argument: HsmRequest<K>["argument"]): Promise<ResponseOf<K>> {
     const { library, slot, tokenLabel, pin } = this.#record;
-    const token = { slot: slot === "" ? undefined : Number(slot), label: tokenLabel || undefined };
+    const token = { slot: slot === "" ? undefined : String(BigInt(slot)), label: tokenLabel || undefined };
     return this.#options.callHsm(library, {
       access: { token, pin: utf8(pin) },
       operation,

@@ -2,7 +2,8 @@
 
 /** The token with all of these properties. */
 export interface TokenAddress {
-  readonly slot?: number | undefined;
+  /** In decimal, because it can use all 64 bits. */
+  readonly slot?: string | undefined;
   readonly label?: string | undefined;
   readonly serial?: string | undefined;
 }

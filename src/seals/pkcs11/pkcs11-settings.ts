@@ -123,10 +123,9 @@ function readKeyAddress(
   return label === undefined && id === undefined ? undefined : { label, id };
 }
 
-function toSlot(value: HclValue): number {
+function toSlot(value: HclValue): string {
   const text = toText(value).trim();
-  const slot = /^(0x[0-9a-f]+|\d+)$/i.test(text) ? Number(text) : Number.NaN;
-  if (Number.isSafeInteger(slot)) return slot;
+  if (/^(0x[0-9a-f]+|\d+)$/i.test(text) && BigInt(text) < 2n ** 64n) return String(BigInt(text));
   throw unfit(value, "must be a number, such as 0 or 0x1f");
 }
 

@@ -1,6 +1,6 @@
 // Finds, reads and creates a token's objects by their attributes.
 import type { KeyAddress, KeyType, TokenCurve } from "../token-work.ts";
-import { type Cryptoki, ulongAt, ulongs } from "./cryptoki.ts";
+import { type Cryptoki, handleAt, ulongAt, ulongs } from "./cryptoki.ts";
 
 export const ATTRIBUTES = {
   class: 0x0,
@@ -62,7 +62,7 @@ function bytesOf(value: boolean | number | Uint8Array): Uint8Array {
 }
 
 /** Handles of all objects with these attributes. */
-export function findObjects(cryptoki: Cryptoki, session: number, attributes: Attributes): number[] {
+export function findObjects(cryptoki: Cryptoki, session: bigint, attributes: Attributes): bigint[] {
   const found = Buffer.alloc(8 * MAX_FOUND);
   const count = ulongs(0);
   cryptoki.call("C_FindObjectsInit", session, ...template(cryptoki, attributes));
@@ -71,13 +71,13 @@ export function findObjects(cryptoki: Cryptoki, session: number, attributes: Att
   } finally {
     cryptoki.call("C_FindObjectsFinal", session);
   }
-  return Array.from({ length: ulongAt(count) }, (_, at) => ulongAt(found, 8 * at));
+  return Array.from({ length: ulongAt(count) }, (_, at) => handleAt(found, 8 * at));
 }
 
 /** Empty where the object has none. @throws CryptokiError */
 export function readAttribute(
   cryptoki: Cryptoki,
-  [session, object]: readonly [number, number],
+  [session, object]: readonly [bigint, bigint],
   name: keyof typeof ATTRIBUTES,
 ): Buffer {
   const entry = ulongs(ATTRIBUTES[name], 0, 0);

@@ -27,7 +27,7 @@ const SIGNATURES = {
 } as const;
 
 export type FunctionName = keyof typeof SIGNATURES;
-export type CryptokiArgument = number | Uint8Array | null;
+export type CryptokiArgument = number | bigint | Uint8Array | null;
 
 const TYPES = { n: "uint64", b: "uint8", p: "pointer" } as const;
 
@@ -127,7 +127,7 @@ class Library implements Cryptoki {
     const types = [...SIGNATURES[name]].map((letter) => TYPES[letter as keyof typeof TYPES]);
     // The library returns the same function each time.
     const run = this.#library.getFunction(name, { return: "uint64", arguments: types });
-    const given = values.map((value, at) => (types[at] === "uint64" ? BigInt(value as number) : value));
+    const given = values.map((value, at) => (types[at] === "uint64" ? BigInt(value as bigint) : value));
     const code = Number(run(...given));
     if (code !== 0) throw new CryptokiError(name, code);
   }
@@ -148,6 +148,12 @@ export function ulongs(...values: readonly (number | bigint)[]): Buffer {
   return bytes;
 }
 
+/** Slot IDs and handles are opaque and can use all 64 bits, which a `number` would round. */
+export function handleAt(bytes: Buffer, offset = 0): bigint {
+  return bytes.readBigUInt64LE(offset);
+}
+
+/** For counts, lengths, types and flags. */
 export function ulongAt(bytes: Buffer, offset = 0): number {
   return Number(bytes.readBigUInt64LE(offset));
 }

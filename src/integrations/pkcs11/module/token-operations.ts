@@ -114,7 +114,7 @@ function findKeys({ cryptoki, session }: OpenToken, key: KeyAddress): FoundKey[]
 }
 
 /** The single matching object. @throws TokenError */
-function objectOf(token: OpenToken, part: KeyPart, key: KeyAddress): number {
+function objectOf(token: OpenToken, part: KeyPart, key: KeyAddress): bigint {
   const place = JSON.stringify([part, key]);
   const known = token.handles.get(place);
   if (known !== undefined) return known;

@@ -3,14 +3,14 @@
 import { encodeHex } from "#lib/base/bytes.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { type TokenAccess, type TokenAddress, TokenError } from "../token-work.ts";
-import { CODES, type Cryptoki, CryptokiError, hasCode, ulongAt, ulongs } from "./cryptoki.ts";
+import { CODES, type Cryptoki, CryptokiError, handleAt, hasCode, ulongAt, ulongs } from "./cryptoki.ts";
 
 /** A logged-in session. */
 export interface OpenToken {
   readonly cryptoki: Cryptoki;
-  readonly session: number;
+  readonly session: bigint;
   /** Handles of keys, as long as the session lasts. */
-  readonly handles: Map<string, number>;
+  readonly handles: Map<string, bigint>;
 }
 
 export class RejectedPinError extends TokenError {
@@ -27,7 +27,7 @@ export class RejectedPinError extends TokenError {
 }
 
 interface TokenInfo {
-  readonly slot: number;
+  readonly slot: bigint;
   readonly label: string;
   readonly serial: string;
   readonly flags: number;
@@ -80,7 +80,7 @@ export class TokenSessions {
   readonly #cryptoki: Cryptoki;
   #isReady = false;
   /** By slot. */
-  readonly #open = new Map<number, OpenToken & { readonly pinName: string }>();
+  readonly #open = new Map<bigint, OpenToken & { readonly pinName: string }>();
   /** By address. */
   readonly #tokens = new Map<string, TokenInfo>();
 
@@ -131,7 +131,7 @@ export class TokenSessions {
     this.#open.delete(token.slot);
     const handle = ulongs(0);
     this.#cryptoki.call("C_OpenSession", token.slot, SERIAL_SESSION | READ_WRITE, null, null, handle);
-    const opened = { cryptoki: this.#cryptoki, session: ulongAt(handle), handles: new Map(), pinName };
+    const opened = { cryptoki: this.#cryptoki, session: handleAt(handle), handles: new Map(), pinName };
     this.#login(token, opened.session, pin, pinName);
     this.#open.set(token.slot, opened);
     return opened;
@@ -148,7 +148,7 @@ export class TokenSessions {
     this.#isReady = true;
   }
 
-  #login({ slot, label }: TokenInfo, session: number, pin: Uint8Array, pinName: string): void {
+  #login({ slot, label }: TokenInfo, session: bigint, pin: Uint8Array, pinName: string): void {
     const { flags } = this.#infoOf(slot);
     try {
       if ((flags & FINAL_TRY) !== 0)
@@ -182,7 +182,7 @@ export class TokenSessions {
     const { slot, label, serial } = address;
     const found = this.#slots().find(
       (token) =>
-        (slot ?? token.slot) === token.slot &&
+        BigInt(slot ?? token.slot) === token.slot &&
         (label ?? token.label) === token.label &&
         (serial ?? token.serial) === token.serial,
     );
@@ -200,7 +200,7 @@ export class TokenSessions {
     this.#cryptoki.call("C_GetSlotList", 1, null, count);
     const slots = Buffer.alloc(8 * ulongAt(count));
     if (slots.length > 0) this.#cryptoki.call("C_GetSlotList", 1, slots, count);
-    return Array.from({ length: ulongAt(count) }, (_, at) => ulongAt(slots, 8 * at)).flatMap((slot) => {
+    return Array.from({ length: ulongAt(count) }, (_, at) => handleAt(slots, 8 * at)).flatMap((slot) => {
       try {
         return [this.#infoOf(slot)];
       } catch (error) {
@@ -212,7 +212,7 @@ export class TokenSessions {
   }
 
   /** CK_TOKEN_INFO: strings are padded with blanks. */
-  #infoOf(slot: number): TokenInfo {
+  #infoOf(slot: bigint): TokenInfo {
     const info = Buffer.alloc(TOKEN_INFO_BYTES);
     this.#cryptoki.call("C_GetTokenInfo", slot, info);
     const text = (start: number, end: number) => info.toString("utf8", start, end).trimEnd();

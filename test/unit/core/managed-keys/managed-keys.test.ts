@@ -55,6 +55,10 @@ test("a mechanism that does not fit the HSM's key is rejected by name", async ()
   );
 });
 
+test("a slot can use all 64 bits", () => {
+  assert.doesNotThrow(() => keyOf({ slot: "2305843009213693953" }, () => undefined));
+});
+
 test("settings that no token understands are refused", () => {
   for (const [settings, reason] of [
     [{ mechanism: "0x1087" }, /mechanism must be one of 0x0001, 0x0009, 0x000d, 0x1041/],
@@ -63,6 +67,7 @@ test("settings that no token understands are refused", () => {
     [{ curve: "constructor" }, /curve must be/],
     [{ mechanism: "toString" }, /mechanism must be/],
     [{ slot: "first" }, /slot must be a number/],
+    [{ slot: "18446744073709551616" }, /slot must be a number/],
     [{ key_id: "0xabc" }, /key_id must be hexadecimal/],
   ] as const)
     assert.throws(() => keyOf(settings, () => undefined), reason);

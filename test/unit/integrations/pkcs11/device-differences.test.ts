@@ -141,3 +141,24 @@ test("a token that is already logged in still checks the PIN", () => {
     ["C_Login", "C_Logout", "C_Login"],
   );
 });
+
+test("slot IDs and handles keep all 64 bits, as AWS CloudHSM requires", () => {
+  const [slot, session, key] = [0x2000000000000001n, 0x3000000000000001n, 0x4000000000000001n];
+  const device = new Device();
+  const used: unknown[] = [];
+  device.behavior.C_GetSlotList = (_present, slots, count) => {
+    slots?.set(ulongs(slot));
+    return void count?.set(ulongs(1));
+  };
+  device.behavior.C_OpenSession = (...values) => {
+    used.push(values[0]);
+    return void values[4]?.set(ulongs(session));
+  };
+  device.behavior.C_FindObjects = (_session, found, _max, count) => {
+    found?.set(ulongs(key));
+    return void count?.set(ulongs(1));
+  };
+  device.behavior.C_EncryptInit = (...values) => void used.push(values[0], values[2]);
+  device.crypt();
+  assert.deepEqual(used, [slot, session, key]);
+});

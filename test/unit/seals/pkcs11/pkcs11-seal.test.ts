@@ -38,7 +38,7 @@ function testWithTokens(): void {
       ask: (library, question) =>
         through.ask(
           library,
-          isAway ? { ...question, access: { ...question.access, token: { slot: 1 } } } : question,
+          isAway ? { ...question, access: { ...question.access, token: { slot: "1" } } } : question,
         ),
     });
   };

@@ -31,7 +31,7 @@ test("a block says which key of which token wraps, and how", () => {
   assert.deepEqual(others, {
     type: "pkcs11",
     library: LEAST.lib,
-    token: { slot: 31, label: undefined, serial: undefined },
+    token: { slot: "31", label: undefined, serial: undefined },
     key: { label: "unseal", id: "01ab" },
     hmacKey: { label: "hmac", id: undefined },
     mechanism: "aes-cbc-pad",
@@ -57,9 +57,14 @@ test("variables of both programs win over the file", () => {
     VAULT_HSM_PIN: "file:///run/pin",
   });
   assert.equal(settings?.library, "/bao.so");
-  assert.equal(settings?.token.slot, 7);
+  assert.equal(settings?.token.slot, "7");
   assert.equal(settings?.key.label, "other");
   assert.deepEqual(settings?.pin, { kind: "file", path: "/run/pin" });
+});
+
+test("a slot can use all 64 bits", () => {
+  for (const slot of ["2305843009213693953", "0x2000000000000001"])
+    assert.equal(read({ ...LEAST, slot }).settings?.token.slot, "2305843009213693953");
 });
 
 test("what cannot be used is named", () => {
@@ -67,6 +72,7 @@ test("what cannot be used is named", () => {
   for (const [keys, reason] of [
     [{ ...LEAST, lib: "softhsm" }, /lib: must be the absolute path/],
     [without("slot"), /slot: is required unless token_label or serial is set/],
+    [{ ...LEAST, slot: "0x10000000000000000" }, /slot: must be a number/],
     [without("pin"), /pin: is required/],
     [without("key_label"), /key_label: is required unless key_id is set/],
     [{ ...LEAST, key_id: "0xabc" }, /key_id: must be hexadecimal bytes/],
