@@ -14,6 +14,11 @@ const RESPONSES: Readonly<Record<string, object>> = {
   "/v1/secret/data/shop/db": { data: { "max.pool": "5", url: "hidden-value" } },
   "/v1/secret/data/shop/old/db": { data: { url: "hidden-value" } },
   "/v1/one/plain": { key: "hidden-value" },
+  "/v1/secret/metadata?list=true": { keys: ["C#", "data/", "deleted"] },
+  "/v1/secret/metadata/data?list=true": { keys: ["db"] },
+  "/v1/secret/data/C%23": { data: { key: "" } },
+  "/v1/secret/data/data/db": { data: { key: "" } },
+  "/v1/one/data/db": { key: "", key_2: "" },
 };
 
 function respond({ url }: FakeRequest) {
@@ -58,4 +63,29 @@ test("a path without a secret is named, and nothing is written", async () => {
   const { code, stderr } = await runCommand("agent generate-config -path=secret/none", { environment });
   assert.equal(code, 2);
   assert.match(stderr, /secret\/data\/none/);
+});
+
+test("each variable has a unique name and reads the secret that was selected", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-generate-"));
+  await using vault = await FakeVault.start(respond);
+  try {
+    const file = join(folder, "my.hcl");
+    const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
+    const paths = "-path=secret/* -path=one/data/db -path=secret/data/shop/old/db";
+    const { code, stderr } = await runCommand(`agent generate-config ${paths} ${file}`, { environment });
+    assert.equal(code, 0, stderr);
+    const { settings } = loadSettings({ paths: [file], environment: {}, files: nodeFiles });
+    assert.deepEqual(
+      settings?.envTemplates.map(({ name, contents }) => `${name} ${contents?.split('"')[1]}`),
+      [
+        "C_KEY secret/data/C%23",
+        "DB_KEY secret/data/data/db",
+        "DB_KEY_3 one/data/db",
+        "DB_KEY_2 one/data/db",
+        "DB_URL secret/data/shop/old/db",
+      ],
+    );
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 });

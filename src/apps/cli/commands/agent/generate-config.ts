@@ -63,35 +63,64 @@ const generateConfig = defineCommand({
 });
 
 async function fieldsAt(call: Call<FlagSet>, path: string): Promise<SecretFields[]> {
-  if (path.endsWith("/*")) return await fieldsBelow(call, path.slice(0, -2));
-  if (path.includes("*")) throw new CliError(`-path can contain * only as its last segment: ${path}`);
-  const secret = await findSecret(call, withoutData(path), undefined);
-  const apiPath = secret.apiPath("data");
-  const data = (await call.readExisting("Error reading", apiPath))?.data;
-  const fields = secret.isVersioned ? data?.data : data;
-  if (!isJsonObject(fields)) throw new CliError(`no secret exists at ${apiPath}`, 2);
-  return [{ path: apiPath, isVersioned: secret.isVersioned, fields: Object.keys(fields).sort() }];
+  const isFolder = path.endsWith("/*");
+  const start = isFolder ? path.slice(0, -2) : path;
+  if (start.includes("*")) throw new CliError(`-path can contain * only as its last segment: ${path}`);
+  const location = await locate(call, start, isFolder);
+  if (isFolder) return await fieldsBelow(call, location);
+  const { data: apiPath, isVersioned } = location;
+  const secret = await readFields(call, apiPath, isVersioned);
+  if (secret === undefined) throw new CliError(`no secret exists at ${apiPath}`, 2);
+  return [secret];
 }
 
-async function fieldsBelow(call: Call<FlagSet>, folder: string): Promise<SecretFields[]> {
+/** The API paths of a secret or folder. */
+interface Location {
+  readonly data: string;
+  readonly metadata: string;
+  readonly isVersioned: boolean;
+}
+
+/** Accepts KV v2 paths with and without `data/` or `metadata/`. In KV v1, these are ordinary names. */
+async function locate(call: Call<FlagSet>, path: string, isFolder: boolean): Promise<Location> {
+  const { name, isVersioned, apiPath } = await findSecret(call, path, undefined);
+  if (!isVersioned) return { data: apiPath("data"), metadata: apiPath("metadata"), isVersioned };
+  const mount = apiPath("data").slice(0, -cleanPath(`data/${name}`).length);
+  const rest = name.replace(isFolder ? /^(?:data|metadata)(?:\/|$)/ : /^(?:data|metadata)\//, "");
+  const below = (endpoint: string): string => `${mount}${endpoint}${rest && `/${rest}`}`;
+  return { data: below("data"), metadata: below("metadata"), isVersioned };
+}
+
+/** @returns undefined for a missing or deleted secret */
+async function readFields(
+  call: Call<FlagSet>,
+  path: string,
+  isVersioned: boolean,
+): Promise<SecretFields | undefined> {
+  const data = (await call.read("Error reading", path))?.data;
+  const fields = isVersioned ? data?.data : data;
+  return isJsonObject(fields) ? { path, isVersioned, fields: Object.keys(fields).sort() } : undefined;
+}
+
+async function fieldsBelow(
+  call: Call<FlagSet>,
+  { data, metadata, isVersioned }: Location,
+): Promise<SecretFields[]> {
   const found: SecretFields[] = [];
-  const folders = [withoutData(folder)];
+  const folders = [""];
   for (let at = folders.shift(); at !== undefined; at = folders.shift()) {
-    const listed = (await findSecret(call, at, undefined)).apiPath("metadata");
-    const keys = (await call.list("Error listing", listed))?.data?.keys;
+    const keys = (await call.list("Error listing", metadata + at))?.data?.keys;
     for (const name of textsOf(keys)) {
-      if (name.endsWith("/")) folders.push(`${at}/${name.slice(0, -1)}`);
-      else found.push(...(await fieldsAt(call, `${at}/${name}`)));
-      if (found.length > MAX_SECRETS)
-        throw new CliError(`there are more than ${MAX_SECRETS} secrets under ${folder}`);
+      if (name.endsWith("/")) {
+        folders.push(`${at}/${name.slice(0, -1)}`);
+        continue;
+      }
+      const secret = await readFields(call, `${data}${at}/${name}`, isVersioned);
+      if (secret && found.push(secret) > MAX_SECRETS)
+        throw new CliError(`there are more than ${MAX_SECRETS} secrets under ${data}`);
     }
   }
   return found;
-}
-
-/** Accepts paths with and without `data/`: `findSecret` adds it where the engine needs it. */
-function withoutData(path: string): string {
-  return path.replace(/^([^/]+)\/(?:data|metadata)\//, "$1/");
 }
 
 export const group: CommandGroup = {
@@ -170,9 +199,11 @@ function variableName(path: string, field: string): string {
 
 /** Secrets in different folders may have the same name, but variable names must be unique. */
 function withOwnNames<T extends { readonly name: string }>(variables: readonly T[]): T[] {
+  const own = new Set(variables.map(({ name }) => name));
   const seen = new Map<string, number>();
   return variables.map((variable) => {
-    const count = (seen.get(variable.name) ?? 0) + 1;
+    let count = (seen.get(variable.name) ?? 0) + 1;
+    while (count > 1 && own.has(`${variable.name}_${count}`)) count++;
     seen.set(variable.name, count);
     return count === 1 ? variable : { ...variable, name: `${variable.name}_${count}` };
   });
@@ -183,5 +214,7 @@ function template(path: string, isVersioned: boolean, field: string): string {
   const value = /^[\p{L}_][\p{L}\p{N}_]*$/u.test(field)
     ? `${data}.${field}`
     : `index ${data} ${JSON.stringify(field)}`;
-  return `{{ with secret ${JSON.stringify(path)} }}{{ ${value} }}{{ end }}`;
+  // `secret` parses its path as a URL.
+  const escaped = path.replace(/[%#?]/g, encodeURIComponent);
+  return `{{ with secret ${JSON.stringify(escaped)} }}{{ ${value} }}{{ end }}`;
 }
