@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { extname } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
-import { readYaml } from "#lib/templates/encodings/yaml-reader.ts";
+import { readYamlDocuments } from "#lib/templates/encodings/yaml-reader.ts";
 import { type CommandServer, runCommand } from "../process/run-command.ts";
 import type { TemplateSettings } from "../settings/template-blocks.ts";
 import { replaceFile } from "./replace-file.ts";
@@ -74,10 +74,11 @@ function formatProblem(path: string, content: Uint8Array): string | undefined {
   const text = Buffer.from(content);
   switch (extname(path).toLowerCase()) {
     case ".json":
-      return faultOf("JSON", () => JSON.parse(text.toString("utf8")));
+      // The decoder skips a byte order mark, which .NET configuration files often have.
+      return faultOf("JSON", () => JSON.parse(new TextDecoder().decode(text)));
     case ".yaml":
     case ".yml":
-      return faultOf("YAML", () => readYaml(text.toString("latin1")));
+      return faultOf("YAML", () => [...readYamlDocuments(text.toString("latin1"))]);
     default:
       return undefined;
   }

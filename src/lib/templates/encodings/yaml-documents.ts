@@ -58,14 +58,13 @@ const REASONS: readonly Reason[] = [
   { says: /^(Unexpected|All mapping items)/, reason: "did not find expected key", lineOffset: -1 },
 ];
 
-/** @returns nothing for an empty string */
-export function firstDocument(source: string): { document?: Document; fault?: YamlFault } {
+/** Parses lazily, so a caller that stops early does not see later errors. */
+export function* documentsOf(source: string): Generator<{ document: Document; fault?: YamlFault }> {
   const lineCounter = new LineCounter();
   for (const document of new Composer(OPTIONS).compose(tokensOf(source, lineCounter))) {
     const [error] = document.errors;
-    return error ? { fault: faultOf(error, lineCounter) } : { document };
+    yield error ? { document, fault: faultOf(error, lineCounter) } : { document };
   }
-  return {};
 }
 
 function* tokensOf(source: string, lineCounter: LineCounter) {

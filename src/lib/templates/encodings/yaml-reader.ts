@@ -4,7 +4,7 @@ import { FunctionError } from "../function-error.ts";
 import { fromBytes, ofBuffer, toBytes } from "../text/byte-text.ts";
 import { typeName } from "../values/kinds.ts";
 import { ANY, anyList, Dict, type Key, type Value } from "../values/value.ts";
-import { firstDocument } from "./yaml-documents.ts";
+import { documentsOf } from "./yaml-documents.ts";
 import { resolveScalar } from "./yaml-scalar.ts";
 
 /** Maximum number of values: aliases can expand a small text to a huge one. */
@@ -14,11 +14,19 @@ const TAG = "tag:yaml.org,2002:";
 
 /** The first document. @param text a byte text. @throws FunctionError with the line */
 export function readYaml(text: string): Value {
+  const [first = null] = readYamlDocuments(text);
+  return first;
+}
+
+/** @param text a byte text. @throws FunctionError with the line */
+export function* readYamlDocuments(text: string): Generator<Value> {
   const source = fromBytes(text);
-  const { document, fault } = firstDocument(source);
-  if (fault) throw new FunctionError(`yaml: ${fault.line > 0 ? `line ${fault.line}: ` : ""}${fault.reason}`);
   const openEnd = source.endsWith("\n") ? undefined : source.length;
-  return document ? new YamlReader(document, openEnd).value(document.contents) : null;
+  for (const { document, fault } of documentsOf(source)) {
+    if (fault)
+      throw new FunctionError(`yaml: ${fault.line > 0 ? `line ${fault.line}: ` : ""}${fault.reason}`);
+    yield new YamlReader(document, openEnd).value(document.contents);
+  }
 }
 
 class YamlReader {

@@ -105,6 +105,8 @@ test("a command that fails is named with its code", async () => {
 for (const [name, good, broken] of [
   ["a.json", '{"a": 1}', '{"a": 1,}'],
   ["a.yaml", "a: 1", "a: [1"],
+  ["with-bom.json", '\ufeff{"a": 1}', '\ufeff{"a": 1,}'],
+  ["two-documents.yml", "a: 1\n---\nb: 2", "a: 1\n---\nb: [2"],
 ] as const) {
   test(`${name}: unreadable content does not replace a good file, and is not shown`, async () => {
     using place = inFolder(name);
