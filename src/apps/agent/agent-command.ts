@@ -173,15 +173,17 @@ function report(log: ProgramLog, { warnings, notes }: LoadedSettings): void {
   for (const problem of notes) log.info(formatProblem(problem));
 }
 
-/** Sources of templates, and the listeners' certificates. */
+/** Sources of templates, and the certificates of listeners and the broker. */
 function namedFiles({ settings }: LoadedSettings): string[] {
   const texts = [...(settings?.templates ?? []), ...(settings?.envTemplates ?? [])];
-  const certificates = (settings?.listeners ?? []).flatMap(({ tls }) => [
-    tls?.certFile,
-    tls?.keyFile,
-    tls?.clientCaFile,
+  const certificates = [...(settings?.listeners ?? []), settings?.broker].flatMap((listener) => [
+    listener?.tls?.certFile,
+    listener?.tls?.keyFile,
+    listener?.tls?.clientCaFile,
   ]);
-  return [...texts.map(({ source }) => source), ...certificates].filter((path) => path !== undefined);
+  return [...texts.map(({ source }) => source), ...certificates, settings?.broker?.caFile].filter(
+    (path) => path !== undefined,
+  );
 }
 
 function watchedFiles({ config }: AgentFlags, loaded: LoadedSettings): string[] {

@@ -71,21 +71,26 @@ describe("a program uses a secret that it never sees", () => {
     assert.match(stderr, /the policy broker-use-shop does not exist/);
   });
 
-  test("with a proxy that others share", async () => {
+  test("with a shared proxy, which reloads its CA file", async () => {
     const { folder, address } = server.process;
     const body = { policies: ["broker-proxy"], no_default_policy: true };
     const made = (await server.root.put("/v1/auth/token/create", body)).expect(200).json;
     const [port, tokenFile] = [await freePort(), join(folder, "proxy-token")];
     writeFileSync(tokenFile, made.auth.client_token);
+    const caFile = join(folder, "proxy-ca.pem");
+    writeFileSync(caFile, "");
     const config = `vault { address = "${address}" }
       auto_auth { method "token_file" { config = { token_file_path = "${tokenFile}" } } }
-      broker { address = "127.0.0.1:${port}" ca_file = "${authorities}" other_hosts = "none" }`;
+      broker { address = "127.0.0.1:${port}" ca_file = "${caFile}" other_hosts = "none" }`;
     writeFileSync(join(folder, "proxy.hcl"), config);
     const launcher = join(import.meta.dirname, "../../../bin/coffer");
     const env = { HTTPS_PROXY: environment.HTTPS_PROXY ?? "", NO_PROXY: "127.0.0.1" };
     const proxy = new PrintingProcess(launcher, ["proxy", `-config=${folder}/proxy.hcl`], { env });
     stack.defer(async () => void (await proxy.end("SIGTERM")));
     await until("the proxy has logged in", () => /logged in/.test(proxy.output) || undefined);
+    assert.match((await ask(`-proxy=127.0.0.1:${port}`))[1], /unknown authority/);
+    writeFileSync(caFile, readFileSync(authorities));
+    await until("the proxy has reloaded its CAs", () => /reloaded/.test(proxy.output) || undefined);
     assert.deepEqual(await ask(`-proxy=127.0.0.1:${port}`), [7, "hello octo"]);
     assert.ok(existsSync(tokenFile));
   });

@@ -47,10 +47,11 @@ export class BrokerListener {
     await this.#proxy.listen();
   }
 
-  /** @throws like the constructor; the old certificate is kept then */
+  /** Also reloads `ca_file`. @throws like the constructor; the old certificate is kept then */
   renewCertificate(): void {
-    const { tls } = this.#settings;
+    const { tls, caFile } = this.#settings;
     if (tls !== undefined) this.#proxy.setTls(readTlsFiles(tls));
+    if (caFile !== undefined) this.#origins.trust(readFileSync(caFile, "utf8"));
   }
 
   async close(): Promise<void> {

@@ -40,14 +40,25 @@ const READS = new Set(["GET", "HEAD"]);
 
 export class Origins {
   readonly #proxy: ProxySettings;
-  readonly #tls: TlsSettings;
+  #furtherCa = "";
+  #tls: TlsSettings = {};
   readonly #pools = new Map<string, Pool>();
   /** Closes tunnels and gRPC connections, which would keep the process alive if their host stalls. */
   readonly #closing = new AbortController();
 
   constructor({ furtherCa, proxy }: OriginOptions) {
     this.#proxy = proxy;
+    this.trust(furtherCa);
+  }
+
+  /** Replaces the additional CAs for later requests. Requests in progress still complete. */
+  trust(furtherCa: string): void {
+    if (furtherCa === this.#furtherCa) return;
+    this.#furtherCa = furtherCa;
     this.#tls = furtherCa === "" ? {} : { caBytes: utf8([...systemAuthorities(), furtherCa].join("\n")) };
+    for (const pool of this.#pools.values())
+      for (const transport of Object.values(pool)) transport.closeIdle();
+    this.#pools.clear();
   }
 
   /** @throws TransportError, BrokerRejection for an address that may not be reached */
