@@ -87,7 +87,8 @@ export class ChangeWatch implements Disposable {
     const isFirst = this.#cursor === "";
     const { path, filter } = this.#followed;
     const query = [
-      ["wait", isFirst ? "0" : String(WAIT_SECONDS)],
+      // Templates wait for the first poll of each token before they replace their leases.
+      ["wait", isFirst || !this.#hasFollowed ? "0" : String(WAIT_SECONDS)],
       ["cursor", this.#cursor],
       ...(filter === "" ? [] : [["filter", filter] as const]),
     ] as const;

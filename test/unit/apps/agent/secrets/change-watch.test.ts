@@ -121,3 +121,15 @@ test("a node that vanished while it was asked for events is given up after half 
   t.mock.timers.reset();
   await until("the next question", () => asked === 3 || undefined);
 });
+
+test("the first poll with a new token does not wait for events", async () => {
+  await using vault = await FakeVault.start(({ url }, response) =>
+    url.includes("wait=0") ? { json: { data: { cursor: "1", events: [] } } } : void response,
+  );
+  using client = new VaultClient({ address: vault.address, retries: 0 });
+  const nothing = () => undefined;
+  using watch = new ChangeWatch({ logger: recordingLogger(), onChanged: nothing, onDenied: nothing });
+  await watch.use(client);
+  await watch.use(client);
+  assert.ok(vault.requests.some(({ url }) => url.includes("wait=0&cursor=1")));
+});
