@@ -83,6 +83,8 @@ export class Agent {
 
   /** Stops the `exec` child process first. The agent exits with the child's exit code. */
   async stop(signal: NodeJS.Signals): Promise<void> {
+    // A child may need a second signal, such as another Ctrl-C, to exit.
+    if (this.#isExiting) this.signal(signal);
     this.#exit(undefined, signal);
     await this.#exited.promise;
   }
@@ -238,7 +240,7 @@ export class Agent {
   }
 
   #setVariable(name: string, output: Uint8Array): void {
-    const value = new TextDecoder().decode(output);
+    const value = new TextDecoder("utf-8", { ignoreBOM: true }).decode(output);
     const isNew = this.#environment.get(name) !== value;
     if (isNew && lacksField(output)) this.#logger.warn(`the variable ${name} ${MISSING_FIELD}`);
     if (isNew && !isUtf8(output))

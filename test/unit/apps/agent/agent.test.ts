@@ -372,3 +372,18 @@ test("an agent that is stopped while a reload ends its program starts no other o
   await delay(200);
   assert.equal(place.read("runs"), "one\nending\n");
 });
+
+test("the child process gets its variable unchanged, and every stop signal", async () => {
+  await using place = await Place.open();
+  const traps = "trap 'echo ending >> runs' TERM; trap 'exit 3' INT";
+  const script = `cd ${place.folder}; ${traps}; echo "$TEXT" > runs; while :; do sleep 0.02; done`;
+  const agent = place.agent(`
+    env_template "TEXT" { contents = "\ufeffx" }
+    exec { command = ["/bin/sh", "-c", ${JSON.stringify(script)}] }`);
+  const ended = agent.run();
+  await place.holds("runs", "\ufeffx\n");
+  void agent.stop("SIGTERM");
+  await place.holds("runs", "\ufeffx\nending\n");
+  await agent.stop("SIGINT");
+  assert.equal(await ended, 3);
+});
