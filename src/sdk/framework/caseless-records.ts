@@ -2,8 +2,8 @@
 import type { ImportedMount, VaultRecord } from "#sdk/logical/vault-import.ts";
 
 /**
- * Vault reads and deletes only the lowercase name, but a write to a path such as `users/Ann/password` stores a
- * copy under the given spelling. Importing that copy would restore a deleted user or role.
+ * Vault reads and deletes only the lowercase name, but a write to a path such as `users/Ann/password` stores
+ * a copy under the given spelling. Importing that copy would restore a deleted user or role.
  */
 export async function* caselessRecords(
   mount: ImportedMount,

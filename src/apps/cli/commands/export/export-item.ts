@@ -78,7 +78,7 @@ export function contentText(data: Json): string {
   return stringifyJson(sortedMembers(data));
 }
 
-/** The `contentText` that a KV v2 mount of Vault returns. It converts numbers to doubles, so 1.0 becomes 1. */
+/** The `contentText` from a KV v2 mount of Vault, which converts numbers to doubles, so 1.0 becomes 1. */
 export function withDoubles(content: string): string {
   return JSON.stringify(JSON.parse(content), (_name, value) =>
     Object.is(value, -0) ? parseJson("-0") : value,
