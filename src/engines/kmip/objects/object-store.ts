@@ -81,6 +81,8 @@ const MAX_CHANGED_MIB = 8;
 const MAX_CHANGED_ATTRIBUTES = 20_000;
 /** An empty field takes 8 bytes in storage, but hundreds in memory. */
 const MAX_CHANGED_FIELDS = 200_000;
+/** Each operation decodes its object again. */
+const MAX_READ_FIELDS = 1_000_000;
 
 export interface Times {
   /** Log time, in milliseconds. */
@@ -105,6 +107,7 @@ export class ObjectStore {
   readonly #attributeCounts = new Map<string, number>();
   #changedAttributes = 0;
   #changedFields = 0;
+  #readFields = 0;
   /** Lets other requests of this thread run during a long message. */
   readonly yieldIfBusy = timeSlices();
 
@@ -135,6 +138,17 @@ export class ObjectStore {
     const stored = this.#storage.read(objectRecord, objectKey(id));
     if (!stored) return undefined;
     return { ...stored, attributes: settled(stored.attributes, this.nowFor(stored)) };
+  }
+
+  /** Like `find`, for the object of an operation. It counts toward the message's limit. */
+  findTarget(id: string): ManagedObject | undefined {
+    const object = this.find(id);
+    if (object) this.#readFields += object.attributes.length + fieldCount(object);
+    if (this.#readFields > MAX_READ_FIELDS)
+      throwInvalid(
+        `the operations of a message can read at most ${MAX_READ_FIELDS} attributes and fields: split the batch`,
+      );
+    return object;
   }
 
   /** The wall-clock time for evaluating the object's dates, identical on all nodes. */

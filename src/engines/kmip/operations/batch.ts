@@ -22,5 +22,5 @@ export type OperationHandler = (payload: Item, batch: Batch) => MaybePromise<Con
 /** The object that an operation is about. @throws KmipRejection when there is none */
 export function target(payload: Item, batch: Batch): ManagedObject {
   const id = textOf(payload, "uniqueIdentifier") ?? batch.id ?? "";
-  return batch.objects.find(id) ?? rejectKmip("itemNotFound", "there is no such object");
+  return batch.objects.findTarget(id) ?? rejectKmip("itemNotFound", "there is no such object");
 }

@@ -184,7 +184,7 @@ function objectIn(payload: Item): { type: number; body: Item } {
 
 export async function importObject(payload: Item, batch: Batch): Promise<Content> {
   const id = textOf(payload, "uniqueIdentifier") || rejectKmip("missingData", "Unique Identifier is missing");
-  const known = batch.objects.find(id);
+  const known = batch.objects.findTarget(id);
   if (known && !numberOf(payload, "replaceExisting"))
     rejectKmip("objectAlreadyExists", "an object with this identifier already exists");
   const object = objectIn(payload);
@@ -253,7 +253,7 @@ async function attributesFor(structure: Item | undefined, { objects }: Batch): P
   for (const name of names) {
     const criteria = withValue(isTemplate, "Name", name);
     const [id = ""] = await objects.locate({ criteria, offset: 0, limit: 1 });
-    const { body } = objects.find(id) ?? rejectKmip("itemNotFound", "there is no such template");
+    const { body } = objects.findTarget(id) ?? rejectKmip("itemNotFound", "there is no such template");
     all = overlaid(all, without(settableIn(body), "Name"));
   }
   return overlaid(all, own);

@@ -341,3 +341,28 @@ test("the nested fields in the objects that one message changes are limited", as
   const key = await aKey(client, item.structure("attribute", item.text("attributeName", "x-wide"), value));
   await assert.rejects(sendBatch(client, 14, OPERATION.rekey, [id(key)]), /at most 200000 fields in total/);
 });
+
+test("the nested fields that one message reads are limited", async () => {
+  const client = await aClient();
+  const value = item.structure(
+    "attributeValue",
+    ...Array.from({ length: 15_000 }, () => item.structure("data")),
+  );
+  const key = await aKey(client, item.structure("attribute", item.text("attributeName", "x-wide"), value));
+  await assert.rejects(sendBatch(client, 70, OPERATION.getAttributeList, [id(key)]), /read at most 1000000/);
+});
+
+test("a client cannot replace the Digest of a key", async () => {
+  const client = await aClient();
+  const digest = attribute(
+    "Digest",
+    item.structure("attributeValue", item.bytes("digestValue", new Uint8Array(32))),
+  );
+  await assert.rejects(ask(client, "addAttribute", [id(await aKey(client)), digest]), /only the server/);
+});
+
+test("a client cannot delete the Revocation Reason", async () => {
+  const client = await aClient();
+  const content = [id(await aKey(client)), item.text("attributeName", "Revocation Reason")];
+  await assert.rejects(ask(client, "deleteAttribute", content), /only the server/);
+});
