@@ -53,7 +53,7 @@ export class FoundItems {
   }
 
   leaveOut(name: string, why: LeftOut["why"]): void {
-    this.#leftOut.push({ name: withoutCredentials(name), why });
+    this.#leftOut.push({ name: withoutCredentials(name).replace(/\p{Cc}+/gu, "-"), why });
   }
 
   get file(): SecretFile {

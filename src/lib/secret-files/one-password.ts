@@ -1,5 +1,5 @@
 // Reads `export.data` of 1Password's archives (.1pux).
-import { displayName, FoundItems } from "./found-items.ts";
+import { displayName, FoundItems, type Item } from "./found-items.ts";
 import { isRecord, type Json, listIn, recordIn, textIn } from "./json-parts.ts";
 import type { SecretFile } from "./secret-file.ts";
 
@@ -20,7 +20,8 @@ export function readOnePassword(data: Json): SecretFile {
 function addItem(found: FoundItems, folder: string, item: Json): void {
   const [details, overview] = [recordIn(item, "details"), recordIn(item, "overview")];
   const title = textIn(overview, "title");
-  const fields = listIn(details, "sections").flatMap((section) => listIn(section, "fields"));
+  const sections = listIn(details, "sections");
+  const fields = sections.flatMap((section) => listIn(section, "fields"));
   const files = [
     recordIn(details, "documentAttributes"),
     ...fields.map((field) => recordIn(recordIn(field, "value"), "file")),
@@ -38,7 +39,7 @@ function addItem(found: FoundItems, folder: string, item: Json): void {
     ...logins
       .filter((field) => !isDesignated(field))
       .map((field) => [textIn(field, "name"), field.value] as const),
-    ...fields.map((field) => [textIn(field, "title"), insideOf(recordIn(field, "value"))] as const),
+    ...sectionValues(sections),
   ];
   const shown = displayName({ title, values });
   if (item.trashed === true) {
@@ -48,6 +49,21 @@ function addItem(found: FoundItems, folder: string, item: Json): void {
   for (const name of names) found.leaveOut(`${shown}: ${name}`, "attachment");
   const isOnlyFile = names.length > 0 && values.every(([, value]) => !value);
   if (!isOnlyFile) found.add({ folder, title, values });
+}
+
+/** A title that several sections use starts with the section's, such as `Prod password`. */
+function sectionValues(sections: readonly Json[]): Item["values"] {
+  const fields = sections.flatMap((section) =>
+    listIn(section, "fields").map((field) => ({ section, field, title: textIn(field, "title") })),
+  );
+  const lastSections = new Map(fields.map(({ title, section }) => [title, section]));
+  const shared = new Set(
+    fields.filter(({ title, section }) => lastSections.get(title) !== section).map(({ title }) => title),
+  );
+  return fields.map(({ section, field, title }) => [
+    shared.has(title) ? `${textIn(section, "title")} ${title}` : title,
+    insideOf(recordIn(field, "value")),
+  ]);
 }
 
 /** The only value of the object, whose name is its type. */

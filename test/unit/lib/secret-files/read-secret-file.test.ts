@@ -180,6 +180,25 @@ test("1Password's vaults become folders, with all fields of their items", async 
   await rejects("spreadsheet", read("passwords.xlsx", zip("[Content_Types].xml", "x")));
 });
 
+function onePassword(details: object) {
+  const items = [{ details, overview: { title: "DB" } }];
+  return read("export.1pux", zip("export.data", JSON.stringify({ accounts: [{ vaults: [{ items }] }] })));
+}
+
+test("1Password fields with the same name keep the titles of their sections", async () => {
+  const sections = ["Prod", "Dev"].map((title) => ({
+    title,
+    fields: [{ title: "password", value: { concealed: `${title}-pw` } }],
+  }));
+  const { secrets } = await onePassword({ sections });
+  assert.deepEqual(secrets[0]?.data, { "Prod password": "Prod-pw", "Dev password": "Dev-pw" });
+});
+
+test("the name of a skipped attachment has no control characters", async () => {
+  const { leftOut } = await onePassword({ documentAttributes: { fileName: "a\x1b[2Jb" } });
+  assert.equal(leftOut[0]?.name, "DB: a-[2Jb");
+});
+
 test("settings stay as they are written, and a file without names of secrets gives its own", async () => {
   const yaml = "shop:\n  port: 0123\n  version: 1.10\nci/registry:\n  token: abc\n";
   assert.deepEqual(await secretsOf("all.yaml", yaml), {
