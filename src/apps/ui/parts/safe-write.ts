@@ -8,10 +8,10 @@ import { fill, t } from "../texts/texts.ts";
 import { confirmed } from "./confirm.tsx";
 
 /** @returns `undefined` if the object cannot be read */
-export async function exists(path: string): Promise<boolean | undefined> {
+export async function exists(path: string, query: Record<string, string> = {}): Promise<boolean | undefined> {
   if (!(await isAllowedNow(path, ["read"]))) return undefined;
   try {
-    await send({ method: "GET", path, isQuiet: true });
+    await send({ method: "GET", path, query, isQuiet: true });
     return true;
   } catch (error) {
     if (hasStatus(error, 0)) throw error;

@@ -21,6 +21,7 @@ import { isStored, runsOperation } from "./destructive.ts";
 import { readOf, storedIn } from "./field-values.ts";
 import { filled, itemOf, knownPart, type Match } from "./match.ts";
 import type { ApiPath } from "./open-api.ts";
+import { isPlugin, PluginVersions } from "./plugin-versions.tsx";
 import { ResponseView } from "./response-view.tsx";
 import { SendForm } from "./send-form.tsx";
 import { SettingsView, ValuesView } from "./values-view.tsx";
@@ -62,9 +63,8 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
   return (
     <>
       <Failure error={stored.error} />
-      {readsAtOnce && !stored.value && !stored.error && /\}$/.test(path.template) && !runsOperation(path) && (
-        <Missing type={type} path={path} address={address} />
-      )}
+      {isPlugin(mount, path) && <PluginVersions values={values} />}
+      {readsAtOnce && !stored.value && !stored.error && <Missing {...{ mount, type, path, address }} />}
       {(!readsAtOnce || mayExist) && children}
       {path.list !== undefined && (
         <Collection
@@ -92,7 +92,13 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
   );
 }
 
-function Missing({ type, path, address = "" }: { type: string; path: ApiPath; address: string | undefined }) {
+interface MissingProps extends Pick<PathPageProps, "mount" | "type"> {
+  path: ApiPath;
+  address: string;
+}
+
+function Missing({ mount, type, path, address }: MissingProps) {
+  if (!path.template.endsWith("}") || runsOperation(path) || isPlugin(mount, path)) return null;
   // It may be a folder, and an empty list says so itself.
   if (!hasForm(type, path) && path.list !== undefined) return null;
   const text = hasForm(type, path) ? t.notThere : t.gone;

@@ -50,6 +50,7 @@ import {
 import { filled, nameOf } from "./match.ts";
 import { keepOneTimeSecrets } from "./one-time-secrets.ts";
 import type { ApiField, ApiPath } from "./open-api.ts";
+import { confirmRegistration, isPlugin } from "./plugin-versions.tsx";
 import { ResponseView } from "./response-view.tsx";
 
 /** The server's error message is shown at the field that it refers to. */
@@ -132,7 +133,7 @@ export function SendForm(props: SendFormProps) {
     run(async () => {
       if (address === undefined) throw new Error(t.nameMissing);
       if (props.makesNew && !fitsInPath(address)) throw new Error(t.nameNotInPath);
-      if (!stored && isStored(path) && !(await mayCreate(mount + address, address))) return;
+      if (!(await mayWrite(props, input, address))) return;
       if (!(await confirmLoss(props, input, address))) return;
       // Writing settings is idempotent. Other actions may create something each time.
       const isRepeatable = wrapTtl === undefined && (stored !== undefined || props.makesNew === true);
@@ -171,6 +172,12 @@ export function SendForm(props: SendFormProps) {
         ))}
     </section>
   );
+}
+
+/** Keeps a form from replacing an object that it does not show. */
+async function mayWrite({ mount, path }: SendFormProps, input: Input, address: string): Promise<boolean> {
+  if (isPlugin(mount, path)) return confirmRegistration(mount + address, input);
+  return input.stored !== undefined || !isStored(path) || mayCreate(mount + address, address);
 }
 
 async function write(props: SendFormProps, input: Input, call: Call): Promise<ApiResponse> {

@@ -60,7 +60,9 @@ export function ValuesView(props: ValuesViewProps) {
   return (
     <dl class="values">
       {entries.map(([given, value]) => {
-        const secret = fields.find((one) => one.isSensitive && `${one.name}_set` === given);
+        const secret = fields.find(
+          (one) => (one.isSensitive || one.hasKeepFlag) && `${one.name}_set` === given,
+        );
         const name = secret?.name ?? given;
         const field = fields.find((one) => one.name === name);
         // A token lookup returns the token as `id`, and a custom ID has no prefix.
