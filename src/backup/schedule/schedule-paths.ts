@@ -110,10 +110,13 @@ export function schedulePaths(dataDirectory: string): AnyPath<unknown>[] {
       operations: {
         read: systemReads(({ fields, transaction }) => show(transaction.read(scheduleRecord, keyOf(fields)))),
         update: systemWrites((call) => save(call, dataDirectory)),
-        delete: systemWrites(({ fields, transaction }) => {
-          transaction.delete(keyOf(fields));
-          transaction.delete(statusKey(fields.name ?? ""));
-        }),
+        delete: systemWrites(
+          ({ fields, transaction }) => {
+            transaction.delete(keyOf(fields));
+            transaction.delete(statusKey(fields.name ?? ""));
+          },
+          { summary: "Delete a schedule. Its snapshots remain." },
+        ),
       },
     }),
     STATUS_PATH,

@@ -52,7 +52,7 @@ export function leaseQuotaPaths(options: LeaseQuotaOptions): AnyPath<unknown>[] 
       operations: {
         read: systemReads(show),
         update: systemWrites((call) => save(options, call)),
-        delete: systemWrites((call) => remove(options, call)),
+        delete: systemWrites((call) => remove(options, call), { summary: "Delete a lease count quota." }),
       },
     }),
   ];

@@ -81,7 +81,7 @@ export function quotaPaths(findMount: FindMount): AnyPath<unknown>[] {
       operations: {
         read: systemReads((call) => showLimit(call)),
         update: systemWrites((call) => saveLimit(call, findMount)),
-        delete: systemWrites((call) => removeLimit(call)),
+        delete: systemWrites((call) => removeLimit(call), { summary: "Delete a rate limit quota." }),
       },
     }),
   ];

@@ -169,7 +169,7 @@ const keyPath = definePath<TotpMount>()(newKeyFields, {
   operations: {
     read: reads(showKey, { summary: "Read the settings of a key, without the key itself." }),
     update: writes(makeKey, { summary: "Generate a key, or import one from another service." }),
-    delete: writes(removeKey),
+    delete: writes(removeKey, { summary: "Delete a key with its secret." }),
   },
 });
 

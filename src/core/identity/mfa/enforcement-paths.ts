@@ -66,13 +66,16 @@ const enforcementPath = (identity: Identity) =>
       update: systemWrites((call) => save(identity, call), {
         summary: "Require MFA for matching logins.",
       }),
-      delete: systemWrites((call) => {
-        const { transaction, request, fields } = call;
-        if (!enforcementOf(call)) return;
-        const settings = readMfaSettings(transaction, request.namespace);
-        const enforcements = settings.enforcements.filter(({ name }) => name !== fields.name);
-        writeMfaSettings(transaction, request.namespace, { ...settings, enforcements });
-      }),
+      delete: systemWrites(
+        (call) => {
+          const { transaction, request, fields } = call;
+          if (!enforcementOf(call)) return;
+          const settings = readMfaSettings(transaction, request.namespace);
+          const enforcements = settings.enforcements.filter(({ name }) => name !== fields.name);
+          writeMfaSettings(transaction, request.namespace, { ...settings, enforcements });
+        },
+        { summary: "Delete a login enforcement. Its logins may no longer require MFA." },
+      ),
     },
   });
 

@@ -62,7 +62,9 @@ export function keyPaths(keyWork: KeyWork): AnyPath<unknown>[] {
           await requireLongEnough(call.storage, settings);
           await writeKey({ ...call, keyWork }, settings);
         }),
-        delete: systemWrites(removeKey),
+        delete: systemWrites(removeKey, {
+          summary: "Delete a key. The tokens that it signed can no longer be verified.",
+        }),
       },
     }),
     systemPath(ROTATE_FIELDS, {

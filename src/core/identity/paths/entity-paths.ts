@@ -124,10 +124,13 @@ function recordPaths(identity: Identity): AnyPath<unknown>[] {
       find(call);
       return write(identity, call);
     }),
-    delete: systemWrites((call: WriteEntity) => {
-      remove(recordsOf(identity, call).entities, find(call));
-      return undefined;
-    }),
+    delete: systemWrites(
+      (call: WriteEntity) => {
+        remove(recordsOf(identity, call).entities, find(call));
+        return undefined;
+      },
+      { summary: "Delete an entity with its aliases." },
+    ),
   });
   return [
     systemPath({

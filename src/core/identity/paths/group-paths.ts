@@ -71,11 +71,14 @@ export function groupPaths(identity: Identity, jobs: JobService): AnyPath<unknow
       find(call);
       return write(identity, call);
     }),
-    delete: systemWrites(async (call: WriteGroup) => {
-      const group = find(call);
-      if (group) await remove(recordsOf(identity, call), group, jobs);
-      return undefined;
-    }),
+    delete: systemWrites(
+      async (call: WriteGroup) => {
+        const group = find(call);
+        if (group) await remove(recordsOf(identity, call), group, jobs);
+        return undefined;
+      },
+      { summary: "Delete a group. Its members lose its policies." },
+    ),
   });
   return [
     systemPath(FIELDS, {

@@ -129,10 +129,13 @@ export const accessKeyPaths = [
     operations: {
       read: reads(readAccessKey, { summary: "Read a key without its secret." }),
       update: writes(changeAccessKey, { summary: "Create a key, or change the given settings." }),
-      delete: writes((_mount, call) => {
-        accessKeysOf(call.fields.application ?? "").delete(call.cachedStorage, call.fields.key ?? "");
-        call.emitEvent("config/access-key-delete");
-      }),
+      delete: writes(
+        (_mount, call) => {
+          accessKeysOf(call.fields.application ?? "").delete(call.cachedStorage, call.fields.key ?? "");
+          call.emitEvent("config/access-key-delete");
+        },
+        { summary: "Delete an access key." },
+      ),
     },
   }),
 ];

@@ -64,6 +64,24 @@ test("adding an alias does not take it from another entity", { skip }, async () 
   await shown("bob", form.getByRole("list"));
 });
 
+test("the API pages say what deleting a mount or a namespace destroys", { skip }, async () => {
+  for (const [path, body, name, effect, action] of [
+    ["mounts/spare", { type: "kv" }, "spare/", "All its data is deleted", "Disable"],
+    ["auth/spare", { type: "userpass" }, "auth/spare/", "All its data is deleted", "Disable"],
+    ["namespaces/spare", {}, "spare/", "with everything in it", "Delete"],
+  ] as const) {
+    await put(`sys/${path}`, body);
+    await open(`cluster/sys/${path}`);
+    await shown("spare", page().getByRole("heading", { level: 1 }));
+    await press("Delete");
+    await shown(effect, page().getByRole("dialog"));
+    await fill(page(), { [`Type ${name} to confirm`]: name });
+    await agree(action);
+    await until(`${path} is deleted`, async () => (await root.get(`/v1/sys/${path}`)).status !== 200);
+    await page().waitForURL((url) => !url.pathname.endsWith("spare"));
+  }
+});
+
 test("concurrent edits of a KV v1 secret are merged", { skip }, async () => {
   await put("old/db", { password: "first" });
   await open("secrets/old/db");

@@ -129,6 +129,17 @@ test("a new static role asks first in every engine", () => {
 
 const FORMS = declared.flatMap((path) => pathsIn(openApiOf([{ base: "/", parameters: [], paths: [path] }])));
 
+test("a delete question never quotes the summary of the whole path", () => {
+  // The question quotes a summary that differs from the path's description.
+  const misleading = declared.filter(
+    ({ description, operations }) => description && operations.delete && !operations.delete.summary,
+  );
+  assert.deepEqual(
+    misleading.map(({ pattern }) => pattern),
+    [],
+  );
+});
+
 test("a change that destroys something as a side effect asks first", () => {
   for (const [type, template, name, from, to, expected] of [
     ["gcp", "roleset/{name}", "bindings", "old", "new", "replaceAccountQuestion"],

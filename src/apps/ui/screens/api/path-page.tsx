@@ -238,19 +238,25 @@ interface DeleteButtonProps extends Pick<PathPageProps, "mount" | "base"> {
   address: string;
 }
 
-function DeleteButton({
-  mount,
-  path: { delete: summary, summary: general },
-  address,
-  base,
-}: DeleteButtonProps) {
+/** @returns the question, the action, and the name to type, if any */
+function deletion({ mount, path, address }: DeleteButtonProps): Parameters<typeof confirmed> {
+  // Mounts and namespaces get the same question as on their own screens.
+  const kind = /^sys\/(mounts|auth|namespaces)\/\{path\}$/.exec(mount + path.template)?.[1];
+  const name = `${address.replace(/^(mounts|namespaces)\//, "")}/`;
+  if (kind === "namespaces") return [fill(t.deleteNamespaceQuestion, { path: name }), t.delete, name];
+  if (kind) return [fill(t.disableQuestion, { path: name }), t.disable, name];
+  // The operation's own summary names what else it deletes.
+  const effect = path.delete === path.summary ? "" : `\n${path.delete}`;
+  return [fill(t.deleteQuestion, { path: mount + address }) + effect, t.delete];
+}
+
+function DeleteButton(props: DeleteButtonProps) {
+  const { mount, address, base } = props;
   const redirect = useRedirect();
-  if (summary === undefined) return null;
+  if (props.path.delete === undefined) return null;
   const path = mount + address;
   const remove = async (): Promise<void> => {
-    // The operation's own summary names what else it deletes.
-    const effect = summary === general ? "" : `\n${summary}`;
-    if (!(await confirmed(fill(t.deleteQuestion, { path }) + effect, t.delete))) return;
+    if (!(await confirmed(...deletion(props)))) return;
     await send({ method: "DELETE", path });
     redirect(base + address.slice(0, address.lastIndexOf("/") + 1));
   };
