@@ -15,34 +15,20 @@ import {
 } from "./issuers/stored-issuers.ts";
 import { parsePrivateKey } from "./keys/private-key.ts";
 import { importedPassword } from "./passwords/password-paths.ts";
+import { effectiveLists } from "./roles/imported-lists.ts";
 import { storedRoles } from "./roles/role.ts";
 
 const OTHER_NAMES: Readonly<Record<string, string>> = {
   allowed_user_key_types_lengths: "allowed_user_key_lengths",
 };
-/** Fields of stored roles that are not settings. */
-const OWN = new Set(["version", "role_version", "key"]);
-const WILDCARDS = "allow_wildcards_in_identity_templates";
+/** Fields of stored roles that are not settings here. Coffer always denies wildcards in template values. */
+const OWN = new Set(["version", "role_version", "key", "allow_wildcards_in_identity_templates"]);
 
 export const vaultImport: VaultImport = {
   async fill(mount) {
     await fillIssuers(mount);
     await fillSingleCa(mount);
-    for await (const [name, record] of mount.data.records("roles/")) {
-      // Coffer would allow the default user.
-      const isDenied =
-        record.key_type === "ca" && record.default_user && !/[^\s,]/.test(record.allowed_users ?? "");
-      if (isDenied)
-        mount.left(
-          `default_user of the role ${name}`,
-          "the old server denies that user, because allowed_users is empty",
-        );
-      await mount.write(`roles/${name}`, {
-        ...roleParameters(record),
-        ...(isDenied && { default_user: "" }),
-      });
-      mount.came("SSH roles");
-    }
+    for await (const [name, record] of mount.data.records("roles/")) await fillRole(mount, name, record);
     await fillZeroAddress(mount);
     let passwords = 0;
     for await (const _ of mount.data.names("otp/")) passwords++;
@@ -53,6 +39,21 @@ export const vaultImport: VaultImport = {
       ? { secret: "otp", internal: importedPassword(otp) }
       : undefined,
 };
+
+async function fillRole(mount: ImportedMount, name: string, record: VaultRecord): Promise<void> {
+  const lists = effectiveLists(record, (what, reason) => mount.left(`${what} of the role ${name}`, reason));
+  if (lists.allowed_critical_options === "") {
+    mount.left(`the role ${name}`, "it would allow all critical options: correct allowed_critical_options");
+    return;
+  }
+  await mount.write(`roles/${name}`, {
+    ...roleParameters(record),
+    ...lists,
+    // Requests for the dropped default user would get a certificate without principals.
+    ...(lists.default_user === "" && { allow_empty_principals: false }),
+  });
+  mount.came("SSH roles");
+}
 
 async function fillSingleCa(mount: ImportedMount): Promise<void> {
   const { data } = mount;
@@ -112,11 +113,7 @@ async function fillZeroAddress(mount: ImportedMount): Promise<void> {
 }
 
 function roleParameters(record: VaultRecord): JsonObject {
-  // A wildcard from a template is literal here, and only host principals match as patterns. The write
-  // rejects a role that depends on OpenBao's restriction.
-  const isNeeded = record[WILDCARDS] === false && record.allowed_domains_template === true;
   const named = Object.entries(record)
-    .filter(([name]) => name !== WILDCARDS || isNeeded)
     .filter(([name, value]) => !OWN.has(name) && value !== null && value !== "")
     .map(([name, value]) => [
       OTHER_NAMES[name] ?? name,

@@ -32,9 +32,16 @@ export function addressesIn(cidrs: readonly string[]): Addresses {
 }
 
 export function holdsAddress({ ipv4, ipv6 }: Addresses, address: string): boolean {
-  const plain = MAPPED.exec(address)?.[1] ?? withoutZone(address);
+  const plain = mappedIpv4(address) ?? withoutZone(address);
   if (isIPv4(plain)) return ipv4.check(plain, "ipv4");
   return isIPv6(plain) && ipv6.check(plain, "ipv6");
+}
+
+/** Covers every notation, such as `::ffff:a01:1`, which would otherwise bypass an excluded IPv4 range. */
+function mappedIpv4(address: string): string | undefined {
+  const dotted = MAPPED.exec(address)?.[1];
+  if (dotted || !/ffff:/i.test(address) || !isIPv6(address)) return dotted;
+  return MAPPED.exec(new SocketAddress({ address: withoutZone(address), family: "ipv6" }).address)?.[1];
 }
 
 /** `fe80::1%eth0` names a local network interface, which CIDRs never do. */

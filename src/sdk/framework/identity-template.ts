@@ -10,7 +10,7 @@ const TEMPLATE = /\{\{(.*?)(\}\}|$)/gm;
  */
 export function filledTemplate(
   text: string,
-  caller: Caller | undefined,
+  caller: Pick<Caller, "identityValue"> | undefined,
   isAllowed: (value: string) => boolean = () => true,
 ): string | undefined {
   let isWhole = true;

@@ -352,7 +352,7 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
       allow_host_certificates: true,
       allow_wildcards_in_identity_templates: false,
     };
-    const sshRoles = { "roles/plain": ssh, "roles/templated": { ...ssh, allowed_domains_template: true } };
+    const sshRoles = { "roles/templated": { ...ssh, allowed_domains_template: true } };
     vault.mount("core/mounts", "ssh", sshRoles, "hosts");
     const pkiRoles = {
       "role/net": { allowed_ip_sans_cidr: [{ IP: "10.16.0.0", Mask: "//AAAA==" }] },
@@ -377,8 +377,8 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
       (await get("identity/oidc/client/machine")).expect(404);
     });
     await t.test("a role is skipped only if it depends on an unsupported restriction", async () => {
-      for (const path of ["auth/token/roles/loose", "hosts/roles/plain"]) (await get(path)).expect(200);
-      for (const path of ["auth/token/roles/strict", "hosts/roles/templated"]) (await get(path)).expect(404);
+      for (const path of ["auth/token/roles/loose", "hosts/roles/templated"]) (await get(path)).expect(200);
+      (await get("auth/token/roles/strict")).expect(404);
     });
     await t.test("a PKI role keeps its networks", async () => {
       assert.deepEqual((await get("ca/roles/net")).data.allowed_ip_sans_cidr, ["10.16.0.0/12"]);

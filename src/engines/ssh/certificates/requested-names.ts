@@ -19,6 +19,22 @@ export function requireOneLine(field: string, value: string): string {
 /** OpenSSH cannot read a certificate with more principals (SSHKEY_CERT_MAX_PRINCIPALS). */
 const MAX_PRINCIPALS = 256;
 
+/**
+ * Fills in the caller's identity values. `undefined`: one is empty, or the caller has no entity.
+ * @throws VaultError invalid_request if the entity lacks a value, or has one with a wildcard
+ */
+export function filledSetting(setting: string, text: string, caller: Caller | undefined): string | undefined {
+  if (!caller?.entityId) return filledTemplate(text, caller);
+  const identityValue = (expression: string): string => {
+    const value =
+      caller.identityValue(expression) ??
+      throwInvalid(`your identity has no value for the role's ${setting}`);
+    if (value.includes("*")) throwInvalid(`your identity's value for the role's ${setting} has a wildcard`);
+    return value;
+  };
+  return filledTemplate(text, { identityValue });
+}
+
 interface NamesRequest {
   type: CertificateType;
   /** Empty: the role's default. */
@@ -36,7 +52,8 @@ export function principalsFor(role: CaRole, wanted: NamesRequest): string[] {
   const defaults = type === "user" ? namesIn(role, "default_user", caller) : [];
   const names = [...new Set(requested.length > 0 ? requested : defaults)];
   if (names.length === 0) {
-    if (!role.allow_empty_principals) rejectNoNames(role, type);
+    const lacksDefault = type === "user" && role.default_user_template && role.default_user !== "";
+    if (!role.allow_empty_principals || lacksDefault) rejectNoNames(role, type);
     warn(`valid_principals: the certificate names no ${type}, so OpenSSH will not accept it`);
     return [];
   }
@@ -102,7 +119,7 @@ function namesIn(
   const items = itemsIn(role[list]);
   if (!role[`${list}_template`]) return items;
   return items.flatMap((item) => {
-    const name = filledTemplate(item, caller);
+    const name = filledSetting(list, item, caller);
     if (name === undefined) return [];
     const names = itemsIn(name);
     if (names.length === 1) return names;

@@ -4,7 +4,6 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
-import { filledTemplate } from "#sdk/framework/identity-template.ts";
 import { itemsIn, nameList } from "#sdk/logical/fields/collections.ts";
 import type { FieldValues } from "#sdk/logical/fields/field.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -16,7 +15,7 @@ import { parsePublicKey, publicBlob, type SshPublicKey } from "../keys/public-ke
 import { type CaRole, optionMap, requireAllowedKey, requireRole, withinOptionLimit } from "../roles/role.ts";
 import type { SshMount } from "../ssh-mount.ts";
 import { type CertificateType, certificateLine, type Options, unsignedCertificate } from "./certificate.ts";
-import { principalsFor, requireOneLine } from "./requested-names.ts";
+import { filledSetting, principalsFor, requireOneLine } from "./requested-names.ts";
 
 const certificateFields = {
   role: text("Name of the role."),
@@ -180,7 +179,7 @@ function defaultExtensions(role: CaRole, { caller, warn }: Asked): Options {
   if (!role.default_extensions_template) return role.default_extensions;
   const extensions: Record<string, string> = {};
   for (const [name, text] of Object.entries(role.default_extensions)) {
-    const value = filledTemplate(text, caller);
+    const value = filledSetting("default_extensions", text, caller);
     if (value === undefined)
       warn(`the certificate lacks the extension ${name}: your identity has no value for it`);
     else extensions[name] = value;

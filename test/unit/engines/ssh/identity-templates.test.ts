@@ -51,9 +51,34 @@ test("CVE-2026-71543, GHSA-59w7: values of identities do not widen what a role a
   assert.equal((await trusting({ valid_principals: "root" })).status, 200);
 });
 
-test("without a value there is no default user, and an extension is left out with a warning", async () => {
-  const sign = await signer({});
+test("an empty value names no user, and omits an extension with a warning", async () => {
+  const sign = await signer({ login: "" }, { allow_empty_principals: true });
   assert.match((await sign()).errors[0] ?? "", /your identity has no value for the role.s default_user/);
   const { warnings } = await sign({ valid_principals: "shared" });
   assert.match(warnings[0] ?? "", /lacks the extension login@example.org/);
+});
+
+const LITERAL = {
+  allowed_users_template: false,
+  default_user_template: false,
+  default_extensions_template: false,
+};
+
+for (const setting of ["allowed_users", "default_user", "default_extensions"])
+  test(`a missing value or a wildcard in ${setting} denies the certificate`, async () => {
+    for (const metadata of [{}, { login: "a*" }]) {
+      const sign = await signer(metadata, { ...LITERAL, [`${setting}_template`]: true });
+      const { errors } = await sign({ valid_principals: "shared" });
+      assert.match(errors[0] ?? "", new RegExp(`value for the role's ${setting}`));
+    }
+  });
+
+test("a template value cannot add a wildcard host", async () => {
+  const hosts = { allow_host_certificates: true, allow_bare_domains: true, allowed_domains_template: true };
+  const sign = await signer(
+    { login: "*" },
+    { ...LITERAL, ...hosts, allowed_domains: `${LOGIN}.example.org` },
+  );
+  const { errors } = await sign({ cert_type: "host", valid_principals: "*.example.org" });
+  assert.match(errors[0] ?? "", /has a wildcard/);
 });

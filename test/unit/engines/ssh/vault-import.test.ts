@@ -76,11 +76,41 @@ test("a default user whom Vault denies gets no certificate", async () => {
   const role = { key_type: "ca", allow_user_certificates: true, default_user: "root", allowed_users: "" };
   const { core, left } = await imported(sshEngine, {
     ...WITH_DEFAULT,
-    "roles/denied": role,
+    "roles/denied": { ...role, allow_empty_principals: true },
     "roles/allowed": { ...role, allowed_users: "root" },
   });
   assert.deepEqual(left, ["default_user of the role denied"]);
   const issue = async (name: string) =>
     (await core.post(`old/issue/${name}`, { key_type: "ed25519" })).status;
   assert.deepEqual([await issue("denied"), await issue("allowed")], [400, 200]);
+});
+
+const CA = { key_type: "ca", allow_user_certificates: true };
+const OTP = { key_type: "otp", default_user: "ada" };
+
+for (const [role, field, stored, kept] of [
+  [CA, "allowed_users", "ada, bob", "ada, bob"],
+  [CA, "allowed_users", "ada,bob\nroot", "ada"],
+  [CA, "allowed_users", "*\n", ""],
+  [CA, "allowed_domains", "*,a\nb", ""],
+  [CA, "allowed_extensions", "permit-pty, permit-port-forwarding", "permit-pty"],
+  [CA, "allowed_extensions", "*", "*"],
+  [CA, "allowed_critical_options", "source-address, force-command", "source-address"],
+  [OTP, "cidr_list", "10.0.0.0/8, 192.168.0.0/16,172.16.0.0/12", "10.0.0.0/8"],
+] as const)
+  test(`${field}=${JSON.stringify(stored)} keeps the items that match in Vault`, async () => {
+    const { core, left } = await imported(sshEngine, { "roles/a": { ...role, [field]: stored } });
+    assert.equal((await core.get("old/roles/a")).data[field], kept);
+    assert.equal(left.length, kept === stored ? 0 : 1);
+  });
+
+test("a role whose critical options all match nothing is skipped", async () => {
+  const { core } = await imported(sshEngine, { "roles/a": { ...CA, allowed_critical_options: " x" } });
+  assert.equal((await core.get("old/roles/a")).status, 404);
+});
+
+test("a role whose excluded networks Vault cannot parse allows no address", async () => {
+  const role = { ...OTP, cidr_list: "10.0.0.0/8", exclude_cidr_list: "10.1.0.0/16, 10.2.0.0/16" };
+  const { core } = await imported(sshEngine, { "roles/a": role });
+  assert.equal((await core.post("old/creds/a", { ip: "10.0.0.1" })).status, 400);
 });

@@ -65,3 +65,13 @@ test("1,024 CIDRs are checked against 1,024 bounds without a lookup for each pai
   for (const outside of ["10.0.0.0/23", "10.4.0.0/25", "::/128", "x"])
     assert.equal(areWithin(bounds, [outside]), false);
 });
+
+test("an IPv4-mapped address counts as IPv4 in every notation", () => {
+  for (const address of ["::ffff:10.1.0.1", "::FFFF:a01:1", "0:0:0:0:0:ffff:10.1.0.1", "0::ffff:0a01:0001"])
+    assert.deepEqual(
+      [isWithin(["10.1.0.0/16"], address), isWithin(["::/0"], address)],
+      [true, false],
+      address,
+    );
+  assert.ok(isWithin(["fd00::/8"], "fd00::ffff:a01:1"));
+});
