@@ -37,6 +37,8 @@ import { keepRevocations } from "./kept-revocations.ts";
 import { keyById, readPrivateKey, storeKey } from "./keys/stored-keys.ts";
 import { rotateLists } from "./revocation/crl-config.ts";
 import { absentCaIdOf, caIdOf, findRevocation, noteRemoval, writeRevocation } from "./revocation/revoked.ts";
+import { importedRole } from "./roles/imported-role.ts";
+import { storedRoles } from "./roles/role.ts";
 
 export const vaultImport: VaultImport = {
   // Adding an issuer rewrites the chains of the others.
@@ -46,7 +48,7 @@ export const vaultImport: VaultImport = {
   async fill(mount) {
     await fillAuthorities(mount);
     for await (const [name, record] of mount.data.records("role/")) {
-      await mount.write(`roles/${name}`, roleParameters(record));
+      await mount.write(`roles/${name}`, importedRole(mount, name, record));
       mount.came("certificate roles");
     }
     for await (const [name, record] of mount.data.records("cel/role/")) {
@@ -174,10 +176,33 @@ async function fillSettings(mount: ImportedMount): Promise<void> {
   if (acme) {
     // Stored field names differ from the API's.
     const { "allowed_issuers=": issuers, eab_policy_name: policy, ...others } = acme;
-    const named = { allowed_issuers: listOf(issuers), eab_policy: policy };
+    const named = { allowed_issuers: listOf(issuers), eab_policy: policy, ...(await acmeRoles(mount, acme)) };
     await mount.write("config/acme", { ...withSeconds(withoutNulls(others)), ...named });
   }
   await fillAcmeClients(mount);
+}
+
+/** The old server denies ACME for roles with `no_store`, and Coffer does not. */
+async function acmeRoles(mount: ImportedMount, acme: VaultRecord): Promise<JsonObject> {
+  if (!acme.enabled) return {};
+  const allowed = listOf(acme.allowed_roles ?? ["*"]);
+  const isAll = allowed.includes("*");
+  const names = isAll ? await Array.fromAsync(mount.data.names("role/")) : allowed;
+  const kept: string[] = [];
+  let hasUnstored = false;
+  for (const name of names) {
+    const role = await mount.change(({ cachedStorage }) => storedRoles.find(cachedStorage, name));
+    if (role?.no_store) hasUnstored = true;
+    else if (role) kept.push(name);
+  }
+  if (!hasUnstored) return {};
+  mount.left(
+    isAll
+      ? "the ACME directories without a role or with a no_store role"
+      : "the ACME directories of no_store roles",
+    "the old server denies ACME for no_store roles, so allowed_roles in config/acme lists only the other roles",
+  );
+  return { allowed_roles: kept };
 }
 
 async function fillAcmeClients({ data, change, came }: ImportedMount): Promise<void> {
@@ -209,50 +234,6 @@ async function fillAcmeClients({ data, change, came }: ImportedMount): Promise<v
 
 function directoryOf(record: VaultRecord): string {
   return String(record["acme-directory"] ?? "acme/").replace(/\/$/, "");
-}
-
-const OTHER_NAMES: Readonly<Record<string, string>> = {
-  ttl_duration: "ttl",
-  max_ttl_duration: "max_ttl",
-  allowed_domains_list: "allowed_domains",
-  key_usage_list: "key_usage",
-  extended_key_usage_list: "ext_key_usage",
-  ou_list: "ou",
-  organization_list: "organization",
-  issuer: "issuer_ref",
-};
-
-function roleParameters(record: VaultRecord): JsonObject {
-  const parameters: Record<string, unknown> = {};
-  // Current field names come last, so they override legacy ones.
-  const named = Object.entries(record).map(([name, value]) => [
-    OTHER_NAMES[name] ?? name,
-    value,
-    name in OTHER_NAMES,
-  ]);
-  for (const [name, value] of named.sort(([, , a], [, , b]) => Number(a) - Number(b)))
-    if (isSet(String(name), value)) parameters[String(name)] = value;
-  parameters.ttl ||= record.ttl || record.lease;
-  parameters.max_ttl ||= record.max_ttl || record.lease_max;
-  for (const name of ["ttl", "max_ttl", "not_before_duration"])
-    parameters[name] = secondsOf(parameters[name]);
-  if (Array.isArray(record.allowed_ip_sans_cidr))
-    parameters.allowed_ip_sans_cidr = record.allowed_ip_sans_cidr.map(cidrOf);
-  for (const old of ["lease", "lease_max", "name"]) delete parameters[old];
-  return parameters as JsonObject;
-}
-
-/** OpenBao stores a network as its address and a base64 mask. */
-function cidrOf({ IP: address, Mask: mask }: VaultRecord): string {
-  const bits = Array.from(decodeBase64(mask) ?? [], (byte) => Math.clz32(~(byte << 24)));
-  return `${address}/${bits.reduce((sum, one) => sum + one)}`;
-}
-
-/** Legacy permissions, which apply only if set. */
-const OLD_RIGHTS = new Set(["allow_base_domain", "allow_token_displayname", "AllowExpirationPastCA"]);
-
-function isSet(name: string, value: unknown): boolean {
-  return OLD_RIGHTS.has(name) ? value === true : value !== null && value !== "";
 }
 
 /** Vault writes "" and null where nothing is set. */

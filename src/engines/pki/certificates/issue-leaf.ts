@@ -133,5 +133,7 @@ const IMPOSSIBLE: Readonly<Record<PublicKeyType, readonly KeyUsage[]>> = {
 /** Keeps the usages that the key type supports (RFC 3279 §2.3.1, RFC 5480 §3, RFC 8410 §5, RFC 9881 §5). */
 function usagesForKey(usages: readonly KeyUsage[], type: PublicKeyType | undefined): KeyUsage[] {
   const impossible = type ? IMPOSSIBLE[type] : [];
-  return usages.filter((usage) => !impossible.includes(usage));
+  const supported = usages.filter((usage) => !impossible.includes(usage));
+  // A certificate without the extension would allow every usage.
+  return supported.length > 0 ? supported : [...usages];
 }

@@ -156,6 +156,7 @@ function verbatimRole(role: Role | undefined, fields: WriteCall<typeof verbatimF
       ttl: role.ttl,
       max_ttl: role.max_ttl,
       not_before_duration: role.not_before_duration,
+      not_before_bound: role.not_before_bound,
       generate_lease: role.generate_lease,
       no_store: role.no_store,
       issuer_ref: role.issuer_ref,

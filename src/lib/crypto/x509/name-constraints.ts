@@ -1,5 +1,5 @@
 // Name constraints (RFC 5280 §4.2.1.10).
-import { sameBytes } from "#lib/base/bytes.ts";
+import { sameBytes, utf8 } from "#lib/base/bytes.ts";
 import { MatchBudget } from "#lib/base/match-budget.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { type Certificate, extensionValue } from "./certificate.ts";
@@ -27,12 +27,14 @@ export function constraintBudget(): MatchBudget {
 
 /**
  * Whether a CA's constraints, if it has any, allow every name of a certificate below it.
+ * @param hosts more DNS names to check
  * @throws VaultError invalid_request above the budget
  */
 export function allowsNames(
   ca: Certificate,
   below: Certificate,
   budget: MatchBudget = constraintBudget(),
+  hosts: readonly string[] = [],
 ): boolean {
   const constraints = extensionValue(ca.extensions, "nameConstraints");
   if (!constraints) return true;
@@ -40,7 +42,8 @@ export function allowsNames(
     const { permitted, excluded } = constraintsOf(constraints);
     const permittedByTag = Map.groupBy(permitted, ({ tag }) => tag);
     const excludedByTag = Map.groupBy(excluded, ({ tag }) => tag);
-    return namesOf(below).every((name) => {
+    const names = [...namesOf(below), ...hosts.map((host) => ({ tag: DNS, content: utf8(host) }))];
+    return names.every((name) => {
       const [inside, outside] = [permittedByTag.get(name.tag) ?? [], excludedByTag.get(name.tag) ?? []];
       if (inside.length + outside.length === 0) return true;
       const matches = MATCHERS[name.tag];

@@ -120,6 +120,7 @@ test("constraints of a CA hold for those below it, and it signs nothing that cli
   assert.match(text, /Excluded:\s+DNS:secret\.example\.org\s+email:root@example\.org/);
   for (const names of [
     { common_name: "a.example.com" },
+    { common_name: "a.example.com", exclude_cn_from_sans: true },
     { common_name: "x.secret.example.org" },
     { ...good, ip_sans: "192.0.2.1" },
     { ...good, alt_names: "root@example.org" },

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { test } from "node:test";
+import { extensionValue, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { atTime, done, openssl, ROOT, signingRequest, withFiles, withPki, withRole } from "./pki-stage.ts";
 
 const { skip } = openssl;
@@ -268,4 +269,10 @@ test("others that came with a request for a certificate are answered first", asy
   process.nextTick(() => responses.push("others"));
   await issued;
   assert.deepEqual(responses, ["others", "certificate: 200"]);
+});
+
+test("a certificate keeps the role's key usages if its key supports none of them", async () => {
+  const core = await withRole({ key_usage: "KeyEncipherment" });
+  const { certificate } = await done(core.post("pki/issue/web", { common_name: "a.example.org" }));
+  assert.ok(extensionValue(readCertificate(certificate)?.extensions ?? [], "keyUsage"));
 });

@@ -164,3 +164,54 @@ test("a role keeps the TTLs of its legacy fields", async () => {
   const { ttl, max_ttl } = await done(core.get("old/roles/web"));
   assert.deepEqual([ttl, max_ttl], [3600, 7200]);
 });
+
+test("usages and domains that have no effect in Vault are dropped", async () => {
+  const { core, left } = await imported(pkiEngine, {
+    "role/web": {
+      key_usage_list: ["DigitalSignature", "KeyCertSign", "NonRepudiation"],
+      extended_key_usage_list: ["ExtKeyUsageAny", "TimeStamping"],
+      allowed_domains_list: ["bücher.example", "example.org"],
+    },
+  });
+  const { data } = await core.get("old/roles/web");
+  assert.deepEqual(
+    [data.key_usage, data.ext_key_usage, data.allowed_domains, left.length],
+    [["DigitalSignature"], ["TimeStamping"], ["example.org"], 3],
+  );
+});
+
+test("requests can backdate certificates only if the old server allows it", async () => {
+  const root = await done((await withPki()).post("pki/root/generate/exported", ROOT));
+  const role = { allow_any_name: true, key_type: "ec" };
+  const { core } = await imported(pkiEngine, {
+    "config/ca_bundle": { private_key: root.private_key, certificate: root.certificate },
+    "role/vault": role,
+    "role/openbao": { ...role, not_before: "" },
+  });
+  const request = { common_name: "a", key_type: "ec" };
+  const { csr } = await done(core.post("old/intermediate/generate/internal", request));
+  const statuses = [];
+  for (const path of ["sign/vault", "sign-verbatim/vault", "sign/openbao"])
+    statuses.push((await core.post(`old/${path}`, { csr, not_before: "2001-01-01T00:00:00Z" })).status);
+  assert.deepEqual(statuses, [400, 400, 200]);
+});
+
+test("ACME cannot use an imported role with no_store", async () => {
+  for (const [allowed_roles, no_store, expected] of [
+    [["*"], false, ["*"]],
+    [["*"], true, ["web"]],
+    [["short"], true, []],
+  ] as const) {
+    const { core } = await imported(pkiEngine, {
+      "role/short": { no_store },
+      "role/web": {},
+      "config/acme": {
+        enabled: true,
+        allowed_roles,
+        "allowed_issuers=": ["*"],
+        eab_policy_name: "not-required",
+      },
+    });
+    assert.deepEqual((await core.get("old/config/acme")).data.allowed_roles, expected);
+  }
+});
