@@ -94,8 +94,11 @@ export const awsEngine = defineEngine<AwsMount>({
 
 function roleParameters(role: VaultRecord) {
   const types = listOf(role.credential_types);
-  // A legacy role, used for both users and sessions.
-  if (types.length > 1) return { policy: role.policy_document };
+  // A legacy role issues only users at `creds/`, and only sessions at `sts/`.
+  if (role.prohibit_flexible_cred_path || types.length > 1) {
+    const [arn] = [...listOf(role.role_arns), ...listOf(role.policy_arns)];
+    return arn ? { arn } : { policy: role.policy_document };
+  }
   return { credential_type: types[0], ...parametersOf(roleFields, role) };
 }
 

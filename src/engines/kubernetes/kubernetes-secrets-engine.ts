@@ -164,7 +164,7 @@ function specOf(
     namespace: namespaceFor(role, sent.kubernetes_namespace ?? ""),
     account,
     seconds: Math.min(wanted, most, maxTtlSeconds),
-    audiences: sent.audiences ?? role.audiences,
+    audiences: sent.audiences?.length ? sent.audiences : role.audiences,
   };
 }
 
