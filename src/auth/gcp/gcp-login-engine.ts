@@ -69,7 +69,14 @@ const vaultImport: VaultImport = {
     }
     // Vault names aliases after role IDs by default, unlike Coffer and the versions that predate these IDs.
     const usualAlias = haveIds.has(true) || haveIds.size === 0 ? "role_id" : "";
-    await mount.write("config", configParameters(mount.data.json("config") ?? {}, usualAlias));
+    const config = mount.data.json("config") ?? {};
+    // Vault 1.4 has role IDs but the other default, and versions before 1.9 do not record their number.
+    if (mount.serverVersion === "vault-1.8" && haveIds.has(true) && !(config.iam_alias && config.gce_alias))
+      mount.stop(
+        "config",
+        "the default aliases depend on the old server's version: set iam_alias and gce_alias there",
+      );
+    await mount.write("config", configParameters(config, usualAlias));
   },
   login({ metadata, policies }) {
     const { role, service_account_id: subject, instance_id: instanceId } = metadata;

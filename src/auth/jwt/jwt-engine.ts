@@ -41,6 +41,17 @@ const vaultImport: VaultImport = {
       }
     }
     for await (const [name, record] of mount.data.records("role/")) {
+      if (
+        Object.values(record.bound_claims ?? {})
+          .flat()
+          .some((value) => typeof value === "number")
+      ) {
+        mount.left(
+          `the role ${name}`,
+          "Coffer also matches a number in bound_claims against a list claim: if that is acceptable, write the role again",
+        );
+        continue;
+      }
       await mount.write(`role/${name}`, {
         ...settingsOf(record),
         ...tokenParameters(record),

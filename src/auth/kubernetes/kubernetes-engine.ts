@@ -56,11 +56,18 @@ const vaultImport: VaultImport = {
         "some versions of Vault allow them: if your pods need that, set issuer or disable_iss_validation=true",
       );
     for await (const [name, record] of mount.data.records("role/")) {
+      const selector = record.bound_service_account_namespace_selector ?? "";
+      const skipsSelector = selector !== "" && config && mayLackReviewer(config);
+      if (skipsSelector)
+        mount.left(
+          `the namespace selector of the role ${name}`,
+          "without token_reviewer_jwt, the old server applies it only if it runs in a pod: if it does, write the role again",
+        );
       await mount.write(`role/${name}`, {
         ...tokenParameters(record),
         bound_service_account_names: listOf(record.bound_service_account_names),
         bound_service_account_namespaces: listOf(record.bound_service_account_namespaces),
-        bound_service_account_namespace_selector: record.bound_service_account_namespace_selector ?? "",
+        bound_service_account_namespace_selector: skipsSelector ? "" : selector,
         audience: record.audience ?? "",
         alias_name_source: record.alias_name_source || "serviceaccount_uid",
       });
@@ -244,6 +251,11 @@ function renewLogin(_kubernetes: Kubernetes, internal: JsonObject, call: ReadCal
   const role =
     readRole(call.storage, roleName) ?? throwInvalid("the role of the login no longer exists, not renewing");
   return grantOf({ roleName, role, account, annotations }, call.request.connection.remoteAddress);
+}
+
+/** Without a CA certificate, the configuration works only in a pod, whose token is then the reviewer's. */
+function mayLackReviewer(config: VaultRecord): boolean {
+  return !config.token_reviewer_jwt && Boolean(config.disable_local_ca_jwt || config.ca_cert);
 }
 
 function configParameters(config: VaultRecord) {

@@ -46,3 +46,10 @@ test("instance tokens cannot bypass an imported max_jwt_exp", async () => {
     assert.equal((await core.get("auth/old/role/web")).data.allow_gce_inference, seconds === 3600);
   }
 });
+
+test("unset aliases stop the import if the old server may be Vault 1.4", async () => {
+  const stopped = async (config: object) =>
+    (await imported(gcpLoginEngine, { config, "role/web": ROLE }, { serverVersion: "vault-1.8" })).stopped;
+  assert.deepEqual(await stopped({}), ["config"]);
+  assert.deepEqual(await stopped({ iam_alias: "role_id", gce_alias: "role_id" }), []);
+});

@@ -18,3 +18,13 @@ test("a group lookup that Coffer lacks stops the import", async () => {
     assert.deepEqual((await imported(jwtEngine, { config })).stopped, fetch_groups ? ["config"] : []);
   }
 });
+
+test("a role with a number in its bound claims is skipped", async () => {
+  const role = (team: unknown) => ({ user_claim: "sub", bound_claims: { team } });
+  const { left } = await imported(jwtEngine, {
+    "role/a": role(7),
+    "role/b": role(["x", 7]),
+    "role/c": role("7"),
+  });
+  assert.deepEqual(left, ["the role a", "the role b"]);
+});

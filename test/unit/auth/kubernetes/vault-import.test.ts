@@ -59,3 +59,23 @@ test("the plan lists issuer validation without an issuer", async () => {
   });
   assert.match(left.join(), /issuer other than/);
 });
+
+test("a namespace selector is imported only if Vault has a reviewer token", async () => {
+  const selector = '{"matchLabels":{"team":"web"}}';
+  const role = {
+    bound_service_account_names: ["web"],
+    bound_service_account_namespaces: ["apps"],
+    bound_service_account_namespace_selector: selector,
+  };
+  for (const [token_reviewer_jwt, expected] of [
+    ["jwt", selector],
+    ["", ""],
+  ]) {
+    const config = { host: "https://127.0.0.1:6443", token_reviewer_jwt, disable_local_ca_jwt: true };
+    const { core } = await imported(kubernetesEngine, { config, "role/web": role });
+    assert.equal(
+      (await core.get("auth/old/role/web")).data.bound_service_account_namespace_selector,
+      expected,
+    );
+  }
+});
