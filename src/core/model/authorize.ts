@@ -102,9 +102,19 @@ function deniedPath(check: AccessCheck, principal = actingPrincipal(check)): str
   )
     return path;
   if (!route?.match || operation === "help") return undefined;
+  const original = equivalentPath(check);
+  if (original !== undefined && principal.acl.denies?.(original, path)) return original;
   return otherSpellings(route, path, operation)?.find(
     (other) => !principal.acl.allows({ ...question, path: other }),
   );
+}
+
+function equivalentPath({ request, route, operation }: AccessCheck): string | undefined {
+  const map = route?.match?.path.alsoDeniedBy;
+  if (!map || operation === "read") return undefined;
+  const mount = route.mount.entry.path;
+  const path = request.path.slice(mount.length);
+  return mount + map(isListOperation(operation) ? path : withoutLastSlashes(path));
 }
 
 function questionOf(check: AccessCheck, access = accessOf(check.route, check.request)): AclQuestion {

@@ -64,6 +64,7 @@ type DetailsCall = ReadCall<typeof detailFields>;
 
 export const detailedMetadataPath = definePath<KvMount>()(detailFields, {
   pattern: "detailed-metadata/:path*",
+  alsoDeniedBy: (path) => path.replace("detailed-", ""),
   runsOn: "any",
   summary: "Names of secrets with their settings and versions.",
   operations: {

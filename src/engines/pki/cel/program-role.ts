@@ -27,6 +27,7 @@ const rolesPath = namesPath<PkiMount>({
 const rolePath = definePath<PkiMount>()(roleFields, {
   takesBounds: true,
   pattern: "cel/roles/:name",
+  alsoDeniedBy: (path) => path.replace("cel/", ""),
   summary: "Manage a CEL role, whose program decides which certificates to issue.",
   exists: (_mount, { cachedStorage, fields }) => cachedStorage.has(FOLDER + (fields.name ?? "")),
   operations: {

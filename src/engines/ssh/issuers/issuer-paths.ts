@@ -66,6 +66,7 @@ const caPath = definePath<SshMount>()(newIssuerFields, {
 const importPaths = ["issuers/import", "issuers/import/:issuer_name"].map((pattern) =>
   definePath<SshMount>()(importFields, {
     pattern,
+    alsoDeniedBy: () => "config/ca",
     takesBounds: true,
     summary: "Import or generate an issuer.",
     operations: {
@@ -84,6 +85,7 @@ const issuersPath = definePath<SshMount>()(listFields, {
 
 const issuerPath = definePath<SshMount>()(referenceFields, {
   pattern: "issuer/:issuer_ref",
+  alsoDeniedBy: () => "config/ca",
   summary: "An issuer.",
   operations: {
     read: reads(async (_mount, call) => shown(await namedIssuer(call)), {
@@ -96,6 +98,7 @@ const issuerPath = definePath<SshMount>()(referenceFields, {
 
 const defaultIssuerPath = definePath<SshMount>()(defaultFields, {
   pattern: "config/issuers",
+  alsoDeniedBy: () => "config/ca",
   summary: "The default issuer.",
   operations: {
     read: reads((_mount, { cachedStorage }) => ({

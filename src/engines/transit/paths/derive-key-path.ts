@@ -32,6 +32,7 @@ type DeriveCall = WriteCall<typeof deriveFields>;
 
 export const deriveKeyPath = definePath<TransitMount>()(deriveFields, {
   pattern: "derive-key/:name",
+  alsoDeniedBy: (path) => path.replace("derive-key/", "keys/"),
   summary: "Derives a key by key agreement with another party.",
   operations: { update: writes(deriveKey, { summary: "Create the key, or a new version of it." }) },
 });

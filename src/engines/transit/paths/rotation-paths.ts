@@ -39,6 +39,7 @@ const trimPath = definePath<TransitMount>()(trimFields, {
 
 const softDeletePath = definePath<TransitMount>()(nameFields, {
   pattern: "keys/:name/soft-delete",
+  alsoDeniedBy: (path) => path.replace(/\/soft-delete$/, ""),
   summary: "Soft-delete a key.",
   operations: { delete: writes(softDelete, { summary: "Reject all operations until the key is restored." }) },
 });
