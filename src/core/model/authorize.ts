@@ -111,7 +111,7 @@ function deniedPath(check: AccessCheck, principal = actingPrincipal(check)): str
 
 function equivalentPath({ request, route, operation }: AccessCheck): string | undefined {
   const map = route?.match?.path.alsoDeniedBy;
-  if (!map || operation === "read") return undefined;
+  if (!route || !map || operation === "read") return undefined;
   const mount = route.mount.entry.path;
   const path = request.path.slice(mount.length);
   return mount + map(isListOperation(operation) ? path : withoutLastSlashes(path));

@@ -27,9 +27,9 @@ export class PkiMount {
   readonly wallMs: () => number;
   readonly revocation = new ListCache();
   readonly egress: Egress;
+  readonly requireUpgraded: (() => void) | undefined;
   readonly #work: KeyWork;
   readonly #findManagedKey: FindManagedKey;
-  readonly #requireUpgraded: (() => void) | undefined;
 
   constructor(context: MountContext, work: KeyWork) {
     const { limits, random, wallMs, egress, managedKey = withoutManagedKeys } = context;
@@ -39,12 +39,12 @@ export class PkiMount {
     this.wallMs = wallMs;
     this.egress = egress;
     this.#work = work;
-    this.#requireUpgraded = context.requireUpgraded;
+    this.requireUpgraded = context.requireUpgraded;
   }
 
   /** @throws VaultError not_executed while a member could not use a key or role of this key type */
   requireSupported(keyType: string | undefined): void {
-    if (keyType === "mldsa") this.#requireUpgraded?.();
+    if (keyType === "mldsa") this.requireUpgraded?.();
   }
 
   /** RSA key generation is slow, so it is queued. */

@@ -50,6 +50,7 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
     "who gave a password at the provider too long ago does not get in": "auth/jwt max_age",
     "the browser is sent only where the role allows it": "auth/jwt allowed_redirect_uris",
   },
+  "unit/engines/pki/vault-import.test.ts": { "a Vault role for any key type only signs": "pki require_csr" },
   "unit/auth/okta/login.test.ts": {
     "require_mfa_on_renewal sends a push at each renewal": "auth/okta require_mfa_on_renewal",
   },

@@ -59,8 +59,13 @@ const FROM_PARAMETERS: readonly string[] = [
   EXTENSIONS.keyUsage,
   EXTENSIONS.authorityKeyId,
   EXTENSIONS.subjectKeyId,
-  EXTENSIONS.nameConstraints,
 ];
+
+/** The CSR's name constraints apply unless the parameters set some: dropping them would widen the CA. */
+function notCopied({ permitted, excluded }: CaConstraints): readonly string[] {
+  const hasOwn = [permitted, excluded].some((limits) => Object.values(limits).flat().length > 0);
+  return hasOwn ? [...FROM_PARAMETERS, EXTENSIONS.nameConstraints] : FROM_PARAMETERS;
+}
 
 export const signIntermediatePaths = ["root/sign-intermediate", "issuer/:issuer_ref/sign-intermediate"].map(
   (pattern) =>
@@ -116,7 +121,7 @@ async function signIntermediate(mount: PkiMount, call: SignCall): Promise<Respon
     urls,
     ca,
     subjectKeyId: keyIdFrom(fields.skid ?? ""),
-    ...(usesCsr && { further: copiedExtensions(csr.extensions, FROM_PARAMETERS) }),
+    ...(usesCsr && { further: copiedExtensions(csr.extensions, notCopied(ca)) }),
   };
   const authority = authorityOf(mount, cachedStorage, issuer, signatureChoice(role));
   const { der, serial } = await newCertificate(mount, plan, authority);

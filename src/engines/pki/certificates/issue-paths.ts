@@ -103,6 +103,7 @@ function issuerChoice(pattern: string, { fields }: CommonCall): string | undefin
 function issue(mount: PkiMount, call: WriteCall<typeof issueFields>, issuerRef?: string): Promise<Response> {
   const roleName = call.fields.role ?? "";
   const role = requireRole(call.cachedStorage, roleName);
+  if (role.require_csr) throwInvalid("the role only signs CSRs: require_csr = true");
   const issuer = issuerFor(call, role, issuerRef);
   return respondWith(mount, call, { role, roleName, issuer, key: keyForRole(role, call.fields, call.warn) });
 }

@@ -1,6 +1,6 @@
 // Converts a role of Vault or OpenBao to the parameters of a role that allows no more.
 import { decodeBase64 } from "#lib/base/bytes.ts";
-import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import type { ImportedMount, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { secondsOf } from "#sdk/vault-format/values.ts";
 
@@ -13,7 +13,7 @@ const IGNORED_ITEMS: Readonly<Record<string, RegExp>> = {
 };
 
 export function importedRole(mount: ImportedMount, name: string, record: VaultRecord): JsonObject {
-  const parameters = { ...roleParameters(record) };
+  const parameters: Record<string, JsonValue | undefined> = { ...roleParameters(record) };
   for (const [field, ignored] of Object.entries(IGNORED_ITEMS)) {
     const value = parameters[field];
     const items: readonly unknown[] = Array.isArray(value) ? value : String(value ?? "").split(",");
@@ -25,6 +25,8 @@ export function importedRole(mount: ImportedMount, name: string, record: VaultRe
   }
   // A server without this field does not let requests backdate certificates.
   if (record.not_before === undefined) parameters.not_before_bound ??= "duration";
+  // Vault generates no keys for such a role, unlike OpenBao.
+  if (record.key_type === "any" && mount.serverVersion.startsWith("vault-")) parameters.require_csr = true;
   return parameters;
 }
 

@@ -78,6 +78,7 @@ function changeRole(mount: PkiMount, call: RoleWrite): Response {
 function storeRole(mount: PkiMount, { cachedStorage, fields, warn }: RoleWrite, before: Role): Response {
   const role = checkedRole(before, fields);
   mount.requireSupported(role.key_type);
+  if (role.require_csr) mount.requireUpgraded?.();
   warnOfUnknownUsages(role, warn);
   if (fields.no_store && fields.generate_lease)
     warn("no_store and generate_lease are mutually exclusive: no_store takes precedence");

@@ -57,6 +57,7 @@ export const roleSettings = {
   ),
   allowed_user_ids: allowing(textList("Allowed user IDs of the subject.")),
   require_cn: narrowing(boolean("Require a common name; default true.")),
+  require_csr: narrowing(boolean("Only sign CSRs; deny requests to issue a certificate with a new key.")),
   cn_validations: textList("Allowed types of common names: email, hostname, or disabled for any."),
   use_csr_common_name: boolean("Take the common name from the CSR; default true."),
   use_csr_sans: boolean("Take the SANs from the CSR; default true."),
@@ -109,7 +110,11 @@ export const DEFAULT_ROLE: Role = firstValues(roleSettings, {
 
 export const storedRoles = new StoredFolder(
   "role/",
-  jsonRecord<Role>("pki-role", 1, { defaults: DEFAULT_ROLE }),
+  jsonRecord<Role>("pki-role", 2, {
+    defaults: DEFAULT_ROLE,
+    oldest: 1,
+    versionOf: (role) => (role.require_csr ? 2 : 1),
+  }),
 );
 
 export function requireRole(cachedStorage: ReadStorageView, name: string): Role {

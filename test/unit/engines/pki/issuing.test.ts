@@ -276,3 +276,26 @@ test("a certificate keeps the role's key usages if its key supports none of them
   const { certificate } = await done(core.post("pki/issue/web", { common_name: "a.example.org" }));
   assert.ok(extensionValue(readCertificate(certificate)?.extensions ?? [], "keyUsage"));
 });
+
+test("use_csr_values keeps the CSR's name constraints, unless the request sets others", {
+  skip,
+}, async () => {
+  const core = await withRole();
+  const csr = await signingRequest("/CN=Below", ["nameConstraints=critical,permitted;DNS:csr.example"]);
+  for (const [more, expected] of [
+    [{}, "csr.example"],
+    [{ permitted_dns_domains: "own.example" }, "own.example"],
+  ] as const) {
+    const signed = await done(
+      core.post("pki/root/sign-intermediate", { csr, use_csr_values: true, ...more }),
+    );
+    const text = await withFiles({ "ca.pem": signed.certificate }, [
+      "x509",
+      "-in",
+      "ca.pem",
+      "-noout",
+      "-text",
+    ]);
+    assert.deepEqual(text.match(/\w+\.example/g), [expected]);
+  }
+});

@@ -215,3 +215,13 @@ test("ACME cannot use an imported role with no_store", async () => {
     assert.deepEqual((await core.get("old/config/acme")).data.allowed_roles, expected);
   }
 });
+
+test("a Vault role for any key type only signs", async () => {
+  for (const [serverVersion, expected] of [
+    ["vault-2.0.1", /require_csr/],
+    ["openbao-2.6.2", /issuer/],
+  ] as const) {
+    const { core } = await imported(pkiEngine, { "role/any": { key_type: "any" } }, { serverVersion });
+    assert.match((await core.post("old/issue/any", { key_type: "ec" })).errors.join(), expected);
+  }
+});

@@ -41,6 +41,8 @@ function isMet(name: string, wanted: JsonObject, stored: JsonObject): boolean {
   if (name === "signature_bits") return !wanted[name];
   // Vault accepts no start time in requests.
   if (name === "not_before_bound") return stored.not_before === undefined;
+  // Vault, which has no start time either, only signs with a role for any key type.
+  if (name === "require_csr") return stored.not_before === undefined && stored.key_type === "any";
   if (name === "allowed_ip_sans_cidr") return String(networksOf(wanted)) === String(networksOf(stored));
   // Vault has no settings for templates. `TargetFeatures` covers the case in which it allows more.
   return name.endsWith("_in_identity_templates") && stored[name] === undefined;

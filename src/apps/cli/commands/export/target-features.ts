@@ -38,6 +38,7 @@ const NOT_IN_OPENBAO = [
   "control_group",
   FILTER_WITHOUT_LIST,
   "serial_number_source",
+  "require_csr",
 ];
 const NOT_IN_VAULT = [
   "ML-DSA",
