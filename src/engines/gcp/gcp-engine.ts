@@ -98,7 +98,8 @@ const vaultImport: VaultImport = {
     for await (const [name, record] of mount.data.records(STATIC_ACCOUNTS))
       await fillAccount(mount, STATIC_ACCOUNTS + name, { record, place: record, isOwn: false });
     for await (const [name, record] of mount.data.records(IMPERSONATED)) {
-      const { EmailOrId: email, Project: project, TokenScopes, Ttl: ttlSeconds = 0 } = record;
+      const { EmailOrId: email, Project: project, TokenScopes, Ttl = 0 } = record;
+      const ttlSeconds = impersonationSeconds(Ttl, config ?? {});
       const kept = { email, project, scopes: listOf(TokenScopes), ttlSeconds };
       const path = IMPERSONATED + name;
       await mount.change(({ cachedStorage }) => cachedStorage.write(impersonatedRecord, path, kept), path);
@@ -116,6 +117,15 @@ const vaultImport: VaultImport = {
     };
   },
 };
+
+const GOOGLE_DEFAULT_SECONDS = 3600;
+
+/** Vault defaults to the mount's `ttl`, and ignores the account's unless the mount has a `max_ttl`. */
+function impersonationSeconds(own: number, config: VaultRecord): number {
+  if (own > 0) return secondsOf(config.MaxTTL) > 0 ? own : Math.min(own, GOOGLE_DEFAULT_SECONDS);
+  const ofMount = secondsOf(config.TTL);
+  return ofMount < GOOGLE_DEFAULT_SECONDS ? ofMount : 0;
+}
 
 interface StoredAccount {
   readonly record: VaultRecord;

@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { kubernetesSecretsEngine } from "#engines/kubernetes/kubernetes-secrets-engine.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
+import { apiEverywhere } from "#test/core-harness/api-everywhere.ts";
 import { engineCore } from "#test/core-harness/engine-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { stopped } from "#test/databases/postgresql-core.ts";
@@ -113,4 +115,23 @@ test("a role serves the namespaces that it names or selects by their labels", as
     return (await core.post("kubernetes/creds/team", { kubernetes_namespace })).status;
   });
   assert.deepEqual(await Promise.all(statuses), [200, 400, 400]);
+});
+
+test("an empty list of audiences selects the role's default", async () => {
+  const bodies: unknown[] = [];
+  const status = { token: "token", expirationTimestamp: "2100-01-01T00:00:00Z" };
+  const core = await aCore({
+    engines: [kubernetesSecretsEngine],
+    mounts: [{ path: "kubernetes/", type: "kubernetes" }],
+    egress: () =>
+      apiEverywhere(({ body }) => {
+        bodies.push(body);
+        return { status };
+      }),
+  });
+  await core.post("kubernetes/config", { kubernetes_host: cluster.url, service_account_jwt: "own" });
+  const role = { allowed_kubernetes_namespaces: "apps", service_account_name: "deployer" };
+  await core.post("kubernetes/roles/web", { ...role, token_default_audiences: "web" });
+  await core.post("kubernetes/creds/web", { audiences: [] });
+  assert.match(JSON.stringify(bodies), /"audiences":\["web"\]/);
 });
