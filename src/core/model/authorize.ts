@@ -103,7 +103,12 @@ function deniedPath(check: AccessCheck, principal = actingPrincipal(check)): str
     return path;
   if (!route?.match || operation === "help") return undefined;
   const original = equivalentPath(check);
-  if (original !== undefined && principal.acl.denies?.(original, path)) return original;
+  if (
+    original !== undefined &&
+    principal.acl.denies?.(original, path) &&
+    principal.acl.allows({ ...question, path: withoutOwnSegment(path, original) })
+  )
+    return original;
   return otherSpellings(route, path, operation)?.find(
     (other) => !principal.acl.allows({ ...question, path: other }),
   );
@@ -115,6 +120,13 @@ function equivalentPath({ request, route, operation }: AccessCheck): string | un
   const mount = route.mount.entry.path;
   const path = request.path.slice(mount.length);
   return mount + map(isListOperation(operation) ? path : withoutLastSlashes(path));
+}
+
+/** Only a wildcard allows the result. A rule that names Coffer's path was written for it, and prevails. */
+function withoutOwnSegment(path: string, original: string): string {
+  const [segments, others] = [path.split("/"), original.split("/")];
+  const at = segments.findIndex((segment, index) => segment !== others[index]);
+  return segments.with(at, "\0").join("/");
 }
 
 function questionOf(check: AccessCheck, access = accessOf(check.route, check.request)): AclQuestion {

@@ -45,3 +45,7 @@ for (const [method, path, denied] of [
 test("a rule for the path itself overrides a broader deny rule", async () => {
   assert.equal(await isDenied("POST", "ssh issuers/import", "*", "m/issuers/import"), false);
 });
+
+test("a rule that names Coffer's path overrides a deny rule on Vault's", async () => {
+  assert.equal(await isDenied("POST", "transit derive-key/prod", "keys/*", "m/derive-key/*"), false);
+});
