@@ -52,6 +52,10 @@ async function fillRole(mount: ImportedMount, name: string, record: VaultRecord)
     // Requests for the dropped default user would get a certificate without principals.
     ...(lists.default_user === "" && { allow_empty_principals: false }),
   });
+  await mount.change(({ cachedStorage }) => {
+    const role = storedRoles.find(cachedStorage, name);
+    if (role?.key_type === "ca") storedRoles.write(cachedStorage, name, { ...role, requiresValues: true });
+  }, `roles/${name}`);
   mount.came("SSH roles");
 }
 

@@ -20,16 +20,21 @@ export function requireOneLine(field: string, value: string): string {
 const MAX_PRINCIPALS = 256;
 
 /**
- * Fills in the caller's identity values. `undefined`: one is empty, or the caller has no entity.
- * @throws VaultError invalid_request if the entity lacks a value, or has one with a wildcard
+ * Fills in the caller's identity values. `undefined`: one is missing or empty.
+ * @throws VaultError invalid_request if one has a wildcard, or is missing although the role requires it
  */
-export function filledSetting(setting: string, text: string, caller: Caller | undefined): string | undefined {
+export function filledSetting(
+  { requiresValues }: CaRole,
+  setting: string,
+  text: string,
+  caller: Caller | undefined,
+): string | undefined {
   if (!caller?.entityId) return filledTemplate(text, caller);
-  const identityValue = (expression: string): string => {
-    const value =
-      caller.identityValue(expression) ??
+  const identityValue = (expression: string): string | undefined => {
+    const value = caller.identityValue(expression);
+    if (value === undefined && requiresValues)
       throwInvalid(`your identity has no value for the role's ${setting}`);
-    if (value.includes("*")) throwInvalid(`your identity's value for the role's ${setting} has a wildcard`);
+    if (value?.includes("*")) throwInvalid(`your identity's value for the role's ${setting} has a wildcard`);
     return value;
   };
   return filledTemplate(text, { identityValue });
@@ -119,7 +124,7 @@ function namesIn(
   const items = itemsIn(role[list]);
   if (!role[`${list}_template`]) return items;
   return items.flatMap((item) => {
-    const name = filledSetting(list, item, caller);
+    const name = filledSetting(role, list, item, caller);
     if (name === undefined) return [];
     const names = itemsIn(name);
     if (names.length === 1) return names;

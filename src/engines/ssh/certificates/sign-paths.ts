@@ -179,7 +179,7 @@ function defaultExtensions(role: CaRole, { caller, warn }: Asked): Options {
   if (!role.default_extensions_template) return role.default_extensions;
   const extensions: Record<string, string> = {};
   for (const [name, text] of Object.entries(role.default_extensions)) {
-    const value = filledSetting("default_extensions", text, caller);
+    const value = filledSetting(role, "default_extensions", text, caller);
     if (value === undefined)
       warn(`the certificate lacks the extension ${name}: your identity has no value for it`);
     else extensions[name] = value;

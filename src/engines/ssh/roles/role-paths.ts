@@ -160,7 +160,9 @@ async function listNames(
 
 function showRole(_mount: SshMount, { cachedStorage, fields }: RoleCall): Response | undefined {
   const role = storedRoles.find(cachedStorage, fields.role ?? "");
-  return role && { data: { ...role } };
+  if (role?.key_type !== "ca") return role && { data: { ...role } };
+  const { requiresValues: _, ...settings } = role;
+  return { data: settings };
 }
 
 function makeRole(_mount: SshMount, { cachedStorage, fields }: WriteCall<typeof roleFields>): undefined {

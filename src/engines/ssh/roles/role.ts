@@ -48,7 +48,11 @@ export const NEW_CA_ROLE = {
   not_before_duration: 30,
   issuer_ref: DEFAULT_REFERENCE,
 };
-export type CaRole = { key_type: "ca" } & typeof NEW_CA_ROLE;
+export type CaRole = typeof NEW_CA_ROLE & {
+  key_type: "ca";
+  /** Set by an import: as in Vault, a missing template value denies the whole request. */
+  requiresValues?: true;
+};
 
 export type Role = OtpRole | CaRole;
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sshEngine } from "#engines/ssh/ssh-engine.ts";
+import { imported } from "#test/imported-mount.ts";
 import { identityCore, login, MOUNTS } from "../../core/identity/stage/identity-core.ts";
 import { loginEngine } from "../../core/tokens/stage/login-engine.ts";
 import { describeCertificate, sshKeygen, USER_KEY } from "./ssh-stage.ts";
@@ -51,11 +52,21 @@ test("CVE-2026-71543, GHSA-59w7: values of identities do not widen what a role a
   assert.equal((await trusting({ valid_principals: "root" })).status, 200);
 });
 
-test("an empty value names no user, and omits an extension with a warning", async () => {
-  const sign = await signer({ login: "" }, { allow_empty_principals: true });
+test("a missing value names no user, and omits an extension with a warning", async () => {
+  const sign = await signer({}, { allow_empty_principals: true });
   assert.match((await sign()).errors[0] ?? "", /your identity has no value for the role.s default_user/);
   const { warnings } = await sign({ valid_principals: "shared" });
   assert.match(warnings[0] ?? "", /lacks the extension login@example.org/);
+});
+
+test("an imported role denies a request whose template value is missing", async () => {
+  const { core } = await imported(sshEngine, { "roles/own": ROLE });
+  assert.equal((await core.get("old/roles/own")).data.requiresValues, undefined);
+  await core.post("old/config/ca", { key_type: "ed25519" });
+  await core.post("auth/token/roles/ada", { allowed_entity_aliases: "ada" });
+  const { auth } = await core.post("auth/token/create/ada", { entity_alias: "ada" });
+  const body = { public_key: USER_KEY, valid_principals: "shared" };
+  assert.match((await core.post("old/sign/own", body, auth.client_token)).errors.join(), /has no value/);
 });
 
 const LITERAL = {
@@ -65,12 +76,10 @@ const LITERAL = {
 };
 
 for (const setting of ["allowed_users", "default_user", "default_extensions"])
-  test(`a missing value or a wildcard in ${setting} denies the certificate`, async () => {
-    for (const metadata of [{}, { login: "a*" }]) {
-      const sign = await signer(metadata, { ...LITERAL, [`${setting}_template`]: true });
-      const { errors } = await sign({ valid_principals: "shared" });
-      assert.match(errors[0] ?? "", new RegExp(`value for the role's ${setting}`));
-    }
+  test(`a wildcard in ${setting} denies the certificate`, async () => {
+    const sign = await signer({ login: "a*" }, { ...LITERAL, [`${setting}_template`]: true });
+    const { errors } = await sign({ valid_principals: "shared" });
+    assert.match(errors[0] ?? "", new RegExp(`value for the role's ${setting}`));
   });
 
 test("a template value cannot add a wildcard host", async () => {
