@@ -85,7 +85,7 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
       <OfferedSettings {...{ mount, type, path, paths, values, stored }} />
       {(stored.value || path.read === undefined) && next}
       {address !== undefined && <Related paths={paths} found={found} base={base} />}
-      {address !== undefined && (stored.value || hasNoForm(path)) && (
+      {address !== undefined && (stored.value || hasNoForm(path)) && !stored.value?.data?.builtin && (
         <DeleteButton {...{ mount, path, address, base }} />
       )}
     </>
