@@ -88,6 +88,8 @@ export function readEvent(line: string): FoundEvent | undefined {
   const timeMs = Date.parse(textOf(entry.time));
   const path = textOf(request.path);
   if (Number.isNaN(timeMs) || path === "" || !mayBeLastEntry(entry, path)) return undefined;
+  // The recovery has its own entry, and returns none of the values that its steps read.
+  if (request.recovery === true) return undefined;
   const errorCode = errorCodeOf(entry) || unservedCodeOf(request, response);
   const mayBeLogin = LOGIN_PREFIXES.some((prefix) => path.startsWith(prefix));
   const event: ActivityEvent = {

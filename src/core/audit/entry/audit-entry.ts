@@ -131,9 +131,9 @@ function whereMembers({ namespace, namespacePath, path }: Request): string {
   return `"namespace":{"id":${JSON.stringify(namespace)}${own}},"path":${JSON.stringify(path)}`;
 }
 
-function originMembers({ connection, wrapTtlSeconds, parentId, isComparison }: Request): string {
-  const comparison = isComparison ? ',"comparison":true' : "";
-  const parent = parentId === undefined ? "" : `,"parent_id":${JSON.stringify(parentId)}${comparison}`;
+function originMembers({ connection, wrapTtlSeconds, parentId, isComparison, recovery }: Request): string {
+  const purpose = (isComparison ? ',"comparison":true' : "") + (recovery ? ',"recovery":true' : "");
+  const parent = parentId === undefined ? "" : `,"parent_id":${JSON.stringify(parentId)}${purpose}`;
   const origin = `${parent},"remote_address":${JSON.stringify(connection.remoteAddress)},"remote_port":${connection.remotePort}`;
   return wrapTtlSeconds === undefined ? origin : `${origin},"wrap_ttl":${wrapTtlSeconds}`;
 }

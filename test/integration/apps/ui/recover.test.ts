@@ -124,6 +124,17 @@ test("a comparison is not listed as a read of the secret", { skip }, async () =>
   assert.deepEqual([...new Set(events.map(({ kind }: { kind: string }) => kind))], ["compare"]);
 });
 
+test("a recovery is listed as one write, and not as a read", { skip }, async () => {
+  const [id] = (await root.get("/v1/sys/storage/raft/snapshot-load?list=true")).data.keys;
+  const headers = { "X-Vault-Recover-Snapshot-Id": id };
+  (await root.send({ method: "POST", path: "/v1/secret/data/shop/b", headers })).expect(200, 204);
+  const { events } = (await root.get("/v1/sys/internal/ui/activity?path=secret/shop/b")).expect(200).data;
+  assert.deepEqual(
+    events.map(({ kind, count }: { kind: string; count: number }) => [kind, count]),
+    [["write", 1]],
+  );
+});
+
 test("a secret that was created again after the comparison is not overwritten", { skip }, async () => {
   (await root.delete("/v1/secret/metadata/shop/a")).expect(204);
   await press("Compare");
