@@ -72,6 +72,12 @@ const SETTINGS = {
     ]),
   ),
   "case-sensitive names": { ...ADMIN, case_sensitive_names: true, username_as_alias: true },
+  ...Object.fromEntries(
+    ["=Zo\\c3\\ab", "=Zoë", "=*o\\c3\\ab*", ":caseIgnoreMatch:=Zo\\c3\\ab"].map((match) => [
+      `a userfilter that excludes cn${match}`,
+      { ...ADMIN, userfilter: `(&(uid={{.Username}})(!(cn${match})))` },
+    ]),
+  ),
   "a custom groupattr": { groupattr: "description" },
   "a custom groupattr in the wrong case": { groupattr: "Description" },
   memberOf: { ...MEMBER_OF, groupattr: "memberOf" },

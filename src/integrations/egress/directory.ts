@@ -14,6 +14,7 @@ import {
   EgressError,
   type EgressFailure,
 } from "#sdk/logical/egress.ts";
+import { parseFilter } from "./directory-filter.ts";
 
 /**
  * Bind results that mean invalid credentials (RFC 4511 appendix A): constraintViolation (too many failures),
@@ -110,7 +111,7 @@ class DirectoryConnection implements Directory {
     const ask = () =>
       this.#client.search(base, {
         scope: scope === "entry" ? "base" : "sub",
-        filter,
+        filter: parseFilter(filter),
         // Uses the server's limit; the package's default is 10 s.
         timeLimit: 0,
         attributes: [...attributes],
