@@ -30,6 +30,10 @@ const LDIF = [
   user("uid=bob", "uid: robert", "uid: bob", "cn: bob", "cn: Robert Roe"),
   user("uid=Mia", "cn: Mia", "userPrincipalName: m.orr@example.org", "sAMAccountName: mia"),
   user("uid=zoë", "cn: Zoë"),
+  user("uid=İpek", "cn: İpek"),
+  user("uid=ΟΔΟΣ", "cn: ΟΔΟΣ"),
+  entry(`cn=İK,${GROUPS}`, "objectClass: groupOfNames", `member: uid=ann,${PEOPLE}`),
+  entry(`cn=two  spaces,${GROUPS}`, "objectClass: groupOfNames", `member: uid=ann,${PEOPLE}`),
   user("uid=a#b=c", "cn: odd"),
   user("cn=Roe\\, Dan", "uid: dan", "uid: danny"),
   user("cn=nameless", "mail: n@example.org"),
@@ -45,11 +49,11 @@ const LDIF = [
 
 const LOGINS = [
   ...["ann", "Ann", "a@example.org", "bob", "robert", "mia", "Mia", "m.orr", "zoë", "a#b=c"],
-  ...["dan", "danny", "n@example.org"],
+  ...["dan", "danny", "n@example.org", "İpek", "ΟΔΟΣ"],
 ];
 const MAPPED = [
-  ...["ops", "builders", "unix", "r,d", "ann lee"].map((name) => `groups/${name}`),
-  ...["ann", "bob", "robert", "dan", "danny", "mia"].map((name) => `users/${name}`),
+  ...["ops", "builders", "unix", "r,d", "ann lee", "ik", "two spaces"].map((name) => `groups/${name}`),
+  ...["ann", "bob", "robert", "dan", "danny", "mia", "ipek", "οδοσ"].map((name) => `users/${name}`),
 ];
 
 const SEVERAL_NAMES = "(|(uid={{.Username}})(mail={{.Username}}))";

@@ -1,4 +1,5 @@
 // Identifies a user as the server in `login_compatibility` does: same entry, same alias, same groups.
+import { goLowercase } from "#lib/base/go-lowercase.ts";
 import { attributesOfDn, escapeNameValue, fillFilter } from "#sdk/framework/directory/names.ts";
 import type { SearchedDirectory } from "#sdk/framework/directory/server.ts";
 import type { DirectorySettings } from "#sdk/framework/directory/settings.ts";
@@ -12,17 +13,17 @@ export async function authenticateCompatibly(
   directory: Directory,
   config: SearchedDirectory,
   rules: LoginRules,
-  { username, written, password }: Credentials,
+  { written, password }: Credentials,
 ): Promise<FoundUser | undefined> {
-  const login = rules.normalizesName ? username.trim() : written;
+  const login = rules.normalizesName ? normalized(config, written.trim()) : written;
   // Those servers accept a sAMAccountName only after the bind.
   const bound = await bindUser(directory, { ...config, enable_samaccountname_login: false }, login, password);
   if (!bound) return undefined;
   const dn = config.upndomain === "" ? bound.bindName : await dnOfPrincipal(directory, config, login);
   const values = rules.alias === "entry" ? await userattrOf(directory, config, dn) : bound.values;
   const inDn = config.username_as_alias && rules.takesNameFromDn ? nameInDn(config, dn) : undefined;
-  const name = inDn ?? (rules.normalizesName ? login : username);
-  const shown = rules.takesNameFromDn ? name : login;
+  const name = inDn ?? login;
+  const shown = inDn ?? (rules.takesNameFromDn ? normalized(config, login) : login);
   const alias = config.username_as_alias ? shown : aliasOf(config, rules, login, { ...bound, values });
   if (!alias) throw new EgressError("refused", `${dn} has no usable ${config.userattr} for its entity alias`);
   const nameOf = (text: string): string => groupNameOf(config, text);
@@ -32,7 +33,7 @@ export async function authenticateCompatibly(
     name: login,
     ...(rules.takesNameFromDn && { rawUsername: login, effectiveUsername: alias }),
   };
-  return { alias: { name: alias, metadata }, name: name.normalize(), groups };
+  return { alias: { name: alias, metadata }, name, groups };
 }
 
 async function dnOfPrincipal(
@@ -59,9 +60,13 @@ async function userattrOf(
   return entry.attributes.get(userattr.toLowerCase()) ?? [];
 }
 
-function nameInDn({ userattr, case_sensitive_names }: DirectorySettings, dn: string): string | undefined {
-  const value = attributesOfDn(dn).find(({ type }) => type.toLowerCase() === userattr.toLowerCase())?.value;
-  return case_sensitive_names ? value : value?.toLowerCase();
+function nameInDn(config: DirectorySettings, dn: string): string | undefined {
+  const found = attributesOfDn(dn).find(({ type }) => type.toLowerCase() === config.userattr.toLowerCase());
+  return found && normalized(config, found.value);
+}
+
+function normalized({ case_sensitive_names }: DirectorySettings, name: string): string {
+  return case_sensitive_names ? name : goLowercase(name);
 }
 
 function aliasOf(

@@ -15,7 +15,7 @@ export interface Credentials {
 
 export interface FoundUser {
   readonly alias: AuthGrant["alias"];
-  /** The name of the record below `users/`. */
+  /** Selects the record below `users/`. */
   readonly name: string;
   readonly groups: readonly string[];
 }

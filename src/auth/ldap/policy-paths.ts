@@ -1,4 +1,5 @@
 // auth/<mount>/groups and users: policies of the directory's groups and users, and further groups of users.
+import { goLowercase } from "#lib/base/go-lowercase.ts";
 import { comparable } from "#sdk/framework/directory/names.ts";
 import { mappedLogins } from "#sdk/framework/granted-roles.ts";
 import { namesPath, scanNames } from "#sdk/framework/list-names.ts";
@@ -8,7 +9,7 @@ import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import { grantablePolicies } from "#sdk/logical/policy-names.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
-import { type Ldap, nameIn, readConfig } from "./config.ts";
+import { type Config, type Ldap, nameIn, readConfig } from "./config.ts";
 
 interface Mapping {
   policies: readonly string[];
@@ -17,7 +18,6 @@ interface Mapping {
 }
 
 const mappingRecord = jsonRecord<Mapping>("ldap-mapping", 1);
-const NOTHING: Mapping = { policies: [], groups: [] };
 
 const groupFields = {
   name: text("Name of the group. Case-insensitive."),
@@ -82,10 +82,7 @@ export const grantedLogins = mappedLogins(
   ["users", "groups"],
   mappingRecord,
   ({ cachedStorage }) => readConfig(cachedStorage)?.token.policies ?? [],
-  (views, name, groups) => {
-    const isCaseSensitive = readConfig(views.cachedStorage)?.directory.case_sensitive_names === true;
-    return policiesOf(views, isCaseSensitive ? name : name.toLowerCase(), groups).policies;
-  },
+  (views, name, groups) => policiesOf(views, name, groups).policies,
 );
 
 function nameOf({ cachedStorage, request, fields }: ReadCall<{ name: typeof groupFields.name }>): string {
@@ -98,11 +95,26 @@ export function policiesOf(
   username: string,
   directoryGroups: readonly string[],
 ): { policies: readonly string[]; groups: readonly string[] } {
-  const user = storage.read(mappingRecord, `users/${username}`) ?? NOTHING;
-  const groups = [...new Set([...user.groups, ...directoryGroups])];
-  const isCaseSensitive = readConfig(cachedStorage)?.directory.case_sensitive_names === true;
-  const ofGroups = groups.flatMap(
-    (group) => storage.read(mappingRecord, `groups/${comparable(group, isCaseSensitive)}`)?.policies ?? [],
-  );
-  return { policies: [...new Set([...user.policies, ...ofGroups])], groups };
+  const config = readConfig(cachedStorage);
+  const mappingsOf = (folder: string, name: string): Mapping[] =>
+    storedNames(config, name).flatMap((one) => storage.read(mappingRecord, `${folder}/${one}`) ?? []);
+  const users = mappingsOf("users", username);
+  const groups = [...new Set([...users.flatMap((user) => user.groups), ...directoryGroups])];
+  const mappings = [...users, ...groups.flatMap((group) => mappingsOf("groups", group))];
+  const policies = [...new Set(mappings.flatMap((mapping) => mapping.policies))];
+  // The old server also matches group aliases by its own lowercase.
+  const others = config?.loginCompatibility ? groups.filter(hasOtherLowercase).map(goLowercase) : [];
+  return { policies, groups: [...groups, ...others] };
+}
+
+/** The names of the records that apply to a user or group. Imported ones have the old server's lowercase. */
+function storedNames(config: Config | undefined, name: string): readonly string[] {
+  const isCaseSensitive = config?.directory.case_sensitive_names === true;
+  if (!config?.loginCompatibility) return [comparable(name, isCaseSensitive)];
+  const text = name.normalize();
+  return isCaseSensitive ? [text] : [...new Set([text.toLowerCase(), goLowercase(text)])];
+}
+
+function hasOtherLowercase(name: string): boolean {
+  return goLowercase(name) !== name.toLowerCase();
 }

@@ -1,6 +1,7 @@
 // Normalizes policy names before they are compared or stored. "ROOT", " root" and look-alike letters have
 // given root access in similar software (CVE-2025-5999, CVE-2025-54996, CVE-2025-64761, CVE-2024-9180), so
 // the types below are the only way to assign a policy to a token, role, user, group or entity.
+import { goLowercase } from "#lib/base/go-lowercase.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 
 export const ROOT_POLICY = "root";
@@ -40,12 +41,9 @@ export function normalizePolicyName(name: string): string {
   return trimmed.toLowerCase();
 }
 
-/**
- * The policy that Vault finds under a name that it stored as entered. Unlike JavaScript, Go lowercases each
- * character to one character, regardless of its position.
- */
+/** The policy that Vault finds under a name that it stored as entered. */
 export function resolvePolicyName(stored: string): string {
-  return stored.trim().replaceAll("Σ", "σ").replaceAll("İ", "i").toLowerCase();
+  return goLowercase(stored.trim());
 }
 
 /** Empty names are dropped. @throws VaultError invalid_request */

@@ -8,7 +8,11 @@ import { Slapd, slapdMissing } from "#test/ldap/slapd.ts";
 const BASE = "dc=example,dc=org";
 const user = (uid: string, more = "") =>
   `dn: uid=${uid},${BASE}\nobjectClass: inetOrgPerson\ncn: x\nsn: x\nuserPassword: pw\n${more}\n`;
-const LDIF = user("zoë#1") + user("bob", "uid: robert\nuid: bob\n") + user("Mia");
+const LDIF =
+  user("zoë#1") +
+  user("bob", "uid: robert\nuid: bob\n") +
+  user("Mia") +
+  `dn: cn=İK,${BASE}\nobjectClass: posixGroup\ngidNumber: 1\nmemberUid: Mia\n\n`;
 const SEARCH = { discoverdn: true };
 const BY_NAME = { ...SEARCH, username_as_alias: true };
 
@@ -44,4 +48,22 @@ describe("login_compatibility", { skip: slapdMissing() }, () => {
       const entity = auth && (await core.get(`identity/entity/id/${auth.entity_id}`)).data;
       assert.equal(entity?.aliases[0].name, alias);
     });
+
+  const configOf = (more: object = {}) => ({
+    url: slapd.url,
+    userdn: BASE,
+    groupdn: BASE,
+    userattr: "uid",
+    CaseSensitiveNames: false,
+    ...more,
+  });
+
+  test("a group alias in the old server's lowercase matches", async () => {
+    const { core } = await imported(ldapEngine, { config: configOf() }, { servers: [slapd.url] });
+    const { accessor } = (await core.get("sys/auth/old")).data;
+    const { id } = (await core.post("identity/group", { type: "external", policies: ["limits"] })).data;
+    await core.post("identity/group-alias", { name: "ik", mount_accessor: accessor, canonical_id: id });
+    const { auth } = await core.post("auth/old/login/Mia", { password: "pw" }, null);
+    assert.deepEqual(auth.identity_policies, ["limits"]);
+  });
 });
