@@ -18,23 +18,22 @@ export interface LoginRules {
 
 type Version = readonly [major: number, minor: number, patch: number];
 
-const OPENBAO: LoginRules = {
-  alias: "search",
-  takesNameFromDn: false,
-  normalizesName: true,
-  escapesNonAscii: true,
-};
-
 /** @param server such as `vault-1.20.2`. @throws VaultError if it is not such a name */
 export function loginRulesOf(server: string): LoginRules {
   const [, product, major, minor, patch = 0] =
     /^(vault|openbao)-(\d+)\.(\d+)(?:\.(\d+))?$/.exec(server) ??
     throwInvalid("invalid login_compatibility: expected a version such as vault-1.20.2 or openbao-2.6.2");
-  if (product === "openbao") return OPENBAO;
   const version: Version = [Number(major), Number(minor), Number(patch)];
   const since = (first: Version, ...backports: readonly Version[]): boolean =>
     compare(version, first) >= 0 ||
     backports.some((one) => one[1] === version[1] && compare(version, one) >= 0);
+  if (product === "openbao")
+    return {
+      alias: "search",
+      takesNameFromDn: false,
+      normalizesName: since([2, 3, 2]),
+      escapesNonAscii: true,
+    };
   const older = since([1, 9, 0]) ? "search" : "login name";
   return {
     alias: since([1, 16, 0]) ? "entry" : older,

@@ -58,6 +58,18 @@ describe("login_compatibility", { skip: slapdMissing() }, () => {
     ...more,
   });
 
+  for (const [serverVersion, isMember] of [
+    ["openbao-2.3.1", true],
+    ["openbao-2.3.2", false],
+  ] as const)
+    test(`${serverVersion} searches for groups with the name ${isMember ? "as typed" : "in lowercase"}`, async () => {
+      const config = configOf({ groupattr: "cn", groupfilter: "(memberUid={{.Username}})" });
+      const records = { config, "group/ik": { Policies: ["limits"] } };
+      const { core } = await imported(ldapEngine, records, { serverVersion, servers: [slapd.url] });
+      const { auth } = await core.post("auth/old/login/Mia", { password: "pw" }, null);
+      assert.equal(auth.policies.includes("limits"), isMember);
+    });
+
   test("a group alias in the old server's lowercase matches", async () => {
     const { core } = await imported(ldapEngine, { config: configOf() }, { servers: [slapd.url] });
     const { accessor } = (await core.get("sys/auth/old")).data;
