@@ -92,6 +92,7 @@ const SETTINGS = {
     use_pre111_group_cn_behavior: true,
   },
   "an empty groupfilter": { groupfilter: "" },
+  "a missing groupdn": { groupdn: "ou=missing,dc=example,dc=org" },
   "an empty groupattr": { groupattr: "" },
   "an anonymous group search": { ...ADMIN, anonymous_group_search: true },
 };
@@ -157,7 +158,8 @@ describe("an imported LDAP auth method", { skip }, () => {
       const { core, stopped } = await imported(ldapEngine, records, { serverVersion, servers: [slapd.url] });
       assert.deepEqual(stopped, []);
       const expected = await outcomesOf(atVault);
-      assert.notEqual(expected.ann, "rejected");
+      // Vault before 1.16 rejects all logins.
+      if (title !== "a missing groupdn") assert.notEqual(expected.ann, "rejected");
       const atCoffer: Send = (method, path, body) =>
         method === "GET" ? core.get(path) : core.post(path, body, null);
       assert.deepEqual(await outcomesOf(atCoffer), expected);

@@ -27,7 +27,13 @@ export async function authenticateCompatibly(
   const alias = config.username_as_alias ? shown : aliasOf(config, rules, login, { ...bound, values });
   if (!alias) throw new EgressError("refused", `${dn} has no usable ${config.userattr} for its entity alias`);
   const nameOf = (text: string): string => groupNameOf(config, text);
-  const groups = await groupsOf(directory, config, { dn, username: login, isExactCase: true, nameOf });
+  const groups = await groupsOf(directory, config, {
+    dn,
+    username: login,
+    isExactCase: true,
+    allowsMissingBase: rules.alias === "entry",
+    nameOf,
+  });
   // Policy templates can refer to these.
   const metadata = {
     name: login,

@@ -8,6 +8,8 @@ export interface GroupSearch {
   readonly username: string;
   /** Whether `groupattr` counts only with the directory's capitalization. */
   readonly isExactCase: boolean;
+  /** Whether a `groupdn` that is missing or hidden has no groups, instead of failing the login. */
+  readonly allowsMissingBase?: boolean;
   /** Converts a DN or a `groupattr` value to the name of a group. */
   nameOf(text: string): string;
 }
@@ -27,11 +29,17 @@ export async function groupsOf(
 async function filteredGroupsOf(
   directory: Directory,
   { groupdn, groupattr, groupfilter, max_page_size: pageSize }: DirectorySettings,
-  { dn, username, isExactCase }: GroupSearch,
+  { dn, username, isExactCase, allowsMissingBase = false }: GroupSearch,
 ): Promise<readonly string[]> {
   if (groupdn === "" || groupfilter === "") return [];
   const filter = fillFilter(groupfilter, { UserDN: dn, Username: username });
-  const entries = await directory.search(groupdn, { filter, attributes: [groupattr], pageSize, isExactCase });
+  const entries = await directory.search(groupdn, {
+    filter,
+    attributes: [groupattr],
+    pageSize,
+    isExactCase,
+    allowsMissingBase,
+  });
   return entries.flatMap((entry) => {
     const values = entry.attributes.get(groupattr.toLowerCase()) ?? [];
     return values.length > 0 ? values : [entry.dn];

@@ -19,6 +19,8 @@ function loginParameters(config: VaultRecord, serverVersion: string): JsonObject
     ...directoryParameters(config),
     ...(keepsEmpty && !groupfilter && { groupfilter: "" }),
     ...(keepsEmpty && !groupattr && { groupattr: "" }),
+    // The default would admit users that the old server rejects.
+    ...(config.userattr === "" && (keepsEmpty || !config.username_as_alias) && { userattr: "" }),
     login_compatibility: serverVersion,
   };
 }

@@ -122,8 +122,8 @@ class DirectoryConnection implements Directory {
       try {
         return await ask();
       } catch (error) {
-        const isAbsent = scope === "entry" && error instanceof ResultCodeError && error.code === ABSENT;
-        if (isAbsent) return { searchEntries: [] };
+        const isAbsent = error instanceof ResultCodeError && error.code === ABSENT;
+        if (isAbsent && (scope === "entry" || search.allowsMissingBase)) return { searchEntries: [] };
         throw error;
       }
     });

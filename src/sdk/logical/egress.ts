@@ -129,6 +129,8 @@ export interface DirectorySearch {
   readonly pageSize: number;
   /** Default: subtree. A missing base gives an empty result for "entry" and an error for "subtree". */
   readonly scope?: "subtree" | "entry";
+  /** A missing base gives an empty result for "subtree" too. */
+  readonly allowsMissingBase?: boolean;
   /** The binary ones among `attributes`, returned as hex. */
   readonly binary?: readonly string[];
   /** Omits attributes whose name the server capitalizes differently than `attributes` does. */

@@ -68,3 +68,8 @@ test("a login_compatibility that is not a version is rejected", async () => {
   const { errors } = await core.post("auth/old/config", { login_compatibility: "vault" });
   assert.match(errors.join(), /invalid login_compatibility/);
 });
+
+test("an empty userattr does not become the default", async () => {
+  const { core } = await imported(ldapEngine, { config: { ...CONFIG, userattr: "" } });
+  assert.equal((await core.get("auth/old/config")).data.userattr, "");
+});
