@@ -6,6 +6,7 @@ import { rotationOfVault } from "#sdk/framework/rotation-schedule.ts";
 import { tokenParameters } from "#sdk/framework/token-settings.ts";
 import type { VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf } from "#sdk/vault-format/values.ts";
+import { readConfig } from "./config.ts";
 import { loginRulesOf } from "./login-compatibility.ts";
 
 function loginParameters(config: VaultRecord, serverVersion: string): JsonObject {
@@ -43,6 +44,10 @@ function searchDifference(config: VaultRecord, serverVersion: string): string | 
 
 export const vaultImport: VaultImport = {
   dependsOnServerVersion: true,
+  missingSetting({ cachedStorage }, serverVersion) {
+    const config = readConfig(cachedStorage);
+    return config && !config.loginCompatibility ? `login_compatibility=${serverVersion}` : undefined;
+  },
   async fill(mount) {
     const config = mount.data.json("config");
     const login = config && loginParameters(config, mount.serverVersion);

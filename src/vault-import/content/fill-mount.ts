@@ -32,7 +32,17 @@ async function sourceFor(
   const prefixes = (["logical", "settings"] as const).map((area) =>
     storageKey(area, core.namespace, `${entry.uuid}/`),
   );
-  if (presentData === "keep") return undefined;
+  const missingSetting = async () =>
+    importer.missingSetting &&
+    (await changeStorage(core, entry, (views) => importer.missingSetting?.(views, server.version)));
+  if (presentData === "keep") {
+    const setting = await missingSetting();
+    if (setting)
+      part.report.obstacle(
+        `${entry.path} lacks a setting that the old server's restrictions depend on: set ${setting}, or use -replace`,
+      );
+    return undefined;
+  }
   if (presentData === "replace" || !isSame) {
     if (!presentData && vault.before) await reportLostWrites(part, entry);
     await forgetCredentials(core, entry, () => true);
@@ -45,7 +55,8 @@ async function sourceFor(
     return vault;
   }
   const isOutdated = importer.dependsOnServerVersion && server.version !== server.formerVersion;
-  if (!vault.before || !(isOutdated || (await vault.hasChanged(old.prefix)))) return undefined;
+  if (!vault.before) return undefined;
+  if (!isOutdated && !(await vault.hasChanged(old.prefix)) && !(await missingSetting())) return undefined;
   for await (const { isGone } of vault.changes(old.prefix))
     if (isGone) part.report.removed(`storage entries in ${core.namespacePath}${entry.path}`);
   await local.find(importer, vault.before, server.formerVersion);

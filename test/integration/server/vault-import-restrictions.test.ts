@@ -9,6 +9,7 @@ import {
   bringEntries,
   NEWEST,
   OldVault,
+  planEntries,
   withLength,
   writtenTo,
 } from "#test/old-vault.ts";
@@ -325,6 +326,22 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
     const statusOf = async (token: string) =>
       (await server.root.put("/v1/auth/token/lookup", { token })).status;
     assert.deepEqual(await Promise.all(["child", "grandchild", "unrelated"].map(statusOf)), [403, 403, 200]);
+  });
+
+  test("an LDAP auth method without login_compatibility is converted again, or cannot be kept", async () => {
+    await using own = await UnsealedServer.start({ tls: false });
+    const vault = await OldVault.open();
+    vault.mount("core/auth", "ldap", { config: { url: "ldap://127.0.0.1:1" } }, "staff");
+    const config = "/v1/auth/staff/config";
+    const clear = () => own.root.put(config, { login_compatibility: "" });
+    await bringEntries(own, vault.entries, { only: ["auth/staff/"] });
+    await clear();
+    const { obstacles } = await planEntries(own, vault.entries, { keep: ["auth/staff/"] });
+    assert.match(String(obstacles), /set login_compatibility=vault-/);
+    await bringEntries(own, vault.entries, { replace: ["auth/staff/"] });
+    await clear();
+    await bringEntries(own, vault.entries, { since: true });
+    assert.match((await own.root.get(config)).data.login_compatibility, /^vault-/);
   });
 
   test("a damaged entry is named", async () => {
