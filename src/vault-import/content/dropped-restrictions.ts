@@ -11,7 +11,6 @@ const ONLY_GRANTING: Readonly<Record<string, RegExp>> = {
   "auth/cert": /^certs\//,
   "auth/github": /^config$/,
   "auth/jwt": /^config$/,
-  "auth/ldap": /^config$/,
   "auth/oidc": /^config$/,
   "auth/okta": /^config$/,
   "auth/radius": /^config$/,

@@ -344,6 +344,12 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
     assert.match((await own.root.get(config)).data.login_compatibility, /^vault-/);
   });
 
+  test("a rejected LDAP configuration stops the import", async () => {
+    const vault = await OldVault.open();
+    vault.mount("core/auth", "ldap", { config: { url: "ldap://127.0.0.1:1/dc=example" } }, "staff");
+    assert.match(await obstaclesOf(vault), /auth\/staff\/config cannot be imported/);
+  });
+
   test("a damaged entry is named", async () => {
     const entries = (await OldVault.open()).entries.map(({ key, value }) => ({
       key,
