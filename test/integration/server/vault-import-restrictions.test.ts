@@ -350,6 +350,18 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
     assert.match(await obstaclesOf(vault), /auth\/staff\/config cannot be imported/);
   });
 
+  test("lockouts apply to names with accents or uppercase letters", async () => {
+    await using own = await UnsealedServer.start({ tls: false });
+    const vault = await OldVault.open();
+    vault.mount("core/auth", "ldap", {}, "staff");
+    vault.mount("core/auth", "approle", {}, "robots");
+    for (const name of ["auth_ldap/Zoë", "auth_approle/My-Role"])
+      vault.put(`core/login/lockedUsers/root/${name}`, Math.floor(Date.now() / 1000));
+    await bringEntries(own, vault.entries);
+    (await own.root.put("/v1/auth/staff/login/zo%C3%AB", { password: "pw" })).expect(403);
+    (await own.root.put("/v1/auth/robots/login", { role_id: "My-Role", secret_id: "s" })).expect(403);
+  });
+
   test("a damaged entry is named", async () => {
     const entries = (await OldVault.open()).entries.map(({ key, value }) => ({
       key,
