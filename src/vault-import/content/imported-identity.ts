@@ -68,6 +68,7 @@ export async function importIdentity(options: IdentityImportOptions): Promise<vo
   const identity = core.parts.identity;
   const childrenOf = idsBy(groups, ({ group }) => group.parentGroupIds);
   for (const { group } of groups) {
+    if (group.alias) checkSpaces(options, group.alias, `the group ${group.name}`);
     const memberGroupIds = childrenOf.get(group.id) ?? [];
     const parentGroupIds = group.parentGroupIds.filter((id) => groupIds.has(id) || !deleted.has(id));
     const linked = { ...group, memberGroupIds, parentGroupIds };
@@ -83,6 +84,12 @@ export async function importIdentity(options: IdentityImportOptions): Promise<vo
   const groupsOf = idsBy(groups, ({ members }) => members);
   await importEntities(options, groupsOf, (entity) => admits("entity", entity), { own: own.entities, local });
   await disableWithSuccessors(options, own.entities);
+}
+
+/** Unlike the old server, Coffer would give the owner's policies to the name without the spaces. */
+function checkSpaces({ report }: ImportPart, { name }: Alias, owner: string): void {
+  if (name !== name.trim())
+    report.restrictionLost(`the alias "${name}" of ${owner}`, "Coffer ignores leading and trailing spaces");
 }
 
 /** `work` lists the records that it changes, so they must not count as an overwrite of the imported one. */
@@ -169,6 +176,8 @@ async function importEntities(
   for await (const stored of storedIdentities(options)) {
     if (!admits(stored)) continue;
     const entity = { ...withLocalAliases(stored, local), groupIds: groupsOf.get(stored.id) ?? [] };
+    if (entity.policies.length + entity.groupIds.length > 0)
+      for (const alias of stored.aliases) checkSpaces(options, alias, `the entity ${entity.name}`);
     if (own.size > 0) await makeRoom(options, (records) => yieldToEntity(records, entity, { own, report }));
     await core.run((transaction) => {
       const records = identity.records(transaction, core.namespace);

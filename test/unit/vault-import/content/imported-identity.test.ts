@@ -4,7 +4,14 @@ import { unitedPolicies } from "#core/identity/group.ts";
 import type { IdentityRecords } from "#core/identity/identity-records.ts";
 import { mergeEntities } from "#core/identity/merge-entities.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
-import { aGroup, anEnforcement, anEntity, aStagedCore, aVault } from "#test/in-process-import.ts";
+import {
+  aGroup,
+  anEnforcement,
+  anEntity,
+  anExternalGroup,
+  aStagedCore,
+  aVault,
+} from "#test/in-process-import.ts";
 import { importIdentity } from "#vault-import/content/imported-identity.ts";
 import { ImportReport } from "#vault-import/import-report.ts";
 
@@ -117,3 +124,17 @@ test("an imported group's policies apply in any spelling that Vault resolves, ex
 test("an imported entity's policies apply in any case", () => {
   assert.deepEqual(unitedPolicies(["Deny-Prod"], { direct: [], inherited: [] }), ["deny-prod"]);
 });
+
+for (const [title, entries, stops] of [
+  ["a group", anExternalGroup("ops ", "a", {}), true],
+  ["a group member", { ...anEntity("ada ", "a"), ...aGroup("team", { members: ["ada "] }) }, true],
+  ["an entity without access", anEntity("ada ", "a"), false],
+] as const)
+  test(`a trailing space in the alias of ${title} ${stops ? "stops" : "does not stop"} the import`, async (t) => {
+    const mounts = new Map([["a", { accessor: "a", uuid: "a" } as MountEntry]]);
+    const report = new ImportReport();
+    const { mock } = t.mock.method(report, "restrictionLost");
+    const core = await aStagedCore();
+    await importIdentity({ core, mounts, prefix: "logical/id/", report, vault: aVault(entries) });
+    assert.equal(mock.callCount() > 0, stops);
+  });
