@@ -32,15 +32,8 @@ async function sourceFor(
   const prefixes = (["logical", "settings"] as const).map((area) =>
     storageKey(area, core.namespace, `${entry.uuid}/`),
   );
-  const missingSetting = async () =>
-    importer.missingSetting &&
-    (await changeStorage(core, entry, (views) => importer.missingSetting?.(views, server.version)));
   if (presentData === "keep") {
-    const setting = await missingSetting();
-    if (setting)
-      part.report.obstacle(
-        `${entry.path} lacks a setting that the old server's restrictions depend on: set ${setting}, or use -replace`,
-      );
+    await checkKeptMount(part, entry, importer);
     return undefined;
   }
   if (presentData === "replace" || !isSame) {
@@ -54,15 +47,38 @@ async function sourceFor(
     if (!vault.isIncremental && !importer.editsInPlace) core.replace(...prefixes);
     return vault;
   }
-  const isOutdated = importer.dependsOnServerVersion && server.version !== server.formerVersion;
   if (!vault.before) return undefined;
-  if (!isOutdated && !(await vault.hasChanged(old.prefix)) && !(await missingSetting())) return undefined;
+  if (!(await vault.hasChanged(old.prefix)) && !(await isOutdated(part, entry, importer))) return undefined;
   for await (const { isGone } of vault.changes(old.prefix))
     if (isGone) part.report.removed(`storage entries in ${core.namespacePath}${entry.path}`);
   await local.find(importer, vault.before, server.formerVersion);
   await forgetCredentials(core, entry, (key) => !core.isChangedHere(key));
   core.replace(...prefixes);
   return vault.whole;
+}
+
+type Entry = CopiedMount["entry"];
+
+async function isOutdated(part: MountPart, entry: Entry, importer: VaultImport): Promise<boolean> {
+  if (importer.dependsOnServerVersion && part.server.version !== part.server.formerVersion) return true;
+  return (await missingSetting(part, entry, importer)) !== undefined;
+}
+
+async function checkKeptMount(part: MountPart, entry: Entry, importer: VaultImport): Promise<void> {
+  const setting = await missingSetting(part, entry, importer);
+  if (setting)
+    part.report.obstacle(
+      `${entry.path} lacks a setting that the old server's restrictions depend on: set ${setting}, or use -replace`,
+    );
+}
+
+async function missingSetting(
+  { core, server }: MountPart,
+  entry: Entry,
+  importer: VaultImport,
+): Promise<string | undefined> {
+  if (!importer.missingSetting) return undefined;
+  return await changeStorage(core, entry, (views) => importer.missingSetting?.(views, server.version));
 }
 
 /** Deletes stored passwords of the mount, with their scheduled rotations. */

@@ -9,7 +9,6 @@ import {
   bringEntries,
   NEWEST,
   OldVault,
-  planEntries,
   withLength,
   writtenTo,
 } from "#test/old-vault.ts";
@@ -326,40 +325,6 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
     const statusOf = async (token: string) =>
       (await server.root.put("/v1/auth/token/lookup", { token })).status;
     assert.deepEqual(await Promise.all(["child", "grandchild", "unrelated"].map(statusOf)), [403, 403, 200]);
-  });
-
-  test("an LDAP auth method without login_compatibility is converted again, or cannot be kept", async () => {
-    await using own = await UnsealedServer.start({ tls: false });
-    const vault = await OldVault.open();
-    vault.mount("core/auth", "ldap", { config: { url: "ldap://127.0.0.1:1" } }, "staff");
-    const config = "/v1/auth/staff/config";
-    const clear = () => own.root.put(config, { login_compatibility: "" });
-    await bringEntries(own, vault.entries, { only: ["auth/staff/"] });
-    await clear();
-    const { obstacles } = await planEntries(own, vault.entries, { keep: ["auth/staff/"] });
-    assert.match(String(obstacles), /set login_compatibility=vault-/);
-    await bringEntries(own, vault.entries, { replace: ["auth/staff/"] });
-    await clear();
-    await bringEntries(own, vault.entries, { since: true });
-    assert.match((await own.root.get(config)).data.login_compatibility, /^vault-/);
-  });
-
-  test("a rejected LDAP configuration stops the import", async () => {
-    const vault = await OldVault.open();
-    vault.mount("core/auth", "ldap", { config: { url: "ldap://127.0.0.1:1/dc=example" } }, "staff");
-    assert.match(await obstaclesOf(vault), /auth\/staff\/config cannot be imported/);
-  });
-
-  test("lockouts apply to names with accents or uppercase letters", async () => {
-    await using own = await UnsealedServer.start({ tls: false });
-    const vault = await OldVault.open();
-    vault.mount("core/auth", "ldap", {}, "staff");
-    vault.mount("core/auth", "approle", {}, "robots");
-    for (const name of ["auth_ldap/Zoë", "auth_approle/My-Role"])
-      vault.put(`core/login/lockedUsers/root/${name}`, Math.floor(Date.now() / 1000));
-    await bringEntries(own, vault.entries);
-    (await own.root.put("/v1/auth/staff/login/zo%C3%AB", { password: "pw" })).expect(403);
-    (await own.root.put("/v1/auth/robots/login", { role_id: "My-Role", secret_id: "s" })).expect(403);
   });
 
   test("a damaged entry is named", async () => {

@@ -72,7 +72,8 @@ describe("login_compatibility", { skip: slapdMissing() }, () => {
 
   test("a group alias in the old server's lowercase matches", async () => {
     const { core } = await imported(ldapEngine, { config: configOf() }, { servers: [slapd.url] });
-    const { accessor } = (await core.get("sys/auth/old")).data;
+    const { entity_id } = (await core.post("auth/old/login/Mia", { password: "pw" }, null)).auth;
+    const accessor = (await core.get(`identity/entity/id/${entity_id}`)).data.aliases[0].mount_accessor;
     const { id } = (await core.post("identity/group", { type: "external", policies: ["limits"] })).data;
     await core.post("identity/group-alias", { name: "ik", mount_accessor: accessor, canonical_id: id });
     const { auth } = await core.post("auth/old/login/Mia", { password: "pw" }, null);
