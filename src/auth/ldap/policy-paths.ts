@@ -97,7 +97,7 @@ export function policiesOf(
 ): { policies: readonly string[]; groups: readonly string[] } {
   const config = readConfig(cachedStorage);
   const mappingsOf = (folder: string, name: string): Mapping[] =>
-    storedNames(config, name).flatMap((one) => storage.read(mappingRecord, `${folder}/${one}`) ?? []);
+    storedNames(config, folder, name).flatMap((one) => storage.read(mappingRecord, `${folder}/${one}`) ?? []);
   const users = mappingsOf("users", username);
   const groups = [...new Set([...users.flatMap((user) => user.groups), ...directoryGroups])];
   const mappings = [...users, ...groups.flatMap((group) => mappingsOf("groups", group))];
@@ -108,9 +108,12 @@ export function policiesOf(
 }
 
 /** The names of the records that apply to a user or group. Imported ones have the old server's lowercase. */
-function storedNames(config: Config | undefined, name: string): readonly string[] {
+function storedNames(config: Config | undefined, folder: string, name: string): readonly string[] {
   const isCaseSensitive = config?.directory.case_sensitive_names === true;
-  if (!config?.loginCompatibility) return [comparable(name, isCaseSensitive)];
+  if (!config?.loginCompatibility) {
+    if (folder === "groups") return [comparable(name, isCaseSensitive)];
+    return [isCaseSensitive ? name : name.toLowerCase()];
+  }
   const text = name.normalize();
   return isCaseSensitive ? [text] : [...new Set([text.toLowerCase(), goLowercase(text)])];
 }

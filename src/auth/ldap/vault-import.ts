@@ -26,10 +26,16 @@ function loginParameters(config: VaultRecord, serverVersion: string): JsonObject
   };
 }
 
+/** Every login would fail, because the LDAP client cannot parse it. */
+const UNSUPPORTED_SYNTAX = /\([\w-]+;|\(\d|\*\*/;
+
 /** Why Coffer may find other users or groups than the old server. Groups can deny, so no guess is safe. */
 function searchDifference(config: VaultRecord, serverVersion: string): string | undefined {
   if ((config.dereference_aliases || "never") !== "never")
     return "Coffer does not follow LDAP aliases; set dereference_aliases=never";
+  const filter = ["userfilter", "groupfilter"].find((name) => UNSUPPORTED_SYNTAX.test(config[name] ?? ""));
+  if (filter)
+    return `${filter} has an attribute option, a numeric OID as an attribute name or **; rewrite it`;
   if (loginRulesOf(serverVersion).alias !== "login name") return undefined;
   const unknown = (setting: string, since: string): string =>
     `versions of Vault before ${since} apply ${setting} differently; upgrade the old server to 1.9 or later`;

@@ -196,8 +196,8 @@ export interface PathDeclaration<E, F extends Fields = Fields> {
   /** `update` on this full path also permits every write here, unless a policy denies the request's path. */
   alsoPermittedBy?: string;
   /**
-   * For a path that Vault lacks: maps it to the path that does the same job there, both below the mount. A deny
-   * rule on that path denies writes and lists here, because policies written for Vault name only that one.
+   * For a path that Vault lacks: maps it to the path that does the same job there, both below the mount. A
+   * deny rule on that path denies writes and lists here, because policies for Vault name only that one.
    */
   alsoDeniedBy?: (path: string) => string;
   /**

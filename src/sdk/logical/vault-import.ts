@@ -108,8 +108,8 @@ export interface VaultImport {
   /** `fill` reads `serverVersion`, so an upgrade of the old server counts as a change to the mount. */
   readonly dependsOnServerVersion?: true;
   /**
-   * Names a setting that `fill` writes but the mount lacks, as after an import by an earlier release. A repeated
-   * import then converts the mount again, or stops if it must keep the mount.
+   * Names a setting that `fill` writes but the mount lacks, as after an import by an earlier release. A
+   * repeated import then converts the mount again, or stops if it must keep the mount.
    */
   missingSetting?(views: MountViews, serverVersion: string): string | undefined;
   /** With `takesChanges`: a full import keeps the imported records too, because new ones depend on them. */

@@ -1,5 +1,4 @@
 // Users who are locked out on the old server stay locked out for the rest of their lockout.
-
 import { lockoutRuleOf } from "#core/lockout/lockout-rule.ts";
 import { StoredLocks } from "#core/lockout/stored-locks.ts";
 import { TokenIdHasher } from "#core/tokens/token-id-hasher.ts";

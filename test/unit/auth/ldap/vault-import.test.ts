@@ -42,6 +42,9 @@ const SEARCHED_UPN = { upndomain: "example.org", discoverdn: true };
 for (const [stops, serverVersion, settings] of [
   [true, "vault-2.0.1", { dereference_aliases: "always" }],
   [false, "vault-2.0.1", { dereference_aliases: "never" }],
+  [true, "vault-2.0.1", { userfilter: "(cn;lang-de={{.Username}})" }],
+  [true, "vault-2.0.1", { groupfilter: "(2.5.4.31={{.UserDN}})" }],
+  [false, "vault-2.0.1", { groupfilter: "(member:1.2.840.113556.1.4.1941:={{.UserDN}})" }],
   [true, "vault-1.8", SEARCHED_UPN],
   [false, "vault-1.8", { ...SEARCHED_UPN, anonymous_group_search: false }],
   [false, "vault-1.9.0", SEARCHED_UPN],
