@@ -111,7 +111,7 @@ export class Forwarder {
       // Not `writableFinished`, which is also true for an HTTP/2 stream that the client has reset.
       if (!outgoing.writableEnded) leaving.abort();
     });
-    stopUploadAfterResponse(incoming);
+    releaseHttp2Stream(incoming, () => leaving.abort());
     const onAdmitted = (): void => {
       if (incoming.headers.expect !== undefined) outgoing.writeContinue();
     };
@@ -277,9 +277,17 @@ function isS3Part({ target, headers }: RequestHead, fillings: readonly Filling[]
   return isAws && /[?&]partNumber=\d/.test(target) && headers.range === undefined;
 }
 
-/** If an API responds before reading an upload, HTTP/2 clients wait for a stream reset (RFC 9113 §8.1). */
-function stopUploadAfterResponse(incoming: IncomingMessage): void {
+/** Node keeps a stream and its memory until the request body is read. @param cancel the upstream request */
+function releaseHttp2Stream(incoming: IncomingMessage, cancel: () => void): void {
   const { stream } = incoming as unknown as Partial<Http2ServerRequest>;
+  // After a reset without an error code, Node would present a truncated body as complete.
+  stream?.once("aborted", cancel);
+  stream?.once("finish", () => {
+    if (!hasBody(incoming) || incoming.readableEnded) return;
+    cancel();
+    incoming.unpipe().resume();
+  });
+  // If an API responds before reading an upload, clients wait for a stream reset (RFC 9113 §8.1).
   // Node sends the response's last frame one turn after this event.
   stream?.once("wantTrailers", () =>
     setImmediate(() => {

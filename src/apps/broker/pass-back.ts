@@ -14,6 +14,7 @@ import {
   isAwsEventStream,
 } from "./credentials/message-cleaner.ts";
 import type { ResponseCleaner } from "./credentials/response-cleaner.ts";
+import { splitMetadata } from "./origin/grpc-transport.ts";
 
 type Headers = Readonly<Record<string, string | readonly string[]>>;
 
@@ -24,9 +25,10 @@ export function cleanHeaders(headers: WireResponse["headers"], cleaner: Response
   const all: Record<string, string | string[]> = {};
   for (const [name, value] of endToEndHeaders(headers)) {
     if (LEFT_OUT.has(name) || cleaner.isInName(name)) continue;
-    const clean = cleaner.text(value);
-    const earlier = all[name];
-    all[name] = earlier === undefined ? clean : [earlier, clean].flat();
+    for (const clean of splitMetadata(name, cleaner.text(value))) {
+      const earlier = all[name];
+      all[name] = earlier === undefined ? clean : [earlier, clean].flat();
+    }
   }
   return all;
 }

@@ -12,6 +12,8 @@ const HANDSHAKE_MS = 30_000;
 const IDLE_MS = 300_000;
 const WINDOW_BYTES = 1024 * 1024;
 const MAX_STREAMS = 256;
+/** Node stalls a connection that exceeds this, so it must fit a full window and a response per stream. */
+const MAX_SESSION_MIB = 2 * MAX_STREAMS;
 
 /** The program's end of a tunnel. */
 class TunnelSocket extends TLSSocket {
@@ -104,6 +106,7 @@ function makeHttp1Server(): Server {
 
 function makeHttp2Server(): Http2Server {
   const server = createHttp2Server({
+    maxSessionMemory: MAX_SESSION_MIB,
     settings: { maxConcurrentStreams: MAX_STREAMS, initialWindowSize: WINDOW_BYTES, enablePush: false },
   });
   server.on("session", (session: ServerHttp2Session) => {

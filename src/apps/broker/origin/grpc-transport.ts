@@ -21,10 +21,12 @@ import {
 } from "#lib/client/transport.ts";
 import type { Target } from "./dial.ts";
 
-const IDLE_MS = 30_000;
+/** Node's default of 10 MiB resets calls when many are in flight. Flow control limits each call's buffers. */
+const MAX_SESSION_MIB = 512;
 
 interface GrpcOptions {
   readonly tls: TlsSettings;
+  readonly idleMs: number;
   readonly dial: (target: Target) => Promise<Duplex>;
 }
 
@@ -99,8 +101,12 @@ export class GrpcTransport implements Transport {
       const socket = await this.#options.dial({ host, port });
       const named = isIP(host) === 0 ? { servername: host } : {};
       const secured = connectTls({ ...secure, ...named, host, socket, ALPNProtocols: ["h2"] });
-      const session = connect(origin, { createConnection: () => secured });
-      session.setTimeout(IDLE_MS, () => session.close());
+      const session = connect(origin, { createConnection: () => secured, maxSessionMemory: MAX_SESSION_MIB });
+      session.setTimeout(this.#options.idleMs, () => {
+        // A quiet stream keeps the closed session alive, but new calls need another one.
+        forget();
+        session.close();
+      });
       session.once("close", forget);
       session.once("goaway", forget);
       await once(session, "connect");
@@ -117,11 +123,16 @@ export class GrpcTransport implements Transport {
  * Node's HTTP/2 client drops an invalid value, and sends only the low byte of each character. Redaction would
  * not find a credential that was changed that way. @throws Error without the value
  */
-function http2Headers(headers: WireRequest["headers"]): Record<string, string> {
+function http2Headers(headers: WireRequest["headers"]): Record<string, string[]> {
   for (const [name, value] of headers) validateHeaderValue(name, value);
   // HTTP/2 frames the body itself, and forbids whitespace around a value.
   const sent = headers.filter(([name]) => name !== "transfer-encoding");
-  return Object.fromEntries(sent.map(([name, value]) => [name, value.trim()]));
+  return Object.fromEntries(sent.map(([name, value]) => [name, splitMetadata(name, value.trim())]));
+}
+
+/** Node joins repeated headers, but gRPC's C library cannot decode joined binary metadata. */
+export function splitMetadata(name: string, value: string): string[] {
+  return name.endsWith("-bin") ? value.split(", ") : [value];
 }
 
 /** UNAVAILABLE, which clients also report when their own connection drops. */

@@ -115,7 +115,11 @@ export class Origins {
     return {
       direct: new NodeTransport({ tls, connections: CONNECTIONS, lookup }),
       proxied: new NodeTransport({ tls, connections: CONNECTIONS, proxy: this.#proxy }),
-      grpc: new GrpcTransport({ tls, dial: (target) => this.dial(target, networks) }),
+      grpc: new GrpcTransport({
+        tls,
+        idleMs: CONNECTIONS.idleMs,
+        dial: (target) => this.dial(target, networks),
+      }),
     };
   }
 }

@@ -1,0 +1,134 @@
+// No request may disturb the others on a shared HTTP/2 connection.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import type { IncomingMessage } from "node:http";
+import {
+  type ClientHttp2Session,
+  connect,
+  createSecureServer,
+  type Http2ServerRequest,
+  type OutgoingHttpHeaders,
+} from "node:http2";
+import { type AddressInfo, connect as connectTcp } from "node:net";
+import { buffer, text } from "node:stream/consumers";
+import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { GrpcTransport } from "#apps/broker/origin/grpc-transport.ts";
+import { type Api, BrokerLab } from "#test/broker/broker-lab.ts";
+import { PLACEHOLDER, SECRET } from "#test/broker/fake-broker-cluster.ts";
+import { TestAuthority } from "#test/certificates/test-authority.ts";
+
+const MIB = 2 ** 20;
+const timeout = 30_000;
+const GRPC = { "content-type": "application/grpc" };
+
+async function sessionTo(lab: BrokerLab): Promise<ClientHttp2Session> {
+  const socket = await lab.tunnel({ protocol: "h2" });
+  const options = { createConnection: () => socket, maxSessionMemory: 256 };
+  return connect(`https://localhost:${lab.apiPort}`, options).on("error", () => undefined);
+}
+
+function post(session: ClientHttp2Session, headers: OutgoingHttpHeaders = {}) {
+  const authorization = `Bearer ${PLACEHOLDER}`;
+  return session.request({ ":method": "POST", authorization, ...headers }).on("error", () => undefined);
+}
+
+test("many uploads can wait on one connection", { timeout }, async () => {
+  await using lab = await BrokerLab.start({
+    api: async (from, to) => void to.end(String((await buffer(from)).length)),
+  });
+  const approved = Promise.withResolvers<string>();
+  Object.assign(lab.cluster, { credential: () => approved.promise });
+  const session = await sessionTo(lab);
+  const uploads = Array.from({ length: 30 }, () => post(session));
+  await Promise.all(
+    uploads.map((one) => new Promise((sent) => one.end(Buffer.alloc(MIB - 1), () => sent(0)))),
+  );
+  approved.resolve(SECRET);
+  assert.deepEqual(new Set(await Promise.all(uploads.map((one) => text(one)))), new Set([String(MIB - 1)]));
+});
+
+test("an upload stops at the host after an early response", { timeout }, async () => {
+  const closed = Promise.withResolvers<unknown>();
+  const api: Api = (incoming) => {
+    const { stream } = incoming as unknown as Http2ServerRequest;
+    incoming.pause();
+    stream.respond({ ...GRPC, "grpc-status": "7" }, { endStream: true });
+    stream.once("error", () => undefined).once("close", () => closed.resolve(stream.rstCode));
+  };
+  await using lab = await BrokerLab.start({ api });
+  post(await sessionTo(lab), GRPC)
+    .resume()
+    .write(Buffer.alloc(3 * MIB));
+  assert.notEqual(await closed.promise, 0);
+});
+
+test("an upload that is reset without an error code does not arrive as complete", { timeout }, async () => {
+  const received = Promise.withResolvers<IncomingMessage>();
+  await using lab = await BrokerLab.start({ api: (incoming) => received.resolve(incoming) });
+  // Raw frames, because Node's client completes the body before such a reset.
+  const frame = (type: number, flags: number, stream: number, payload: string) =>
+    Buffer.from([0, 0, payload.length, type, flags, 0, 0, 0, stream, ...Buffer.from(payload)]);
+  const [DATA, HEADERS, RST_STREAM, SETTINGS, END_HEADERS] = [0, 1, 3, 4, 4];
+  const target = {
+    ":method": "POST",
+    ":scheme": "https",
+    ":path": "/",
+    ":authority": `localhost:${lab.apiPort}`,
+  };
+  const literal = (word: string) => String.fromCharCode(word.length) + word;
+  const fields = Object.entries({ ...target, authorization: PLACEHOLDER }).map(
+    ([name, value]) => `\0${literal(name)}${literal(value)}`,
+  );
+  const socket = (await lab.tunnel({ protocol: "h2" })).on("error", () => undefined).resume();
+  socket.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
+  socket.write(frame(SETTINGS, 0, 0, ""));
+  socket.write(frame(HEADERS, END_HEADERS, 1, fields.join("")));
+  socket.write(frame(DATA, 0, 1, "refund"));
+  const body = text(await received.promise);
+  socket.write(frame(RST_STREAM, 0, 1, "\0\0\0\0"));
+  await assert.rejects(body);
+});
+
+test("repeated binary gRPC metadata stays repeated", async () => {
+  const valuesIn = (raw: readonly string[]) => raw.filter((_, at) => raw[at - 1] === "a-bin");
+  const api: Api = ({ rawHeaders }, outgoing) => {
+    outgoing
+      .writeHead(200, GRPC)
+      .addTrailers({ "grpc-status": "0", "a-bin": valuesIn(rawHeaders).reverse() });
+    outgoing.end();
+  };
+  await using lab = await BrokerLab.start({ api });
+  const call = post(await sessionTo(lab), { ...GRPC, "a-bin": ["MQ", "Mg"] });
+  const [, , raw] = await once(call.end().resume(), "trailers");
+  assert.deepEqual(valuesIn(raw), ["Mg", "MQ"]);
+});
+
+test("a quiet gRPC stream does not block new calls", { timeout }, async (t) => {
+  const authority = await TestAuthority.root("CN=vendor");
+  const { pem, keyPem } = await authority.issue({ names: [{ type: "dns", value: "localhost" }] });
+  const server = createSecureServer({ cert: pem, key: keyPem }).on("stream", (stream) => stream.respond());
+  // Unlike Node, gRPC servers do not respond to a GOAWAY with their own.
+  server.on("session", (session) => Object.assign(session, { close: () => undefined }));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address() as AddressInfo;
+  const transport = new GrpcTransport({
+    tls: { caBytes: Buffer.from(authority.own.pem) },
+    idleMs: 200,
+    async dial() {
+      const socket = connectTcp(port, "127.0.0.1");
+      t.after(() => socket.destroy());
+      await once(socket, "connect");
+      return socket;
+    },
+  });
+  t.after(() => server.close());
+  const address = { scheme: "https", host: "localhost", port, socketPath: undefined, basePath: "" } as const;
+  const { signal } = new AbortController();
+  const call = () =>
+    transport.send({ method: "POST", address, target: "/a/b", headers: [], body: undefined, signal });
+  const quiet = await call();
+  await sleep(600);
+  assert.equal((await call()).status, 200);
+  assert.equal(quiet.body.destroyed, false);
+});
