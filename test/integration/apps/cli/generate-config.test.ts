@@ -18,6 +18,8 @@ const RESPONSES: Readonly<Record<string, object>> = {
   "/v1/secret/metadata/data?list=true": { keys: ["db"] },
   "/v1/secret/data/C%23": { data: { key: "" } },
   "/v1/secret/data/data/db": { data: { key: "" } },
+  "/v1/one/db%20": { "m²": "" },
+  "/v1/one?list=true": { keys: ["db "] },
   "/v1/one/data/db": { key: "", key_2: "" },
 };
 
@@ -88,4 +90,21 @@ test("each variable has a unique name and reads the secret that was selected", a
   } finally {
     rmSync(folder, { recursive: true });
   }
+});
+
+test("the configuration keeps the namespace and a trailing space in a name", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-generate-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  await using vault = await FakeVault.start(respond);
+  const file = join(folder, "my.hcl");
+  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" };
+  const line = `agent generate-config -namespace=team -path=one/* ${file}`;
+  const { code, stderr } = await runCommand(line, { environment });
+  assert.equal(code, 0, stderr);
+  const { settings } = loadSettings({ paths: [file], environment: {}, files: nodeFiles });
+  assert.equal(settings?.vault.namespace, "team");
+  assert.equal(
+    settings.envTemplates[0]?.contents,
+    '{{ with secret "one/db%20" }}{{ index .Data "m²" }}{{ end }}',
+  );
 });

@@ -5,6 +5,7 @@ import { isJsonObject, textsOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";
+import { setting } from "../../environment.ts";
 import { cleanPath } from "../../input/paths.ts";
 import { openTokenHelper } from "../../token-helper.ts";
 import { findSecret } from "../kv/secret-path.ts";
@@ -47,6 +48,7 @@ const generateConfig = defineCommand({
     const tokenFile = (await openTokenHelper(call.terminal)).path;
     const text = agentConfiguration({
       address: origin,
+      namespace: call.shared.namespace ?? setting(call.terminal.environment, "NAMESPACE"),
       tokenFile,
       command: exec.trim().split(/\s+/),
       secrets,
@@ -138,6 +140,7 @@ interface SecretFields {
 
 interface WantedConfiguration {
   readonly address: string;
+  readonly namespace: string | undefined;
   readonly tokenFile: string;
   readonly command: readonly string[];
   readonly secrets: readonly SecretFields[];
@@ -146,7 +149,13 @@ interface WantedConfiguration {
 /** A JSON string is also a valid HCL string. */
 const quoted = (text: string): string => JSON.stringify(text);
 
-function agentConfiguration({ address, tokenFile, command, secrets }: WantedConfiguration): string {
+function agentConfiguration({
+  address,
+  namespace,
+  tokenFile,
+  command,
+  secrets,
+}: WantedConfiguration): string {
   const variables = secrets.flatMap(({ path, isVersioned, fields }) =>
     fields.map((field) => ({
       name: variableName(path, field),
@@ -176,7 +185,7 @@ template_config {
 }
 
 vault {
-  address = ${quoted(address)}
+  address = ${quoted(address)}${namespace ? `\n  namespace = ${quoted(namespace)}` : ""}
 }
 
 ${texts.join("")}
@@ -211,10 +220,10 @@ function withOwnNames<T extends { readonly name: string }>(variables: readonly T
 
 function template(path: string, isVersioned: boolean, field: string): string {
   const data = isVersioned ? ".Data.data" : ".Data";
-  const value = /^[\p{L}_][\p{L}\p{N}_]*$/u.test(field)
+  const value = /^[\p{L}_][\p{L}\p{Nd}_]*$/u.test(field)
     ? `${data}.${field}`
     : `index ${data} ${JSON.stringify(field)}`;
-  // `secret` parses its path as a URL.
-  const escaped = path.replace(/[%#?]/g, encodeURIComponent);
+  // `secret` trims its path and parses it as a URL.
+  const escaped = path.replace(/[%#?]|\p{White_Space}$/gu, encodeURIComponent);
   return `{{ with secret ${JSON.stringify(escaped)} }}{{ ${value} }}{{ end }}`;
 }
