@@ -71,17 +71,26 @@ export class TemplateFile {
 
 /** @returns the error, without any part of the content; `undefined` if it is valid or another kind of file */
 function formatProblem(path: string, content: Uint8Array): string | undefined {
-  const text = Buffer.from(content);
   switch (extname(path).toLowerCase()) {
     case ".json":
-      // The decoder skips a byte order mark, which .NET configuration files often have.
-      return faultOf("JSON", () => JSON.parse(new TextDecoder().decode(text)));
+      return faultOf("JSON", () => JSON.parse(textOf(content)));
     case ".yaml":
     case ".yml":
-      return faultOf("YAML", () => [...readYamlDocuments(text.toString("latin1"))]);
+      return faultOf("YAML", () => checkYaml(textOf(content)));
     default:
       return undefined;
   }
+}
+
+/** Skips a byte order mark, which .NET configuration files often have. @throws for invalid UTF-8 */
+function textOf(content: Uint8Array): string {
+  return new TextDecoder("utf-8", { fatal: true }).decode(content);
+}
+
+/** Unlike common YAML parsers, ours accepts control characters and does not break lines at a single CR. */
+function checkYaml(text: string): void {
+  if (/(?![\t\n\r\x85])\p{Cc}/u.test(text)) throw new Error("control characters are not allowed");
+  Array.from(readYamlDocuments(Buffer.from(text.replace(/\r\n?/g, "\n")).toString("latin1")));
 }
 
 function faultOf(format: string, parse: () => unknown): string | undefined {

@@ -106,6 +106,8 @@ for (const [name, good, broken] of [
   ["a.json", '{"a": 1}', '{"a": 1,}'],
   ["a.yaml", "a: 1", "a: [1"],
   ["with-bom.json", '\ufeff{"a": 1}', '\ufeff{"a": 1,}'],
+  ["control.yml", "a: x\ty\r\n", "a: x\u001by"],
+  ["carriage-return.yml", "a: 1\rb: 2", "a: x\ry"],
   ["two-documents.yml", "a: 1\n---\nb: 2", "a: 1\n---\nb: [2"],
 ] as const) {
   test(`${name}: unreadable content does not replace a good file, and is not shown`, async () => {
