@@ -30,7 +30,7 @@ export function NamesField(props: NamesFieldProps) {
   const separator = props.keepsCommas || (textOf && hasComma(byText.keys())) ? /\n/ : /[,\n]/;
   const add = (text: string): void => {
     const more = partsOf(text, separator).map((part) => byText.get(part) ?? part);
-    if (more.length > 0) onNames([...new Set([...names, ...more])]);
+    if (more.length > 0) onNames(appended(names, more, options));
     setTyped("");
   };
   const onKeyDown = (event: TargetedKeyboardEvent<HTMLInputElement>): void => {
@@ -43,13 +43,13 @@ export function NamesField(props: NamesFieldProps) {
     <div class={isWide ? "field wide" : "field"}>
       <Label id={id} label={label} apiName={props.apiName} />
       <div class="chips">
-        {names.map((name) => (
-          <span class="tag code" key={name}>
+        {names.map((name, at) => (
+          <span class="tag code" key={`${at} ${name}`}>
             {shown(name)}
             <button
               type="button"
               aria-label={fill(t.removeName, { name: shown(name) })}
-              onClick={() => onNames(names.filter((other) => other !== name))}
+              onClick={() => onNames(names.filter((_, other) => other !== at))}
             >
               <Icon name="close" />
             </button>
@@ -91,6 +91,13 @@ export function NamesField(props: NamesFieldProps) {
       {props.keepsCommas && hasComma([...names, typed]) && <p class="hint">{t.commaIsKept}</p>}
       <Hints id={`${id}-hint`} hint={hint} error={error} />
     </div>
+  );
+}
+
+/** A suggestion is added only once. Other items may repeat, as a program's arguments do. */
+function appended(names: readonly string[], more: readonly string[], options: readonly string[] = []) {
+  return [...names, ...more].filter(
+    (name, at, all) => at < names.length || !options.includes(name) || all.indexOf(name) === at,
   );
 }
 

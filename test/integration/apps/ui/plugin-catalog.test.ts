@@ -44,3 +44,26 @@ test("a form asks before it replaces a plugin version", { skip: withoutBrowser }
   await shown("Saved.");
   assert.deepEqual((await registered()).args, []);
 });
+
+test("editing a list keeps its repeated items", { skip: withoutBrowser }, async () => {
+  using directory = new PluginDirectory();
+  await using server = await UnsealedServer.start({ tls: false, config: `ui = true\n${directory.config}` });
+  await using browser = await startBrowser();
+  const { root } = server;
+  const page = await browser.newPage();
+  const { fill, logIn, press, shown } = handsOn(() => page);
+  const { command, sha256 } = directory.registration();
+  const args = ["-read", "30", "-write", "30", "-idle", "30"];
+  (await root.put(`/v1/${PATH}`, { command, sha256, args })).expect(204);
+  await page.goto(`${server.process.address}/ui/cluster/${PATH}`);
+  await logIn(page, server.rootToken);
+  await press("Change");
+  await page.getByRole("button", { name: "Remove 30" }).last().click();
+  for (const item of ["60", "-dial", "30"]) {
+    await fill(page, { args: item });
+    await page.keyboard.press("Enter");
+  }
+  await press("Save");
+  await shown("Saved.");
+  assert.deepEqual((await root.get(`/v1/${PATH}`)).data.args, [...args.slice(0, -1), "60", "-dial", "30"]);
+});
