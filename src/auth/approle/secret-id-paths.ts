@@ -56,8 +56,8 @@ const idField = secretText("The secret ID.");
 const customFields = { ...newFields, secret_id: idField };
 const listFields = {
   ...newFields,
-  after: text("Return accessors after this one."),
-  limit: integer("Maximum number of accessors."),
+  after: text("LIST: return accessors after this one."),
+  limit: integer("LIST: maximum number of accessors."),
 };
 const byIdFields = { role_name: roleNameField, secret_id: idField };
 const byAccessorFields = { role_name: roleNameField, secret_id_accessor: text("Accessor of the secret ID.") };

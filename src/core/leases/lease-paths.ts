@@ -28,8 +28,8 @@ import { tokenKey, tokenRecord } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 
 const SCAN_FIELDS = {
-  after: text("Return names after this one."),
-  limit: integer("Scan: maximum number of leases."),
+  after: text("LIST: return names after this one."),
+  limit: integer("SCAN: maximum number of leases."),
 };
 /** Limit per response, since each lease and its token have to be read. */
 const MAX_SCANNED = 5000;

@@ -7,8 +7,8 @@ import { mapInSlices } from "./time-slices.ts";
 
 /** Their values are options of `ReadStorageView.list`. */
 export const listFields = {
-  after: text("List keys after this one."),
-  limit: integer("Maximum number of keys to list."),
+  after: text("LIST: return keys after this one."),
+  limit: integer("LIST: maximum number of keys."),
 };
 
 export interface NamesPath {

@@ -37,8 +37,7 @@ const FIELDS = {
 const DELETE_FIELDS = {
   ...FIELDS,
   force: boolean(
-    "On delete, discard leases that cannot be revoked. Their credentials may remain valid in external " +
-      "systems.",
+    "DELETE: discard leases that cannot be revoked. Their credentials may remain valid in external systems.",
   ),
 };
 const LOCK_FIELDS = {

@@ -32,8 +32,8 @@ const fields = {
     "Addresses or networks of the instances that get this release. All others keep the current one.",
   ),
   labels: textList("Labels of such instances, as their clients send them (apollo.label)."),
-  limit: integer(`Maximum number of releases; default ${STANDARD_SHOWN}.`),
-  older_than: integer("Return releases with lower numbers."),
+  limit: integer(`GET: maximum number of releases; default ${STANDARD_SHOWN}.`),
+  older_than: integer("GET: return releases with lower numbers."),
 };
 type Fields = typeof fields;
 

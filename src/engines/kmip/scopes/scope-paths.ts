@@ -12,7 +12,7 @@ import { deleteRoles } from "./role.ts";
 
 const fields = {
   scope: text("Name of the scope."),
-  force: boolean("Delete the scope even if it has objects."),
+  force: boolean("DELETE: delete the scope even if it has objects."),
 };
 
 const scopeRecord = jsonRecord<{ readonly id: string }>("kmip-scope", 1);

@@ -129,6 +129,14 @@ test("a new static role asks first in every engine", () => {
 
 const FORMS = declared.flatMap((path) => pathsIn(openApiOf([{ base: "/", parameters: [], paths: [path] }])));
 
+test("no form offers the paging parameters of a list, which would seem to limit a revocation", () => {
+  const offering = FORMS.filter(({ fields }) => fields.some(({ name }) => /^(after|limit)$/.test(name)));
+  assert.deepEqual(
+    offering.map(({ template }) => template),
+    [],
+  );
+});
+
 test("a delete question never quotes the summary of the whole path", () => {
   // The question quotes a summary that differs from the path's description.
   const misleading = declared.filter(

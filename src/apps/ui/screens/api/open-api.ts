@@ -95,9 +95,9 @@ function optionsOf(description: string): readonly string[] {
 const DEFAULT = " (default)";
 const LIST = /(?:[\w-]+(?: \(default\))?, )*[\w-]+(?: \(default\))?,? or [\w-]{2,}(?![\w'-])/g;
 
-/** Parameters that exist only for reads and lists, or for compatibility with clients. */
+/** Parameters that exist only for other operations than writes, or for compatibility with clients. */
 export const IDLE =
-  /^(LIST:|GET:|Old (name|form)|Deprecated|Accepted|Not (used|supported|in Coffer)|Stored, but not used|Refused|Kept|Only (empty|false))|has no effect/;
+  /^((LIST|SCAN|GET|DELETE):|Old (name|form)|Deprecated|Accepted|Not (used|supported|in Coffer)|Stored, but not used|Refused|Kept|Only (empty|false))|has no effect/;
 
 export interface ApiField {
   readonly name: string;
