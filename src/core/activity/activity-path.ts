@@ -102,7 +102,9 @@ async function queryOf(
   { placeOf, entitiesNamed, rightsPaths, wallMs }: ActivityPathOptions,
   call: Call,
 ): Promise<ActivityQuery> {
-  const { path = "", person = "", kind = [], since = "", before = "", limit = 0 } = call.fields;
+  // A path with a leading slash would match nothing, as if nobody had used it.
+  const path = (call.fields.path ?? "").replace(/^\/+/, "");
+  const { person = "", kind = [], since = "", before = "", limit = 0 } = call.fields;
   const { request, transaction } = call;
   const { namespacePath = "" } = request;
   const unknown = kind.find((one) => !Object.hasOwn(ACTIVITY_KINDS, one));

@@ -81,6 +81,17 @@ test("the filters follow a link", { skip }, async () => {
   assert.equal(await page().getByLabel("What", { exact: true }).inputValue(), "");
 });
 
+test("a pasted path or user name matches despite spaces and a leading slash", { skip }, async () => {
+  await fill(page(), { Path: "nothing" });
+  await press("Show");
+  await shown("Nothing was found.");
+  await fill(page(), { Path: " /secret/shop/mail ", Who: "ann " });
+  await press("Show");
+  await row(/ann Read secret\/shop\/mail OK/);
+  await fill(page(), { Path: "", Who: "" });
+  await press("Show");
+});
+
 test("a request that a control group holds is not listed as a successful read", { skip }, async () => {
   const policy = `path "secret/data/shop/mail" {
     capabilities = ["read"]

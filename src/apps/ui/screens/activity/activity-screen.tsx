@@ -40,8 +40,8 @@ function startOf(day: string, daysLater = 0): string {
 
 function queryOf({ path, person, kind, since, from, to }: Filter): ActivityFilter {
   return {
-    path,
-    person,
+    path: path.trim(),
+    person: person.trim(),
     kind,
     ...(since === "range" ? { since: startOf(from), before: startOf(to, 1) } : { since }),
   };
