@@ -88,6 +88,13 @@ test("LDAP is tested with a login and with a role, and neither leaves a credenti
   await press("Test", login);
   await login.getByRole("link", { name: "staff" }).waitFor();
   (await root.get("/v1/sys/leases/lookup/auth/ldap/login/ann?list=true")).expect(404);
+  const { method_id } = (await put("identity/mfa/method/totp", { issuer: "Coffer" })).data;
+  const enforcement = "identity/mfa/login-enforcement/ldap";
+  await put(enforcement, { mfa_method_ids: [method_id], auth_method_types: ["ldap"] });
+  await press("Test", login);
+  await shown("MFA required", login);
+  assert.equal(await login.getByText("No directly assigned policies").count(), 0);
+  (await root.delete(`/v1/${enforcement}`)).expect(204);
   await press("Show this method on the login page", login);
   await login.getByRole("button", { name: "Show this method" }).waitFor({ state: "detached" });
 

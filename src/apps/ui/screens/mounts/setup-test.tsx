@@ -79,7 +79,9 @@ function LoginTest({ mount: { path, isListed }, method }: { mount: Mount; method
       {result && <Notice kind="good">{t.connectionWorks}</Notice>}
       {result?.isLeft && <Notice kind="plain">{t.testNotRevoked}</Notice>}
       {result && method.isForUsers && !isListed && <ListButton path={path} />}
-      {result?.auth.policies && (
+      {result?.auth.mfa_requirement && <Notice kind="plain">{t.resultMfaRequired}</Notice>}
+      {/* A login has no policies until it passes MFA. */}
+      {result?.auth.client_token && (
         <ValuesView data={{ policies: result.auth.policies, metadata: result.auth.metadata }} />
       )}
     </Panel>
