@@ -30,6 +30,7 @@ export function PluginVersions({ values }: { values: Typed }) {
   useChanges(reload);
   const names = listOf(value?.detailed)
     .map(objectOf)
+    .filter(({ builtin }) => !builtin)
     .filter(({ name, type, version }) => version && name === values.name && type === (values.type ?? type))
     .map(({ version }) => textOf(version))
     .join(", ");
