@@ -31,7 +31,15 @@ import {
   seenAt,
   withEnabledAliases,
 } from "./entity.ts";
-import { groupKey, groupRecord, groupsAbove, groupsHolding, isHeldBy, unitedPolicies } from "./group.ts";
+import {
+  type Group,
+  groupKey,
+  groupRecord,
+  groupsAbove,
+  groupsHolding,
+  isHeldBy,
+  unitedPolicies,
+} from "./group.ts";
 import { IdentityRecords } from "./identity-records.ts";
 import { IdentityTemplates } from "./identity-templates.ts";
 import { idRecord } from "./indexed-records.ts";
@@ -187,6 +195,9 @@ export class Identity implements IdentityService {
     if (found?.isDisabled) {
       throw permissionDenied("its entity is disabled");
     }
+    const stored = found?.aliases.find(({ mountUuid }) => mountUuid === mount.uuid);
+    if (stored && !hasSameSpaces(stored.name, alias.name))
+      throw permissionDenied("its name differs from an entity alias only by leading or trailing whitespace");
     const known = found ? withLogin(found, login, records.nowMs) : entityOfLogin(login, records.nowMs);
     const entity = afterLogin(records, known, mount.uuid, login);
     if (entity !== found) records.entities.save(found, entity);
@@ -210,7 +221,7 @@ export class Identity implements IdentityService {
 
   policiesOfGroups(transaction: Transaction, mount: MountEntry, names: readonly string[]): readonly string[] {
     const records = this.records(transaction, storedAt(mount).namespace);
-    const direct = names.flatMap((name) => records.groupByAlias(mount.uuid, name) ?? []);
+    const direct = names.flatMap((name) => reportedGroup(records, mount.uuid, name) ?? []);
     const inherited = groupsHolding(direct, (id) => records.groups.byId(id));
     return unitedPolicies([], { direct, inherited });
   }
@@ -230,6 +241,16 @@ export class Identity implements IdentityService {
 export function currentEntity(records: IdentityRecords, id: string): Entity | undefined {
   const { entities, namespace } = records;
   return entities.byId(id) ?? entities.byIndex(mergedKey(namespace, id));
+}
+
+/** Lookups ignore surrounding whitespace, but to an identity provider, `admin ` is not `admin`. */
+function hasSameSpaces(one: string, other: string): boolean {
+  return one.toLowerCase() === other.toLowerCase();
+}
+
+function reportedGroup(records: IdentityRecords, mountUuid: string, name: string): Group | undefined {
+  const group = records.groupByAlias(mountUuid, name);
+  return name === name.trim() || hasSameSpaces(group?.alias?.name ?? "", name) ? group : undefined;
 }
 
 function entityOfLogin({ alias, mount, customMetadata = {} }: LoginIdentity, nowMs: number): Entity {
@@ -282,7 +303,7 @@ function inReportedGroups(
     const group = records.groups.byId(id);
     return group !== undefined && group.alias?.mountUuid !== mountUuid && isHeldBy(group, entity);
   };
-  const groups = [...new Set(names.flatMap((name) => records.groupByAlias(mountUuid, name)?.id ?? []))];
+  const groups = [...new Set(names.flatMap((name) => reportedGroup(records, mountUuid, name)?.id ?? []))];
   const groupIds = [...new Set([...entity.groupIds.filter(isOther), ...groups])];
   const known = entity.aliases.find((alias) => alias.mountUuid === mountUuid);
   if (hasSame(groupIds, entity.groupIds) && (!known || hasSame(groups, known.groupIds))) return entity;

@@ -128,3 +128,21 @@ test("names of entities and groups that nobody names are too long to meet by cha
   assert.match(newEntity(0).name, /^entity_[0-9a-f]{16}$/);
   assert.match(newGroup(0).name, /^group_[0-9a-f]{16}$/);
 });
+
+test("a name with surrounding whitespace does not get another user's entity", async () => {
+  const core = await identityCore({});
+  await core.post("auth/token/roles/any", { allowed_entity_aliases: "*" });
+  const statuses = [];
+  for (const name of ["ada", "ada ", " bob", " bob", "bob"])
+    statuses.push((await core.post("auth/token/create/any", { entity_alias: name })).status);
+  assert.deepEqual(statuses, [200, 403, 200, 200, 403]);
+});
+
+test("a reported group with surrounding whitespace is another group", async () => {
+  const core = await identityCore({ ada: { groups: ["Ops"] }, bob: { groups: [" ops"] } });
+  const { data } = await core.post("identity/group", { type: "external", policies: ["ops"] });
+  const alias = { name: "ops", mount_accessor: accessorOf(core), canonical_id: data.id };
+  await core.post("identity/group-alias", alias);
+  assert.ok((await login(core, "ada")).auth.policies.includes("ops"));
+  assert.ok(!(await login(core, "bob")).auth.policies.includes("ops"));
+});
