@@ -72,12 +72,19 @@ function rejectSplitItems(values: Record<string, unknown>, { parameters, keepsIt
     if (!Array.isArray(items)) continue;
     const given = jsonOf(parameter);
     if (!Array.isArray(given)) continue;
-    if (items.length > given.filter((item) => typeof item !== "string" || item.trim() !== "").length)
+    // An item such as "a," loses its comma without adding to the count.
+    const lostComma = given.some(
+      (item) => typeof item === "string" && /^,|,$/.test(item.trim()) && !items.some(hasComma),
+    );
+    const count = given.filter((item) => typeof item !== "string" || item.trim() !== "").length;
+    if (lostComma || items.length > count)
       throwInvalid(
-        `${name} has an item with a comma or line break, which Coffer would read as several: split it`,
+        `${name} has an item with a comma or line break, which Coffer would read as a separator: split it`,
       );
   }
 }
+
+const hasComma = (item: unknown): boolean => String(item).includes(",");
 
 const MAX_COLLECTIONS_MIB = 4;
 

@@ -60,7 +60,9 @@ test("an import does not split a list item that Vault reads as one name", {
   const role = { bound_service_account_names: ["web"], bound_service_account_namespaces: ["shop"] };
   const roles = { "role/joined": { ...role, token_policies: ["admin,web"] }, "role/plain": role };
   vault.mount("core/auth", "kubernetes", roles, "pods");
+  vault.put("sys/token/roles/trailing", { allowed_policies: ["admin,"] });
   const plan = await bringEntries(server, vault.entries);
+  (await server.root.get("/v1/auth/token/roles/trailing")).expect(404);
   assert.match(JSON.stringify(plan.left_behind), /token_policies has an item with a comma/);
   for (const path of ["token/roles", "pods/role"])
     (await server.root.get(`/v1/auth/${path}/joined`)).expect(404);
