@@ -126,7 +126,8 @@ function equivalentPath({ request, route, operation }: AccessCheck): string | un
 function withoutOwnSegment(path: string, original: string): string {
   const [segments, others] = [path.split("/"), original.split("/")];
   const at = segments.findIndex((segment, index) => segment !== others[index]);
-  return segments.with(at, "\0").join("/");
+  // Only the last character changes, so that a prefix such as `issue*` counts as a wildcard too.
+  return segments.with(at, `${segments.at(at)?.slice(0, -1)}\0`).join("/");
 }
 
 function questionOf(check: AccessCheck, access = accessOf(check.route, check.request)): AclQuestion {

@@ -49,3 +49,9 @@ test("a rule for the path itself overrides a broader deny rule", async () => {
 test("a rule that names Coffer's path overrides a deny rule on Vault's", async () => {
   assert.equal(await isDenied("POST", "transit derive-key/prod", "keys/*", "m/derive-key/*"), false);
 });
+
+test("a prefix written for Vault's paths does not override the deny rule", async () => {
+  assert.equal(await isDenied("POST", "ssh issuers/import", "config/ca", "m/issue*"), true);
+  assert.equal(await isDenied("DELETE", "ssh issuer/default", "config/ca", "m/issue*"), true);
+  assert.equal(await isDenied("POST", "ssh issuers/import", "config/ca", "m/issuers*"), false);
+});
