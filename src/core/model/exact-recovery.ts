@@ -1,8 +1,9 @@
 // A read does not show everything that is stored: key material, password hashes and generated IDs are
 // missing.
 // So a recovery commits only if the records that it writes equal those of the snapshot.
-import { sameBytes, utf8Text } from "#lib/base/bytes.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { completedJson } from "#sdk/logical/record.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
@@ -46,7 +47,7 @@ function isExact({ request, live, old, snapshot }: RecoveredMount, { transaction
   );
 }
 
-/** JSON records may differ in the order of their members. */
+/** JSON records may differ in the order of their members, and in defaults that an earlier release omitted. */
 function isSameRecord(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
   if (!a || !b) return a === b;
   if (sameBytes(a, b)) return true;
@@ -55,10 +56,9 @@ function isSameRecord(a: Uint8Array | undefined, b: Uint8Array | undefined): boo
 }
 
 function canonicalJson(record: Uint8Array): string | undefined {
-  const content = record.subarray(record.indexOf(NEWLINE) + 1);
-  if (content[0] !== OPENING_BRACE) return undefined;
+  if (record[record.indexOf(NEWLINE) + 1] !== OPENING_BRACE) return undefined;
   try {
-    return JSON.stringify(JSON.parse(utf8Text(content)), (_name, value: unknown) =>
+    return JSON.stringify(completedJson(record), (_name, value: unknown) =>
       value && typeof value === "object" && !Array.isArray(value)
         ? Object.entries(value).sort(([x], [y]) => (x < y ? -1 : 1))
         : value,

@@ -51,6 +51,7 @@ export function jsonRecord<T>(
   version: number,
   { defaults, oldest = version, versionOf }: JsonRecordOptions<T> = {},
 ): RecordKind<T> {
+  if (defaults) defaultsByKind.set(name, defaults);
   const decode = (content: Uint8Array): T => {
     const value = JSON.parse(utf8Text(content));
     return defaults ? (addMissing(value, defaults) as T) : value;
@@ -72,6 +73,15 @@ export function jsonRecord<T>(
 }
 
 type Members = Record<string, unknown>;
+
+const defaultsByKind = new Map<string, Members>();
+
+/** The content of a JSON record of any kind, with the defaults that its readers add. @throws SyntaxError */
+export function completedJson(record: Uint8Array): unknown {
+  const [kind = ""] = headerText(record).split("/");
+  const value = JSON.parse(utf8Text(record.subarray(record.indexOf(NEWLINE) + 1)));
+  return addMissing(value, defaultsByKind.get(kind) ?? {});
+}
 
 /** @param value the parsed record, completed in place */
 function addMissing(value: Members, defaults: Members): Members {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { utf8, utf8Text } from "#lib/base/bytes.ts";
-import { jsonRecord, UnknownRecordError } from "#sdk/logical/record.ts";
+import { completedJson, jsonRecord, UnknownRecordError } from "#sdk/logical/record.ts";
 
 interface Role {
   name: string;
@@ -41,4 +41,10 @@ test("a member that nobody may ignore raises the version of the records that use
   assert.match(utf8Text(narrowed), /^role\/2\n/);
   assert.deepEqual(now.decode(narrowed).organizations, ["b"]);
   assert.throws(() => now.decode(stored("role/3", role)), UnknownRecordError);
+});
+
+test("a record is completed by the name of its kind, so that a recovery can compare it with a newer one", () => {
+  jsonRecord<Role>("completed-role", 2, { oldest: 1, defaults: { isOpen: true } });
+  assert.deepEqual(completedJson(stored("completed-role/1", { name: "a" })), { name: "a", isOpen: true });
+  assert.deepEqual(completedJson(stored("completed-role/2", { isOpen: false })), { isOpen: false });
 });
