@@ -76,7 +76,11 @@ async function* certificateRoles(
     const there = present.has(name) ? roleSettings(dataOf(await target.read(rolePath))) : undefined;
     const reason = reasonAgainstTtl(role, path, missingLimit) ?? (await features.reasonAgainstRole(role));
     // Issuer IDs differ between the servers.
-    const wanted = { ...role, issuer_ref: there?.issuer_ref ?? "default" };
+    const wanted = {
+      ...(there?.require_csr === true && { require_csr: false }),
+      ...role,
+      issuer_ref: there?.issuer_ref ?? "default",
+    };
     if (reason) {
       yield { ...item, reason };
       continue;
@@ -110,8 +114,9 @@ async function maxLeaseTtlOf(server: VaultClient, path: string): Promise<number>
 }
 
 function roleSettings(stored: JsonObject): JsonObject {
-  // Coffer 0.1 rejects this obsolete field.
-  const { allow_token_displayname: _obsolete, ...role } = stored;
+  // Coffer 0.1 rejects these fields.
+  const { allow_token_displayname: _obsolete, require_csr, ...others } = stored;
+  const role: JsonObject = require_csr ? { ...others, require_csr } : others;
   return role.allowed_ip_sans_cidr ? { ...role, allowed_ip_sans_cidr: networksOf(role) } : role;
 }
 

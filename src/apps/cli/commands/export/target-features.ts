@@ -27,7 +27,7 @@ const FREE_TEXT_TEMPLATE = /\{\{\s*identity\.[^}]*(?:\.name\s*\}\}|metadata\.)/;
 const SLASHES = "allow_slashes_in_identity_templates";
 const TEMPLATES_WITHOUT_SLASHES = `${SLASHES}=false`;
 const LIST_RULES = [FILTER, "pagination_limit"];
-const ADDED_IN_COFFER_0_2 = ["ML-DSA", "control_group", ...LIST_RULES];
+const ADDED_IN_COFFER_0_2 = ["ML-DSA", "control_group", "require_csr", ...LIST_RULES];
 const ADDED_IN_OPENBAO_2_7 = ["ML-DSA"];
 /** OpenBao 2.7 has control groups, but can drop one when it merges rules for the same path. */
 const NOT_IN_OPENBAO = [

@@ -280,8 +280,11 @@ test("export tunes a default lease TTL that may exceed the target's system maxim
   assert.deepEqual(item.writes[1], put("sys/mounts/pki/tune", { default_lease_ttl: "60s" }));
 });
 
-test("export omits the obsolete role field that Coffer 0.1 rejects", async () => {
-  const [item] = await exportOfExistingRole({ ttl: 1, allow_token_displayname: false }, { ttl: 2 });
+test("export omits the role fields that Coffer 0.1 rejects", async () => {
+  const [item] = await exportOfExistingRole(
+    { ttl: 1, allow_token_displayname: false, require_csr: false },
+    { ttl: 2 },
+  );
   assert.deepEqual(parametersOf(item), { ttl: 1, issuer_ref: "default" });
 });
 
