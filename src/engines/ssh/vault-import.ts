@@ -24,6 +24,8 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
 /** Fields of stored roles that are not settings here. Coffer always denies wildcards in template values. */
 const OWN = new Set(["version", "role_version", "key", "allow_wildcards_in_identity_templates"]);
 
+const NAME_TEMPLATES = ["allowed_users_template", "allowed_domains_template", "default_user_template"];
+
 export const vaultImport: VaultImport = {
   async fill(mount) {
     await fillIssuers(mount);
@@ -46,16 +48,21 @@ async function fillRole(mount: ImportedMount, name: string, record: VaultRecord)
     mount.left(`the role ${name}`, "it would allow all critical options: correct allowed_critical_options");
     return;
   }
+  const hasNameTemplate = NAME_TEMPLATES.some((setting) => record[setting] === true);
   await mount.write(`roles/${name}`, {
+    // A server without this setting always splits template values at commas.
+    ...(hasNameTemplate && { allow_commas_in_identity_templates: true }),
     ...roleParameters(record),
     ...lists,
     // Requests for the dropped default user would get a certificate without principals.
     ...(lists.default_user === "" && { allow_empty_principals: false }),
   });
-  await mount.change(({ cachedStorage }) => {
-    const role = storedRoles.find(cachedStorage, name);
-    if (role?.key_type === "ca") storedRoles.write(cachedStorage, name, { ...role, requiresValues: true });
-  }, `roles/${name}`);
+  // No write can set this mark, so a role that has it cannot be recovered individually.
+  if (hasNameTemplate || record.default_extensions_template)
+    await mount.change(({ cachedStorage }) => {
+      const role = storedRoles.find(cachedStorage, name);
+      if (role?.key_type === "ca") storedRoles.write(cachedStorage, name, { ...role, requiresValues: true });
+    }, `roles/${name}`);
   mount.came("SSH roles");
 }
 

@@ -35,6 +35,9 @@ export function filledSetting(
     if (value === undefined && requiresValues)
       throwInvalid(`your identity has no value for the role's ${setting}`);
     if (value?.includes("*")) throwInvalid(`your identity's value for the role's ${setting} has a wildcard`);
+    // Coffer would split the value there, unlike Vault.
+    if (requiresValues && /[\r\n]/.test(value?.trim() ?? ""))
+      throwInvalid(`your identity's value for the role's ${setting} has a line break`);
     return value;
   };
   return filledTemplate(text, { identityValue });

@@ -91,3 +91,19 @@ test("a template value cannot add a wildcard host", async () => {
   const { errors } = await sign({ cert_type: "host", valid_principals: "*.example.org" });
   assert.match(errors[0] ?? "", /has a wildcard/);
 });
+
+test("an imported role splits a template value at commas, unless the old server does not", async () => {
+  for (const [more, value, expected] of [
+    [{}, "ada,ops", 200],
+    [{}, "ada\nops", 400],
+    [{ allow_commas_in_identity_templates: false }, "ada,ops", 400],
+  ] as const) {
+    const { core } = await imported(sshEngine, { "roles/own": { ...ROLE, ...more } });
+    await core.post("old/config/ca", { key_type: "ed25519" });
+    await core.post("auth/token/roles/ada", { allowed_entity_aliases: "ada" });
+    const { auth } = await core.post("auth/token/create/ada", { entity_alias: "ada" });
+    await core.post(`identity/entity/id/${auth.entity_id}`, { metadata: { login: value } });
+    const body = { public_key: USER_KEY, valid_principals: "ops" };
+    assert.equal((await core.post("old/sign/own", body, auth.client_token)).status, expected);
+  }
+});

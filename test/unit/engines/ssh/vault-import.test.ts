@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { createHash, generateKeyPairSync } from "node:crypto";
 import { test } from "node:test";
+import { storedRoles } from "#engines/ssh/roles/role.ts";
 import { sshEngine } from "#engines/ssh/ssh-engine.ts";
 import { imported } from "#test/imported-mount.ts";
 
@@ -113,4 +114,13 @@ test("a role whose excluded networks Vault cannot parse allows no address", asyn
   const role = { ...OTP, cidr_list: "10.0.0.0/8", exclude_cidr_list: "10.1.0.0/16, 10.2.0.0/16" };
   const { core } = await imported(sshEngine, { "roles/a": role });
   assert.equal((await core.post("old/creds/a", { ip: "10.0.0.1" })).status, 400);
+});
+
+test("a role without templates is stored as a write stores it, so that it can be recovered", async () => {
+  const { core, mount } = await imported(sshEngine, { "roles/a": { ...CA, allowed_users: "*" } });
+  await core.post("old/roles/b", (await core.get("old/roles/a")).data);
+  const [a, b] = await mount.change(({ cachedStorage }) =>
+    ["a", "b"].map((name) => storedRoles.find(cachedStorage, name)),
+  );
+  assert.deepEqual(a, b);
 });
