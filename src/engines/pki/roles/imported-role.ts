@@ -12,15 +12,23 @@ const IGNORED_ITEMS: Readonly<Record<string, RegExp>> = {
   allowed_domains: /\P{ASCII}/u,
 };
 
+/** Vault 1.19 also ignores the `KeyUsage` prefix and Microsoft's code signing usages; Vault 2.0 does not. */
+const IGNORED_BY_VAULT_1: typeof IGNORED_ITEMS = {
+  ...IGNORED_ITEMS,
+  key_usage: /^\s*(?:keyusage|(?:nonrepudiation|keycertsign)\s*$)/i,
+  ext_key_usage: /^\s*(?:extkeyusage|microsoft(?:kernel|commercial)codesigning)/i,
+};
+
 export function importedRole(mount: ImportedMount, name: string, record: VaultRecord): JsonObject {
   const parameters: Record<string, JsonValue | undefined> = { ...roleParameters(record) };
-  for (const [field, ignored] of Object.entries(IGNORED_ITEMS)) {
+  const patterns = mount.serverVersion.startsWith("vault-1.") ? IGNORED_BY_VAULT_1 : IGNORED_ITEMS;
+  for (const [field, ignored] of Object.entries(patterns)) {
     const value = parameters[field];
     const items: readonly unknown[] = Array.isArray(value) ? value : String(value ?? "").split(",");
     const kept = items.map(String).filter((item) => !ignored.test(item));
     if (kept.length === items.length) continue;
     const dropped = items.filter((item) => ignored.test(String(item)));
-    mount.left(`${field}=${dropped.join()} of the role ${name}`, "it has no effect on the old server");
+    mount.left(`${field}=${dropped.join()} of the role ${name}`, "the old server may ignore it");
     parameters[field] = kept;
   }
   // A server without this field does not let requests backdate certificates.

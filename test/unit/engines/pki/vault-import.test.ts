@@ -225,3 +225,18 @@ test("a Vault role for any key type only signs", async () => {
     assert.match((await core.post("old/issue/any", { key_type: "ec" })).errors.join(), expected);
   }
 });
+
+test("usages that only Vault 2 knows are dropped from a role of Vault 1", async () => {
+  const role = {
+    key_usage_list: ["KeyUsageCertSign", "DigitalSignature"],
+    extended_key_usage_list: ["MicrosoftKernelCodeSigning"],
+  };
+  for (const [serverVersion, expected] of [
+    ["vault-1.19.0", [["DigitalSignature"], []]],
+    ["vault-2.0.1", Object.values(role)],
+  ] as const) {
+    const { core } = await imported(pkiEngine, { "role/web": role }, { serverVersion });
+    const { data } = await core.get("old/roles/web");
+    assert.deepEqual([data.key_usage, data.ext_key_usage], expected);
+  }
+});
