@@ -56,7 +56,10 @@ interface Identity {
 
 const NO_LEEWAY = { expiration: 0, notBefore: 0, clockSkew: 0 };
 
+const BEFORE_VAULT_1_20 = /^vault-1\.1?\d\b/;
+
 const vaultImport: VaultImport = {
+  dependsOnServerVersion: true,
   async fill(mount) {
     const config = mount.data.json("config");
     if (config)
@@ -68,8 +71,9 @@ const vaultImport: VaultImport = {
         client_secret: config.client_secret ?? "",
         ...identityOfVault(config),
       });
+    const needsIds = !BEFORE_VAULT_1_20.test(mount.serverVersion);
     for await (const [name, record] of mount.data.records("role/")) {
-      if (!record.bound_service_principal_ids?.length && !record.bound_group_ids?.length) {
+      if (needsIds && !record.bound_service_principal_ids?.length && !record.bound_group_ids?.length) {
         mount.left(
           `the role ${name}`,
           "Vault 1.20 and later deny its logins: set bound_service_principal_ids or bound_group_ids",

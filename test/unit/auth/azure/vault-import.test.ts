@@ -13,3 +13,15 @@ test("a role without principals or groups is skipped, because Vault denies its l
   assert.equal((await core.get("auth/old/role/any")).status, 200);
   assert.equal((await core.get("auth/old/role/none")).status, 404);
 });
+
+test("such a role is imported from a server that allows its logins", async () => {
+  for (const [serverVersion, status] of [
+    ["vault-1.8", 200],
+    ["vault-1.19.5", 200],
+    ["vault-1.20.0", 404],
+  ] as const) {
+    const records = { "role/web": { bound_resource_groups: ["web"] } };
+    const { core } = await imported(azureLoginEngine, records, { serverVersion });
+    assert.equal((await core.get("auth/old/role/web")).status, status);
+  }
+});
