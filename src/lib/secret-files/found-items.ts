@@ -138,15 +138,15 @@ const HOST_AND_PATH = /^[\w-]+\.[\w.-]+(?::\d+)?([/?].*)/s;
 
 /** @returns "" if the title is no safe name */
 function shownTitle(title: string, data: FoundSecret["data"]): string {
-  const { url, password, username, number } = data;
+  const { url } = data;
   // Such a URL may lack a scheme, or contain spaces.
   const [, scheme = "", rest = ""] = (title === url && /^([\w+.:-]+:\/\/)?(.*)$/s.exec(title)) || [];
   const shown = withoutCredentials(PLAIN_ORIGIN.test(rest) ? title : scheme + hostOf(rest));
   // Safari's titles repeat the username.
-  const secrets = [username, number].map(textOf).filter(looksSecret);
+  const secrets = valuesNamed(data, /(?:^| )(?:username|number)(?: \d+)?$/i).filter(looksSecret);
   const isRevealing = secrets.some((secret) => containsText(ungrouped(shown), ungrouped(secret)));
   const name = shown.replace(ORIGIN, "$1");
-  return isRevealing || [shown, name].some((one) => revealsPassword(one, textOf(password))) ? "" : name;
+  return isRevealing || [shown, name].some((one) => revealsPassword(one, data)) ? "" : name;
 }
 
 /** Card numbers are written with and without separators. */
@@ -155,9 +155,9 @@ function ungrouped(text: string): string {
 }
 
 /** @returns "" if the username is no safe name */
-function shownUser({ username, password }: FoundSecret["data"]): string {
-  const user = textOf(username);
-  return looksSecret(user) || revealsPassword(user, textOf(password)) ? "" : user;
+function shownUser(data: FoundSecret["data"]): string {
+  const user = textOf(data.username);
+  return looksSecret(user) || revealsPassword(user, data) ? "" : user;
 }
 
 /** Some APIs take a token as the username, and browsers save card numbers as one. */
@@ -165,8 +165,21 @@ function looksSecret(text: string): boolean {
   return hasToken(text, LONG_ENCODED_WORD) || mayHoldCredential(text);
 }
 
-function revealsPassword(name: string, password: string): boolean {
-  return name === password || (password.length >= MIN_UNIQUE_LENGTH && containsText(name, password));
+function revealsPassword(name: string, data: FoundSecret["data"]): boolean {
+  return valuesNamed(data, /(?:^| )password(?: \d+)?$/i).some(
+    (password) => name === password || (password.length >= MIN_UNIQUE_LENGTH && containsText(name, password)),
+  );
+}
+
+/** Each is searched for in the title, so their number is limited. */
+const MAX_SEARCHED_VALUES = 20;
+
+/** A repeated field has a section's title before its name, or a number after it. */
+function valuesNamed(data: FoundSecret["data"], name: RegExp): string[] {
+  const keys = Object.keys(data).filter((key) => name.test(key));
+  // The shortest is the standard field.
+  keys.sort((a, b) => a.length - b.length);
+  return keys.slice(0, MAX_SEARCHED_VALUES).map((key) => textOf(data[key]));
 }
 
 /** Unlike a word or a host name, a token mixes letters and digits. */

@@ -54,15 +54,17 @@ function addItem(found: FoundItems, folder: string, item: Json): void {
 /** A title that several sections use starts with the section's, such as `Prod password`. */
 function sectionValues(sections: readonly Json[]): Item["values"] {
   const fields = sections.flatMap((section) =>
-    listIn(section, "fields").map((field) => ({ section, field, title: textIn(field, "title") })),
+    listIn(section, "fields")
+      .map((field) => ({ section, title: textIn(field, "title"), value: insideOf(recordIn(field, "value")) }))
+      .filter(({ value }) => (value ?? "") !== ""),
   );
   const lastSections = new Map(fields.map(({ title, section }) => [title, section]));
   const shared = new Set(
     fields.filter(({ title, section }) => lastSections.get(title) !== section).map(({ title }) => title),
   );
-  return fields.map(({ section, field, title }) => [
+  return fields.map(({ section, title, value }) => [
     shared.has(title) ? `${textIn(section, "title")} ${title}` : title,
-    insideOf(recordIn(field, "value")),
+    value,
   ]);
 }
 

@@ -36,7 +36,7 @@ export function getAttributeList(payload: Item, batch: Batch): Content {
   ];
 }
 
-/** These record facts (KMIP 1.4 §3.17, §3.31). A client can set them only when it registers an object. */
+/** These record facts (KMIP 1.4 §3.17, §3.31). A client can set them only on a new object. */
 const RECORDED: ReadonlySet<string> = new Set(["Digest", "Revocation Reason"]);
 
 function requireEditable({ name }: Pick<Attribute, "name">): void {

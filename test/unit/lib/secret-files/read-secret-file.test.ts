@@ -180,8 +180,8 @@ test("1Password's vaults become folders, with all fields of their items", async 
   await rejects("spreadsheet", read("passwords.xlsx", zip("[Content_Types].xml", "x")));
 });
 
-function onePassword(details: object) {
-  const items = [{ details, overview: { title: "DB" } }];
+function onePassword(details: object, title = "DB") {
+  const items = [{ details, overview: { title } }];
   return read("export.1pux", zip("export.data", JSON.stringify({ accounts: [{ vaults: [{ items }] }] })));
 }
 
@@ -192,6 +192,14 @@ test("1Password fields with the same name keep the titles of their sections", as
   }));
   const { secrets } = await onePassword({ sections });
   assert.deepEqual(secrets[0]?.data, { "Prod password": "Prod-pw", "Dev password": "Dev-pw" });
+});
+
+test("a title that contains the password of a section is not used as a name", async () => {
+  const sections = ["Prod", "Dev"].map((title) => ({
+    title,
+    fields: [{ title: "password", value: { concealed: `${title}Made4up` } }],
+  }));
+  assert.equal((await onePassword({ sections }, "db DevMade4up")).secrets[0]?.path, "secret");
 });
 
 test("the name of a skipped attachment has no control characters", async () => {
