@@ -195,8 +195,9 @@ export class Identity implements IdentityService {
     if (found?.isDisabled) {
       throw permissionDenied("its entity is disabled");
     }
-    const stored = found?.aliases.find(({ mountUuid }) => mountUuid === mount.uuid);
-    if (stored && !hasSameSpaces(stored.name, alias.name))
+    // Imported entities can have several aliases on one mount.
+    const stored = found?.aliases.filter(({ mountUuid }) => mountUuid === mount.uuid) ?? [];
+    if (stored.length > 0 && !stored.some(({ name }) => hasSameSpaces(name, alias.name)))
       throw permissionDenied("its name differs from an entity alias only by leading or trailing whitespace");
     const known = found ? withLogin(found, login, records.nowMs) : entityOfLogin(login, records.nowMs);
     const entity = afterLogin(records, known, mount.uuid, login);
