@@ -10,9 +10,14 @@ export function isBitwarden(data: Json): boolean {
     (data.encrypted === true && "encKeyValidation_DO_NOT_EDIT" in data) ||
     (Array.isArray(data.items) &&
       ("folders" in data || "collections" in data) &&
-      // Other JSON files may use these names too, and their other keys would be dropped.
-      (data.encrypted === false || Object.keys(data).every((name) => PARTS.includes(name))))
+      (data.encrypted === false || hasOnlyItems(data)))
   );
+}
+
+/** Other files, such as Enpass exports, have the same top-level keys, and would lose data here. */
+function hasOnlyItems(data: Json): boolean {
+  const isItem = ({ name, type }: Json): boolean => typeof name === "string" && typeof type === "number";
+  return Object.keys(data).every((name) => PARTS.includes(name)) && listIn(data, "items").every(isItem);
 }
 
 const PARTS = ["items", "folders", "collections"];

@@ -51,7 +51,7 @@ test("a title that is not used in full is stored as a value", async () => {
 
 test("a skipped entry is listed without the password in its title", async () => {
   const items = [{ name: "https://bob:hunter2@host", deletedDate: "2026-01-01" }];
-  const { leftOut } = await read("a.json", JSON.stringify({ folders: [], items }));
+  const { leftOut } = await read("a.json", JSON.stringify({ encrypted: false, folders: [], items }));
   assert.deepEqual(leftOut, [{ name: "host", why: "deleted" }]);
 });
 
@@ -71,7 +71,7 @@ test("a skipped entry or attachment is listed under the name that an imported en
     const bin = `<Group><UUID>bin</UUID><Entry>${fields}</Entry></Group>`;
     const group = `<Group><Entry>${fields}<Binary><Key>f</Key></Binary></Entry>${bin}</Group>`;
     for (const text of [
-      JSON.stringify({ folders: [], items }),
+      JSON.stringify({ encrypted: false, folders: [], items }),
       `<KeePassFile><Meta><RecycleBinUUID>bin</RecycleBinUUID></Meta><Root>${group}</Root></KeePassFile>`,
     ]) {
       const { leftOut } = await read("export", text);

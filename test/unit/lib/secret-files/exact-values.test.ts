@@ -16,7 +16,8 @@ const BITWARDEN =
   "folder,favorite,type,name,notes,fields,reprompt,login_uri,login_username,login_password,login_totp\n";
 const keePassXml = (group: string): string =>
   `<KeePassFile><Root><Group>${group}</Group></Root></KeePassFile>`;
-const bitwarden = (item: object): string => JSON.stringify({ folders: [], items: [{ name: "a", ...item }] });
+const bitwarden = (item: object): string =>
+  JSON.stringify({ folders: [], items: [{ name: "a", type: 1, ...item }] });
 
 const READ: readonly (readonly [string, string, string, object, ReadOptions?])[] = [
   [

@@ -180,6 +180,14 @@ test("1Password's vaults become folders, with all fields of their items", async 
   await rejects("spreadsheet", read("passwords.xlsx", zip("[Content_Types].xml", "x")));
 });
 
+test("an Enpass export is not read as Bitwarden's", async () => {
+  const file = {
+    folders: [],
+    items: [{ title: "Web", note: "kept", fields: [{ label: "PIN", value: "1" }] }],
+  };
+  assert.match(JSON.stringify((await read("enpass.json", JSON.stringify(file))).secrets), /kept/);
+});
+
 function onePassword(details: object, title = "DB") {
   const items = [{ details, overview: { title } }];
   return read("export.1pux", zip("export.data", JSON.stringify({ accounts: [{ vaults: [{ items }] }] })));
