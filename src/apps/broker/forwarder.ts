@@ -132,6 +132,8 @@ export class Forwarder {
       }
       const { status, contentType = "", headers, body } = this.#rejection(incoming, destination, error);
       leaveUnread(incoming, outgoing);
+      // A response that could not be sent leaves its headers behind, and they would fail this one too.
+      for (const name of outgoing.getHeaderNames()) outgoing.removeHeader(name);
       outgoing.writeHead(status, { ...headers, "content-type": contentType });
       // Node ends the stream with a separate frame, so gRPC clients read the status only in trailers.
       if (headers?.["grpc-status"] !== undefined) outgoing.addTrailers(headers);

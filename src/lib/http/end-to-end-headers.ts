@@ -4,7 +4,7 @@ export type ReceivedHeaders = Readonly<Record<string, string | readonly string[]
 /** Hop-by-hop headers are not forwarded, nor are those that `Connection` names (RFC 9110 §7.6.1). */
 const OF_CONNECTION = new Set([
   ...["connection", "host", "content-length", "transfer-encoding", "keep-alive", "te", "trailer"],
-  ...["upgrade", "expect", "proxy-connection", "proxy-authorization", "proxy-authenticate"],
+  ...["upgrade", "expect", "proxy-connection", "proxy-authorization", "proxy-authenticate", "http2-settings"],
 ]);
 
 /** All headers except hop-by-hop ones. A repeated header stays repeated. */

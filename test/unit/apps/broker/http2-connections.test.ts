@@ -8,6 +8,7 @@ import {
   createSecureServer,
   type Http2ServerRequest,
   type OutgoingHttpHeaders,
+  type ServerHttp2Stream,
 } from "node:http2";
 import { type AddressInfo, connect as connectTcp } from "node:net";
 import { buffer, text } from "node:stream/consumers";
@@ -107,7 +108,9 @@ test("repeated binary gRPC metadata stays repeated", async () => {
 test("a quiet gRPC stream does not block new calls", { timeout }, async (t) => {
   const authority = await TestAuthority.root("CN=vendor");
   const { pem, keyPem } = await authority.issue({ names: [{ type: "dns", value: "localhost" }] });
-  const server = createSecureServer({ cert: pem, key: keyPem }).on("stream", (stream) => stream.respond());
+  const server = createSecureServer({ cert: pem, key: keyPem }).on("stream", (stream: ServerHttp2Stream) =>
+    stream.respond(),
+  );
   // Unlike Node, gRPC servers do not respond to a GOAWAY with their own.
   server.on("session", (session) => Object.assign(session, { close: () => undefined }));
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -131,4 +134,17 @@ test("a quiet gRPC stream does not block new calls", { timeout }, async (t) => {
   await sleep(600);
   assert.equal((await call()).status, 200);
   assert.equal(quiet.body.destroyed, false);
+});
+
+test("a host's HTTP2-Settings header and trailer are not passed to an HTTP/2 client", {
+  timeout,
+}, async () => {
+  await using lab = await BrokerLab.start({
+    api: (_incoming, outgoing) => {
+      outgoing.writeHead(200, { "http2-settings": "AAA" }).write("body");
+      outgoing.addTrailers({ "http2-settings": "AAA" });
+      outgoing.end();
+    },
+  });
+  assert.equal(await text(post(await sessionTo(lab)).end()), "body");
 });
