@@ -14,6 +14,11 @@ const WINDOW_BYTES = 1024 * 1024;
 const MAX_STREAMS = 256;
 /** Node stalls a connection that exceeds this, so it must fit a full window and a response per stream. */
 const MAX_SESSION_MIB = 2 * MAX_STREAMS;
+/**
+ * Above this rate, Node closes the connection. Its default of 33 is too low: Go cancels each response that
+ * the application does not read past its last byte.
+ */
+const MAX_RESETS_PER_SECOND = 10_000;
 
 /** The program's end of a tunnel. */
 class TunnelSocket extends TLSSocket {
@@ -107,6 +112,8 @@ function makeHttp1Server(): Server {
 function makeHttp2Server(): Http2Server {
   const server = createHttp2Server({
     maxSessionMemory: MAX_SESSION_MIB,
+    streamResetBurst: MAX_RESETS_PER_SECOND,
+    streamResetRate: MAX_RESETS_PER_SECOND,
     settings: { maxConcurrentStreams: MAX_STREAMS, initialWindowSize: WINDOW_BYTES, enablePush: false },
   });
   server.on("session", (session: ServerHttp2Session) => {

@@ -91,6 +91,21 @@ test("an upload that is reset without an error code does not arrive as complete"
   await assert.rejects(body);
 });
 
+test("a connection stays open after many canceled requests", { timeout }, async () => {
+  await using lab = await BrokerLab.start({ api: (_incoming, outgoing) => void outgoing.end("ok") });
+  const approved = Promise.withResolvers<string>();
+  Object.assign(lab.cluster, { credential: () => approved.promise });
+  const session = await sessionTo(lab);
+  const waiting = post(session).end();
+  for (let round = 0; round < 20; round++) {
+    const requests = Array.from({ length: 100 }, () => post(session).end());
+    await new Promise((resolve) => session.ping(resolve));
+    for (const request of requests) request.destroy();
+  }
+  approved.resolve(SECRET);
+  assert.deepEqual(await Promise.all([waiting, post(session).end()].map((one) => text(one))), ["ok", "ok"]);
+});
+
 test("repeated binary gRPC metadata stays repeated", async () => {
   const valuesIn = (raw: readonly string[]) => raw.filter((_, at) => raw[at - 1] === "a-bin");
   const api: Api = ({ rawHeaders }, outgoing) => {
