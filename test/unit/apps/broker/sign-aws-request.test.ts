@@ -71,3 +71,11 @@ for (const [service, signature] of [
     const { headers } = await signedRequest(request, { service, region: "eu-west-1" }, KEYS, 0);
     assert.equal(headers.authorization?.slice(-64), signature);
   });
+
+test("a header with non-ASCII bytes is sent unchanged and unsigned", async () => {
+  const disposition = Buffer.from('attachment; filename="Übersicht.pdf"').toString("latin1");
+  const headers = { authorization: signedBy("content-disposition;host"), "content-disposition": disposition };
+  const signed = await resigned({ method: "PUT", target: "/a", headers }, { origin, body: undefined }, KEYS);
+  assert.equal(signed["content-disposition"], disposition);
+  assert.doesNotMatch(signed.authorization ?? "", /content-disposition/);
+});
