@@ -22,6 +22,7 @@ export class FoundItems {
   readonly #leftOut: LeftOut[] = [];
   readonly #splitPaths: string[] = [];
   readonly #lastNumbers = new Map<string, number>();
+  #nameCharacters = 0;
 
   constructor(format: string) {
     this.#format = format;
@@ -46,6 +47,7 @@ export class FoundItems {
   /** @param data is kept unchanged, including empty values. @returns the secret's path */
   addSecret(path: string, data: FoundSecret["data"]): string {
     checkLimit(path.length, LIMITS.path);
+    this.#countNames([path, ...Object.keys(data)]);
     const names = path.split("/").map(segment).filter(Boolean);
     const free = this.#freePath(names.join("/") || "secret", data);
     this.#secrets.set(free, { path: free, data });
@@ -53,6 +55,7 @@ export class FoundItems {
   }
 
   leaveOut(name: string, why: LeftOut["why"]): void {
+    this.#countNames([name]);
     this.#leftOut.push({ name: withoutCredentials(name).replace(/\p{Cc}+/gu, "-"), why });
   }
 
@@ -63,6 +66,11 @@ export class FoundItems {
       leftOut: this.#leftOut,
       splitPaths: this.#splitPaths,
     };
+  }
+
+  #countNames(names: readonly string[]): void {
+    for (const name of names) this.#nameCharacters += name.length;
+    checkLimit(this.#nameCharacters, LIMITS.names);
   }
 
   /** Two logins at one site differ by their users. */
@@ -143,10 +151,20 @@ function shownTitle(title: string, data: FoundSecret["data"]): string {
   const [, scheme = "", rest = ""] = (title === url && /^([\w+.:-]+:\/\/)?(.*)$/s.exec(title)) || [];
   const shown = withoutCredentials(PLAIN_ORIGIN.test(rest) ? title : scheme + hostOf(rest));
   // Safari's titles repeat the username.
-  const secrets = valuesNamed(data, /(?:^| )(?:username|number)(?: \d+)?$/i).filter(looksSecret);
-  const isRevealing = secrets.some((secret) => containsText(ungrouped(shown), ungrouped(secret)));
+  const secrets = ["username", "number"].flatMap((key) => textsNamed(data, key)).filter(looksSecret);
+  const plain = secrets.length > 0 ? ungrouped(shown) : "";
+  const isRevealing = secrets.some((secret) => containsText(plain, ungrouped(secret)));
   const name = shown.replace(ORIGIN, "$1");
   return isRevealing || [shown, name].some((one) => revealsPassword(one, data)) ? "" : name;
+}
+
+/** Each one is searched for in the whole title. */
+const MAX_COMPARED = 16;
+
+/** The value of `key`, and those whose keys start with a section's title, such as `Prod password`. */
+function textsNamed(data: FoundSecret["data"], key: string): string[] {
+  const inSections = Object.keys(data).filter((one) => one.endsWith(` ${key}`));
+  return [key, ...inSections.slice(0, MAX_COMPARED)].map((one) => textOf(data[one]));
 }
 
 /** Card numbers are written with and without separators. */
@@ -166,20 +184,9 @@ function looksSecret(text: string): boolean {
 }
 
 function revealsPassword(name: string, data: FoundSecret["data"]): boolean {
-  return valuesNamed(data, /(?:^| )password(?: \d+)?$/i).some(
+  return textsNamed(data, "password").some(
     (password) => name === password || (password.length >= MIN_UNIQUE_LENGTH && containsText(name, password)),
   );
-}
-
-/** Each is searched for in the title, so their number is limited. */
-const MAX_SEARCHED_VALUES = 20;
-
-/** A repeated field has a section's title before its name, or a number after it. */
-function valuesNamed(data: FoundSecret["data"], name: RegExp): string[] {
-  const keys = Object.keys(data).filter((key) => name.test(key));
-  // The shortest is the standard field.
-  keys.sort((a, b) => a.length - b.length);
-  return keys.slice(0, MAX_SEARCHED_VALUES).map((key) => textOf(data[key]));
 }
 
 /** Unlike a word or a host name, a token mixes letters and digits. */

@@ -5,6 +5,8 @@ import type { SecretFile } from "./secret-file.ts";
 
 /** The year 9999. */
 const MAX_DATE_SECONDS = 253_402_300_800;
+/** A section's title may be repeated in the key of each of its fields. */
+const MAX_SECTION_TITLE = 64;
 
 export function readOnePassword(data: Json): SecretFile {
   const found = new FoundItems("1Password");
@@ -54,17 +56,16 @@ function addItem(found: FoundItems, folder: string, item: Json): void {
 /** A title that several sections use starts with the section's, such as `Prod password`. */
 function sectionValues(sections: readonly Json[]): Item["values"] {
   const fields = sections.flatMap((section) =>
-    listIn(section, "fields")
-      .map((field) => ({ section, title: textIn(field, "title"), value: insideOf(recordIn(field, "value")) }))
-      .filter(({ value }) => (value ?? "") !== ""),
+    listIn(section, "fields").map((field) => ({ section, field, title: textIn(field, "title") })),
   );
   const lastSections = new Map(fields.map(({ title, section }) => [title, section]));
   const shared = new Set(
     fields.filter(({ title, section }) => lastSections.get(title) !== section).map(({ title }) => title),
   );
-  return fields.map(({ section, title, value }) => [
-    shared.has(title) ? `${textIn(section, "title")} ${title}` : title,
-    value,
+  const prefixOf = (section: Json) => textIn(section, "title").slice(0, MAX_SECTION_TITLE).toWellFormed();
+  return fields.map(({ section, field, title }) => [
+    shared.has(title) ? `${prefixOf(section)} ${title}` : title,
+    insideOf(recordIn(field, "value")),
   ]);
 }
 

@@ -137,10 +137,9 @@ async function readArchive(
   const data = parseJson(textOf(content));
   if (name === "export.data") return readOnePassword(data);
   const file = await readBitwarden(data, password);
-  const attachments = names
-    .filter((one) => one !== name && !one.endsWith("/"))
-    .map((one) => ({ name: one, why: "attachment" as const }));
-  return { ...file, leftOut: [...file.leftOut, ...attachments] };
+  const attachments = new FoundItems(file.format);
+  for (const one of names) if (one !== name && !one.endsWith("/")) attachments.leaveOut(one, "attachment");
+  return { ...file, leftOut: [...file.leftOut, ...attachments.file.leftOut] };
 }
 
 async function readJson(text: string, title: string, password: string | undefined): Promise<SecretFile> {

@@ -202,12 +202,29 @@ test("1Password fields with the same name keep the titles of their sections", as
   assert.deepEqual(secrets[0]?.data, { "Prod password": "Prod-pw", "Dev password": "Dev-pw" });
 });
 
-test("a title that contains the password of a section is not used as a name", async () => {
-  const sections = ["Prod", "Dev"].map((title) => ({
+test("a title is not displayed if it contains the password or card number of a section", async () => {
+  for (const [name, concealed] of Object.entries({ password: "Sup3rSecret", number: "4111111111111111" })) {
+    const sections = [
+      { title: "Prod", fields: [{ title: name, value: { concealed: "other" } }] },
+      { title: "Dev", fields: [{ title: name, value: { concealed } }] },
+    ];
+    const { secrets } = await onePassword({ sections }, `DB ${concealed}`);
+    assert.deepEqual([secrets[0]?.path, secrets[0]?.data.title], ["secret", `DB ${concealed}`]);
+  }
+});
+
+test("a long name that many items repeat is limited", async () => {
+  const long = "s".repeat(4000);
+  const rows = Array.from({ length: 20_000 }, (_, at) => `n${at},p,v\n`).join("");
+  await rejects("exceeds a limit", read("a.csv", `name,password,${long}\n${rows}`));
+  const files = Array(20_000).fill({ value: { file: { fileName: "a" } } });
+  await rejects("exceeds a limit", onePassword({ sections: [{ fields: files }] }, long));
+  const sections = [long, "Dev"].map((title) => ({
     title,
-    fields: [{ title: "password", value: { concealed: `${title}Made4up` } }],
+    fields: [{ title: "k", value: { string: "v" } }],
   }));
-  assert.equal((await onePassword({ sections }, "db DevMade4up")).secrets[0]?.path, "secret");
+  const { secrets } = await onePassword({ sections });
+  assert.deepEqual(Object.keys(secrets[0]?.data ?? {}), [`${long.slice(0, 64)} k`, "Dev k"]);
 });
 
 test("the name of a skipped attachment has no control characters", async () => {
