@@ -64,7 +64,11 @@ export const policyPaths: readonly AnyPath<Ldap>[] = [
     operations: {
       read: reads((_ldap, call) => {
         const user = call.storage.read(mappingRecord, `users/${nameOf(call)}`);
-        return user && { data: { groups: user.groups.join(","), policies: user.policies } };
+        if (!user) return undefined;
+        const { groups, policies } = user;
+        // Vault's format is ambiguous if a name contains a comma.
+        const list = groups.some((name) => name.includes(",")) && { groups_list: groups };
+        return { data: { groups: groups.join(","), ...list, policies } };
       }),
       update: writes((_ldap, call) => {
         const { policies = [], groups = [] } = call.fields;

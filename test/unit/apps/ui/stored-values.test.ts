@@ -19,6 +19,7 @@ import { itemOf } from "#apps/ui/screens/api/match.ts";
 import { type ApiField, pathsIn } from "#apps/ui/screens/api/open-api.ts";
 import { awsLoginEngine } from "#auth/aws/aws-login-engine.ts";
 import { githubEngine } from "#auth/github/github-engine.ts";
+import { ldapEngine } from "#auth/ldap/ldap-engine.ts";
 import { userpassEngine } from "#auth/userpass/userpass-engine.ts";
 import { openApiOf } from "#core/help/open-api.ts";
 import { awsEngine } from "#engines/aws/aws-engine.ts";
@@ -26,6 +27,7 @@ import { configEngine } from "#engines/config/config-engine.ts";
 import { kmipEngine } from "#engines/kmip/kmip-engine.ts";
 import { nameList, objects, textList, wholeTexts } from "#sdk/logical/fields/collections.ts";
 import { type AnyPath, writes } from "#sdk/logical/path.ts";
+import { aCore } from "#test/core-harness/a-core.ts";
 
 function field(name: string, type: string, more: Partial<ApiField> = {}): ApiField {
   const plain = { description: "", isDuration: false, isSensitive: false, options: [], byDefault: undefined };
@@ -49,6 +51,26 @@ test("the separator of statements stays outside a comment", () => {
     creation_statements: "CREATE ROLE a;\nGRANT b TO a -- readers\n;\nALTER ROLE a;",
   });
 });
+
+test("a list that is read as one string has an item for each name", () => {
+  const input = form([field("usage", "array")], { usage: "crl-signing,read-only" });
+  const typed = { usage: `${input.before.usage}\nocsp-signing` };
+  assert.deepEqual(bodyOf({ ...input, typed }), { usage: ["crl-signing", "read-only", "ocsp-signing"] });
+});
+
+for (const groups of [
+  ["contractors", "developers"],
+  ["developers", "ops, emea"],
+])
+  test(`an LDAP user stays in ${groups.join(" and ")} when a group is added`, async () => {
+    const core = await aCore({ engines: [ldapEngine], mounts: [{ path: "auth/ldap/", type: "ldap" }] });
+    const path = "auth/ldap/users/ann";
+    await core.post(path, { groups });
+    const { body } = await core.request({ method: "GET", path });
+    const input = form(fieldsAt(ldapEngine, "users/:name*"), storedIn({ body, data: body.data }));
+    const typed = { ...input.typed, groups: `${input.before.groups}\noncall` };
+    assert.deepEqual(bodyOf({ ...input, typed }).groups, [...groups, "oncall"]);
+  });
 
 test("a stored secret counts as dropped only if the user empties it", () => {
   const fields = [field("jwt", "string")];

@@ -49,6 +49,9 @@ function typedValue({ name, type, isDuration }: ApiField, value: unknown): strin
     const isOpen = STATEMENTS.test(name) && value.length > 1;
     return value.map((one) => (isOpen ? terminated(textOf(one)) : textOf(one))).join("\n");
   }
+  // Some reads return a list as one string. Sent back as an item, it would become a single name.
+  if (type === "array" && typeof value === "string" && !STATEMENTS.test(name))
+    return value.replace(/\s*,\s*/g, "\n");
   if (isObject(value)) return Object.keys(value).length === 0 ? "" : JSON.stringify(value, null, 2);
   return textOf(value);
 }
@@ -254,6 +257,11 @@ function asWritten(data: JsonObject, path: string): JsonObject {
   // An audited request header is below its name.
   const [only, ...others] = Object.values(data);
   if (others.length === 0 && isObject(only) && Object.keys(only).join() === "hmac") return only;
+  // An LDAP user with a comma in a group name.
+  if (Array.isArray(data.groups_list)) {
+    const { groups_list, ...own } = data;
+    return { ...own, groups: groups_list };
+  }
   // An MFA method.
   if (/^(totp|duo|okta|pingid)$/.test(textOf(data.type))) {
     const { name, pushinfo, ...own } = data;
