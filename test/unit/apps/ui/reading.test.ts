@@ -306,8 +306,7 @@ test("keys in PEM and statements keep their lines on the way", () => {
   const typed = { pubkeys: `${key}\n\n${key}\n`, creation_statements: `${sql}\n` };
   const sent = bodyOf({ fields, typed, before });
   assert.deepEqual(sent, { pubkeys: [key, key], creation_statements: [sql] });
-  const stored = typedOf(fields, { creation_statements: ["CREATE ROLE x", "GRANT y TO x;"] });
-  assert.equal(stored.creation_statements, "CREATE ROLE x;\nGRANT y TO x;");
+  assert.equal(typedOf(fields, { creation_statements: [sql] }).creation_statements, sql);
 });
 
 test("an object may be typed as lines, too", () => {

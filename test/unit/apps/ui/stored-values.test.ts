@@ -45,11 +45,23 @@ test("a negative duration is shown without a unit", () => {
   });
 });
 
-test("the separator of statements stays outside a comment", () => {
-  const stored = { creation_statements: ["CREATE ROLE a", "GRANT b TO a -- readers", "ALTER ROLE a;"] };
-  assert.deepEqual(typedOf([field("creation_statements", "array")], stored), {
-    creation_statements: "CREATE ROLE a;\nGRANT b TO a -- readers\n;\nALTER ROLE a;",
+for (const [what, before, after] of [
+  ["Redis rules", ["~app:*", "+@read"], ["~shop:*", "+@read"]],
+  ["rules in one JSON string", ['["~app:*", "+@read"]'], ['["~shop:*", "+@read"]']],
+  ["SQL statements", ["CREATE ROLE a -- app", '["GRANT b"]'], ["CREATE ROLE a -- shop", '["GRANT b"]']],
+] as const)
+  test(`editing ${what} changes only the edited text`, () => {
+    const input = form([field("creation_statements", "array")], { creation_statements: before });
+    const typed = { creation_statements: input.before.creation_statements?.replace("app", "shop") ?? "" };
+    assert.deepEqual(bodyOf({ ...input, typed }), { creation_statements: after });
   });
+
+test("a list of statements can be replaced by SQL, but not by invalid JSON", () => {
+  const stored = { creation_statements: ["a", "b"] };
+  const sent = (creation_statements: string) =>
+    bodyOf(form([field("creation_statements", "array")], stored, { creation_statements }));
+  assert.deepEqual(sent("CREATE ROLE a"), { creation_statements: ["CREATE ROLE a"] });
+  assert.throws(() => sent('["a", "b"]\nc'), { reason: "notJson" });
 });
 
 test("a list that is read as one string has an item for each name", () => {

@@ -41,8 +41,8 @@ const FEW = 4;
 /** A choice shows the values itself, and may preselect another one than the API's default. */
 const NOT_FOR_CHOICES = / \(default\)| LIST \w+ lists them\./;
 
-function formOfList({ name, description }: ApiField): string {
-  if (STATEMENTS.test(name)) return t.withSemicolons;
+function formOfList({ name, description }: ApiField, value: string): string {
+  if (STATEMENTS.test(name)) return /^\s*[[{]/.test(value) ? "" : t.withSemicolons;
   return description.includes("PEM") ? t.oneAfterAnother : t.onePerLine;
 }
 
@@ -147,7 +147,7 @@ function TextInput({ type: engine, field, value, error, onValue, names, autoFocu
   const [isPasted, setPasted] = useState(false);
   const lines = value.split("\n").length;
   const isLong = type === "object" || type === "array" || LONG.test(description) || lines > 1;
-  const form = { array: formOfList(field), object: t.asObject }[type] ?? "";
+  const form = { array: formOfList(field, value), object: t.asObject }[type] ?? "";
   const paste = (event: ClipboardEvent): void => {
     const pasted = withPastedLines(event, value);
     if (pasted === undefined) return;

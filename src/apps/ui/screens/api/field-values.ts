@@ -36,19 +36,16 @@ export function namesAclPolicies(type: string, field: string): boolean {
   return /^(token_)?policies$/.test(field) && type !== "consul" && type !== "nomad";
 }
 
-/** A semicolon after a line comment would be part of the comment. */
-function terminated(statement: string): string {
-  const text = statement.trimEnd();
-  return /(--|#).*$/.test(text) ? `${text}\n;` : text.replace(/;?$/, ";");
+/** Several statements are edited as JSON, since no separator is valid for every database. */
+function isStatementList(name: string, value: unknown): boolean {
+  return STATEMENTS.test(name) && Array.isArray(value) && value.length > 1;
 }
 
 function typedValue({ name, type, isDuration }: ApiField, value: unknown): string {
   if (value === undefined || value === null) return "";
   if (isDuration && typeof value === "number") return durationText(value);
-  if (type === "array" && Array.isArray(value)) {
-    const isOpen = STATEMENTS.test(name) && value.length > 1;
-    return value.map((one) => (isOpen ? terminated(textOf(one)) : textOf(one))).join("\n");
-  }
+  if (isStatementList(name, value)) return JSON.stringify(value, null, 2);
+  if (type === "array" && Array.isArray(value)) return value.map((one) => textOf(one)).join("\n");
   // Some reads return a list as one string. Sent back as an item, it would become a single name.
   if (type === "array" && typeof value === "string" && !STATEMENTS.test(name))
     return value.replace(/\s*,\s*/g, "\n");
@@ -108,7 +105,7 @@ export function bodyOf({ fields, typed, before, stored }: Sent): JsonObject {
     if (isWhole && value === "false") return [];
     // Reads return a deprecated name only until the setting is written under its current name.
     const key = field.oldName && typedValue(field, stored?.[field.oldName]) !== "" ? field.oldName : name;
-    if (value !== first) return [[key, sentValue(field, value)]];
+    if (value !== first) return [[key, sentValue(field, value, stored?.[name])]];
     // Not converted to text and back, which could alter it.
     const kept = stored?.[name] ?? undefined;
     const isSet = value !== "" || kept === 0 || typedValue(field, field.byDefault) !== "";
@@ -176,8 +173,9 @@ export function omittedSecrets({ fields, typed, stored }: Sent): readonly ApiFie
   );
 }
 
-function sentValue({ name, type, isDuration }: ApiField, value: string): unknown {
+function sentValue({ name, type, isDuration }: ApiField, value: string, stored: unknown): unknown {
   if (type === "boolean") return value === "true";
+  if (isStatementList(name, stored) && /^\s*\[/.test(value)) return jsonOf(name, value);
   if (type === "array") return STATEMENTS.test(name) && value.trim() !== "" ? [value.trim()] : linesOf(value);
   // Tuning a mount ignores an empty TTL.
   if (value === "" && /^(default|max)_lease_ttl$/.test(name)) return "system";
@@ -188,10 +186,14 @@ function sentValue({ name, type, isDuration }: ApiField, value: string): unknown
   if (type === "object" && pairs.every((pair) => pair !== null)) {
     return mapOf(name, pairs);
   }
+  return jsonOf(name, value);
+}
+
+function jsonOf(field: string, text: string): unknown {
   try {
-    return parseJson(value);
+    return parseJson(text);
   } catch {
-    throw new InputError(name, "notJson");
+    throw new InputError(field, "notJson");
   }
 }
 
