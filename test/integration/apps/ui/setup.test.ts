@@ -201,8 +201,8 @@ test("a brokered service gets a template, a secret, its policies and a command",
   await fill(form, { name: "pay", source: "stri" });
   await form.locator("option[value='secret/apps/stripe']").waitFor({ state: "attached" });
   await fill(form, { source: "secret/apps/stripe" });
-  await form.locator("option[value='github']").waitFor({ state: "attached" });
-  await labelled(form, "template").selectOption("github");
+  // The field becomes a choice once the templates are loaded.
+  await labelled(form, "template").and(form.locator("select")).selectOption("github");
   await press("Create", form);
   await press("Create the policies");
   await panel("Use this service").getByRole("link", { name: "broker-use-pay" }).waitFor();
