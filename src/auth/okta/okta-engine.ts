@@ -12,7 +12,7 @@ import { EgressError } from "#sdk/logical/egress.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { anyPolicies, textList } from "#sdk/logical/fields/collections.ts";
 import { givesAnyRight } from "#sdk/logical/fields/field.ts";
-import { secret, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { ignored, secret, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { grantablePolicies } from "#sdk/logical/policy-names.ts";
@@ -92,13 +92,15 @@ const policyFields = {
   groups: givesAnyRight(textList("Additional groups of a user.")),
 };
 
+const groupFields = { ...policyFields, groups: ignored("Only for users") };
+
 const policyPaths: readonly AnyPath<Okta>[] = FOLDERS.flatMap((folder) => [
   namesPath<Okta>({
     pattern: folder,
     summary: `Names of ${folder} with policies.`,
     list: ({ storage, fields: part }) => scanNames(storage, `${folder}/`, part),
   }),
-  definePath<Okta>()(policyFields, {
+  definePath<Okta>()(folder === "groups" ? groupFields : policyFields, {
     pattern: `${folder}/:name*`,
     caseless: ["name"],
     printable: ["name"],

@@ -55,6 +55,7 @@ export function managedKeyPaths(keys: ManagedKeys, mounts: Mounts): AnyPath<unkn
     systemPath(MANAGED_KEY, {
       pattern: "managed-keys/:type/:name",
       takesBounds: true,
+      keepsOmitted: true,
       caseless: ["name"],
       summary: "An HSM key that permitted mounts can use.",
       operations: {

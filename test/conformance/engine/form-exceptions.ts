@@ -12,6 +12,10 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
     "secret sys policies/acl/:name* version",
     "secret sys policies/acl/:name* modified",
     "secret kv metadata/:path* current_metadata_version",
+    "secret database config/:name generation",
+    "secret config items/:application/:cluster/:namespace/:item* revision",
+    "secret config namespaces/:application/:namespace last",
+    "secret config namespaces/:application/:namespace notification",
   ],
   "is derived from the field that the user changed": [
     "rotation_period > next_vault_rotation",
@@ -82,7 +86,6 @@ const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
     "secret sys verification",
     "secret totp code/:name",
   ],
-  "needs an HSM; a write keeps omitted settings": ["secret sys managed-keys/:type/:name"],
 };
 
 const ALL = new Set(Object.values(EXCEPTIONS).flat());

@@ -9,13 +9,9 @@ import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { ownPaths } from "#test/security/written-fields.ts";
 import { UnsealedServer } from "#test/server/unsealed-server.ts";
 import type { EngineSubject } from "../../conformance/engine/engine-subject.ts";
-import {
-  type FormClient,
-  formFaults,
-  oneFieldFaults,
-  resendingFaults,
-  unchangedFaults,
-} from "../../conformance/engine/form-cases.ts";
+import { oneFieldFaults, resendingFaults, unchangedFaults } from "../../conformance/engine/form-cases.ts";
+import { type FormClient, formFaults } from "../../conformance/engine/form-driver.ts";
+import { storageFaults } from "../../conformance/engine/form-storage-cases.ts";
 import { type Client, readBackFaults } from "../../conformance/engine/read-back-cases.ts";
 
 /** Work that goes on in steps, questions with parameters, what needs a file, and second names of paths. */
@@ -78,6 +74,13 @@ async function faultsOf(check: (client: Client & FormClient, subject: EngineSubj
     await service("duo", { secret_key: "s", integration_key: "i", api_hostname: "duo.example" }),
     await service("okta", { org_name: "o", api_token: "t" }),
     await service("pingid", { settings_file_base64: btoa(pingid) }),
+    [
+      "managed-keys/:type/:name",
+      {
+        path: "sys/managed-keys/pkcs11/sample",
+        body: { library: "hsm", token_label: "t", pin: "1234", key_label: "k", mechanism: "0x1041" },
+      },
+    ],
     ["config/ui/headers/:header", { body: { values: ["a, b", "c"] } }],
     [
       "storage/raft/snapshot-auto/config/:name",
@@ -126,6 +129,7 @@ for (const [name, check] of [
   ["saving an unchanged form of the web UI changes nothing", unchangedFaults],
   ["changing one field in a form of the web UI changes only that field", oneFieldFaults],
   ["a form of the web UI resends only what its path needs", resendingFaults],
+  ["a form of the web UI stores what the same API request stores", storageFaults],
 ] as const) {
   test(name, async () => {
     assert.deepEqual(await faultsOf((client, subject) => formFaults(async () => client, subject, check)), []);

@@ -248,3 +248,13 @@ test("a plugin's list finds the path that creates its items", () => {
   const paths = pathsIn({ paths: { "/groups/": {}, "/groups/{name}": {} } });
   assert.equal(itemOf(paths, paths[0]?.template ?? "")?.template, "groups/{name}");
 });
+
+for (const [what, list, isExternal] of [
+  ["an item with several lines", ["a\nb", "7"], false],
+  ["a plugin's numbers", [443, 7], true],
+] as const)
+  test(`editing a list keeps ${what}`, () => {
+    const input = form([field("items", "array", { isExternal })], { items: list });
+    const typed = { items: input.before.items?.replace(/,\s*"?7"?/, "") ?? "" };
+    assert.deepEqual(bodyOf({ ...input, typed }), { items: [list[0]] });
+  });

@@ -18,6 +18,8 @@ interface FieldInputProps {
   type: string;
   field: ApiField;
   value: string;
+  /** The input when the form was opened. */
+  first?: string | undefined;
   error: string | undefined;
   onValue(value: string): void;
 }
@@ -41,8 +43,11 @@ const FEW = 4;
 /** A choice shows the values itself, and may preselect another one than the API's default. */
 const NOT_FOR_CHOICES = / \(default\)| LIST \w+ lists them\./;
 
+const JSON_LIST = "[\n";
+
 function formOfList({ name, description }: ApiField, value: string): string {
   if (STATEMENTS.test(name)) return /^\s*[[{]/.test(value) ? "" : t.withSemicolons;
+  if (value.startsWith(JSON_LIST)) return "";
   return description.includes("PEM") ? t.oneAfterAnother : t.onePerLine;
 }
 
@@ -64,7 +69,7 @@ function helpOf(type: string, { name, description }: ApiField): string {
   return description === `${labelOf({ name, type })}.` ? "" : description;
 }
 
-function FieldInput({ mount, type: engine, field, value, error, onValue }: FieldInputProps) {
+function FieldInput({ mount, type: engine, field, value, first, error, onValue }: FieldInputProps) {
   const { name, type, options } = field;
   const description = helpOf(engine, field);
   const names = useKnownNames(listFor(name, mount, engine));
@@ -73,7 +78,7 @@ function FieldInput({ mount, type: engine, field, value, error, onValue }: Field
   if (type === "boolean") {
     return <Check {...shared} isOn={value === "true"} onChange={(isOn) => onValue(String(isOn))} />;
   }
-  if (type === "array" && !LONG.test(field.description)) {
+  if (type === "array" && !LONG.test(field.description) && !first?.startsWith(JSON_LIST)) {
     const known = names ?? (options.length > 0 ? options : undefined);
     return (
       <NamesField
@@ -202,6 +207,7 @@ export function FieldGroups({ mount, type, groups, typed, before, wrong, onTyped
                   type={type}
                   field={field}
                   value={typed[field.name] ?? ""}
+                  first={before[field.name]}
                   error={field.name === wrong?.name ? wrong.error : undefined}
                   onValue={(value) => onTyped(field.name, value)}
                 />

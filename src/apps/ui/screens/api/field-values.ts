@@ -36,15 +36,21 @@ export function namesAclPolicies(type: string, field: string): boolean {
   return /^(token_)?policies$/.test(field) && type !== "consul" && type !== "nomad";
 }
 
-/** Several statements are edited as JSON, since no separator is valid for every database. */
-function isStatementList(name: string, value: unknown): boolean {
-  return STATEMENTS.test(name) && Array.isArray(value) && value.length > 1;
+/**
+ * Whether a list is edited as JSON, because one item per line would alter it. No separator of statements is
+ * valid for every database, and a plugin may need numbers or objects as items.
+ */
+function isJsonList({ name, isExternal }: ApiField, value: unknown): boolean {
+  if (!Array.isArray(value)) return false;
+  if (STATEMENTS.test(name)) return value.length > 1;
+  return value.some((one) => (typeof one === "string" ? linesOf(one).length > 1 : isExternal));
 }
 
-function typedValue({ name, type, isDuration }: ApiField, value: unknown): string {
+function typedValue(field: ApiField, value: unknown): string {
+  const { name, type, isDuration } = field;
   if (value === undefined || value === null) return "";
   if (isDuration && typeof value === "number") return durationText(value);
-  if (isStatementList(name, value)) return JSON.stringify(value, null, 2);
+  if (isJsonList(field, value)) return JSON.stringify(value, null, 2);
   if (type === "array" && Array.isArray(value)) return value.map((one) => textOf(one)).join("\n");
   // Some reads return a list as one string. Sent back as an item, it would become a single name.
   if (type === "array" && typeof value === "string" && !STATEMENTS.test(name))
@@ -173,9 +179,10 @@ export function omittedSecrets({ fields, typed, stored }: Sent): readonly ApiFie
   );
 }
 
-function sentValue({ name, type, isDuration }: ApiField, value: string, stored: unknown): unknown {
+function sentValue(field: ApiField, value: string, stored: unknown): unknown {
+  const { name, type, isDuration } = field;
   if (type === "boolean") return value === "true";
-  if (isStatementList(name, stored) && /^\s*\[/.test(value)) return jsonOf(name, value);
+  if (isJsonList(field, stored) && /^\s*\[/.test(value)) return jsonOf(name, value);
   if (type === "array") return STATEMENTS.test(name) && value.trim() !== "" ? [value.trim()] : linesOf(value);
   // Tuning a mount ignores an empty TTL.
   if (value === "" && /^(default|max)_lease_ttl$/.test(name)) return "system";
