@@ -6,7 +6,7 @@ import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
-import { defaultTrue, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
+import { defaultTrue, ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath, Effect } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { requireStoredPath } from "../model/acl.ts";
@@ -76,16 +76,18 @@ async function scanLeases(
 const BY_ID = {
   lease_id: text("Lease ID."),
   url_lease_id: text("Lease ID, as part of the path."),
-  increment: seconds("Requested TTL, counted from now."),
+  increment: ignored("Only for renewal"),
   sync: defaultTrue("Wait until the revocation is complete. Default: true."),
   ...SCAN_FIELDS,
 };
+const RENEWAL = { ...BY_ID, increment: seconds("Requested TTL, counted from now.") };
 const BY_PREFIX = { prefix: text("Lease ID prefix."), sync: BY_ID.sync, ...SCAN_FIELDS };
 const SCAN = {
   access: "sudo",
   summary: "List all leases under a prefix, with owner, issue time and expiration.",
 } as const;
 type IdCall = SystemWriteCall<typeof BY_ID>;
+type RenewalCall = SystemWriteCall<typeof RENEWAL>;
 type PrefixCall = SystemWriteCall<typeof BY_PREFIX>;
 type Located = Pick<SystemReadCall, "transaction" | "request">;
 
@@ -142,10 +144,10 @@ class LeaseHandlers {
   }
 
   idPaths(base: string): AnyPath<unknown>[] {
-    const renew = systemEffect((call: IdCall) => this.#renew(call));
+    const renew = systemEffect((call: RenewalCall) => this.#renew(call));
     const revoke = systemWrites((call: IdCall) => this.#revoke(call), { freesSpace: true });
     return ["", "/:url_lease_id*"].flatMap((id) => [
-      systemPath(BY_ID, {
+      systemPath(RENEWAL, {
         pattern: `${base}renew${id}`,
         summary: "Renew a lease.",
         operations: { update: renew },
@@ -201,7 +203,7 @@ class LeaseHandlers {
     return names;
   }
 
-  async #renew(call: IdCall): Promise<Effect | Response | undefined> {
+  async #renew(call: RenewalCall): Promise<Effect | Response | undefined> {
     const found = this.#find(call, idOf(call)) ?? throwInvalid("lease not found");
     call.emitEvent("lease/renew", { metadata: { lease_id: found.lease.id } });
     return found.source.renew(call, found.lease, call.fields.increment ?? 0);
@@ -321,7 +323,7 @@ function storedSpelling(call: PrefixCall, path: string): string {
 }
 
 /** Policies have checked the path, so the ID in it overrides one in the body. */
-function idOf({ fields }: SystemReadCall<typeof BY_ID>): string {
+function idOf({ fields }: SystemReadCall<Omit<typeof BY_ID, "increment">>): string {
   return fields.url_lease_id || fields.lease_id || throwInvalid("lease_id must be specified");
 }
 

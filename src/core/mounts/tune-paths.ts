@@ -29,7 +29,7 @@ export const TUNING = {
   path: text('Path of the mount. Example: "aws/east"'),
   default_lease_ttl: setting('Default TTL of leases and tokens. Example: "1h"'),
   max_lease_ttl: narrowing(setting('Maximum TTL of leases and tokens. Example: "24h"')),
-  description: setting("Description of the mount."),
+  description: { ...setting("Description of the mount."), type: "string" as const },
   options: setting("Engine-specific options. Example: version=2"),
   force_no_cache: setting("Accepted for compatibility: set only when the mount is enabled."),
   audit_non_hmac_request_keys: setting(

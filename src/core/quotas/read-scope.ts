@@ -27,7 +27,9 @@ export const SCOPE_FIELDS = {
   path: text(
     'Mount path, or a path within a mount, optionally ending in "*". Empty applies to all requests.',
   ),
-  inheritable: boolean("For a namespace path, whether the quota also applies to its descendants."),
+  inheritable: boolean(
+    "For a namespace path, whether the quota also applies to its descendants. Always true without a path.",
+  ),
   role: text("Role of the auth method at path. Only logins with this role are counted."),
 };
 

@@ -34,7 +34,7 @@ export function NamesField(props: NamesFieldProps) {
     setTyped("");
   };
   const onKeyDown = (event: TargetedKeyboardEvent<HTMLInputElement>): void => {
-    if (event.key === "Enter" && typed.trim() !== "") {
+    if (event.key === "Enter" && !event.isComposing && typed.trim() !== "") {
       event.preventDefault();
       add(typed);
     } else if (event.key === "Backspace" && typed === "") onNames(names.slice(0, -1));

@@ -1,4 +1,4 @@
-import { useEffect } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 
 /**
  * @param act runs while the window is visible, `ms` after the previous run has finished, until it returns
@@ -19,4 +19,15 @@ export function useEvery(ms: number, act: () => Promise<boolean>, isHiddenToo = 
       isShown = false;
     };
   }, []);
+}
+
+const REDRAW_MS = 10_000;
+
+/** Keeps texts such as "10 seconds ago" true. */
+export function useCurrentTimes(): void {
+  const [, setNow] = useState(0);
+  useEvery(REDRAW_MS, async () => {
+    setNow(Date.now());
+    return true;
+  });
 }

@@ -65,7 +65,7 @@ const dataFields = {
   path: secretPathField,
   data: dataField,
   options: object('"cas": the version that this write replaces.'),
-  version: integer("The version to read; 0 is the latest."),
+  version: integer("GET: the version to read; 0 is the latest."),
 };
 
 export const dataPath = definePath<KvMount>()(dataFields, {

@@ -32,6 +32,7 @@ test("a form asks before it replaces a plugin version", { skip: withoutBrowser }
   await fill(page, { version: "v2.0.0" });
   await press("Save");
   await shown("Registered versions: v1.0.0, v2.0.0.");
+  await shown("Done.");
 
   // The form of the unversioned registration can name a version too.
   (await root.put(`/v1/${PATH}`, { command, sha256 })).expect(204);

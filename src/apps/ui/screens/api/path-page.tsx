@@ -1,6 +1,6 @@
 // One API path: its list, its stored values, and the forms for its operations.
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
 import { hasStatus, unless } from "../../api/read.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
@@ -59,7 +59,7 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
   }, [mount, address]);
   useChanges(stored.reload);
   const mayExist = isFoundOrDenied(stored);
-  if (stored.isLoading && (readsAtOnce || isConfig) && !mayExist) return <Waiting />;
+  if (useFirstLoad(stored, mount + address) && (readsAtOnce || isConfig)) return <Waiting />;
   return (
     <>
       <Failure error={stored.error} />
@@ -90,6 +90,13 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
       )}
     </>
   );
+}
+
+/** A reload must not unmount a form, which would discard its input and its result. */
+function useFirstLoad({ isLoading }: Loaded<unknown>, path: string): boolean {
+  const loaded = useRef("");
+  if (!isLoading) loaded.current = path;
+  return loaded.current !== path;
 }
 
 interface MissingProps extends Pick<PathPageProps, "mount" | "type"> {
@@ -132,6 +139,9 @@ function OfferedSettings(props: StoredProps) {
   );
 }
 
+/** Objects that a second write cannot change. Mounts are changed at their `tune` path. */
+const CREATE_ONLY = /^(system (mounts|auth)\/\{path\}|ssh config\/ca)$/;
+
 /** The stored settings, or the form for creating them. */
 function Stored(props: StoredProps) {
   const { mount, type, path, paths, values, stored } = props;
@@ -152,7 +162,8 @@ function Stored(props: StoredProps) {
       <Panel
         title={isOperation ? t.state : t.settings}
         actions={
-          hasForm(type, path) && (
+          hasForm(type, path) &&
+          !CREATE_ONLY.test(`${type} ${path.template}`) && (
             <May to={["write"]} at={mount + knownPart(changing.template, values)}>
               <Button text={isOperation ? `${t.run}…` : t.change} onClick={() => setChanging(true)} />
             </May>

@@ -1,6 +1,6 @@
 // The home screen, ordered by urgency. Empty sections are hidden, and nothing is polled.
 
-import { useEffect, useState } from "preact/hooks";
+import { useEffect } from "preact/hooks";
 import { Card } from "../../parts/cards.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { Link } from "../../parts/link.tsx";
@@ -15,7 +15,7 @@ import { isAllowed } from "../../state/capabilities.ts";
 import { knownMounts, loadMounts, mounts } from "../../state/mounts.ts";
 import { namespace } from "../../state/namespace.ts";
 import { useStore } from "../../state/store.ts";
-import { useEvery } from "../../state/use-every.ts";
+import { useCurrentTimes } from "../../state/use-every.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { CurrentRequests } from "../access/access-requests.tsx";
@@ -70,16 +70,6 @@ export function Home() {
 const MAX_ITEMS = 5;
 const GRANTED = { kind: "rights,root-tokens", since: "24h" };
 const CHANGE_COLUMNS = [...OLD_COLUMNS, { title: t.columnAuthor, value: ({ author }: Change) => author }];
-const REDRAW_MS = 10_000;
-
-/** Keeps texts such as "10 seconds ago" true. */
-function useCurrentTimes(): void {
-  const [, setNow] = useState(0);
-  useEvery(REDRAW_MS, async () => {
-    setNow(Date.now());
-    return true;
-  });
-}
 
 /** `undefined` without permission. */
 function useActivity(query: typeof DENIED): ActivityPage | undefined {

@@ -1,6 +1,7 @@
 // Version, last change, author and expiry in the rows of a folder. One request covers a block of rows.
 import { type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
+import { useCurrentTimes } from "../../state/use-every.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { agoText, fill, momentText, t, whenText } from "../../texts/texts.ts";
 import { deadlineOf, hasExpired } from "../cluster/expiring-items.ts";
@@ -33,6 +34,7 @@ export function factsLoader(path: string, names: readonly string[]): FactsOf {
 /** Empty if the user may not read the secret's metadata. */
 export function Facts({ name, factsOf }: { name: string; factsOf: FactsOf }) {
   const { value } = useLoaded(() => factsOf.read(name), [name, factsOf.serial]);
+  useCurrentTimes();
   if (!value?.updated_time) return null;
   const [changed, author] = [textOf(value.updated_time), textOf(objectOf(value.updated_by).actor)];
   return (
