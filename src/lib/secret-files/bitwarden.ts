@@ -1,9 +1,9 @@
 // Reads Bitwarden's JSON exports, also those that are encrypted with a password.
-import { displayName, FoundItems } from "./found-items.ts";
+import { FoundItems } from "./found-items.ts";
 import { parseJson } from "./json-file.ts";
 import { base64Bytes, isRecord, type Json, listIn, recordIn, textIn } from "./json-parts.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
-import { type SecretFile, UnreadableFile } from "./secret-file.ts";
+import { type LeftOut, type SecretFile, UnreadableFile } from "./secret-file.ts";
 
 export function isBitwarden(data: Json): boolean {
   return (
@@ -22,22 +22,28 @@ function hasOnlyItems(data: Json): boolean {
 
 const PARTS = ["items", "folders", "collections"];
 
-/** @param password of an encrypted export */
-export async function readBitwarden(data: Json, password: string | undefined): Promise<SecretFile> {
-  if (data.encrypted !== true) return itemsOf(data);
+/** @param password of an encrypted export. @param files the paths of an archive's attachments */
+export async function readBitwarden(
+  data: Json,
+  password: string | undefined,
+  files: readonly string[] = [],
+): Promise<SecretFile> {
+  if (data.encrypted !== true) return itemsOf(data, files);
   if (data.passwordProtected !== true) throw new UnreadableFile("encrypted for one account");
   if (data.kdfType !== 0) throw new UnreadableFile("encrypted with Argon2");
   if (!password) throw new UnreadableFile("needs a password");
   const keys = await keysOf(password, data);
   // Decrypted only to verify the password.
   await decrypt(textIn(data, "encKeyValidation_DO_NOT_EDIT"), keys);
-  return itemsOf(parseJson(new TextDecoder().decode(await decrypt(textIn(data, "data"), keys))));
+  return itemsOf(parseJson(new TextDecoder().decode(await decrypt(textIn(data, "data"), keys))), files);
 }
 
+const HIDDEN = 1;
 /** Values of this type repeat those of another field. */
 const LINKED = 3;
 
-function itemsOf(data: Json): SecretFile {
+function itemsOf(data: Json, files: readonly string[]): SecretFile {
+  const archived = attachmentsByOwner(files);
   const found = new FoundItems("Bitwarden");
   const folders = [...listIn(data, "folders"), ...listIn(data, "collections")];
   const names = new Map(folders.map((folder) => [textIn(folder, "id"), textIn(folder, "name")]));
@@ -55,18 +61,47 @@ function itemsOf(data: Json): SecretFile {
       ["notes", item.notes] as const,
       ...own.map((field) => [textIn(field, "name"), field.value] as const),
     ];
-    const shown = displayName({ title, values });
-    if (textIn(item, "deletedDate") !== "") {
-      found.leaveOut(shown, "deleted");
-      continue;
-    }
-    found.add({ folder, title, values });
+    const card = recordIn(item, "card");
+    const concealed = [
+      card.number,
+      card.code,
+      ...own.filter(({ type }) => type === HIDDEN).map(({ value }) => value),
+      ...listIn(item, "passwordHistory").map(({ password }) => password),
+    ];
+    const attachments = listIn(item, "attachments").map((file) => textIn(file, "fileName"));
+    const owner = [textIn(item, "id"), title].map(ownerKey).find((key) => key !== "" && archived.has(key));
+    const inArchive = owner === undefined ? [] : (archived.get(owner) ?? []);
+    if (owner !== undefined) archived.delete(owner);
+    const skipped = [...new Set([...attachments, ...inArchive])].map(asAttachment);
     if (listIn(recordIn(item, "login"), "fido2Credentials").length > 0)
-      found.leaveOut(`${shown}: passkey`, "not supported");
-    for (const file of listIn(item, "attachments"))
-      found.leaveOut(`${shown}: ${textIn(file, "fileName")}`, "attachment");
+      skipped.unshift({ name: "passkey", why: "not supported" });
+    found.add({ folder, title, values, concealed, skipped, isDeleted: textIn(item, "deletedDate") !== "" });
   }
+  const unowned = [...archived.values()].flat().map(asAttachment);
+  if (unowned.length > 0) found.add({ folder: "", title: "attachments", values: [], skipped: unowned });
   return found.file;
+}
+
+function asAttachment(name: string): LeftOut {
+  return { name, why: "attachment" };
+}
+
+/** A directory is named after its item's ID or title. A title may hold a password, so it is not shown. */
+function attachmentsByOwner(paths: readonly string[]): Map<string, string[]> {
+  const byOwner = new Map<string, string[]>();
+  for (const path of paths) {
+    const at = path.lastIndexOf("/") + 1;
+    const owner = ownerKey(path.slice(0, at).replace(/^attachments\//, ""));
+    const names = byOwner.get(owner) ?? [];
+    names.push(path.slice(at));
+    byOwner.set(owner, names);
+  }
+  return byOwner;
+}
+
+/** Punctuation may have been replaced to get a valid directory name. */
+function ownerKey(name: string): string {
+  return name.slice(0, LIMITS.path.max).replace(/[^\p{L}\p{N}]/gu, "");
 }
 
 function filledIn(name: string, value: unknown): (readonly [string, unknown])[] {

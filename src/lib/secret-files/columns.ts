@@ -49,6 +49,14 @@ export function isSecretColumn(column: string): boolean {
   return isKnownColumn(column) && isSensitiveColumn(column);
 }
 
+const SECRET_LABEL =
+  /(?:pass(?:wor[dt]|wd|phrase|code)|pwd|secret|token|(?:api|access|secret|private|license|product|recovery)[ _-]?key|otp|credential|kennwort|mot de passe|contraseña|senha|пароль|密码|(?:^|[ _-])(?:pass|pin|pw))(?: ?\d+)?$/;
+
+/** Such as `db_password` or `API key`, but not `Key` or `SSH key`, which often hold names. */
+export function isSecretLabel(label: string): boolean {
+  return SECRET_LABEL.test(normalized(label.slice(-32)));
+}
+
 /** Such cells may contain credentials, and make poor names. */
 const ADDRESS = /ur[il]s?$|connection|conn[ _]?str|webhook|dsn|endpoint/;
 /** Columns that describe a secret, unlike `dev` and `prod`, which may hold values. */

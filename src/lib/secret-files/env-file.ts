@@ -10,6 +10,8 @@ export interface EnvFile {
   readonly unclear: readonly number[];
   /** Lines whose unquoted value is followed by a comment, which may have been meant as part of it. */
   readonly commented: readonly number[];
+  /** Lines whose value depends on the `escapes` parameter. */
+  readonly escaped: readonly number[];
 }
 
 interface Value {
@@ -18,6 +20,7 @@ interface Value {
   /** End of its last line. */
   readonly end: number;
   readonly isCommented?: boolean;
+  readonly isEscaped?: boolean;
 }
 
 export const ASSIGNMENT = /^\s*(?:export\s+)?([\w.-]+)\s*=/;
@@ -35,11 +38,23 @@ const BRACKETS = [
 ] as const;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
 
-export function scanEnv(source: string): EnvFile {
+/**
+ * @param escapes whether to decode what python-dotenv and godotenv write, unlike a shell: `\\` and `\'` in
+ * single quotes, and `\!` and `\'` in double quotes
+ */
+export function scanEnv(source: string, escapes = false): EnvFile {
   const text = source.replaceAll("\r\n", "\n");
   const found = new Map<string, { value: string; line: number }>();
   const [ignored, replaced, unclear]: [number[], number[], number[]] = [[], [], []];
-  const commented: number[] = [];
+  const [commented, escaped]: [number[], number[]] = [[], []];
+  const assign = (name: string, value: Value, line: number): void => {
+    const earlier = found.get(name);
+    if (earlier && earlier.value !== value.text) replaced.push(earlier.line);
+    if (value.text === undefined) unclear.push(line);
+    else found.set(name, { value: value.text, line });
+    if (value.isCommented) commented.push(line);
+    if (value.isEscaped) escaped.push(line);
+  };
   let previous = "";
   for (let at = 0, line = 1; at < text.length; ) {
     const content = text.slice(at, endOfLine(text, at));
@@ -47,12 +62,8 @@ export function scanEnv(source: string): EnvFile {
     let end = at + content.length;
     if (isBase64(previous.trimEnd(), content.trim())) unclear.push(line);
     else if (name !== undefined) {
-      const value = valueAt(text, at + head.length, head);
-      const earlier = found.get(name);
-      if (earlier && earlier.value !== value.text) replaced.push(earlier.line);
-      if (value.text === undefined) unclear.push(line);
-      else found.set(name, { value: value.text, line });
-      if (value.isCommented) commented.push(line);
+      const value = valueAt(text, at + head.length, head, escapes);
+      assign(name, value, line);
       end = value.end;
     } else if (!COMMENT_OR_EMPTY.test(content)) {
       (OPEN_QUOTE.test(content) ? unclear : ignored).push(line);
@@ -62,7 +73,7 @@ export function scanEnv(source: string): EnvFile {
     [previous, at] = [content, end + 1];
   }
   const values = Object.fromEntries([...found].map(([name, { value }]) => [name, value]));
-  return { values, ignored, replaced, unclear, commented };
+  return { values, ignored, replaced, unclear, commented, escaped };
 }
 
 /** The last line with a name is used. Invalid lines are ignored. */
@@ -82,7 +93,7 @@ function endOfLine(text: string, from: number): number {
 }
 
 /** A padded line of base64 looks like an assignment, with key material as its name. */
-function isBase64(previous: string, line: string): boolean {
+export function isBase64(previous: string, line: string): boolean {
   // URL-safe keys, such as Fernet's.
   if (/^[\w-]{22,}==$|^[\w-]{43}=$/.test(line) && /[a-z]/.test(line) && /[A-Z]/.test(line)) return true;
   const isPadded = line.length % 4 === 0 && /^[A-Za-z\d+/]+==?$/.test(line) && /[a-z]/.test(line);
@@ -93,11 +104,15 @@ function isBase64(previous: string, line: string): boolean {
 }
 
 /** @param head the line up to `from` */
-function valueAt(text: string, from: number, head: string): Value {
+function valueAt(text: string, from: number, head: string, escapes: boolean): Value {
   const end = endOfLine(text, from);
   const rest = text.slice(from, end);
   const start = end - rest.trimStart().length;
-  if (text[start] === '"' || text[start] === "'") return quotedAt(text, start);
+  if (text[start] === '"' || text[start] === "'") {
+    const [literal, decoded] = [quotedAt(text, start, false), quotedAt(text, start, true)];
+    const isEscaped = decoded.text !== undefined && decoded.text !== literal.text;
+    return { ...(escapes ? decoded : literal), isEscaped };
+  }
   // `NAME = #abc` is as likely a password as an empty value with a comment.
   if (/^\s+#+[^\s#]/.test(rest)) return { text: undefined, end };
   const comment = rest.search(/\s#/);
@@ -178,27 +193,29 @@ function pemAt(text: string, start: number): Value | undefined {
   return { text: text.slice(start, end).trimEnd(), end };
 }
 
-function quotedAt(text: string, start: number): Value {
+function quotedAt(text: string, start: number, escapes: boolean): Value {
   const quote = text[start];
   let close = start + 1;
-  while (close < text.length && text[close] !== quote) close += quote === '"' && text[close] === "\\" ? 2 : 1;
+  const hasEscapes = escapes || quote === '"';
+  while (close < text.length && text[close] !== quote) close += hasEscapes && text[close] === "\\" ? 2 : 1;
   if (close >= text.length) return { text: undefined, end: endOfLine(text, start) };
   const end = endOfLine(text, close);
   if (!/^(?:\s*$|\s+#)/.test(text.slice(close + 1, end))) return { text: undefined, end };
   const inner = text.slice(start + 1, close);
-  return { text: quote === "'" ? inner : unescaped(inner), end };
+  if (quote === '"') return { text: unescaped(inner, escapes), end };
+  return { text: escapes ? inner.replace(/\\([\\'])/g, "$1") : inner, end };
 }
 
 /**
  * Backslashes that start no escape are kept. Next to those, `\t` may as well be part of `C:\Users\tom`.
  * A shell removes a backslash and the line break after it, while dotenv libraries keep both.
  */
-function unescaped(inner: string): string | undefined {
+function unescaped(inner: string, escapes: boolean): string | undefined {
   let hasContinuation = false;
   let hasControl = false;
   let hasLiteral = /^[A-Za-z]:\\[^\\"$`]/.test(inner);
   const text = inner.replace(/\\([\s\S])/g, (whole, letter: string) => {
-    if ('\\"$`'.includes(letter)) return letter;
+    if ('\\"$`'.includes(letter) || (escapes && "!'".includes(letter))) return letter;
     if (letter === "\n") hasContinuation = true;
     if (ESCAPES[letter]) hasControl = true;
     else hasLiteral = true;

@@ -1,5 +1,7 @@
-// Collects the items of an export as secrets, each with a unique path.
-import { containsText } from "#lib/base/text-search.ts";
+// Collects the items of an export as secrets, each with a unique path. Readers pass on raw names: only this
+// module decides which of them can be displayed.
+import { isSecretLabel } from "./columns.ts";
+import { ConcealedValues, isDistinctive } from "./concealed-values.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
 import type { FoundSecret, LeftOut, SecretFile } from "./secret-file.ts";
 
@@ -11,13 +13,22 @@ export interface Item {
   readonly values: readonly (readonly [name: string, value: unknown])[];
   /** Whether some of the values may be lines of one value. */
   readonly isSplit?: boolean;
+  /** Values that the format marks as secret, whatever their labels, and earlier passwords. */
+  readonly concealed?: readonly unknown[];
+  /** Parts that are not imported, such as attachments. */
+  readonly skipped?: readonly LeftOut[];
+  readonly isDeleted?: boolean;
 }
+
+/** Whether a name must not be displayed. */
+type Reveals = (name: string) => boolean;
 
 /** KeePass resolves these to a field of another entry, so the text itself is not the value. */
 const KEEPASS_REFERENCE = /\{REF:[TUPANI]@[TUPANIO]:/i;
 
 export class FoundItems {
   readonly #format: string;
+  readonly #pending: Item[] = [];
   readonly #secrets = new Map<string, FoundSecret>();
   readonly #leftOut: LeftOut[] = [];
   readonly #splitPaths: string[] = [];
@@ -28,28 +39,17 @@ export class FoundItems {
     this.#format = format;
   }
 
-  add({ folder, title, values, isSplit }: Item): void {
-    const data = dataOf(values);
-    const name = segment(nameOf(title, data));
-    for (const [key, value] of values)
-      if (isReference(value)) this.leaveOut(`${name}: ${key}`, "not supported");
-    if (Object.keys(data).length === 0) {
-      this.leaveOut(name, "empty");
-      return;
-    }
-    // The path has only a part of such a title, and the rest must not be lost.
-    const isLost = shownTitle(title, data) !== title && title !== data.url;
-    const stored = isLost ? valuesByName([...Object.entries(data), ["title", title]]) : data;
-    const path = this.addSecret(`${folder.replaceAll("\\", "/")}/${name}`, stored);
-    if (isSplit) this.#splitPaths.push(path);
+  /** Items are named once all are known, because a name may contain the password of another item. */
+  add(item: Item): void {
+    this.#pending.push(item);
   }
 
   /** @param data is kept unchanged, including empty values. @returns the secret's path */
-  addSecret(path: string, data: FoundSecret["data"]): string {
+  addSecret(path: string, data: FoundSecret["data"], user = ""): string {
     checkLimit(path.length, LIMITS.path);
     this.#countNames([path, ...Object.keys(data)]);
     const names = path.split("/").map(segment).filter(Boolean);
-    const free = this.#freePath(names.join("/") || "secret", data);
+    const free = this.#freePath(names.join("/") || "secret", segment(user));
     this.#secrets.set(free, { path: free, data });
     return free;
   }
@@ -60,6 +60,9 @@ export class FoundItems {
   }
 
   get file(): SecretFile {
+    const items = this.#pending.splice(0);
+    const inFile = revealsAnyOf(items);
+    for (const item of items) this.#addItem(item, inFile);
     return {
       format: this.#format,
       secrets: [...this.#secrets.values()],
@@ -68,14 +71,50 @@ export class FoundItems {
     };
   }
 
+  #addItem(item: Item, inFile: Reveals): void {
+    const { folder, title, values, skipped = [] } = item;
+    const data = dataOf(values.flatMap((pair) => withSafeLabel(pair, inFile)));
+    const own = new ConcealedValues([...secretsOf(item), ...secretIdentifiersOf(item)]);
+    const reveals: Reveals = (name) => name.length > LIMITS.path.max || own.occurIn(name) || inFile(name);
+    const username = textOf(data.username);
+    const user = looksSecret(username) || reveals(username) ? "" : username;
+    const shown = shownTitle(title, data.url, reveals);
+    const hosts = [data.url, /^[\w+]+:\/\//.test(title) ? title : ""].map(hostOf);
+    const isUsable = (host: string) => segment(host) !== "" && !reveals(host);
+    const name = segment(shown) || segment(hosts.find(isUsable) ?? user) || "secret";
+    if (item.isDeleted) {
+      this.leaveOut(name, "deleted");
+      return;
+    }
+    const references = values.filter(([, value]) => isReference(value));
+    for (const part of [
+      ...references.map(([key]) => ({ name: key, why: "not supported" as const })),
+      ...skipped,
+    ])
+      this.leaveOut(reveals(part.name) ? `${name}: ***` : `${name}: ${part.name}`, part.why);
+    if (Object.keys(data).length === 0) {
+      if (!skipped.some(({ why }) => why === "attachment")) this.leaveOut(name, "empty");
+      return;
+    }
+    checkLimit(folder.length, LIMITS.path);
+    const shownFolder = inFile(folder) ? "" : folder;
+    // What the path omits must not be lost.
+    const omitted = [
+      ...(shown !== title && title !== data.url ? [["title", title] as const] : []),
+      ...(shownFolder !== folder ? [["folder", folder] as const] : []),
+    ];
+    const stored = omitted.length > 0 ? valuesByName([...Object.entries(data), ...omitted]) : data;
+    const path = this.addSecret(`${shownFolder.replaceAll("\\", "/")}/${name}`, stored, user);
+    if (item.isSplit) this.#splitPaths.push(path);
+  }
+
   #countNames(names: readonly string[]): void {
     for (const name of names) this.#nameCharacters += name.length;
     checkLimit(this.#nameCharacters, LIMITS.names);
   }
 
   /** Two logins at one site differ by their users. */
-  #freePath(path: string, data: FoundSecret["data"]): string {
-    const user = segment(shownUser(data));
+  #freePath(path: string, user: string): string {
     const candidates = [path, ...(user === "" ? [] : [`${path} (${user})`])];
     const free = candidates.find((one) => !this.#secrets.has(one));
     if (free !== undefined) return free;
@@ -86,13 +125,41 @@ export class FoundItems {
   }
 }
 
-/** A name that is safe to display, for an item that is left out in whole or in part. */
-export function displayName({ title, values }: Pick<Item, "title" | "values">): string {
-  return nameOf(title, dataOf(values));
+function secretsOf({ values, concealed = [] }: Item): string[] {
+  // Next to `Value`, `Secret` holds a name.
+  const hasValue = values.some(([label]) => /^value$/i.test(label));
+  const labeled = values
+    .filter(([label]) => isSecretLabel(label) && !(hasValue && /^secret$/i.test(label)))
+    .map(([, value]) => value);
+  return [...concealed, ...labeled].map(textOf);
 }
 
-function nameOf(title: string, data: FoundSecret["data"]): string {
-  return [shownTitle(title, data), hostOf(data.url), shownUser(data)].find(segment) ?? "secret";
+/** Usernames that are tokens, which Safari's titles repeat, and card numbers. */
+function secretIdentifiersOf({ values }: Item): string[] {
+  const labeled = values.filter(([label]) => /(?:^| )(?:username|number)$/i.test(label.slice(-9)));
+  return labeled.map(([, value]) => textOf(value)).filter(looksSecret);
+}
+
+function revealsAnyOf(items: readonly Item[]): Reveals {
+  const values = new ConcealedValues(items.flatMap((item) => secretsOf(item).filter(isDistinctive)));
+  // Labels and folders repeat in many items.
+  const known = new Map<string, boolean>();
+  return (name) => {
+    const reveals = known.get(name) ?? values.occurIn(name);
+    known.set(name, reveals);
+    return reveals;
+  };
+}
+
+/** Keys are displayed, so a label that contains a password is stored as a value. */
+function withSafeLabel([label, value]: Item["values"][number], reveals: Reveals): Item["values"] {
+  if ((value ?? "") === "") return [];
+  checkLimit(label.length, LIMITS.path);
+  if (!reveals(label)) return [[label, value]];
+  return [
+    ["field", value],
+    ["field label", label],
+  ];
 }
 
 function dataOf(values: Item["values"]): FoundSecret["data"] {
@@ -137,56 +204,25 @@ const PLAIN_ORIGIN = /^[\w.-]*(?::\d+)?\/?:?$/;
 /** Captures the host and port. The slashes around them are not valid in a path segment. */
 const ORIGIN = /\b[a-z][a-z\d+]{0,15}:\/\/([^\s/]*)\/?/gi;
 const CREDENTIAL_SETTING = /[;?& ]?\b\w*(?:password|pwd|secret|token|key)=/i;
-/** A shorter password may be an ordinary word of the title, such as "admin". */
-const MIN_UNIQUE_LENGTH = 8;
 const LONG_WORD = /\w{20,}/g;
 const LONG_ENCODED_WORD = /[\w+/-]{20,}/g;
 const CARD_NUMBER = /^(\d[ -]?){13,19}$/;
 const HOST_AND_PATH = /^[\w-]+\.[\w.-]+(?::\d+)?([/?].*)/s;
 
 /** @returns "" if the title is no safe name */
-function shownTitle(title: string, data: FoundSecret["data"]): string {
-  const { url } = data;
+function shownTitle(title: string, url: unknown, reveals: Reveals): string {
   // Such a URL may lack a scheme, or contain spaces.
   const [, scheme = "", rest = ""] = (title === url && /^([\w+.:-]+:\/\/)?(.*)$/s.exec(title)) || [];
   const shown = withoutCredentials(PLAIN_ORIGIN.test(rest) ? title : scheme + hostOf(rest));
-  // Safari's titles repeat the username.
-  const secrets = ["username", "number"].flatMap((key) => textsNamed(data, key)).filter(looksSecret);
-  const plain = secrets.length > 0 ? ungrouped(shown) : "";
-  const isRevealing = secrets.some((secret) => containsText(plain, ungrouped(secret)));
   const name = shown.replace(ORIGIN, "$1");
-  return isRevealing || [shown, name].some((one) => revealsPassword(one, data)) ? "" : name;
-}
-
-/** Each one is searched for in the whole title. */
-const MAX_COMPARED = 16;
-
-/** The value of `key`, and those whose keys start with a section's title, such as `Prod password`. */
-function textsNamed(data: FoundSecret["data"], key: string): string[] {
-  const inSections = Object.keys(data).filter((one) => one.endsWith(` ${key}`));
-  return [key, ...inSections.slice(0, MAX_COMPARED)].map((one) => textOf(data[one]));
-}
-
-/** Card numbers are written with and without separators. */
-function ungrouped(text: string): string {
-  return text.replace(/[\s.\p{Pd}]/gu, "");
-}
-
-/** @returns "" if the username is no safe name */
-function shownUser(data: FoundSecret["data"]): string {
-  const user = textOf(data.username);
-  return looksSecret(user) || revealsPassword(user, data) ? "" : user;
+  checkLimit(name.length, LIMITS.path);
+  // The full title is also searched, because shortening may cut it within a password.
+  return reveals(name) || (name !== title && reveals(title.slice(0, LIMITS.path.max))) ? "" : name;
 }
 
 /** Some APIs take a token as the username, and browsers save card numbers as one. */
 function looksSecret(text: string): boolean {
   return hasToken(text, LONG_ENCODED_WORD) || mayHoldCredential(text);
-}
-
-function revealsPassword(name: string, data: FoundSecret["data"]): boolean {
-  return textsNamed(data, "password").some(
-    (password) => name === password || (password.length >= MIN_UNIQUE_LENGTH && containsText(name, password)),
-  );
 }
 
 /** Unlike a word or a host name, a token mixes letters and digits. */

@@ -1,6 +1,6 @@
 // Reads KeePass' XML exports (KeePass 2, KeePassXC).
 import { parseXml, XmlElement, XmlError } from "@rgrove/parse-xml";
-import { displayName, FoundItems, type Item } from "./found-items.ts";
+import { FoundItems, type Item } from "./found-items.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
 import { type SecretFile, UnreadableFile } from "./secret-file.ts";
 
@@ -22,10 +22,7 @@ export function readKeePass(text: string): SecretFile {
   const bin = textOf(childOf(file, "Meta"), "RecycleBinUUID");
   const addGroup = (group: XmlElement, folder: string, isInBin: boolean): void => {
     const isDeleted = isInBin || (bin !== "" && textOf(group, "UUID") === bin);
-    for (const entry of childrenOf(group, "Entry")) {
-      if (isDeleted) found.leaveOut(displayName(itemOf(entry)), "deleted");
-      else addEntry(found, folder, entry);
-    }
+    for (const entry of childrenOf(group, "Entry")) found.add({ folder, isDeleted, ...itemOf(entry) });
     for (const inner of childrenOf(group, "Group")) {
       const name = textOf(inner, "Name").replaceAll("/", "-");
       addGroup(inner, `${folder}${name}/`, isDeleted);
@@ -36,20 +33,27 @@ export function readKeePass(text: string): SecretFile {
   return found.file;
 }
 
-function addEntry(found: FoundItems, folder: string, entry: XmlElement): void {
-  const item = itemOf(entry);
-  found.add({ folder, ...item });
-  const shown = displayName(item);
-  for (const file of childrenOf(entry, "Binary"))
-    found.leaveOut(`${shown}: ${textOf(file, "Key")}`, "attachment");
-}
-
-function itemOf(entry: XmlElement): Pick<Item, "title" | "values"> {
+function itemOf(entry: XmlElement): Omit<Item, "folder"> {
   // Standard fields come first, so that no custom field takes their names.
   const values = valuesOf(entry)
     .filter(([name]) => name !== "Title")
     .sort(([a], [b]) => Number(NAMES.has(b)) - Number(NAMES.has(a)));
-  return { title: titleOf(entry), values: values.map(([name, value]) => [NAMES.get(name) ?? name, value]) };
+  return {
+    title: titleOf(entry),
+    values: values.map(([name, value]) => [NAMES.get(name) ?? name, value]),
+    concealed: [entry, ...childrenOf(childOf(entry, "History"), "Entry")].flatMap(protectedValuesOf),
+    skipped: childrenOf(entry, "Binary").map((file) => ({ name: textOf(file, "Key"), why: "attachment" })),
+  };
+}
+
+/** A database can also protect titles, usernames and URLs in memory, but KeePass displays those. */
+function protectedValuesOf(entry: XmlElement): readonly string[] {
+  return childrenOf(entry, "String").flatMap((field) => {
+    const [key, value] = [textOf(field, "Key"), childOf(field, "Value")];
+    const isProtected = value?.attributes.ProtectInMemory?.toLowerCase() === "true";
+    const isSecret = key === "Password" || (isProtected && !["Title", "UserName", "URL"].includes(key));
+    return isSecret && value ? [value.text] : [];
+  });
 }
 
 function valuesOf(entry: XmlElement): readonly (readonly [string, string])[] {

@@ -1,17 +1,17 @@
 // Turns the data of a JSON or YAML file into secrets.
 import { FoundItems } from "./found-items.ts";
-import { base64Bytes, isRecord, type Json, listIn, recordIn, textIn } from "./json-parts.ts";
-import type { SecretFile } from "./secret-file.ts";
+import { base64Bytes, isRecord, type Json, recordIn, textIn } from "./json-parts.ts";
+import { type SecretFile, UnreadableFile } from "./secret-file.ts";
 
 /** Each object is a secret at the path of its key. All other values form one secret named `title`. */
 export function readNamed(format: string, title: string, data: Json): SecretFile {
   if (data.apiVersion === "v1") {
     if (data.kind === "Secret") return readKubernetes([data], title);
-    if (data.kind === "List") return readKubernetes(listIn(data, "items"), title);
+    if (data.kind === "List") return readKubernetes(itemsOf(data), title);
     // The API's own list omits the kind of its items.
     if (data.kind === "SecretList")
       return readKubernetes(
-        listIn(data, "items").map((item) => ({ kind: "Secret", ...item })),
+        itemsOf(data).map((item) => ({ kind: "Secret", ...item })),
         title,
       );
   }
@@ -34,16 +34,30 @@ function readKubernetes(objects: readonly Json[], title: string): SecretFile {
       found.leaveOut(name, "not supported");
       continue;
     }
-    const decoded = Object.entries(recordIn(object, "data")).flatMap(([key, value]) => {
+    const decoded = Object.entries(valuesIn(object, "data", name)).flatMap(([key, value]) => {
       const text = textOf(base64Bytes(value, `${name}: ${key}`));
       if (text === undefined) found.leaveOut(`${name}: ${key}`, "not supported");
       return text === undefined ? [] : [[key, text] as const];
     });
-    const values = { ...Object.fromEntries(decoded), ...recordIn(object, "stringData") };
+    const values = { ...Object.fromEntries(decoded), ...valuesIn(object, "stringData", name) };
     if (Object.keys(values).length > 0) found.addSecret(name, values);
     else found.leaveOut(name, "empty");
   }
   return found.file;
+}
+
+function itemsOf({ items }: Json): readonly Json[] {
+  const list = items || [];
+  if (!Array.isArray(list) || !list.every(isRecord))
+    throw new UnreadableFile("not valid", "items must be a list of objects");
+  return list;
+}
+
+function valuesIn(secret: Json, part: "data" | "stringData", name: string): Json {
+  const values = secret[part] ?? "";
+  if (values === "") return {};
+  if (!isRecord(values)) throw new UnreadableFile("not valid", `${part} of ${name} must map keys to values`);
+  return values;
 }
 
 /** @returns undefined for binary data */

@@ -1,5 +1,5 @@
 // Reads `export.data` of 1Password's archives (.1pux).
-import { displayName, FoundItems, type Item } from "./found-items.ts";
+import { FoundItems, type Item } from "./found-items.ts";
 import { isRecord, type Json, listIn, recordIn, textIn } from "./json-parts.ts";
 import type { SecretFile } from "./secret-file.ts";
 
@@ -43,14 +43,18 @@ function addItem(found: FoundItems, folder: string, item: Json): void {
       .map((field) => [textIn(field, "name"), field.value] as const),
     ...sectionValues(sections),
   ];
-  const shown = displayName({ title, values });
-  if (item.trashed === true) {
-    found.leaveOut(shown, "deleted");
-    return;
-  }
-  for (const name of names) found.leaveOut(`${shown}: ${name}`, "attachment");
-  const isOnlyFile = names.length > 0 && values.every(([, value]) => !value);
-  if (!isOnlyFile) found.add({ folder, title, values });
+  const typed = fields.map((field) => recordIn(field, "value"));
+  const concealed = [
+    ...typed.flatMap((value) => [value.concealed, value.creditCardNumber, value.totp]),
+    ...logins.filter(({ fieldType }) => fieldType === "P").map(({ value }) => value),
+    ...listIn(details, "passwordHistory").map(({ value }) => value),
+  ];
+  const links = fields.filter((field) => recordIn(field, "value").reference);
+  const skipped = [
+    ...names.map((name) => ({ name, why: "attachment" as const })),
+    ...links.map((field) => ({ name: textIn(field, "title"), why: "not supported" as const })),
+  ];
+  found.add({ folder, title, values, concealed, skipped, isDeleted: item.trashed === true });
 }
 
 /** A title that several sections use starts with the section's, such as `Prod password`. */

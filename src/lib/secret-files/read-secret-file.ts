@@ -12,6 +12,7 @@ import { readKeePass } from "./keepass.ts";
 import { checkLimit, LIMITS } from "./limits.ts";
 import { readNamed } from "./named-values.ts";
 import { readOnePassword } from "./one-password.ts";
+import { readPropertiesFile } from "./properties-file.ts";
 import {
   AmbiguousFile,
   type LeftOut,
@@ -79,8 +80,10 @@ async function read(given: Given): Promise<SecretFile> {
       const rows = ending === "\r" ? text : decoded.replaceAll(ending, "\n");
       return readTable(rows, title, { ...given, delimiter });
     }
+    case "properties":
+      return readPropertiesFile(text, title);
     case "env":
-      return readEnv(text, title);
+      return readEnv(text, title, given);
   }
 }
 
@@ -99,13 +102,10 @@ function titleOf(name: string): string {
 
 function formatOf(name: string, text: string): TextFormat {
   if (/^\s*</.test(text)) return "xml";
-  if (/^\s*\{/.test(text)) return "json";
+  if (/^\s*\{/.test(text)) return isFlowYaml(name, text) ? "yaml" : "json";
   if (/\.jsonc?$/.test(name) && /^\s*\/[/*]/.test(text)) return "json";
-  // Java has other rules for backslashes, quotes, comments and trailing spaces.
-  if (name.endsWith(".properties") && (/\\|=[ \t]*["']|\S[ \t]+#/.test(text) || hasTrailingSpace(text)))
-    throw new AmbiguousFile("format", ["env"]);
-  if (/\.(?:ini|cfg|cnf|conf|toml|hcl|tfvars)$/.test(name) && NOT_DOTENV.test(text) && !SECTION.test(text))
-    throw new AmbiguousFile("format", ["env"]);
+  if (differsFromEnv(name, text))
+    throw new AmbiguousFile("format", name.endsWith(".properties") ? ["properties", "env"] : ["env"]);
   if (/\.ya?ml$/.test(name)) return "yaml";
   if (/\.[ct]sv$/.test(name) || DELIMITER_LINE.test(text)) return "csv";
   const lines = text.split("\n", LIMITS.values.max);
@@ -114,6 +114,25 @@ function formatOf(name: string, text: string): TextFormat {
   if (/(^|\.)env(\.|$)/.test(name) || ASSIGNMENT.test(first) || !/[,;\t]/.test(first)) return "env";
   if (lines.some((line) => ASSIGNMENT.test(line))) throw new AmbiguousFile("format", ["env", "csv"]);
   return "csv";
+}
+
+/** JSON in a YAML file is read as JSON, which keeps the types of its values. */
+function isFlowYaml(name: string, text: string): boolean {
+  if (!/\.ya?ml$/.test(name)) return false;
+  try {
+    parseJson(text);
+    return false;
+  } catch (error) {
+    if (error instanceof UnreadableFile && error.fault === "not valid") return true;
+    throw error;
+  }
+}
+
+function differsFromEnv(name: string, text: string): boolean {
+  // Java has other rules for backslashes, quotes, comments and spaces.
+  if (name.endsWith(".properties"))
+    return /\\|=[ \t]*["']|\S[ \t]+#|[^\S \t\n]/.test(text) || hasTrailingSpace(text);
+  return /\.(?:ini|cfg|cnf|conf|toml|hcl|tfvars)$/.test(name) && NOT_DOTENV.test(text) && !SECTION.test(text);
 }
 
 function hasTrailingSpace(text: string): boolean {
@@ -136,10 +155,9 @@ async function readArchive(
   if (!content) throw new UnreadableFile(names.includes("[Content_Types].xml") ? "spreadsheet" : "unknown");
   const data = parseJson(textOf(content));
   if (name === "export.data") return readOnePassword(data);
-  const file = await readBitwarden(data, password);
-  const attachments = new FoundItems(file.format);
-  for (const one of names) if (one !== name && !one.endsWith("/")) attachments.leaveOut(one, "attachment");
-  return { ...file, leftOut: [...file.leftOut, ...attachments.file.leftOut] };
+  if (data.encrypted !== false && !isBitwarden(data)) throw new UnreadableFile("unknown");
+  const files = names.filter((one) => one !== name && !one.endsWith("/"));
+  return await readBitwarden(data, password, files);
 }
 
 async function readJson(text: string, title: string, password: string | undefined): Promise<SecretFile> {
@@ -162,12 +180,15 @@ function mappingOf(data: unknown): Json {
   return data;
 }
 
-function readEnv(text: string, title: string): SecretFile {
+function readEnv(text: string, title: string, { escapes }: ReadOptions): SecretFile {
   const lines = text.split("\n", LIMITS.values.max + 1);
   checkLimit(lines.length, LIMITS.values);
-  const { values, ignored, replaced, unclear, commented } = scanEnv(text);
+  const { values, ignored, replaced, unclear, commented, escaped } = scanEnv(text, escapes);
+  const [ambiguous] = escapes === undefined ? escaped : [];
   const section = ignored.find((line) => SECTION.test(lines[line - 1] ?? ""));
   if (section !== undefined) throw new UnreadableFile("has sections", `line ${section}`);
+  if (ambiguous !== undefined && ambiguous <= (unclear[0] ?? ambiguous))
+    throw new AmbiguousFile("escapes", [true, false], `line ${ambiguous}`);
   if (unclear.length > 0) throw new UnreadableFile("needs quotes", `line ${unclear[0]}`);
   const found = new FoundItems(".env");
   if (Object.keys(values).length > 0) found.addSecret(title, values);

@@ -44,7 +44,7 @@ export type Fault =
   | "list"
   | "ambiguous";
 
-export const TEXT_FORMATS = ["env", "json", "yaml", "csv", "xml"] as const;
+export const TEXT_FORMATS = ["env", "json", "yaml", "csv", "xml", "properties"] as const;
 export type TextFormat = (typeof TEXT_FORMATS)[number];
 
 export const FIRST_COLUMNS = ["names", "values"] as const;
@@ -62,6 +62,8 @@ export interface ReadOptions {
   readonly firstColumn?: FirstColumn | undefined;
   /** Whether rows with missing cells are separate rows, and not the rest of an unquoted value. */
   readonly shortRows?: boolean | undefined;
+  /** Whether a `.env` file has the escapes that python-dotenv and godotenv write, and that shells keep. */
+  readonly escapes?: boolean | undefined;
 }
 
 /** Never quotes the content, which is secret. */
@@ -80,7 +82,7 @@ export class UnreadableFile extends Error {
 
 /** The file can be read in several ways, and an option must decide. */
 export class AmbiguousFile extends UnreadableFile {
-  readonly option: "format" | "delimiter" | "header" | "firstColumn" | "shortRows";
+  readonly option: "format" | "delimiter" | "header" | "firstColumn" | "shortRows" | "escapes";
   readonly choices: readonly (string | boolean)[];
 
   constructor(option: AmbiguousFile["option"], choices: AmbiguousFile["choices"], place?: string) {

@@ -1,7 +1,17 @@
 // Reads CSV: exports of password managers and browsers by their columns, other tables by their first column.
-import { firstColumnOf, isTitleColumn, normalized, productOf, type Role, roleOf } from "./columns.ts";
+import { containsText } from "#lib/base/text-search.ts";
+import {
+  firstColumnOf,
+  isSecretLabel,
+  isTitleColumn,
+  normalized,
+  productOf,
+  type Role,
+  roleOf,
+} from "./columns.ts";
 import type { Row } from "./csv.ts";
-import { displayName, FoundItems, mayHoldCredential, valuesByName } from "./found-items.ts";
+import { FoundItems, mayHoldCredential, valuesByName } from "./found-items.ts";
+import { LIMITS } from "./limits.ts";
 import {
   AmbiguousFile,
   FIRST_COLUMNS,
@@ -103,8 +113,8 @@ function addLogins(found: FoundItems, { header = [], rows }: Table): void {
     const custom = customFields(cells[customAt] ?? "");
     // Custom fields come last, so that they cannot take the name of a standard column.
     const values = [...cells.flatMap(pairsOf), ...custom];
-    if (isKeePass && RECYCLE_BIN.test(group)) found.leaveOut(displayName({ title, values }), "deleted");
-    else found.add({ folder, title, values, isSplit: custom.length > 1 });
+    const isDeleted = isKeePass && RECYCLE_BIN.test(group);
+    found.add({ folder, title, values, isDeleted, isSplit: custom.length > 1 });
   }
 }
 
@@ -132,9 +142,10 @@ function addPairs(found: FoundItems, { rows }: Table, title: string): void {
 /** The first column cannot name the secrets, as in the access key file of AWS. A later one may. */
 function addRecords(found: FoundItems, { header = [], rows }: Table, title: string): void {
   const nameAt = header.findIndex((column, at) => at > 0 && isTitleColumn(column));
+  const isKey = /(?:key|secret|value)$/.test(normalized(header[0] ?? ""));
   for (const { cells } of rows) {
     const values = cells.map((value, at): Pair => [header[at] ?? `column ${at + 1}`, value]);
-    found.add({ folder: "", title: cells[nameAt] || title, values });
+    found.add({ folder: "", title: cells[nameAt] || title, values, concealed: isKey ? [cells[0]] : [] });
   }
 }
 
@@ -142,8 +153,14 @@ function addRecords(found: FoundItems, { header = [], rows }: Table, title: stri
 function addNamedRows(found: FoundItems, { header, rows }: Table): void {
   for (const { cells } of rows) {
     const [path = "", ...values] = cells;
-    const at = path.lastIndexOf("/") + 1;
     const pairs = values.map((value, index): Pair => [header?.[index + 1] ?? `column ${index + 2}`, value]);
+    // The slashes of a URL or of a password do not separate folders.
+    const [beforeUrl = ""] = path.split("://", 1);
+    const hasPassword = pairs.some(
+      ([label, value]) =>
+        isSecretLabel(label) && value.includes("/") && containsText(path.slice(0, LIMITS.path.max), value),
+    );
+    const at = hasPassword ? 0 : beforeUrl.lastIndexOf("/") + 1;
     found.add({ folder: path.slice(0, at), title: path.slice(at), values: pairs });
   }
 }

@@ -19,6 +19,7 @@ export async function parseYaml(
   onComment?: (line: number) => void,
 ): Promise<unknown> {
   checkLimit(text.length, LIMITS.yaml);
+  if (content === "secrets") rejectUnicodeLineBreaks(text);
   const { Composer, isAlias, isMap, isScalar, LineCounter, Parser } = await import("yaml");
   const lineCounter = new LineCounter();
   // The library's check for duplicate keys and its alias lookup take quadratic time.
@@ -47,6 +48,18 @@ export async function parseYaml(
     if (comment.test(text)) onComment?.(lineCounter.linePos(range[1]).line);
   }
   return data;
+}
+
+/** YAML 1.1 libraries such as PyYAML write these as line breaks and indent after them. YAML 1.2 has text. */
+function rejectUnicodeLineBreaks(text: string): void {
+  const at = text.search(/[\u0085\u2028\u2029]/);
+  if (at < 0) return;
+  const code = text.charCodeAt(at).toString(16).padStart(4, "0");
+  const line = text.slice(0, at).split("\n").length;
+  throw new UnreadableFile(
+    "not valid",
+    `line ${line} has U+${code}, which must be \\u${code} in double quotes`,
+  );
 }
 
 /** Stops early, because a file can have a million documents. */

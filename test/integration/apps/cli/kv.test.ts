@@ -264,6 +264,12 @@ test("import names the flag that decides an ambiguous file, and obeys it", async
     environment,
   });
   assert.match(values.stdout, /^shop +Key, Name, Created$/m);
+  await writeFile(file, "USER='CORP\\\\bob'\n");
+  const env = `kv import -plan -file-format=env ${file} secret/team`;
+  const escaped = await runCommand(env, { environment });
+  assert.match(escaped.stderr, /line 1: .* specify -dotenv-escapes=true or -dotenv-escapes=false/);
+  const decoded = await runCommand(env.replace("-plan", "-plan -dotenv-escapes=true"), { environment });
+  assert.match(decoded.stdout, / USER$/m);
 });
 
 test("import warns about Bitwarden custom fields that it split, and names the exact format", async () => {

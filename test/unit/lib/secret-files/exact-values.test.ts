@@ -352,7 +352,7 @@ test("import names what it leaves out", async () => {
     { name: "b", why: "deleted" },
   ]);
   const archive = zip("data.json", bitwarden({ notes: "n" }), ["attachments/a/id.pdf"]);
-  assert.deepEqual(await leftOut("a.zip", archive), [{ name: "attachments/a/id.pdf", why: "attachment" }]);
+  assert.deepEqual(await leftOut("a.zip", archive), [{ name: "a: id.pdf", why: "attachment" }]);
 });
 
 test("import stops unpacking an archive at the limit", async () => {

@@ -45,6 +45,7 @@ const SPLIT_WARNING =
 
 const FLAG_OF_OPTION: Readonly<Record<AmbiguousFile["option"], keyof typeof flags>> = {
   delimiter: "delimiter",
+  escapes: "dotenv-escapes",
   firstColumn: "first-column",
   format: "file-format",
   header: "header-row",
@@ -54,6 +55,9 @@ const FLAG_OF_OPTION: Readonly<Record<AmbiguousFile["option"], keyof typeof flag
 const flags = {
   ...mountFlag,
   delimiter: textFlag('Delimiter of a CSV file, such as ";" or "tab". By default it is detected.'),
+  "dotenv-escapes": maybeFlag(
+    "Whether quoted .env values have the backslash escapes of python-dotenv and godotenv, which shells keep.",
+  ),
   "file-format": textFlag(`Format of the file: ${TEXT_FORMATS.join(", ")}. By default it is detected.`),
   "first-column": textFlag(
     'What the first column of a CSV file holds: "names", which are displayed, or secret "values". ' +
@@ -116,7 +120,7 @@ function requireKv({ mountType, isVersioned }: SecretPath): void {
 
 function optionsOf(given: Call<typeof flags>["flags"]): ReadOptions {
   const { delimiter, "file-format": name, "first-column": content } = given;
-  const { "header-row": header, "short-rows": shortRows } = given;
+  const { "header-row": header, "short-rows": shortRows, "dotenv-escapes": escapes } = given;
   const format = TEXT_FORMATS.find((one) => one === name);
   if (format !== name) throw new CliError(`-file-format must be one of: ${TEXT_FORMATS.join(", ")}`);
   const firstColumn = FIRST_COLUMNS.find((one) => one === content);
@@ -126,7 +130,14 @@ function optionsOf(given: Call<typeof flags>["flags"]): ReadOptions {
     throw new CliError(
       '-delimiter must be "tab" or one punctuation character, optionally followed by a space',
     );
-  return { format, header, firstColumn, shortRows, delimiter: delimiter === "tab" ? "\t" : delimiter };
+  return {
+    format,
+    header,
+    firstColumn,
+    shortRows,
+    escapes,
+    delimiter: delimiter === "tab" ? "\t" : delimiter,
+  };
 }
 
 function adviceOn(error: UnreadableFile): string | undefined {
@@ -134,6 +145,8 @@ function adviceOn(error: UnreadableFile): string | undefined {
   const flag = FLAG_OF_OPTION[error.option];
   const choices = error.choices.map((one) => `-${flag}=${shellWord(one === "\t" ? "tab" : String(one))}`);
   const advice = `specify ${choices.join(" or ")}`;
+  if (error.option === "escapes")
+    return `a backslash may be an escape (python-dotenv, godotenv) or part of the value (shells); ${advice}`;
   return error.option === "shortRows"
     ? `if this row continues a value, put the whole value in double quotes; otherwise ${advice}`
     : advice;

@@ -81,20 +81,22 @@ export function ImportPanel({ mount, folder, onImported, onClose }: ImportPanelP
   );
 }
 
+function labelOf({ option }: AmbiguousFile, choice: string | boolean): string {
+  if (option === "shortRows") return t.fileShortRows;
+  if (option === "escapes") return choice ? t.fileEscapesDecoded : t.fileEscapesKept;
+  if (typeof choice === "boolean") return choice ? t.fileWithHeader : t.fileWithoutHeader;
+  if (option === "firstColumn") return choice === "names" ? t.fileFirstNames : t.fileFirstValues;
+  if (option === "format") return `.${choice}`;
+  return fill(t.fileDelimiter, { delimiter: choice === "\t" ? "Tab" : `"${choice}"` });
+}
+
 function Choices({ of, onChoice }: { of: AmbiguousFile; onChoice(choice: ReadOptions): void }) {
-  const labelOf = (choice: string | boolean): string => {
-    if (of.option === "shortRows") return t.fileShortRows;
-    if (typeof choice === "boolean") return choice ? t.fileWithHeader : t.fileWithoutHeader;
-    if (of.option === "firstColumn") return choice === "names" ? t.fileFirstNames : t.fileFirstValues;
-    if (of.option === "format") return `.${choice}`;
-    return fill(t.fileDelimiter, { delimiter: choice === "\t" ? "Tab" : `"${choice}"` });
-  };
   return (
     <div class="row">
       {of.choices.map((choice) => (
         <Button
           key={String(choice)}
-          text={labelOf(choice)}
+          text={labelOf(of, choice)}
           onClick={() => onChoice({ [of.option]: choice })}
         />
       ))}

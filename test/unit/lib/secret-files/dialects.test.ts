@@ -1,0 +1,68 @@
+// Programs write the same format in different ways. An import reads the value that was meant, or stops.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { readSecretFile } from "#lib/secret-files/read-secret-file.ts";
+import type { ReadOptions } from "#lib/secret-files/secret-file.ts";
+import { zip } from "#test/zip-archive.ts";
+
+async function dataOf(name: string, content: string | Buffer, options: ReadOptions = {}): Promise<unknown> {
+  const bytes = new Uint8Array(Buffer.from(content as string));
+  return (await readSecretFile({ ...options, name, bytes })).secrets[0]?.data;
+}
+
+for (const [written, decoded, literal] of [
+  ["'CORP\\\\bob'", "CORP\\bob", "CORP\\\\bob"],
+  ["'a\\' #b'", "a' #b", "a\\"],
+  ['"a\\!"', "a!", "a\\!"],
+  ["'it\\'s'", "it's", undefined],
+]) {
+  test(`an option decides the escape in the .env value ${written}`, async () => {
+    const text = `A=1\nB=${written}`;
+    await assert.rejects(dataOf("a.env", text), { option: "escapes", place: "line 2" });
+    assert.deepEqual(await dataOf("a.env", text, { escapes: true }), { A: "1", B: decoded });
+    const kept = dataOf("a.env", text, { escapes: false });
+    if (literal === undefined) await assert.rejects(kept, { fault: "needs quotes" });
+    else assert.deepEqual(await kept, { A: "1", B: literal });
+  });
+}
+
+test("other backslashes in single quotes need no option", async () => {
+  assert.deepEqual(await dataOf("a.env", "A='C:\\a\\'\nB='b\\n'"), { A: "C:\\a\\", B: "b\\n" });
+});
+
+test("Java properties can be read by Java's rules", async () => {
+  const text = "! note\nurl=jdbc\\:x\\\n  \\u00e9 #1\nb\\ c : 'd' ";
+  for (const one of [text, "p=Made4up\u00a0"])
+    await assert.rejects(dataOf("a.properties", one), { choices: ["properties", "env"] });
+  assert.deepEqual(await dataOf("a.properties", text, { format: "properties" }), {
+    url: "jdbc:xé #1",
+    "b c": "'d' ",
+  });
+});
+
+test("the rest of a multiline Java property does not become a key", async () => {
+  for (const rest of ["AAAA", "bWFkZS11cC1wYXNzd29yZA=="])
+    await assert.rejects(dataOf("a.properties", `key=a\n${rest}`, { format: "properties" }), /line 2 must/);
+});
+
+test("a YAML file can start with a brace", async () => {
+  assert.deepEqual(await dataOf("a.yaml", "{db: {pin: 0123}}"), { pin: "0123" });
+  assert.deepEqual(await dataOf("a.yaml", '{"db": {"tls": true}}'), { tls: true });
+});
+
+test("a line break of YAML 1.1 must be escaped", async () => {
+  await assert.rejects(dataOf("a.yaml", "p: 'a\u2028  b'"), /line 1 has U\+2028/);
+  assert.deepEqual(await dataOf("a.yaml", 'p: "a\\u2028b"'), { p: "a\u2028b" });
+});
+
+test("malformed parts of Kubernetes objects are rejected", async () => {
+  const secret = "apiVersion: v1\nkind: Secret\n";
+  for (const part of ["data", "stringData"])
+    await assert.rejects(dataOf("a.yaml", `${secret}${part}:\n- p: aGk=`), /must map keys to values/);
+  await assert.rejects(dataOf("a.yaml", "apiVersion: v1\nkind: List\nitems: [a]"), /list of objects/);
+  assert.deepEqual(await dataOf("a.yaml", `${secret}data:\nstringData: {p: x}`), { p: "x" });
+});
+
+test("an archive with the data.json of another application is rejected", async () => {
+  await assert.rejects(dataOf("a.zip", zip("data.json", '{"p":"x"}', ["a.txt"])), { fault: "unknown" });
+});
