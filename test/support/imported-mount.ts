@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { utf8 } from "#lib/base/bytes.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { definePath, writes } from "#sdk/logical/path.ts";
+import { parseServerVersion } from "#sdk/logical/server-version.ts";
 import type { ImportedMount, ImportViews, VaultMountData, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { aCore } from "./core-harness/a-core.ts";
 import { connectOnlyTo } from "./core-harness/connect-only-to.ts";
@@ -43,7 +44,7 @@ export async function imported(
   const stopped: string[] = [];
   const mount = {
     data: dataOf(records),
-    serverVersion,
+    serverRules: engine.vaultImport?.serverRules?.(parseServerVersion(serverVersion) ?? assert.fail()),
     async write(path: string, parameters: Record<string, unknown>) {
       const { status, errors } = await core.post(folder + path, parameters);
       assert.ok(status < 300, `${path}: ${errors.join()}`);

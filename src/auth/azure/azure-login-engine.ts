@@ -14,6 +14,7 @@ import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import { hasChange } from "#sdk/logical/server-version.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
 import { listOf } from "#sdk/vault-format/values.ts";
 import {
@@ -56,10 +57,9 @@ interface Identity {
 
 const NO_LEEWAY = { expiration: 0, notBefore: 0, clockSkew: 0 };
 
-const BEFORE_VAULT_1_20 = /^vault-1\.1?\d\b/;
-
-const vaultImport: VaultImport = {
-  dependsOnServerVersion: true,
+const vaultImport: VaultImport<{ readonly needsIds: boolean }> = {
+  // OpenBao's version does not identify that of its external plugin, so the stricter rule applies.
+  serverRules: (server) => ({ needsIds: hasChange(server, { vault: ["1.20.0"], openbao: "always" }) }),
   async fill(mount) {
     const config = mount.data.json("config");
     if (config)
@@ -71,7 +71,7 @@ const vaultImport: VaultImport = {
         client_secret: config.client_secret ?? "",
         ...identityOfVault(config),
       });
-    const needsIds = !BEFORE_VAULT_1_20.test(mount.serverVersion);
+    const { needsIds } = mount.serverRules;
     for await (const [name, record] of mount.data.records("role/")) {
       if (needsIds && !record.bound_service_principal_ids?.length && !record.bound_group_ids?.length) {
         mount.left(

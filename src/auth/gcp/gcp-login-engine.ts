@@ -13,6 +13,7 @@ import { secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
+import { hasChange } from "#sdk/logical/server-version.ts";
 import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import { type Admitted, admit, type Candidate } from "./admission.ts";
@@ -51,7 +52,9 @@ const loginPath = definePath<GcpLogin>()(fields, {
   operations: { update: writes(login, { summary: "Log in." }) },
 });
 
-const vaultImport: VaultImport = {
+const vaultImport: VaultImport<{ readonly hasKnownAliases: boolean }> = {
+  // Vault 1.4 has role IDs but another default alias, and versions before 1.9 do not record their number.
+  serverRules: (server) => ({ hasKnownAliases: hasChange(server, { vault: ["1.9.0"], openbao: "always" }) }),
   async fill(mount) {
     const haveIds = new Set<boolean>();
     for await (const [name, record] of caselessRecords(mount, "role/")) {
@@ -70,8 +73,7 @@ const vaultImport: VaultImport = {
     // Vault names aliases after role IDs by default, unlike Coffer and the versions that predate these IDs.
     const usualAlias = haveIds.has(true) || haveIds.size === 0 ? "role_id" : "";
     const config = mount.data.json("config") ?? {};
-    // Vault 1.4 has role IDs but the other default, and versions before 1.9 do not record their number.
-    if (mount.serverVersion === "vault-1.8" && haveIds.has(true) && !(config.iam_alias && config.gce_alias))
+    if (!mount.serverRules.hasKnownAliases && haveIds.has(true) && !(config.iam_alias && config.gce_alias))
       mount.stop(
         "config",
         "the default aliases depend on the old server's version: set iam_alias and gce_alias there",

@@ -48,18 +48,19 @@ function searchDifference(config: VaultRecord, serverVersion: string): string | 
   return undefined;
 }
 
-export const vaultImport: VaultImport = {
-  dependsOnServerVersion: true,
+export const vaultImport: VaultImport<string> = {
+  // The configuration stores the version itself.
+  serverRules: ({ name }) => name,
   missingSetting({ cachedStorage }, serverVersion) {
     const config = readConfig(cachedStorage);
     return config && !config.loginCompatibility ? `login_compatibility=${serverVersion}` : undefined;
   },
   async fill(mount) {
     const config = mount.data.json("config");
-    const login = config && loginParameters(config, mount.serverVersion);
+    const login = config && loginParameters(config, mount.serverRules);
     if (config)
       await mount.write("config", { ...login, ...rotationOfVault(config), ...tokenParameters(config) });
-    const difference = config && searchDifference(config, mount.serverVersion);
+    const difference = config && searchDifference(config, mount.serverRules);
     if (difference) mount.stop("config", difference);
     /** Such a record remains from before case_sensitive_names was turned off. */
     const isUnused = (kind: string, name: string): boolean => {

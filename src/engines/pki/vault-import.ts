@@ -37,10 +37,11 @@ import { keepRevocations } from "./kept-revocations.ts";
 import { keyById, readPrivateKey, storeKey } from "./keys/stored-keys.ts";
 import { rotateLists } from "./revocation/crl-config.ts";
 import { absentCaIdOf, caIdOf, findRevocation, noteRemoval, writeRevocation } from "./revocation/revoked.ts";
-import { importedRole } from "./roles/imported-role.ts";
+import { importedRole, type RoleRules, roleRulesOf } from "./roles/imported-role.ts";
 import { storedRoles } from "./roles/role.ts";
 
-export const vaultImport: VaultImport = {
+export const vaultImport: VaultImport<RoleRules> = {
+  serverRules: roleRulesOf,
   // Adding an issuer rewrites the chains of the others.
   sharedRecords: /^(?:catalogue$|crl-|issuer\/)/,
   derivedRecords: /^crl-(?:latest\/|tidied\/|rotated$)/,

@@ -1,6 +1,7 @@
 // How an engine or auth method imports its data from Vault.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { Credentials } from "./effects/credentials.ts";
+import type { ServerVersion } from "./server-version.ts";
 import type { MountViews } from "./storage-view.ts";
 
 /** The JSON of a stored record. */
@@ -39,11 +40,11 @@ export interface ImportViews extends MountViews {
 }
 
 /** The import target, already mounted with its original IDs. */
-export interface ImportedMount {
+export interface ImportedMount<Rules = unknown> {
   readonly data: VaultMountData;
   readonly options: Readonly<Record<string, string>>;
-  /** The old server, such as `vault-2.0.1` or `openbao-2.6.2`. */
-  readonly serverVersion: string;
+  /** The result of the importer's `serverRules`. */
+  readonly serverRules: Rules;
   /** Vault's second mount ID, under which some engines store their data. */
   readonly backendUuid: string;
   /** Writes to a path of the mount with full permissions. A failure is reported, not thrown. */
@@ -99,19 +100,23 @@ export interface VaultLease {
 }
 
 /** List the records that it knows in `vault-import/content/known-mount-data.ts`. */
-export interface VaultImport {
+export interface VaultImport<Rules = unknown> {
   /**
    * `fill` uses `changes` for large prefixes and applies deletions. Otherwise a mount with any change since
    * the last import is emptied and refilled.
    */
   readonly takesChanges?: true;
-  /** `fill` reads `serverVersion`, so an upgrade of the old server counts as a change to the mount. */
-  readonly dependsOnServerVersion?: true;
+  /**
+   * Plain data that says how the old server's version affects the conversion. Importers have no other access
+   * to the version, so that `-since` can convert the mount again exactly when an upgrade changes the result.
+   * Not supported with `takesChanges`.
+   */
+  serverRules?(server: ServerVersion): Rules;
   /**
    * Names a setting that `fill` writes but the mount lacks, as after an import by an earlier release. A
    * repeated import then converts the mount again, or stops if it must keep the mount.
    */
-  missingSetting?(views: MountViews, serverVersion: string): string | undefined;
+  missingSetting?(views: MountViews, serverRules: Rules): string | undefined;
   /** With `takesChanges`: a full import keeps the imported records too, because new ones depend on them. */
   readonly editsInPlace?: true;
   /**
@@ -127,7 +132,7 @@ export interface VaultImport {
    */
   keepRevocations?(change: ImportedMount["change"]): Promise<() => Promise<void>>;
   /** Fills the mount. What cannot be imported is reported. An error stops the whole import. */
-  fill(mount: ImportedMount): Promise<void>;
+  fill(mount: ImportedMount<Rules>): Promise<void>;
   /** @param type Vault's name for the kind of secret; `undefined`: Coffer cannot revoke it */
   lease?(type: string, internal: VaultRecord, lease: VaultLease): ImportedLease | undefined;
   /** The data for renewing the token; `undefined`: it works until it expires but cannot be renewed. */

@@ -1,4 +1,5 @@
 // Lets an engine fill a mount with the data that the old server has stored for it.
+import { isDeepStrictEqual } from "node:util";
 import { credentialPrefix, writeCredential } from "#core/effects/credential-entry.ts";
 import { ignoredParameters } from "#core/model/read-fields.ts";
 import { canonicalPath } from "#lib/http/request-target.ts";
@@ -48,7 +49,7 @@ async function sourceFor(
     return vault;
   }
   if (!vault.before) return undefined;
-  if (!(await vault.hasChanged(old.prefix)) && !(await isOutdated(part, entry, importer))) return undefined;
+  if (!(await isOutdated(part, { old, entry }, importer))) return undefined;
   for await (const { isGone } of vault.changes(old.prefix))
     if (isGone) part.report.removed(`storage entries in ${core.namespacePath}${entry.path}`);
   await local.find(importer, vault.before, server.formerVersion);
@@ -59,8 +60,15 @@ async function sourceFor(
 
 type Entry = CopiedMount["entry"];
 
-async function isOutdated(part: MountPart, entry: Entry, importer: VaultImport): Promise<boolean> {
-  if (importer.dependsOnServerVersion && part.server.version !== part.server.formerVersion) return true;
+/** Whether converting the mount again may give another result than the last import. */
+async function isOutdated(
+  part: MountPart,
+  { old, entry }: CopiedMount,
+  importer: VaultImport,
+): Promise<boolean> {
+  const { version, formerVersion } = part.server;
+  if (!isDeepStrictEqual(importer.serverRules?.(version), importer.serverRules?.(formerVersion))) return true;
+  if (await part.vault.hasChanged(old.prefix)) return true;
   return (await missingSetting(part, entry, importer)) !== undefined;
 }
 
@@ -78,7 +86,8 @@ async function missingSetting(
   importer: VaultImport,
 ): Promise<string | undefined> {
   if (!importer.missingSetting) return undefined;
-  return await changeStorage(core, entry, (views) => importer.missingSetting?.(views, server.version));
+  const rules = importer.serverRules?.(server.version);
+  return await changeStorage(core, entry, (views) => importer.missingSetting?.(views, rules));
 }
 
 /** Deletes stored passwords of the mount, with their scheduled rotations. */
@@ -105,7 +114,7 @@ export async function fillMount(part: MountPart, copied: CopiedMount, former: Fo
   const importer = core.parts.mounts.engineOfMount(entry)?.vaultImport;
   const isRepeated = vault.before && !copied.presentData && former.isSame(old);
   const revokeAgain =
-    isRepeated && importer?.keepRevocations && (await vault.hasChanged(old.prefix))
+    isRepeated && importer?.keepRevocations && (await isOutdated(part, copied, importer))
       ? await importer.keepRevocations((work) => changeStorage(core, entry, work))
       : undefined;
   const source = importer && (await sourceFor(part, copied, importer, { isSame: former.isSame(old), local }));
@@ -151,8 +160,8 @@ function importedMount(
   let hasFailed = false;
   /** Whether the last import had the record that is being converted. */
   let wasImported = false;
-  const derived = core.parts.mounts.engineOfMount(entry)?.vaultImport?.derivedRecords;
-  const isDerived = (key: string): boolean => derived?.test(nameInMount(key)) === true;
+  const importer = core.parts.mounts.engineOfMount(entry)?.vaultImport;
+  const isDerived = (key: string): boolean => importer?.derivedRecords?.test(nameInMount(key)) === true;
   const visit = (name?: string): void => {
     wasImported = name !== undefined && source.before?.has(old.prefix + name) === true;
     if (name !== undefined) hasFailed = false;
@@ -166,7 +175,7 @@ function importedMount(
       visit,
     }),
     options: entry.options ?? {},
-    serverVersion: server.version,
+    serverRules: importer?.serverRules?.(server.version),
     backendUuid: old.backendUuid,
     write: async (path, parameters) => {
       local.checkWrite(path);

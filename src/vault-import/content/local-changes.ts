@@ -3,6 +3,7 @@
 // changed here. The changed records are discarded, so that the import treats them like the unchanged ones.
 import type { DryRun, LocalState } from "#backup/staging/dry-run.ts";
 import { EMPTY_BYTES, sameBytes } from "#lib/base/bytes.ts";
+import type { ServerVersion } from "#sdk/logical/server-version.ts";
 import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
@@ -36,12 +37,12 @@ export class LocalChanges {
   }
 
   /** To be called while the mount's present data is still visible. */
-  async find(importer: VaultImport, before: StoredVault, serverVersion: string): Promise<void> {
+  async find(importer: VaultImport, before: StoredVault, server: ServerVersion): Promise<void> {
     const { core, report } = this.#part;
     const { entry } = this.#copied;
     this.#shared = importer.sharedRecords;
     const failure = await failureOf(() =>
-      core.dryRun((run) => importer.fill(this.#dryMount(run, before, serverVersion))),
+      core.dryRun((run) => importer.fill(this.#dryMount(run, before, importer.serverRules?.(server)))),
     );
     if (failure !== undefined)
       report.obstacle(
@@ -77,7 +78,7 @@ export class LocalChanges {
       );
   }
 
-  #dryMount(run: DryRun, before: StoredVault, serverVersion: string): ImportedMount {
+  #dryMount(run: DryRun, before: StoredVault, serverRules: unknown): ImportedMount {
     const { core } = this.#part;
     const { old, entry } = this.#copied;
     const open: string[] = [];
@@ -86,7 +87,7 @@ export class LocalChanges {
     return {
       data: mountData(before, old.prefix, visitor),
       options: entry.options ?? {},
-      serverVersion,
+      serverRules,
       backendUuid: old.backendUuid,
       write: async (path, parameters) => {
         // A rejected write creates nothing, as in the last import.

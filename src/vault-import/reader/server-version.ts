@@ -1,16 +1,14 @@
 // Determines the product and version of the old server from the version history that it stores.
+import { parseServerVersion, type ServerVersion, UNRECORDED_VERSION } from "#sdk/logical/server-version.ts";
 import { timeMsOf } from "#sdk/vault-format/values.ts";
 import type { StoredJson, StoredVault } from "./stored-vault.ts";
 
 const HISTORY = "core/versions/";
-/** Vault has recorded its versions since 1.9. */
-const WITHOUT_HISTORY = "vault-1.8";
 
 export interface OldServer {
-  /** Such as `vault-2.0.1` or `openbao-2.6.2`. */
-  readonly version: string;
+  readonly version: ServerVersion;
   /** At the last import; without one, the same. */
-  readonly formerVersion: string;
+  readonly formerVersion: ServerVersion;
 }
 
 /** @param vault the root namespace */
@@ -19,12 +17,12 @@ export async function oldServerOf(vault: StoredVault): Promise<OldServer> {
   return { version, formerVersion: vault.before ? await versionOf(vault.before) : version };
 }
 
-async function versionOf(vault: StoredVault): Promise<string> {
+async function versionOf(vault: StoredVault): Promise<ServerVersion> {
   const history = await Array.fromAsync(vault.names(HISTORY), (name) => vault.json(HISTORY + name));
   const last = history.sort((a, b) => timeMsOf(a.TimestampInstalled) - timeMsOf(b.TimestampInstalled)).at(-1);
   const numbers = /\d+\.\d+\.\d+/.exec(last?.Version)?.[0];
-  if (!numbers) return WITHOUT_HISTORY;
-  return `${isVault(vault, numbers, last.BuildDate) ? "vault" : "openbao"}-${numbers}`;
+  const name = numbers && `${isVault(vault, numbers, last.BuildDate) ? "vault" : "openbao"}-${numbers}`;
+  return parseServerVersion(name ?? "") ?? UNRECORDED_VERSION;
 }
 
 /** Both products have versions from 2.0 on, and neither stores its name. */

@@ -95,3 +95,34 @@ test("repeated imports", { skip: archivesMissing }, async (t) => {
     assert.match(await obstacles(), /the policy control-group cannot be imported/);
   });
 });
+
+test("-since after an upgrade of the old server", { skip: archivesMissing }, async (t) => {
+  const vault = await OldVault.open();
+  let year = 2100;
+  const upgradeTo = (Version: string): void => {
+    const time = `${year++}-01-01T00:00:00Z`;
+    vault.put(`core/versions/${Version}`, { Version, TimestampInstalled: time, BuildDate: time });
+  };
+  upgradeTo("1.19.0");
+  vault.put(`${folderOf("pki/")}role/web`, { key_usage_list: ["KeyUsageDigitalSignature"] });
+  await using server = await UnsealedServer.start({ tls: false });
+  const { root } = server;
+  await bringEntries(server, vault.entries);
+  const role = async () => (await root.get("/v1/pki/roles/web")).data;
+  (await root.put("/v1/pki/issuer/default/revoke", {})).expect(200);
+  (await root.put("/v1/pki/roles/web", { key_usage: "KeyAgreement" })).expect(200);
+
+  await t.test("keeps local changes if the mount converts the same", async () => {
+    upgradeTo("1.20.4");
+    await bringEntries(server, vault.entries, { since: true });
+    assert.deepEqual((await role()).key_usage, ["KeyAgreement"]);
+  });
+
+  await t.test("converts the mount again otherwise, and keeps its revocations", async () => {
+    upgradeTo("2.0.2");
+    const { overwritten } = await bringEntries(server, vault.entries, { since: true });
+    assert.match(String(overwritten), /pki\/roles\/web/);
+    assert.deepEqual((await role()).key_usage, ["KeyUsageDigitalSignature"]);
+    assert.equal((await root.get("/v1/pki/issuer/default")).data.revoked, true);
+  });
+});

@@ -1,8 +1,23 @@
 // Converts a role of Vault or OpenBao to the parameters of a role that allows no more.
 import { decodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
+import { hasChange, type ServerVersion } from "#sdk/logical/server-version.ts";
 import type { ImportedMount, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { secondsOf } from "#sdk/vault-format/values.ts";
+
+export interface RoleRules {
+  /** The server applies usages with the `KeyUsage` prefix, and Microsoft's code signing usages. */
+  readonly hasNewerUsages: boolean;
+  /** A role with `key_type=any` signs CSRs but generates no keys. */
+  readonly anyKeyNeedsCsr: boolean;
+}
+
+export function roleRulesOf(server: ServerVersion): RoleRules {
+  return {
+    hasNewerUsages: hasChange(server, { vault: ["2.0.0"], openbao: "never" }),
+    anyKeyNeedsCsr: hasChange(server, { vault: "always", openbao: "never" }),
+  };
+}
 
 /** List items that have an effect only in Coffer. */
 const IGNORED_ITEMS: Readonly<Record<string, RegExp>> = {
@@ -12,16 +27,16 @@ const IGNORED_ITEMS: Readonly<Record<string, RegExp>> = {
   allowed_domains: /\P{ASCII}/u,
 };
 
-/** Vault 1.19 also ignores the `KeyUsage` prefix and Microsoft's code signing usages; Vault 2.0 does not. */
-const IGNORED_BY_VAULT_1: typeof IGNORED_ITEMS = {
+const IGNORED_WITHOUT_NEWER_USAGES: typeof IGNORED_ITEMS = {
   ...IGNORED_ITEMS,
   key_usage: /^\s*(?:keyusage|(?:nonrepudiation|keycertsign)\s*$)/i,
   ext_key_usage: /^\s*(?:extkeyusage|microsoft(?:kernel|commercial)codesigning)/i,
 };
 
-export function importedRole(mount: ImportedMount, name: string, record: VaultRecord): JsonObject {
+export function importedRole(mount: ImportedMount<RoleRules>, name: string, record: VaultRecord): JsonObject {
   const parameters: Record<string, JsonValue | undefined> = { ...roleParameters(record) };
-  const patterns = mount.serverVersion.startsWith("vault-1.") ? IGNORED_BY_VAULT_1 : IGNORED_ITEMS;
+  const { hasNewerUsages, anyKeyNeedsCsr } = mount.serverRules;
+  const patterns = hasNewerUsages ? IGNORED_ITEMS : IGNORED_WITHOUT_NEWER_USAGES;
   for (const [field, ignored] of Object.entries(patterns)) {
     const value = parameters[field];
     const items: readonly unknown[] = Array.isArray(value) ? value : String(value ?? "").split(",");
@@ -33,8 +48,7 @@ export function importedRole(mount: ImportedMount, name: string, record: VaultRe
   }
   // A server without this field does not let requests backdate certificates.
   if (record.not_before === undefined) parameters.not_before_bound ??= "duration";
-  // Vault generates no keys for such a role, unlike OpenBao.
-  if (record.key_type === "any" && mount.serverVersion.startsWith("vault-")) parameters.require_csr = true;
+  if (record.key_type === "any" && anyKeyNeedsCsr) parameters.require_csr = true;
   return parameters;
 }
 

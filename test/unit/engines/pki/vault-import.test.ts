@@ -226,13 +226,14 @@ test("a Vault role for any key type only signs", async () => {
   }
 });
 
-test("usages that only Vault 2 knows are dropped from a role of Vault 1", async () => {
+test("usages that only Vault 2 knows are dropped from a role of Vault 1 or OpenBao", async () => {
   const role = {
     key_usage_list: ["KeyUsageCertSign", "DigitalSignature"],
     extended_key_usage_list: ["MicrosoftKernelCodeSigning"],
   };
   for (const [serverVersion, expected] of [
     ["vault-1.19.0", [["DigitalSignature"], []]],
+    ["openbao-2.6.2", [["DigitalSignature"], []]],
     ["vault-2.0.1", Object.values(role)],
   ] as const) {
     const { core } = await imported(pkiEngine, { "role/web": role }, { serverVersion });

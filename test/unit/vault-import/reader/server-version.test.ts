@@ -18,13 +18,11 @@ for (const [version, entries] of [
   ["openbao-2.6.2", ran("2.6.2", 2026)],
 ] satisfies [string, Record<string, object>][])
   test(`the data of ${version} is recognized`, async () => {
-    assert.equal((await oldServerOf(aVault(entries))).version, version);
+    assert.equal((await oldServerOf(aVault(entries))).version.name, version);
   });
 
 test("a repeated import knows the version of the last one", async () => {
   const before = ran("1.15.0", 2023);
-  assert.deepEqual(await oldServerOf(aVault({ ...before, ...ran("1.16.0", 2024) }, before)), {
-    version: "vault-1.16.0",
-    formerVersion: "vault-1.15.0",
-  });
+  const { version, formerVersion } = await oldServerOf(aVault({ ...before, ...ran("1.16.0", 2024) }, before));
+  assert.deepEqual([version.name, formerVersion.name], ["vault-1.16.0", "vault-1.15.0"]);
 });
