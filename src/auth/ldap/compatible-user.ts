@@ -1,7 +1,7 @@
 // Identifies a user as the server in `login_compatibility` does: same entry, same alias, same groups.
 import { goLowercase } from "#lib/base/go-lowercase.ts";
-import { attributesOfDn, escapeNameValue, fillFilter } from "#sdk/framework/directory/names.ts";
-import type { SearchedDirectory } from "#sdk/framework/directory/server.ts";
+import { attributesOfDn, escapeNameValue } from "#sdk/framework/directory/names.ts";
+import { findPrincipal, type SearchedDirectory } from "#sdk/framework/directory/server.ts";
 import type { DirectorySettings } from "#sdk/framework/directory/settings.ts";
 import { type Directory, EgressError } from "#sdk/logical/egress.ts";
 import { groupsOf, WHOLE_ENTRY } from "./directory-groups.ts";
@@ -26,7 +26,7 @@ export async function authenticateCompatibly(
   const shown = inDn ?? (rules.takesNameFromDn ? normalized(config, login) : login);
   const alias = config.username_as_alias ? shown : aliasOf(config, rules, login, { ...bound, values });
   if (!alias) throw new EgressError("refused", `${dn} has no usable ${config.userattr} for its entity alias`);
-  const nameOf = (text: string): string => groupNameOf(config, text);
+  const nameOf = (text: string): string => compatibleGroupName(config, text);
   const groups = await groupsOf(directory, config, {
     dn,
     username: login,
@@ -44,15 +44,14 @@ export async function authenticateCompatibly(
 
 async function dnOfPrincipal(
   directory: Directory,
-  { userdn, upndomain, enable_samaccountname_login, max_page_size: pageSize }: DirectorySettings,
+  config: DirectorySettings,
   login: string,
 ): Promise<string> {
-  const byPrincipal = "(userPrincipalName={{.Principal}})";
-  const template = enable_samaccountname_login ? `(|${byPrincipal}(sAMAccountName={{.Name}}))` : byPrincipal;
-  const filter = fillFilter(template, { Principal: `${login}@${upndomain}`, Name: login });
-  const entries = await directory.search(userdn, { filter, attributes: ["1.1"], pageSize });
-  if (entries.length === 1 && entries[0]) return entries[0].dn;
-  throw new EgressError("refused", `${entries.length} entries below userdn match ${filter}; expected one`);
+  const principal = `${login}@${config.upndomain}`;
+  const accountName = config.enable_samaccountname_login ? login : undefined;
+  const found = await findPrincipal(directory, config, principal, accountName);
+  if (found.length === 1 && found[0] !== undefined) return found[0];
+  throw new EgressError("refused", `${found.length} entries below userdn match ${principal}; expected one`);
 }
 
 async function userattrOf(
@@ -93,7 +92,8 @@ function escapedInBindName(text: string): string {
   return text === "#" ? "\\#" : Buffer.from(text).toString("hex").replace(/../g, "\\$&");
 }
 
-function groupNameOf({ use_pre111_group_cn_behavior }: DirectorySettings, text: string): string {
+/** Unlike `groupNameOf`, this keeps escaped spaces, splits at `;` and leaves an invalid DN as it is. */
+function compatibleGroupName({ use_pre111_group_cn_behavior }: DirectorySettings, text: string): string {
   const isCommonName = (type: string): boolean =>
     (use_pre111_group_cn_behavior ? type : type.toUpperCase()) === "CN";
   return attributesOfDn(text).find(({ type }) => isCommonName(type))?.value ?? text;

@@ -1,6 +1,6 @@
 // Verifies a password against the directory, and identifies the user.
 import { comparable, escapeNameValue, fillFilter, groupNameOf } from "#sdk/framework/directory/names.ts";
-import { bindAccount, nameOfPrincipal, type SearchedDirectory } from "#sdk/framework/directory/server.ts";
+import { bindAccount, findPrincipal, type SearchedDirectory } from "#sdk/framework/directory/server.ts";
 import type { Directory, DirectoryEntry } from "#sdk/logical/egress.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { groupsOf } from "./directory-groups.ts";
@@ -30,7 +30,7 @@ export async function authenticate(
   const bound = await bindUser(directory, config, username, password);
   if (!bound) return undefined;
   const { bindName, entry, values } = bound;
-  const dn = entry || upndomain === "" ? bindName : await nameOfPrincipal(directory, config, bindName);
+  const [dn = ""] = entry || upndomain === "" ? [bindName] : await findPrincipal(directory, config, bindName);
   // The whole domain can bind, and groups cannot be found without the entry.
   if (dn === "" && userdn !== "") return undefined;
   const name = config.username_as_alias ? username : (values[0] ?? bindName);

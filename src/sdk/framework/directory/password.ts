@@ -1,7 +1,7 @@
 // Changes LDAP passwords according to the directory's schema.
 import { utf8 } from "#lib/base/bytes.ts";
 import { type Directory, type Egress, EgressError } from "#sdk/logical/egress.ts";
-import { nameOfPrincipal, withSomeServer } from "./server.ts";
+import { findPrincipal, withSomeServer } from "./server.ts";
 import { DIRECTORY_DEFAULTS, type DirectorySettings } from "./settings.ts";
 
 interface PasswordChange {
@@ -75,7 +75,7 @@ async function firstAccepted(
 async function nameOfAccount(directory: Directory, config: DirectorySettings): Promise<string> {
   const { binddn, userdn } = config;
   if (binddn.includes("=")) return binddn;
-  const found = await nameOfPrincipal(directory, config, binddn);
+  const [found = ""] = await findPrincipal(directory, config, binddn);
   if (found !== "") return found;
   throw new EgressError(
     "refused",

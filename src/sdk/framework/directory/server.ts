@@ -71,12 +71,16 @@ function isRejection(error: unknown): error is EgressError {
   return error instanceof EgressError && error.failure === "refused";
 }
 
-export async function nameOfPrincipal(
+/** The DNs below `userdn` with this userPrincipalName or, if one is given, this sAMAccountName. */
+export async function findPrincipal(
   directory: Directory,
   { userdn, max_page_size: pageSize }: DirectorySettings,
   principal: string,
-): Promise<string> {
-  const filter = fillFilter("(userPrincipalName={{.Principal}})", { Principal: principal });
-  const [entry] = await directory.search(userdn, { filter, attributes: ["1.1"], pageSize });
-  return entry?.dn ?? "";
+  accountName?: string,
+): Promise<string[]> {
+  const byPrincipal = "(userPrincipalName={{.Principal}})";
+  const template = accountName === undefined ? byPrincipal : `(|${byPrincipal}(sAMAccountName={{.Name}}))`;
+  const filter = fillFilter(template, { Principal: principal, Name: accountName ?? "" });
+  const entries = await directory.search(userdn, { filter, attributes: ["1.1"], pageSize });
+  return entries.map(({ dn }) => dn);
 }
