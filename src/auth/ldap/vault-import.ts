@@ -36,11 +36,18 @@ function searchDifference(config: VaultRecord, serverVersion: string): string | 
   const filter = ["userfilter", "groupfilter"].find((name) => UNSUPPORTED_SYNTAX.test(config[name] ?? ""));
   if (filter)
     return `${filter} has an attribute option, a numeric OID as an attribute name or **; rewrite it`;
-  if (loginRulesOf(serverVersion).alias !== "login name") return undefined;
+  const isSearched = config.discoverdn || (config.binddn && config.bindpass);
+  const used = { userfilter: isSearched, groupfilter: config.groupdn && !config.use_token_groups };
+  for (const [name, isUsed] of Object.entries(used))
+    if (isUsed && /^[^(]/.test(config[name] ?? ""))
+      return `${name} does not start with a parenthesis, so the old server denies every login; rewrite it`;
+  return loginRulesOf(serverVersion).alias === "login name" ? earlyDifference(config, isSearched) : undefined;
+}
+
+/** Vault before 1.9 does not record its version, but the fields of the record show a lower limit. */
+function earlyDifference(config: VaultRecord, isSearched: boolean): string | undefined {
   const unknown = (setting: string, since: string): string =>
     `versions of Vault before ${since} apply ${setting} differently; upgrade the old server to 1.9 or later`;
-  // These servers do not record their version, but the fields of the record show a lower limit.
-  const isSearched = config.discoverdn || (config.binddn && config.bindpass);
   if (config.upndomain && isSearched && !("anonymous_group_search" in config))
     return unknown("upndomain", "1.4");
   if (config.groupdn && config.groupattr !== "cn" && !("use_pre111_group_cn_behavior" in config))
