@@ -10,6 +10,7 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import { isCoreMount } from "../state/mount-entry.ts";
 import type { Acl, AclQuestion, ListRule } from "./acl.ts";
+import { equivalentPath, withoutOwnSegment } from "./equivalent-paths.ts";
 import { allListRules, hasFiltersOf } from "./list-rule.ts";
 import type { Principal } from "./principal.ts";
 import type { Route } from "./route.ts";
@@ -102,7 +103,7 @@ function deniedPath(check: AccessCheck, principal = actingPrincipal(check)): str
   )
     return path;
   if (!route?.match || operation === "help") return undefined;
-  const original = equivalentPath(check);
+  const original = equivalentPath(route, path, operation);
   if (
     original !== undefined &&
     principal.acl.denies?.(original, path) &&
@@ -112,22 +113,6 @@ function deniedPath(check: AccessCheck, principal = actingPrincipal(check)): str
   return otherSpellings(route, path, operation)?.find(
     (other) => !principal.acl.allows({ ...question, path: other }),
   );
-}
-
-function equivalentPath({ request, route, operation }: AccessCheck): string | undefined {
-  const map = route?.match?.path.alsoDeniedBy;
-  if (!route || !map || operation === "read") return undefined;
-  const mount = route.mount.entry.path;
-  const path = request.path.slice(mount.length);
-  return mount + map(isListOperation(operation) ? path : withoutLastSlashes(path));
-}
-
-/** Only a wildcard allows the result. A rule that names Coffer's path was written for it, and prevails. */
-function withoutOwnSegment(path: string, original: string): string {
-  const [segments, others] = [path.split("/"), original.split("/")];
-  const at = segments.findIndex((segment, index) => segment !== others[index]);
-  // Only the last character changes, so that a prefix such as `issue*` counts as a wildcard too.
-  return segments.with(at, `${segments.at(at)?.slice(0, -1)}\0`).join("/");
 }
 
 function questionOf(check: AccessCheck, access = accessOf(check.route, check.request)): AclQuestion {

@@ -175,7 +175,7 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
       outdatedMembers: () => membership.withoutNamespaces(),
       seedPolicies: writeDefaultPolicy,
     }),
-    ...policyPaths(policies, { tokens: rightsOf(tokens), outdatedMembers }),
+    ...policyPaths(policies, { tokens: rightsOf(tokens), outdatedMembers, routeOf: routeOf(options, parts) }),
     ...passwordPolicyPaths(),
     ...managedKeyPaths(parts.managedKeys, mounts),
     ...leasePaths([parts.effectServices.leases, tokens.leases]),
@@ -201,6 +201,13 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
     ...holderPaths(policies, new AccessLookup(parts)),
     activityPath(activitySources(options, parts)),
   ];
+}
+
+function routeOf({ thread }: AssembleOptions, { router }: SystemPathServices) {
+  return (request: Request, path: string) => {
+    const place = placeBelow(thread.cache, request, path);
+    return router.find(place.namespace, place.path);
+  };
 }
 
 function openApiPathsOf({ mounts, router }: SystemPathServices): AnyPath<unknown>[] {

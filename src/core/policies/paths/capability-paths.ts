@@ -13,9 +13,11 @@ import type { Request } from "#sdk/logical/request.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { Acl } from "../../model/acl.ts";
 import { aclIn } from "../../model/acl-of-other-namespace.ts";
+import { effectiveCapabilities } from "../../model/equivalent-paths.ts";
 import { LimitedAcl } from "../../model/limited-acl.ts";
 import { requireReachable } from "../../model/other-namespaces.ts";
 import type { EntitySubject, PolicySubject } from "../../model/policy-subject.ts";
+import type { Route } from "../../model/route.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../../model/system-path.ts";
 import type { Transaction } from "../../state/transaction.ts";
 import type { Policies } from "../policies.ts";
@@ -48,8 +50,15 @@ interface RequestedPaths {
   explain?: boolean | undefined;
 }
 
-export function capabilityPaths(policies: Policies, tokens: TokenLookup): AnyPath<unknown>[] {
-  const ofHolder: ResponseFor = (...asked) => responseFor(policies, ...asked);
+/** @param path relative to the request's namespace; it may start with a namespace below that one */
+export type RouteOf = (request: Request, path: string) => Route | undefined;
+
+export function capabilityPaths(
+  policies: Policies,
+  tokens: TokenLookup,
+  routeOf?: RouteOf,
+): AnyPath<unknown>[] {
+  const ofHolder: ResponseFor = (...asked) => responseFor({ policies, routeOf }, ...asked);
   return [
     systemPath(tokenFields, {
       dataAtTop: true,
@@ -58,7 +67,7 @@ export function capabilityPaths(policies: Policies, tokens: TokenLookup): AnyPat
       summary: "Capabilities of the calling token on paths.",
       operations: {
         update: systemReads<typeof tokenFields>(({ acl, fields, request, transaction }) => {
-          if (!fields.explain || !request.token) return acl && respond(acl, { fields, request });
+          if (!fields.explain || !request.token) return acl && respond(acl, { fields, request }, routeOf);
           const holder = tokens.byId(request.token, transaction);
           return andThen(holder, (found) => ofHolder(found, { fields, request }, "invalid token"));
         }),
@@ -144,14 +153,14 @@ type ResponseFor = (
 
 /** The subject's capabilities, relative to the request's namespace. */
 async function responseFor(
-  policies: Policies,
+  { policies, routeOf }: { readonly policies: Policies; readonly routeOf: RouteOf | undefined },
   ...[holder, { fields, request }, missing]: Parameters<ResponseFor>
 ): Promise<Response> {
   if (!holder) throwInvalid(oneError(missing));
   const { namespacePath: own = "" } = holder;
   const { namespacePath: requested = "" } = request;
   const acl = await loadAcl(policies, holder);
-  const response = await respond(aclIn(acl, own, requested), { fields, request });
+  const response = await respond(aclIn(acl, own, requested), { fields, request }, routeOf);
   if (!fields.explain) return response;
   return withReasons(response, { fields, request }, (path) => {
     const full = requested + path;
@@ -193,9 +202,11 @@ async function byPath(
  * One member for each path, its capabilities sorted as in Vault. A request for one path also gets them as
  * `capabilities`.
  */
-async function respond(acl: Acl, asked: CapabilityQuery): Promise<Response> {
+async function respond(acl: Acl, asked: CapabilityQuery, routeOf: RouteOf | undefined): Promise<Response> {
   const paths = requirePaths(asked.fields);
-  const data = await byPath(asked, (path) => acl.capabilities(path).sort());
+  const data = await byPath(asked, (path) =>
+    effectiveCapabilities(acl, routeOf?.(asked.request, path), path).sort(),
+  );
   const [only] = paths;
   if (paths.length === 1 && only !== undefined) data.capabilities = data[only] ?? [];
   return { data: data as JsonObject };

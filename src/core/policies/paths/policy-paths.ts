@@ -27,7 +27,7 @@ import { SYSTEM_MOUNT } from "../../state/mount-entry.ts";
 import type { Policies } from "../policies.ts";
 import type { PolicyRecord } from "../policy-record.ts";
 import { deletePolicy, readForChange, storedNames, writePolicy } from "../policy-store.ts";
-import { capabilityPaths, type TokenLookup } from "./capability-paths.ts";
+import { capabilityPaths, type RouteOf, type TokenLookup } from "./capability-paths.ts";
 import {
   type PolicyChange,
   patchPolicy,
@@ -128,11 +128,11 @@ function withKeys(keys: readonly string[]): { data: { keys: readonly string[] } 
 
 export function policyPaths(
   policies: Policies,
-  needs: { tokens: TokenLookup; outdatedMembers?: OutdatedMembers },
+  needs: { tokens: TokenLookup; outdatedMembers?: OutdatedMembers; routeOf?: RouteOf },
 ): AnyPath<unknown>[] {
   return [
     ...aclPolicyPaths(policies, needs.outdatedMembers),
-    ...capabilityPaths(policies, needs.tokens),
+    ...capabilityPaths(policies, needs.tokens, needs.routeOf),
     resultantAclPath(),
   ];
 }
