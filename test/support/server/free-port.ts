@@ -2,8 +2,8 @@ import { randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 
-/** Below the range that the kernel gives to outgoing connections: nobody takes a neighbour by chance. */
-const FIRST_PORT = 10_000;
+/** Below the kernel's ephemeral ports, and above 10080, the highest port that browsers and `fetch` block. */
+const FIRST_PORT = 10_100;
 const LAST_PORT = 31_000;
 /** The cluster's, that for forwarded requests, and two for a proxy in front of them. */
 const NEIGHBOURS = 4;
