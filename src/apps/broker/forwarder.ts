@@ -122,6 +122,11 @@ export class Forwarder {
       );
       leaveUnread(incoming, outgoing);
       await passBack(ranged, outgoing, cleaner, leaving.signal);
+      if (ranged.response.uploaded && !incoming.readableEnded) {
+        // A stalled upload would keep its connection to the host.
+        leaving.abort();
+        incoming.unpipe().resume();
+      }
     } catch (error) {
       if (outgoing.headersSent || outgoing.destroyed) {
         // Only the log can state the reason after the headers were sent.

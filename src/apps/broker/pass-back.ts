@@ -14,6 +14,7 @@ import {
   isAwsEventStream,
 } from "./credentials/message-cleaner.ts";
 import type { ResponseCleaner } from "./credentials/response-cleaner.ts";
+import { uploadWait, withDelayedEnd } from "./early-response.ts";
 import { splitMetadata } from "./origin/grpc-transport.ts";
 
 type Headers = Readonly<Record<string, string | readonly string[]>>;
@@ -42,6 +43,10 @@ export async function passBack(
 ): Promise<void> {
   const { response, cut } = ranged;
   const { status } = response;
+  if (status > 599 && outgoing.req.httpVersionMajor === 2) {
+    response.body.destroy();
+    throw new BrokerRejection(502, `the host responded with the nonstandard status ${status}: use HTTP/1.1`);
+  }
   const headers = cleanHeaders(response.headers, cleaner);
   // First, since the search for credentials may read a short body to its end.
   response.body.once("end", () =>
@@ -51,6 +56,10 @@ export async function passBack(
   const { "content-encoding": _, ...decoded } = headers;
   const length = response.headers["content-length"];
   const whole = { ...headers, ...(length !== undefined && { "content-length": length }) };
+  const wait = uploadWait(response, outgoing.req);
+  const declared = isDecoded ? Infinity : Number(length ?? Infinity);
+  const isEmpty = status === 204 || declared === 0;
+  if (wait && isEmpty) await wait();
   outgoing.writeHead(status, (isDecoded ? decoded : whole) as OutgoingHttpHeaders);
   // A gRPC error before the first message has its status in the headers (Trailers-Only). Node ends the stream
   // with a separate frame, after which clients read the status and metadata only in trailers.
@@ -60,6 +69,7 @@ export async function passBack(
   const between = [
     ...(cleaner.isIdle ? [] : [cleanerOf(response, cleaner)]),
     ...(cut ? [cutStream(cut)] : []),
+    ...(wait && !isEmpty ? [withDelayedEnd(wait, declared)] : []),
   ];
   const error = await new Promise((resolve) => pipeline([body, ...between, outgoing], resolve));
   clearImmediate(flushing);

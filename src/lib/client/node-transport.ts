@@ -75,7 +75,10 @@ export class NodeTransport implements Transport {
       outgoing.once("response", (incoming) => {
         const isRejected = request.body !== undefined && (incoming.statusCode ?? 0) >= 400;
         if (isRejected && this.#options.leavesRejecting === true) outgoing.shouldKeepAlive = false;
-        resolve(responseOf(incoming));
+        const isEarly = isStream(request.body) && !outgoing.writableFinished;
+        if (isEarly && (incoming.statusCode ?? 0) < 300)
+          resolve({ ...responseOf(incoming), uploaded: continueUpload(outgoing, incoming) });
+        else resolve(responseOf(incoming));
       });
       // Without a listener, Node closes a connection whose server switches protocols.
       if (request.headers.some(([name]) => name.toLowerCase() === "upgrade")) {
@@ -225,8 +228,12 @@ function requestOptionsOf({ method, target, headers, body, address, signal }: Wi
   return { method, path: target, headers: Object.fromEntries(all), signal };
 }
 
+function isStream(body: WireRequest["body"]): body is Readable {
+  return typeof body === "object" && "pipe" in body;
+}
+
 function sendBody(outgoing: ClientRequest, { body }: WireRequest): void {
-  if (typeof body === "object" && "pipe" in body) {
+  if (isStream(body)) {
     passOn(body, outgoing);
     return;
   }
@@ -261,6 +268,24 @@ function passOn(body: Readable, outgoing: ClientRequest): void {
     if (!body.readableEnded) outgoing.destroy();
   });
   body.pipe(outgoing);
+}
+
+/** Once a response is complete, Node stops relaying `drain`, and closes a connection that is not reusable. */
+function continueUpload(outgoing: ClientRequest, incoming: IncomingMessage): Promise<void> {
+  const { socket } = incoming;
+  const { shouldKeepAlive } = outgoing;
+  const drain = () => incoming.complete && outgoing.emit("drain");
+  socket.on("drain", drain);
+  outgoing.shouldKeepAlive = true;
+  return new Promise((resolve) => {
+    outgoing.once("close", resolve);
+    outgoing.prependOnceListener("finish", () => {
+      socket.off("drain", drain);
+      outgoing.shouldKeepAlive = shouldKeepAlive;
+      if (!shouldKeepAlive && incoming.readableEnded) socket.destroySoon();
+      resolve();
+    });
+  });
 }
 
 function responseOf(incoming: IncomingMessage): WireResponse {
@@ -301,6 +326,7 @@ const REASONS: Readonly<Record<string, string>> = {
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNKNOWN_AUTHORITY,
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: UNKNOWN_AUTHORITY,
   UNABLE_TO_GET_ISSUER_CERT: UNKNOWN_AUTHORITY,
+  HPE_HEADER_OVERFLOW: "the response headers are too large",
   CERT_HAS_EXPIRED: "x509: certificate has expired",
   CERT_NOT_YET_VALID: "x509: certificate is not yet valid",
 };

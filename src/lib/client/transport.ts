@@ -37,6 +37,8 @@ export interface WireResponse {
   readonly body: Readable;
   /** With status 101: the upgraded connection. */
   readonly channel?: Duplex;
+  /** With a 2xx status that preceded the end of a streamed upload: resolves once it is sent or has failed. */
+  readonly uploaded?: Promise<void>;
 }
 
 export interface Transport {

@@ -68,7 +68,7 @@ export class Origins {
     const { direct, proxied, grpc } = this.#poolOf(owner);
     if (isGrpc) return await grpc.send(request);
     // An upstream proxy resolves the host's name; only its own is resolved here.
-    const transport = proxyFor(address, this.#proxy) === undefined ? direct : proxied;
+    const transport = this.#proxyFor(address) === undefined ? direct : proxied;
     return await transport.send(request).catch((error: unknown) => {
       // The host may have just closed an idle connection, which a direct client would have noticed.
       const isClosed = error instanceof TransportError && error.code === "ECONNRESET";
@@ -82,7 +82,7 @@ export class Origins {
     const access = accessTo(networks);
     access.require(target.host);
     const address: ServerAddress = { ...target, scheme: "https", socketPath: undefined, basePath: "" };
-    const proxy = proxyFor(address, this.#proxy);
+    const proxy = this.#proxyFor(address);
     const { signal } = this.#closing;
     return proxy === undefined
       ? await dial(target, access.lookup, signal)
@@ -93,6 +93,15 @@ export class Origins {
     for (const pool of this.#pools.values()) for (const transport of Object.values(pool)) transport.close();
     this.#pools.clear();
     this.#closing.abort();
+  }
+
+  /** @throws BrokerRejection */
+  #proxyFor(address: ServerAddress): string | undefined {
+    try {
+      return proxyFor(address, this.#proxy);
+    } catch (error) {
+      throw new BrokerRejection(502, `cannot use the upstream proxy: ${(error as Error).message}`);
+    }
   }
 
   #poolOf(owner: Owner): Pool {

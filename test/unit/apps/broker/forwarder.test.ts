@@ -4,6 +4,7 @@ import { connect, constants } from "node:http2";
 import { test } from "node:test";
 import { gzipSync } from "node:zlib";
 import { ServiceChanged } from "#apps/broker/broker-rejection.ts";
+import { Origins } from "#apps/broker/origin/origins.ts";
 import { type Api, BrokerLab } from "#test/broker/broker-lab.ts";
 import { PLACEHOLDER, SECRET } from "#test/broker/fake-broker-cluster.ts";
 
@@ -145,4 +146,19 @@ test("a service that keeps changing rejects the request", async (t) => {
   await using lab = await BrokerLab.start({ api: () => assert.fail("it was sent") });
   t.mock.method(lab.cluster, "credential", changed);
   assert.match((await lab.request()).text, /the service has changed/);
+});
+
+test("oversized response headers are rejected by name", async () => {
+  await using lab = await BrokerLab.start({
+    api: (_incoming, outgoing) => void outgoing.writeHead(200, { large: "a".repeat(30_000) }).end(),
+  });
+  assert.match((await lab.request()).text, /response headers are too large/);
+});
+
+test("an unusable upstream proxy is rejected with the reason", async () => {
+  const origins = new Origins({ furtherCa: "", proxy: { https: "socks5://127.0.0.1:1" } });
+  await assert.rejects(origins.dial({ host: "api.example.invalid", port: 443 }, []), {
+    status: 502,
+    message: /upstream proxy.*socks5/,
+  });
 });
