@@ -14,11 +14,13 @@ export interface Target {
 }
 
 const TIMEOUT_MS = 30_000;
+/** Detects a dead host during a quiet stream. The system's default delay is usually 2 hours. */
+const KEEPALIVE = { keepAlive: true, keepAliveInitialDelay: 30_000 };
 
 /** @param signal closes the connection, also once it is open. @throws BrokerRejection, also from `lookup` */
 export function dial(target: Target, lookup: LookupFunction, signal: AbortSignal): Promise<Duplex> {
   return new Promise((resolve, reject) => {
-    const socket = closedOnAbort(connect({ ...target, lookup, noDelay: true, keepAlive: true }), signal);
+    const socket = closedOnAbort(connect({ ...target, lookup, noDelay: true, ...KEEPALIVE }), signal);
     const fail = (error: Error): void => {
       socket.destroy();
       const reason = `cannot reach ${formatHostPort(target)}: ${error.message}`;

@@ -1,12 +1,7 @@
 // Sends gRPC calls, which need HTTP/2 trailers. All others use HTTP/1.1 (lib/client/node-transport.ts).
 import { once } from "node:events";
 import { validateHeaderValue } from "node:http";
-import {
-  type ClientHttp2Session,
-  type ClientHttp2Stream,
-  connect,
-  type IncomingHttpHeaders,
-} from "node:http2";
+import { type ClientHttp2Stream, connect, constants, type IncomingHttpHeaders } from "node:http2";
 import { isIP } from "node:net";
 import type { Duplex, Readable } from "node:stream";
 import { connect as connectTls } from "node:tls";
@@ -20,9 +15,13 @@ import {
   type WireResponse,
 } from "#lib/client/transport.ts";
 import type { Target } from "./dial.ts";
+import { GrpcConnection } from "./grpc-connection.ts";
 
 /** Node's default of 10 MiB resets calls when many are in flight. Flow control limits each call's buffers. */
 const MAX_SESSION_MIB = 512;
+const MAX_ATTEMPTS = 3;
+/** A call that has sent more cannot be retried. */
+const MAX_REPLAYED_BYTES = 256 * 1024;
 
 interface GrpcOptions {
   readonly tls: TlsSettings;
@@ -32,7 +31,7 @@ interface GrpcOptions {
 
 export class GrpcTransport implements Transport {
   readonly #options: GrpcOptions;
-  readonly #sessions = new Map<string, Promise<ClientHttp2Session>>();
+  readonly #connections = new Map<string, Promise<GrpcConnection>>();
 
   constructor(options: GrpcOptions) {
     this.#options = options;
@@ -41,21 +40,31 @@ export class GrpcTransport implements Transport {
   async send(request: WireRequest): Promise<WireResponse> {
     const { method, address, target, headers, body, signal } = request;
     const origin = originOf(address);
+    using replay = body === undefined ? undefined : new ReplayableBody(body as Readable);
     try {
-      const session = await this.#session(origin, address);
-      const stream = session.request(
-        {
-          ...http2Headers(headers),
-          ":method": method,
-          ":path": target,
-          ":authority": new URL(origin).host,
-          ":scheme": "https",
-          te: "trailers",
-        },
-        { endStream: body === undefined, signal },
-      );
-      if (body !== undefined) (body as Readable).pipe(stream);
-      return await responseOf(stream);
+      for (let attempt = 1; ; attempt++) {
+        const connection = await this.#connection(origin, address);
+        const stream = connection.session.request(
+          {
+            ...http2Headers(headers),
+            ":method": method,
+            ":path": target,
+            ":authority": new URL(origin).host,
+            ":scheme": "https",
+            te: "trailers",
+          },
+          { endStream: body === undefined, signal },
+        );
+        connection.watch(stream);
+        replay?.pipe(stream);
+        try {
+          return await responseOf(stream);
+        } catch (error) {
+          // The host has not processed such a call (RFC 9113 §8.7), as when it rotates its connections.
+          const isRefused = stream.rstCode === constants.NGHTTP2_REFUSED_STREAM;
+          if (!isRefused || attempt === MAX_ATTEMPTS || replay?.rewind(stream) === false) throw error;
+        }
+      }
     } catch (error) {
       const reason = `no HTTP/2 response: ${(error as Error).message}`;
       throw new TransportError({
@@ -75,47 +84,69 @@ export class GrpcTransport implements Transport {
   /** Calls in flight still complete. */
   closeIdle(): void {
     // The call that opened it has reported a failure.
-    for (const session of this.#sessions.values())
-      session.then((open) => open.close()).catch(() => undefined);
-    this.#sessions.clear();
+    for (const connection of this.#connections.values())
+      connection.then((open) => open.retire()).catch(() => undefined);
+    this.#connections.clear();
   }
 
-  #session(origin: string, address: ServerAddress): Promise<ClientHttp2Session> {
-    const known = this.#sessions.get(origin);
+  #connection(origin: string, address: ServerAddress): Promise<GrpcConnection> {
+    const known = this.#connections.get(origin);
     if (known) return known;
     const opened = this.#open(origin, address, () => {
-      // An old session may close after the next one has begun.
-      if (this.#sessions.get(origin) === opened) this.#sessions.delete(origin);
+      // An old connection may close after the next one has begun.
+      if (this.#connections.get(origin) === opened) this.#connections.delete(origin);
     });
-    this.#sessions.set(origin, opened);
+    this.#connections.set(origin, opened);
     return opened;
   }
 
-  async #open(
-    origin: string,
-    { host, port }: ServerAddress,
-    forget: () => void,
-  ): Promise<ClientHttp2Session> {
+  async #open(origin: string, { host, port }: ServerAddress, forget: () => void): Promise<GrpcConnection> {
     try {
       const secure = await loadTlsSettings(this.#options.tls);
       const socket = await this.#options.dial({ host, port });
       const named = isIP(host) === 0 ? { servername: host } : {};
       const secured = connectTls({ ...secure, ...named, host, socket, ALPNProtocols: ["h2"] });
       const session = connect(origin, { createConnection: () => secured, maxSessionMemory: MAX_SESSION_MIB });
-      session.setTimeout(this.#options.idleMs, () => {
-        // A quiet stream keeps the closed session alive, but new calls need another one.
-        forget();
-        session.close();
-      });
-      session.once("close", forget);
-      session.once("goaway", forget);
+      const connection = new GrpcConnection(session, { idleMs: this.#options.idleMs, forget });
       await once(session, "connect");
-      session.on("error", forget);
-      return session;
+      return connection;
     } catch (error) {
       forget();
       throw error;
     }
+  }
+}
+
+/** Records the start of a request body until it is disposed. */
+class ReplayableBody implements Disposable {
+  readonly #source: Readable;
+  readonly #chunks: Buffer[] = [];
+  #bytes = 0;
+
+  constructor(source: Readable) {
+    this.#source = source.pause().on("data", this.#record);
+  }
+
+  readonly #record = (chunk: Buffer): void => {
+    this.#bytes += chunk.length;
+    if (this.#bytes <= MAX_REPLAYED_BYTES) this.#chunks.push(chunk);
+    else this[Symbol.dispose]();
+  };
+
+  pipe(stream: ClientHttp2Stream): void {
+    for (const chunk of this.#chunks) stream.write(chunk);
+    this.#source.pipe(stream);
+  }
+
+  /** @returns whether the next stream can get the whole body */
+  rewind(failed: ClientHttp2Stream): boolean {
+    this.#source.unpipe(failed).pause();
+    return this.#bytes <= MAX_REPLAYED_BYTES;
+  }
+
+  [Symbol.dispose](): void {
+    this.#source.off("data", this.#record);
+    this.#chunks.length = 0;
   }
 }
 

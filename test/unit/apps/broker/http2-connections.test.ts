@@ -1,5 +1,6 @@
 // No request may disturb the others on a shared HTTP/2 connection.
 import assert from "node:assert/strict";
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import {
@@ -10,9 +11,10 @@ import {
   type OutgoingHttpHeaders,
   type ServerHttp2Stream,
 } from "node:http2";
-import { type AddressInfo, connect as connectTcp } from "node:net";
+import { type AddressInfo, connect as connectTcp, type Socket } from "node:net";
+import { Duplex, PassThrough } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
-import { test } from "node:test";
+import { type TestContext, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { GrpcTransport } from "#apps/broker/origin/grpc-transport.ts";
 import { type Api, BrokerLab } from "#test/broker/broker-lab.ts";
@@ -120,36 +122,101 @@ test("repeated binary gRPC metadata stays repeated", async () => {
   assert.deepEqual(valuesIn(raw), ["Mg", "MQ"]);
 });
 
-test("a quiet gRPC stream does not block new calls", { timeout }, async (t) => {
+async function aGrpcHost(t: TestContext, idleMs: number, onStream: (stream: ServerHttp2Stream) => void) {
   const authority = await TestAuthority.root("CN=vendor");
   const { pem, keyPem } = await authority.issue({ names: [{ type: "dns", value: "localhost" }] });
-  const server = createSecureServer({ cert: pem, key: keyPem }).on("stream", (stream: ServerHttp2Stream) =>
-    stream.respond(),
-  );
+  const server = createSecureServer({ cert: pem, key: keyPem }).on("stream", onStream);
   // Unlike Node, gRPC servers do not respond to a GOAWAY with their own.
   server.on("session", (session) => Object.assign(session, { close: () => undefined }));
   await once(server.listen(0, "127.0.0.1"), "listening");
   const { port } = server.address() as AddressInfo;
+  const sockets: Socket[] = [];
   const transport = new GrpcTransport({
     tls: { caBytes: Buffer.from(authority.own.pem) },
-    idleMs: 200,
+    idleMs,
     async dial() {
       const socket = connectTcp(port, "127.0.0.1");
+      sockets.push(socket);
       t.after(() => socket.destroy());
       await once(socket, "connect");
-      return socket;
+      return Duplex.from({ readable: socket.pipe(new PassThrough()), writable: socket } as never);
     },
   });
   t.after(() => server.close());
   const address = { scheme: "https", host: "localhost", port, socketPath: undefined, basePath: "" } as const;
-  const { signal } = new AbortController();
-  const call = () =>
+  const call = (signal = new AbortController().signal) =>
     transport.send({ method: "POST", address, target: "/a/b", headers: [], body: undefined, signal });
+  return { server, sockets, call, silence: () => sockets.at(-1)?.unpipe() };
+}
+
+test("a quiet gRPC stream does not block new calls", { timeout }, async (t) => {
+  const { call } = await aGrpcHost(t, 200, (stream) => stream.respond());
   const quiet = await call();
   await sleep(600);
   assert.equal((await call()).status, 200);
   assert.equal(quiet.body.destroyed, false);
 });
+
+test("a dead gRPC connection is replaced, and its calls fail", { timeout }, async (t) => {
+  const { call, silence } = await aGrpcHost(t, 4000, (stream) => stream.on("error", () => {}).respond());
+  await call();
+  silence();
+  const stuck = assert.rejects(call(), /no HTTP\/2 response/);
+  while (!(await call(AbortSignal.timeout(500)).catch(() => undefined)));
+  await stuck;
+});
+
+test("slow gRPC calls cause one ping, and a canceled one then replaces the connection", {
+  timeout,
+}, async (t) => {
+  const { server, sockets, call } = await aGrpcHost(t, timeout, (stream) => stream.on("error", () => {}));
+  let pings = 0;
+  server.on("session", (session) => session.on("ping", () => pings++));
+  const slowCall = (ms: number) => assert.rejects(call(AbortSignal.timeout(ms)));
+  await Promise.all([slowCall(1500), slowCall(1500), slowCall(1500)]);
+  await slowCall(1500);
+  assert.deepEqual([pings, sockets.length], [1, 1]);
+  await sleep(50);
+  await slowCall(200);
+  assert.equal(sockets.length, 2);
+});
+
+for (const [what, { code, failures, bytes }, expected] of [
+  ["is retried after REFUSED_STREAM", { code: 7, failures: 2, bytes: 200_000 }, ["0", 3]],
+  ["is attempted at most three times", { code: 7, failures: 9, bytes: 10 }, ["14", 3]],
+  ["is not retried with part of its body", { code: 7, failures: 1, bytes: 300_000 }, ["14", 1]],
+  ["is not retried after another reset", { code: 2, failures: 1, bytes: 10 }, ["14", 1]],
+] as const)
+  test(`a gRPC call ${what}`, { timeout }, async () => {
+    // Random bytes with the framing of one message.
+    const message = randomBytes(bytes).fill(0, 0, 1);
+    message.writeUInt32BE(bytes - 5, 1);
+    let attempts = 0;
+    const api: Api = (incoming, outgoing) => {
+      const { stream } = incoming as unknown as Http2ServerRequest;
+      const chunks: Buffer[] = [];
+      const isFailing = ++attempts <= failures;
+      // The second attempt fails before its body has arrived.
+      if (isFailing && attempts === 2) return stream.close(code);
+      incoming.on("data", (chunk) => chunks.push(chunk));
+      incoming.once("end", () => {
+        if (isFailing) return stream.close(code);
+        outgoing.writeHead(200, {
+          ...GRPC,
+          "grpc-status": message.equals(Buffer.concat(chunks)) ? "0" : "3",
+        });
+        outgoing.end();
+      });
+    };
+    await using lab = await BrokerLab.start({ api });
+    const [trailers] = await once(
+      post(await sessionTo(lab), GRPC)
+        .end(message)
+        .resume(),
+      "trailers",
+    );
+    assert.deepEqual([trailers["grpc-status"], attempts], expected);
+  });
 
 test("a host's HTTP2-Settings header and trailer are not passed to an HTTP/2 client", {
   timeout,
@@ -162,4 +229,11 @@ test("a host's HTTP2-Settings header and trailer are not passed to an HTTP/2 cli
     },
   });
   assert.equal(await text(post(await sessionTo(lab)).end()), "body");
+});
+
+test("a status that HTTP/2 cannot carry is rejected by name", { timeout }, async () => {
+  await using lab = await BrokerLab.start({
+    api: (_incoming, outgoing) => void outgoing.writeHead(999).end(),
+  });
+  assert.match(await text(post(await sessionTo(lab)).end()), /nonstandard status 999/);
 });
