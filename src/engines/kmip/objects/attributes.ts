@@ -30,6 +30,8 @@ const OF_SERVER: ReadonlySet<string> = new Set([
   "Compromise Date",
   "Last Change Date",
 ]);
+/** These record facts (KMIP 1.4 §3.17, §3.31). A client can set them only on an object that it supplies. */
+const RECORDED: ReadonlySet<string> = new Set(["Digest", "Revocation Reason"]);
 const MAX_NAME = 256;
 const MAX_ATTRIBUTES = 1000;
 /** Leaves room for those that the server adds: version 0.1.0 cannot read an object with more than 1,000. */
@@ -85,7 +87,8 @@ export function isSettable({ name }: Pick<Attribute, "name">): boolean {
 
 /** @throws KmipRejection for an attribute that clients may not set */
 export function requireSettable(attribute: Pick<Attribute, "name">): void {
-  if (!isSettable(attribute)) rejectKmip("permissionDenied", `only the server can set ${attribute.name}`);
+  if (!isSettable(attribute) || RECORDED.has(attribute.name))
+    rejectKmip("permissionDenied", `only the server can set ${attribute.name}`);
 }
 
 /** Parses a request's attributes. Missing indexes follow from the order. */

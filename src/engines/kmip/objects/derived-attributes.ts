@@ -1,7 +1,8 @@
 // Attributes that follow from an object's content, and so are not stored (KMIP 1.4 §3.8, §3.17).
 import type { Version } from "#integrations/kmip/message/messages.ts";
-import type { Item } from "#integrations/kmip/message/ttlv.ts";
-import { find, item, KEY_FORMAT, TAG } from "#integrations/kmip/message/vocabulary.ts";
+import { rejectKmip } from "#integrations/kmip/message/rejection.ts";
+import { type Item, sameValue } from "#integrations/kmip/message/ttlv.ts";
+import { find, item, KEY_FORMAT, numberOf, TAG } from "#integrations/kmip/message/vocabulary.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { type Attributes, firstValue, isProtection, withValue } from "./attributes.ts";
 import { embeddedIn, type ManagedObject } from "./managed-object.ts";
@@ -48,6 +49,23 @@ function withMissing(attributes: Attributes, values: Readonly<Record<string, Ite
     (all, [name, value]) => (value && !firstValue(all, name) ? withValue(all, name, value) : all),
     attributes,
   );
+}
+
+/** A Digest with another hash or key format, or of a wrapped key, cannot be checked. @throws KmipRejection */
+export function requireTrueDigest(attributes: Attributes, body: Item): void {
+  const given = attributes.filter(({ name }) => name === "Digest");
+  if (given.length === 0 || find(find(body, "keyBlock"), "keyWrappingData")) return;
+  const own = digestOf(body);
+  const expected = find(own, "digestValue");
+  if (!expected) return;
+  const format = numberOf(own, "keyFormatType");
+  for (const { value } of given) {
+    const isComparable =
+      numberOf(value, "hashingAlgorithm") === SHA_256 &&
+      (numberOf(value, "keyFormatType") ?? format) === format;
+    if (isComparable && !sameValue(find(value, "digestValue") ?? expected, expected))
+      rejectKmip("invalidField", "Digest does not match the object");
+  }
 }
 
 function digestOf(body: Item): Item | undefined {

@@ -108,6 +108,7 @@ export class ObjectStore {
   #changedAttributes = 0;
   #changedFields = 0;
   #readFields = 0;
+  #searchedFields = 0;
   /** Lets other requests of this thread run during a long message. */
   readonly yieldIfBusy = timeSlices();
 
@@ -148,6 +149,13 @@ export class ObjectStore {
       throwInvalid(
         `the operations of a message can read at most ${MAX_READ_FIELDS} attributes and fields: split the batch`,
       );
+    return object;
+  }
+
+  /** Like `find`, for a search. The limit applies to the next one, so that one can examine any scope. */
+  #findCandidate(id: string): ManagedObject | undefined {
+    const object = this.find(id);
+    if (object) this.#searchedFields += object.attributes.length + fieldCount(object);
     return object;
   }
 
@@ -200,6 +208,11 @@ export class ObjectStore {
         "generalFailure",
         `this message has already searched ${MAX_EXAMINED} objects: split the batch`,
       );
+    if (this.#searchedFields > MAX_READ_FIELDS)
+      rejectKmip(
+        "generalFailure",
+        `this message has already searched ${MAX_READ_FIELDS} attributes and fields: split the batch`,
+      );
     const matches = filterOf(criteria);
     const asksForState = criteria.some(({ name }) => name === "State");
     const asksForDerived = criteria.some(({ name }) => DERIVED.includes(name));
@@ -209,7 +222,7 @@ export class ObjectStore {
     this.#examined += 1 + candidates.length;
     for (const id of candidates) {
       await this.yieldIfBusy();
-      const object = this.find(id);
+      const object = this.#findCandidate(id);
       const isGone = object === undefined || (!asksForState && stateOf(object) >= STATE.destroyed);
       if (isGone || !matches(asksForDerived ? searchedAttributes(object) : object.attributes)) continue;
       if (toSkip-- > 0) continue;
@@ -253,7 +266,8 @@ export class ObjectStore {
     for (const id of ids) {
       await this.yieldIfBusy();
       // Only objects that were imported with an ID of another form have to be read.
-      const ms = timeInId(id) ?? 1000 * (numberValue(this.find(id)?.attributes ?? [], "Initial Date") ?? 0);
+      const ms =
+        timeInId(id) ?? 1000 * (numberValue(this.#findCandidate(id)?.attributes ?? [], "Initial Date") ?? 0);
       dated.push({ id, ms });
     }
     return dated.sort((a, b) => b.ms - a.ms).map(({ id }) => id);

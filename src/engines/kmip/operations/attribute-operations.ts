@@ -36,18 +36,10 @@ export function getAttributeList(payload: Item, batch: Batch): Content {
   ];
 }
 
-/** These record facts (KMIP 1.4 §3.17, §3.31). A client can set them only on a new object. */
-const RECORDED: ReadonlySet<string> = new Set(["Digest", "Revocation Reason"]);
-
-function requireEditable({ name }: Pick<Attribute, "name">): void {
-  requireSettable({ name });
-  if (RECORDED.has(name)) rejectKmip("permissionDenied", `only the server can change ${name}`);
-}
-
 function attributeOf(payload: Item): Attribute {
   const [attribute] = supported(attributesIn(payload));
   if (!attribute) rejectKmip("missingData", "the request has no attribute");
-  requireEditable(attribute);
+  requireSettable(attribute);
   return attribute;
 }
 
@@ -82,7 +74,7 @@ export async function modifyAttribute(payload: Item, batch: Batch): Promise<Cont
 export function deleteAttribute(payload: Item, batch: Batch): Content {
   const object = target(payload, batch);
   const name = textOf(payload, "attributeName") ?? textIn(need(payload, "attributeName"));
-  requireEditable({ name });
+  requireSettable({ name });
   requireNotPassed(object, name, batch);
   const index = numberOf(payload, "attributeIndex") ?? 0;
   const { all, before } = withChanged(object.attributes, { name, index }, undefined);

@@ -23,12 +23,14 @@ import {
   isSettable,
   linkTo,
   numberValue,
+  requireSettable,
   requireStorable,
   withAdded,
   withDate,
   without,
   withValue,
 } from "../objects/attributes.ts";
+import { requireTrueDigest } from "../objects/derived-attributes.ts";
 import {
   bodyOf,
   embeddedIn,
@@ -61,7 +63,7 @@ const TYPES = new Map<number, number>(
 export async function create(payload: Item, batch: Batch): Promise<Content> {
   const type = numberIn(need(payload, "objectType"));
   if (type !== OBJECT_TYPE.symmetricKey) rejectKmip("invalidField", "Create supports only symmetric keys");
-  const attributes = await attributesFor(find(payload, "templateAttribute"), batch);
+  const attributes = await keyAttributesFor(find(payload, "templateAttribute"), batch);
   const body = newKey(batch, attributes);
   await batch.objects.requireFreeNames(attributes);
   const { id } = add(batch, { type, body, attributes });
@@ -81,12 +83,15 @@ function newKey({ mount }: Batch, attributes: Attributes): Item {
 }
 
 export async function createKeyPair(payload: Item, batch: Batch): Promise<Content> {
-  const common = await attributesFor(find(payload, "commonTemplateAttribute"), batch);
+  const common = await keyAttributesFor(find(payload, "commonTemplateAttribute"), batch);
   const ofPrivate = overlaid(
     common,
-    await attributesFor(find(payload, "privateKeyTemplateAttribute"), batch),
+    await keyAttributesFor(find(payload, "privateKeyTemplateAttribute"), batch),
   );
-  const ofPublic = overlaid(common, await attributesFor(find(payload, "publicKeyTemplateAttribute"), batch));
+  const ofPublic = overlaid(
+    common,
+    await keyAttributesFor(find(payload, "publicKeyTemplateAttribute"), batch),
+  );
   const shape = supported([...ofPrivate, ...ofPublic].filter(({ name }) => PAIR_SHAPE.includes(name)));
   const algorithm = numberValue(shape, "Cryptographic Algorithm") ?? ALGORITHM.rsa;
   const bits = numberValue(shape, "Cryptographic Length") ?? 2048;
@@ -209,7 +214,7 @@ export async function rekey(payload: Item, batch: Batch): Promise<Content> {
   if (numberValue(old.attributes, "Object Type") !== OBJECT_TYPE.symmetricKey)
     rejectKmip("illegalOperation", "Re-key supports only symmetric keys");
   bodyOf(old);
-  const given = await attributesFor(find(payload, "templateAttribute"), batch);
+  const given = await keyAttributesFor(find(payload, "templateAttribute"), batch);
   await batch.objects.requireFreeNames(given, old.id);
   const offset = numberOf(payload, "offset");
   // An object stored by version 0.1.0 may have its protections only inside its Key Value.
@@ -259,6 +264,13 @@ async function attributesFor(structure: Item | undefined, { objects }: Batch): P
   return overlaid(all, own);
 }
 
+/** For a key that the server generates, whose Digest no client can know. */
+async function keyAttributesFor(structure: Item | undefined, batch: Batch): Promise<Attributes> {
+  const attributes = await attributesFor(structure, batch);
+  for (const attribute of attributes) requireSettable(attribute);
+  return attributes;
+}
+
 function settableIn(structure: Item | undefined): Attributes {
   return settable(attributesIn(structure));
 }
@@ -281,6 +293,7 @@ interface NewObject {
 
 function add(batch: Batch, { id = newId(batch), type, body, attributes: given }: NewObject): ManagedObject {
   requireStorable(given);
+  requireTrueDigest(given, body);
   const { nowSeconds } = batch.objects;
   const named = withValue(given, "Unique Identifier", item.text("attributeValue", id));
   const typed = withValue(named, "Object Type", item.enumeration("attributeValue", type));

@@ -48,6 +48,10 @@ function sendItems(client: Client, count: number, fields: Content) {
 }
 
 async function sendAll(client: Client, batchItems: readonly Content[]) {
+  return readResponse(await send(client, messageOf(batchItems)));
+}
+
+function messageOf(batchItems: readonly Content[]): Uint8Array {
   const version = [item.integer("protocolVersionMajor", 1), item.integer("protocolVersionMinor", 4)];
   const header = item.structure("requestHeader", item.structure("protocolVersion", ...version));
   const message = item.structure(
@@ -55,7 +59,7 @@ async function sendAll(client: Client, batchItems: readonly Content[]) {
     header,
     ...batchItems.map((fields) => item.structure("batchItem", ...fields)),
   );
-  return readResponse(await send(client, encodeItem(message)));
+  return encodeItem(message);
 }
 
 for (const [name, value] of [
@@ -350,6 +354,9 @@ test("the nested fields that one message reads are limited", async () => {
   );
   const key = await aKey(client, item.structure("attribute", item.text("attributeName", "x-wide"), value));
   await assert.rejects(sendBatch(client, 70, OPERATION.getAttributeList, [id(key)]), /read at most 1000000/);
+  const search = [item.enumeration("operation", OPERATION.locate), item.structure("requestPayload")];
+  const response = await send(client, messageOf(Array.from({ length: 70 }, () => search)));
+  assert.match(Buffer.from(response).toString(), /already searched 1000000 attributes and fields/);
 });
 
 test("a client cannot replace the Digest of a key", async () => {
