@@ -62,6 +62,13 @@ export async function sendWithWiderRange(
   const margins = { before: margin, after: margin };
   const response = await send(withRange(head, wanted, margins));
   const part = partOf(response);
+  if (part && isRepeatable && resolve(wanted, part.size).first >= part.size) {
+    // Clients read the host's error body, such as S3's InvalidRange. If the object has grown, no byte of
+    // this unwidened range may pass.
+    response.body.destroy();
+    const error = await send(head);
+    return error.status === 416 ? { response: error } : unsatisfiable(error, part.size);
+  }
   // Encoded bytes that stay encoded need no margins. Any that the host returned are still searched.
   if (!decompresses && response.headers["content-encoding"] !== undefined)
     return cutOut(response, wanted, { before: 0, after: 0 });

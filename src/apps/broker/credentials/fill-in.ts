@@ -33,7 +33,7 @@ export async function resigned(
       "signed chunks are not supported: disable payload signing (chunked encoding) in the client",
     );
   const { authorization: _, "x-amz-security-token": _token, "x-amz-date": _date, ...others } = headers;
-  // The signer would encode non-ASCII bytes twice. AWS requires a signature only for x-amz- headers.
+  // Servers may decode non-ASCII bytes differently. AWS requires a signature only for x-amz- headers.
   const signed = Object.entries(others).filter(
     ([name, value]) =>
       names.split(";").includes(name) && (name.startsWith("x-amz-") || !/\P{ASCII}/u.test(value)),

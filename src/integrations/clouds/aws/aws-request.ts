@@ -1,6 +1,7 @@
 // Signs AWS requests with Signature Version 4, and parses their JSON or XML errors.
 import { AwsV4Signer } from "aws4fetch";
 import { partitionOf } from "#lib/base/aws-partitions.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
 import type { EgressExchangeRequest, EgressExchangeResponse } from "#sdk/logical/egress.ts";
 import { ServiceRejection } from "../service-call.ts";
 import { xmlText } from "../xml-text.ts";
@@ -64,8 +65,22 @@ export async function signedRequest<Request extends Signable>(
       service: "s3",
       region,
     }).encodedPath;
+  if (/\P{ASCII}/u.test(Object.values(headers).join(""))) signHeaderBytes(signer);
   const signed = await signer.sign();
   return { ...request, headers: Object.fromEntries(signed.headers) };
+}
+
+/** Node sends each character of a header as one byte. aws4fetch would hash UTF-8, with 0xA0 as a space. */
+function signHeaderBytes(signer: AwsV4Signer): void {
+  signer.canonicalHeaders = signer.signableHeaders
+    .map((name) => `${name}:${(signer.headers.get(name) ?? signer.url.host).replace(/[ \t]+/g, " ")}`)
+    .join("\n");
+  signer.stringToSign = async () => {
+    const canonical = Uint8Array.from(await signer.canonicalString(), (one) => one.charCodeAt(0));
+    return ["AWS4-HMAC-SHA256", signer.datetime, signer.credentialString, sha256(canonical).toHex()].join(
+      "\n",
+    );
+  };
 }
 
 export function endpointOf({ service, region }: AwsScope): string {

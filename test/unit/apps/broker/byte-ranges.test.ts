@@ -64,6 +64,27 @@ test("resuming a complete download returns 416", async () => {
   assert.deepEqual([status, headers["content-range"]], [416, `bytes */${SIZE}`]);
 });
 
+test("a range after the end returns the host's error", async () => {
+  await using lab = await BrokerLab.start({
+    api: (incoming, outgoing) =>
+      incoming.headers.range === `bytes=${SIZE}-`
+        ? void outgoing.writeHead(416).end(`InvalidRange ${SECRET}`)
+        : serving(STORED)(incoming, outgoing),
+  });
+  const { status, text } = await get(lab, { range: `bytes=${SIZE}-` });
+  assert.deepEqual([status, text], [416, `InvalidRange ${PLACEHOLDER}`]);
+});
+
+test("a range after the end returns no bytes if the object grows meanwhile", async () => {
+  const end = FILLER.length + 5;
+  const versions = [STORED.subarray(0, end), STORED];
+  await using lab = await BrokerLab.start({
+    api: (incoming, outgoing) => serving(versions.shift() ?? STORED)(incoming, outgoing),
+  });
+  const { status, text } = await get(lab, { range: `bytes=${end}-` });
+  assert.deepEqual([status, text], [416, ""]);
+});
+
 test("a host that shortens a range does not split the credential", async () => {
   await using lab = await BrokerLab.start({ api: serving(STORED, {}, FILLER.length + 10) });
   const { text, headers } = await get(lab, { range: "bytes=0-" });

@@ -79,3 +79,19 @@ test("a header with non-ASCII bytes is sent unchanged and unsigned", async () =>
   assert.equal(signed["content-disposition"], disposition);
   assert.doesNotMatch(signed.authorization ?? "", /content-disposition/);
 });
+
+test("an x-amz- header is signed as the bytes that are sent", async () => {
+  // The second byte of "à" is a no-break space in Latin-1.
+  const value = "voilà  Übersicht €";
+  const bytes = Buffer.from(value).toString("latin1");
+  const headers = {
+    authorization: signedBy("host;x-amz-content-sha256;x-amz-meta-a"),
+    "x-amz-content-sha256": sha256("").toHex(),
+    "x-amz-meta-a": bytes,
+  };
+  const signed = await resigned({ method: "PUT", target: "/a", headers }, { origin, body: undefined }, KEYS);
+  assert.equal(signed["x-amz-meta-a"], bytes);
+  const decoded = { ...signed, host: new URL(origin).host, "x-amz-meta-a": value };
+  const request = { method: "PUT", url: "/a", headers: decoded, body: "" };
+  assert.equal(signatureFault(request, accounts, Date.now()), undefined);
+});
