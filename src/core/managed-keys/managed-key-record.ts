@@ -3,7 +3,7 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { caseless, narrowing } from "#sdk/logical/fields/field.ts";
-import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
+import { boolean, fieldOf, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
 
@@ -16,13 +16,19 @@ const SIZES = [2048, 3072, 4096];
 
 const REDACTED_PIN = "redacted";
 
+/** Parsing has rounded a larger JSON number, which could select another token. */
+const slotText = fieldOf("string", "a string, or an integer below 2^53", (value) => {
+  if (typeof value === "string" || Number.isSafeInteger(value)) return String(value);
+  return value === null ? "" : undefined;
+});
+
 export const MANAGED_KEY = {
   type: text('Only "pkcs11".'),
   name: text("Name of the managed key."),
   library: setting("library", caseless(text("Name of a kms_library block in the server configuration.")), {
     take: (name) => name.toLowerCase(),
   }),
-  slot: setting("slot", text("Slot number of the token."), { take: slotOf }),
+  slot: setting("slot", slotText("Slot number of the token."), { take: slotOf }),
   token_label: setting("tokenLabel", text("Label of the token. An alternative to slot.")),
   pin: setting(
     "pin",

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
+  MANAGED_KEY,
   managedKeySettings,
   requireUsages,
   withoutRedactedPin,
@@ -9,6 +10,7 @@ import {
 import { type CallHsm, ManagedKeys } from "#core/managed-keys/managed-keys.ts";
 import type { KeyUse, OperationName } from "#integrations/pkcs11/token-work.ts";
 import { utf8 } from "#lib/base/bytes.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
 import { SILENT_LOGGER } from "#lib/base/logger.ts";
 import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
 import { decryptOaep, encryptOaep, type OaepHash } from "#lib/crypto/rsa/oaep.ts";
@@ -57,6 +59,14 @@ test("a mechanism that does not fit the HSM's key is rejected by name", async ()
 
 test("a slot can use all 64 bits", () => {
   assert.doesNotThrow(() => keyOf({ slot: "2305843009213693953" }, () => undefined));
+});
+
+test("a slot is rejected as a JSON number that would be rounded", () => {
+  const parse = (json: string) => MANAGED_KEY.slot.parse(new RawJson(utf8(json)));
+  assert.deepEqual(["0", "9007199254740991", '"2305843009213693953"', "2305843009213693953"].map(parse), [
+    ...["0", "9007199254740991", "2305843009213693953"],
+    undefined,
+  ]);
 });
 
 test("settings that no token understands are refused", () => {
