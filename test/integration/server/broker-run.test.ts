@@ -66,6 +66,15 @@ describe("a program uses a secret that it never sees", () => {
     assert.equal(await tokens(), before);
   });
 
+  test("the command exits soon if the cluster does not respond", { timeout: 30_000 }, async (t) => {
+    const pid = server.process.pid;
+    t.after(() => process.kill(pid, "SIGCONT"));
+    const { code } = await runCommand(["broker", "run", "--", "sh", "-c", `kill -STOP ${pid}`], {
+      environment,
+    });
+    assert.equal(code, 0);
+  });
+
   test("a policy that does not exist is reported", async () => {
     const { stderr } = await runCommand("broker run -policy=broker-use-shop -- true", { environment });
     assert.match(stderr, /the policy broker-use-shop does not exist/);

@@ -228,6 +228,8 @@ async function startOwnProxy(
 
 const TTL_SECONDS = 3600;
 const RENEWAL_MS = (TTL_SECONDS * 1000) / 3;
+/** Outlasts an election, without delaying the exit for long if the cluster does not respond. */
+const REVOCATION_MS = 5000;
 
 interface TokenSpec {
   /** Shown in the error if creation fails. */
@@ -284,6 +286,7 @@ class OwnToken implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     clearInterval(this.#renewal);
     // If revocation fails, the token still expires.
-    await this.client.post("auth/token/revoke-self", {}).catch(() => undefined);
+    const client = this.client.with({ timeoutMs: REVOCATION_MS });
+    await client.post("auth/token/revoke-self", {}).catch(() => undefined);
   }
 }
