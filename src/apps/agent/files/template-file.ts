@@ -89,7 +89,8 @@ function textOf(content: Uint8Array): string {
 
 /** Unlike common YAML parsers, ours accepts control characters and does not break lines at a single CR. */
 function checkYaml(text: string): void {
-  if (/(?![\t\n\r\x85])\p{Cc}/u.test(text)) throw new Error("control characters are not allowed");
+  if (/(?![\t\n\r\x85])[\p{Cc}\ufffe\uffff]/u.test(text))
+    throw new Error("control characters are not allowed");
   Array.from(readYamlDocuments(Buffer.from(text.replace(/\r\n?/g, "\n")).toString("latin1")));
 }
 

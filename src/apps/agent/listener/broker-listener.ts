@@ -50,8 +50,12 @@ export class BrokerListener {
   /** Also reloads `ca_file`. @throws like the constructor; the old certificate is kept then */
   renewCertificate(): void {
     const { tls, caFile } = this.#settings;
-    if (tls !== undefined) this.#proxy.setTls(readTlsFiles(tls));
-    if (caFile !== undefined) this.#origins.trust(readFileSync(caFile, "utf8"));
+    try {
+      if (tls !== undefined) this.#proxy.setTls(readTlsFiles(tls));
+    } finally {
+      // An invalid certificate must not keep a removed CA trusted.
+      if (caFile !== undefined) this.#origins.trust(readFileSync(caFile, "utf8"));
+    }
   }
 
   async close(): Promise<void> {

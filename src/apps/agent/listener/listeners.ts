@@ -120,12 +120,14 @@ export class Listeners {
   }
 
   #renewCertificates(): void {
-    try {
-      for (const listener of this.#running) listener.renewCertificate();
-    } catch (error) {
-      this.#options.logger.error(
-        `a listener is keeping its previous certificate: ${(error as Error).message}`,
-      );
+    for (const listener of this.#running) {
+      try {
+        listener.renewCertificate();
+      } catch (error) {
+        this.#options.logger.error(
+          `a listener is keeping its previous certificate: ${(error as Error).message}`,
+        );
+      }
     }
   }
 

@@ -70,7 +70,7 @@ export const TEMPLATE = {
   keys: {
     ...TEXT_KEYS,
     destination: used("Path of the rendered file."),
-    perms: used("File mode.", { defaultValue: "the existing file's, or 0644" }),
+    perms: used("File mode, at most 0777.", { defaultValue: "the existing file's, or 0644" }),
     user: used("File owner, as a name or ID."),
     group: used("File group."),
     uid: used("Owner UID."),

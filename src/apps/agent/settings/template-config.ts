@@ -19,15 +19,18 @@ export const TEMPLATE_CONFIG = {
     exit_on_retry_failure: used("Exit when a template fails after all retries.", {
       defaultValue: "false",
     }),
-    static_secret_render_interval: used("Refresh interval for static (KV) secrets.", {
+    static_secret_render_interval: used("Refresh interval for static (KV) secrets; at least 1 second.", {
       defaultValue: '"5m"',
     }),
-    max_connections_per_host: used("Maximum concurrent requests; 0 uses the default.", {
+    max_connections_per_host: used("Maximum concurrent requests, from 1 to 1,000; 0 uses the default.", {
       defaultValue: "10",
     }),
-    lease_renewal_threshold: used("Fraction of its lease after which a non-renewable secret is refetched.", {
-      defaultValue: "0.9",
-    }),
+    lease_renewal_threshold: used(
+      "Fraction of its lease after which a non-renewable secret is refetched; above 0 and at most 1.",
+      {
+        defaultValue: "0.9",
+      },
+    ),
   },
 } satisfies StanzaShape;
 

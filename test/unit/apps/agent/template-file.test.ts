@@ -107,6 +107,7 @@ for (const [name, good, broken] of [
   ["a.yaml", "a: 1", "a: [1"],
   ["with-bom.json", '\ufeff{"a": 1}', '\ufeff{"a": 1,}'],
   ["control.yml", "a: x\ty\r\n", "a: x\u001by"],
+  ["noncharacter.yml", "a: x\ufffd", "a: x\ufffe"],
   ["carriage-return.yml", "a: 1\rb: 2", "a: x\ry"],
   ["two-documents.yml", "a: 1\n---\nb: 2", "a: 1\n---\nb: [2"],
 ] as const) {
