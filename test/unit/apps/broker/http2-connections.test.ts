@@ -162,7 +162,7 @@ test("a dead gRPC connection is replaced, and its calls fail", { timeout }, asyn
   await call();
   silence();
   const stuck = assert.rejects(call(), /no HTTP\/2 response/);
-  while (!(await call(AbortSignal.timeout(500)).catch(() => undefined)));
+  while (!t.signal.aborted && !(await call(AbortSignal.timeout(500)).catch(() => undefined)));
   await stuck;
 });
 
