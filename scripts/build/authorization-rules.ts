@@ -53,6 +53,7 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       "core/model/authorize.ts": "the authorization decision",
       "core/model/acl.ts": "defines it",
       "core/model/acl-of-other-namespace.ts": "defines it",
+      "core/model/equivalent-paths.ts": "reports capabilities as the authorization decision applies them",
       "core/model/limited-acl.ts": "defines it",
       "core/policies/": "compiles policies, and serves sys/capabilities",
       "core/model/principal.ts": "holds it",

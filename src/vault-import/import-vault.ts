@@ -31,13 +31,13 @@ import {
 import { importTokens } from "./content/imported-tokens.ts";
 import { checkLoginRestrictions } from "./content/login-restrictions.ts";
 import { checkMovedMounts } from "./content/moved-mounts.ts";
+import { type OldServer, oldServerOf } from "./content/old-server.ts";
 import { checkPolicyNames, ownPolicies } from "./content/policy-names.ts";
 import { checkPolicyPaths, type ImportedNamespace } from "./content/policy-paths.ts";
 import { checkPolicyTemplates } from "./content/policy-templates.ts";
 import { checkSharedCredentials } from "./content/shared-credentials.ts";
 import { checkSystemData } from "./content/unknown-data.ts";
 import { EVERY_MOUNT, type ImportChoice } from "./import-choice.ts";
-import { type OldServer, oldServerOf } from "./reader/server-version.ts";
 
 /** Mounts with their paths on both servers, by the path of their namespace. */
 type MountsByNamespace = ReadonlyMap<string, readonly CopiedMount[]>;

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { aVault } from "#test/in-process-import.ts";
-import { oldServerOf } from "#vault-import/reader/server-version.ts";
+import { oldServerOf } from "#vault-import/content/old-server.ts";
 
 const ran = (Version: string, year: number) => {
   const time = `${year}-06-01T00:00:00Z`;

@@ -1,7 +1,7 @@
 // Determines the product and version of the old server from the version history that it stores.
 import { parseServerVersion, type ServerVersion, UNRECORDED_VERSION } from "#sdk/logical/server-version.ts";
 import { timeMsOf } from "#sdk/vault-format/values.ts";
-import type { StoredJson, StoredVault } from "./stored-vault.ts";
+import type { StoredJson, StoredVault } from "#vault-import/reader/stored-vault.ts";
 
 const HISTORY = "core/versions/";
 
