@@ -28,6 +28,7 @@ export const EXAMPLES: Readonly<Record<string, readonly unknown[]>> = {
   credentials: [
     JSON.stringify({ type: "service_account", client_email: "coffer@shop.example", private_key: KEY }),
   ],
+  curve: ["P384"],
   custom_endpoint: [{ iam: "https://iam.example" }],
   default_directory_policy: ["forbid"],
   default_tls_client_key_bits: [384],
@@ -89,6 +90,7 @@ export const EXAMPLES: Readonly<Record<string, readonly unknown[]>> = {
   token_type: ["service"],
   url: ["ldaps://a.example,ldaps://b.example"],
   usage: [["read-only", "issuing-certificates"]],
+  usages: [["sign", "verify"]],
   user_path: ["/teams/web/"],
   template: ["github"],
   variables: [["GITHUB_TOKEN"]],
