@@ -198,3 +198,15 @@ test("in a namespace, its own secrets are compared and recovered", { skip }, asy
   await shown(/^secret\/kept was recovered/);
   assert.deepEqual((await root.get("/v1/team/secret/kept")).expect(200).data, { at: "team" });
 });
+
+test("an unchanged save of a schedule asks first, since it replaces a snapshot", { skip }, async () => {
+  const status = async () => (await root.get("/v1/sys/storage/raft/snapshot-auto/status/daily")).data;
+  const before = await status();
+  await page().goto(at("cluster/sys/storage/raft/snapshot-auto/config/daily"));
+  await logIn(page(), "root");
+  await press("Change");
+  await press("Save");
+  await shown("deletes the oldest ones", page().getByRole("dialog"));
+  await agree("Cancel");
+  assert.deepEqual(await status(), before);
+});

@@ -184,28 +184,20 @@ test("a form that overwrites what it cannot read asks first", () => {
   );
 });
 
-test("keeping fewer snapshots asks first", () => {
-  const [form = assert.fail("no forms")] = FORMS;
-  const lossAt = (retain: string) =>
-    lossOf("system", form, { fields: [], typed: { retain }, before: { retain: "9" }, stored: {} });
-  assert.deepEqual([lossAt("1"), lossAt("10")], ["fewerSnapshotsQuestion", undefined]);
-});
-
-test("a lower age or space limit for snapshots asks first", () => {
-  const [form = assert.fail("no forms")] = FORMS;
-  for (const [name, from, to, asks] of [
-    ["max_age", "", "30d", true],
-    ["max_age", "2d", "47h59m", true],
-    ["max_age", "2d", "48h1m", false],
-    ["max_age", "2d", "", false],
-    ["local_max_space", "900", "80", true],
+test("a rotation period that makes a static role due asks first", () => {
+  const form = FORMS.find(({ template }) => template === "static-roles/{name}") ?? assert.fail("no form");
+  const recent = { last_vault_rotation: new Date(Date.now() - 7_200_000).toISOString() };
+  for (const [from, to, stored, asks] of [
+    ["1d", "1h59m", recent, true],
+    ["", "3600", recent, true],
+    ["1d", "3h", recent, false],
+    ["1d", "", recent, false],
+    ["1d", "3h", {}, true],
+    ["1d", "1d", {}, false],
   ] as const) {
-    const [before, typed] = [
-      { retain: "9", [name]: from },
-      { retain: "9", [name]: to },
-    ];
-    const loss = lossOf("system", form, { fields: [], typed, before, stored: {} });
-    assert.equal(loss !== undefined, asks, `${name} ${from} ${to}`);
+    const [before, typed] = [{ rotation_period: from }, { username: "robot", rotation_period: to }];
+    const names = rotatedAccounts("database", form, { fields: [], typed, before, stored });
+    assert.deepEqual(names, asks ? ["robot"] : [], `${from} to ${to}`);
   }
 });
 

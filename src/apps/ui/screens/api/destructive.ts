@@ -27,12 +27,20 @@ export function runsOperation(path: ApiPath): boolean {
 /** Engines whose static roles rotate access keys. */
 export const WITH_ACCESS_KEYS = ["aws", "alicloud"];
 
-/** Existing accounts that lose a password or access key when a static role or a library takes them over. */
+/** A shorter period counts from the last rotation. Roles that do not return that time may be due. */
+function becomesDue({ typed, before, stored }: Sent): boolean {
+  const [from = 0, to = 0] = [before, typed].map((one) => secondsOf(one.rotation_period ?? "") || Infinity);
+  return to < from && !(Date.parse(`${stored?.last_vault_rotation}`) + to * 1000 > Date.now());
+}
+
+/** Existing accounts that lose a password or access key when a static role or a library is saved. */
 export function rotatedAccounts(type: string, { template }: ApiPath, input: Sent): readonly string[] {
   const { typed, before, stored } = input;
   if (!["database", "ldap", ...WITH_ACCESS_KEYS].includes(type)) return [];
   if (template.startsWith("static-role"))
-    return stored || typed.skip_import_rotation === "true" ? [] : linesOf(typed.username ?? "");
+    return (stored ? becomesDue(input) : typed.skip_import_rotation !== "true")
+      ? linesOf(typed.username ?? "")
+      : [];
   if (template !== "library/{name}") return [];
   const known = linesOf(before.service_account_names ?? "");
   return linesOf(typed.service_account_names ?? "").filter((name) => !known.includes(name));
@@ -54,17 +62,8 @@ export function lowersVersionLimit(from: number, to: number): boolean {
   return to !== from && to < (from || DEFAULT_VERSIONS);
 }
 
-function keepsFewerSnapshots({ typed, before }: Sent): boolean {
-  if (before.retain === undefined) return false;
-  // 0 means no age limit.
-  const [from = 0, to = 0] = [before, typed].map(({ max_age = "" }) => secondsOf(max_age) || Infinity);
-  return (
-    to < from || ["retain", "local_max_space"].some((name) => Number(typed[name]) < Number(before[name]))
-  );
-}
-
 type LossQuestion =
-  `${"replaceAccount" | "rotateSigningKey" | "forgetAccounts" | "fewerVersions" | "fewerSnapshots"}Question`;
+  `${"replaceAccount" | "rotateSigningKey" | "forgetAccounts" | "fewerVersions" | "newSnapshot"}Question`;
 
 /** The text that names what a change of stored settings destroys as a side effect. */
 export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQuestion | undefined {
@@ -80,7 +79,8 @@ export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQu
     linesOf(before.service_account_names ?? "").some((one) => !kept.includes(one))
   )
     return "forgetAccountsQuestion";
-  if (keepsFewerSnapshots(input)) return "fewerSnapshotsQuestion";
+  // Even an unchanged save takes a snapshot, which may replace the only one that has a deleted secret.
+  if (template.endsWith("snapshot-auto/config/{name}")) return "newSnapshotQuestion";
   const [from = 0, to = 0] = [before, typed].map(({ max_versions }) => Number(max_versions ?? 0));
   return lowersVersionLimit(from, to) ? "fewerVersionsQuestion" : undefined;
 }
