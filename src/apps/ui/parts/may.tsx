@@ -7,6 +7,7 @@ import { loadCapabilities, mayDo, rights } from "../state/capabilities.ts";
 import { accessFor, type Destination, type Right } from "../state/destination.ts";
 import { place } from "../state/place.ts";
 import { useStore } from "../state/store.ts";
+import { useChangeCount } from "../state/use-loaded.ts";
 import { Button } from "./button.tsx";
 
 interface MayProps {
@@ -67,11 +68,16 @@ interface QuestionProps {
 
 export function Question({ title, at, to = ["read"], children }: QuestionProps) {
   const [isOpen, setOpen] = useState(false);
+  const changeCount = useChangeCount();
   return (
     <May to={to} at={at}>
       <details class="panel" onToggle={(event) => setOpen(event.currentTarget.open)}>
         <summary>{title}</summary>
-        {isOpen && <div class="form">{children()}</div>}
+        {isOpen && (
+          <div key={changeCount} class="form">
+            {children()}
+          </div>
+        )}
       </details>
     </May>
   );

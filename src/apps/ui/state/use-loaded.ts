@@ -2,7 +2,7 @@
 import { useCallback, useEffect, useRef, useState } from "preact/hooks";
 import { ApiError, LONG_PAUSE_MS } from "../api/client.ts";
 import { clearWarnings } from "../api/warnings.ts";
-import { Store } from "./store.ts";
+import { Store, useStore } from "./store.ts";
 
 export interface Loaded<T> {
   readonly value: T | undefined;
@@ -93,4 +93,16 @@ export function announceChange(): void {
 
 export function useChanges(reload: () => void): void {
   useEffect(() => changes.subscribe(reload), [reload]);
+}
+
+/** A key or reason for what must not stay on the screen after a change. */
+export function useChangeCount(): number {
+  return useStore(changes);
+}
+
+/** A result that holds only for the settings that were saved when it was requested. */
+export function useResult<T>() {
+  const [result, setResult] = useState<T | undefined>(undefined);
+  useChanges(useRef(() => setResult(undefined)).current);
+  return [result, setResult] as const;
 }

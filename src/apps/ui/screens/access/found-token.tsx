@@ -9,7 +9,7 @@ import { Link } from "../../parts/link.tsx";
 import { Failure, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { sendIfAllowed } from "../../state/capabilities.ts";
-import { useAction, useLoaded } from "../../state/use-loaded.ts";
+import { announceChange, useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { ValuesView } from "../api/values-view.tsx";
 
@@ -45,6 +45,7 @@ export function FoundToken({ accessor: first }: { accessor: string }) {
   const renew = (): Promise<void> =>
     run(async () => {
       await send({ method: "POST", path: "auth/token/renew-accessor", body: { accessor } });
+      announceChange();
       setFound(await lookUp(accessor));
     });
   const revoke = (): Promise<void> =>
@@ -53,6 +54,7 @@ export function FoundToken({ accessor: first }: { accessor: string }) {
       await send({ method: "POST", path: "auth/token/revoke-accessor", body: { accessor } });
       setFound(undefined);
       setTyped("");
+      announceChange();
     });
   return (
     <Panel title={t.lookUp}>

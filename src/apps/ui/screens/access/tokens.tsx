@@ -14,6 +14,7 @@ import { NAME_COLUMN, type PickItem, PickList, TIME_COLUMNS } from "../../parts/
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import type { Column } from "../../parts/table.tsx";
 import { POLICY_NAMES, useKnownNames } from "../../state/known-names.ts";
+import { announceChange, useChangeCount } from "../../state/use-loaded.ts";
 import { type PartOfList, usePages } from "../../state/use-pages.ts";
 import { agoText, t } from "../../texts/texts.ts";
 import { FoundToken } from "./found-token.tsx";
@@ -150,7 +151,7 @@ interface ListedTokensProps {
 }
 
 function ListedTokens({ title, load, empty, children }: ListedTokensProps) {
-  const found = usePages((after) => load(after), PATH);
+  const found = usePages((after) => load(after), `${useChangeCount()}`);
   const revoke = (accessor: string): Promise<unknown> =>
     send({ method: "POST", path: "auth/token/revoke-accessor", body: { accessor } });
   return (
@@ -209,6 +210,7 @@ function NewToken() {
     const path = `auth/token/create${isOrphan ? "-orphan" : ""}`;
     const response = await send({ method: "POST", path, body });
     setMade(textOf(objectOf(response.body.auth).client_token));
+    announceChange();
   };
   return (
     <Panel title={t.newToken} text={t.newTokenHint}>

@@ -7,7 +7,7 @@ import { AddButton } from "../../parts/may.tsx";
 import { NameList } from "../../parts/name-list.tsx";
 import { LoadingOrFailure } from "../../parts/notice.tsx";
 import { useRedirect } from "../../state/place.ts";
-import { useLoaded } from "../../state/use-loaded.ts";
+import { announceChange, useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { ApiScreen } from "../api/api-screen.tsx";
 import { ActionForm } from "../mounts/action-form.tsx";
@@ -39,8 +39,9 @@ export function IdentityScreen({ segments }: { segments: readonly string[] }) {
 
 function Identity({ kind, path }: { kind: Kind; path: string }) {
   const { value, error, reload } = useLoaded(async () => (await send({ method: "GET", path })).data, [path]);
+  useChanges(reload);
   const Screen = kind === "entity" ? EntityScreen : GroupScreen;
-  if (value) return <Screen path={path} data={value} onChange={reload} />;
+  if (value) return <Screen path={path} data={value} onChange={announceChange} />;
   return (
     <>
       <IdentityHead kind={kind} name={path.split("/").at(-1) ?? ""} />

@@ -10,12 +10,18 @@ import { confirmed } from "../../parts/confirm.tsx";
 import { May } from "../../parts/may.tsx";
 import { Failure, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
-import { announceChange, useAction, useChanges, useLoaded } from "../../state/use-loaded.ts";
+import {
+  announceChange,
+  useAction,
+  useChangeCount,
+  useChanges,
+  useLoaded,
+  useResult,
+} from "../../state/use-loaded.ts";
 import { agoText, fill, momentText, t } from "../../texts/texts.ts";
 import { LeaseLink } from "../api/response-view.tsx";
 import { ValuesView } from "../api/values-view.tsx";
 import type { PartProps } from "./part-props.ts";
-import { useResult } from "./setup-test.tsx";
 
 /** The server logs in before it stores the settings, so storing them unchanged tests the connection. */
 export function DatabaseTest({ mount, name }: PartProps) {
@@ -62,6 +68,7 @@ export function DatabaseAccount({ mount, name }: PartProps) {
 export function StaticAccount({ mount, name }: PartProps) {
   const role = useLoaded(() => nextRotation(mount, name), [mount, name]);
   useChanges(role.reload);
+  const changeCount = useChangeCount();
   const { isBusy, error, run } = useAction();
   const rotate = (): Promise<void> =>
     run(async () => {
@@ -72,8 +79,8 @@ export function StaticAccount({ mount, name }: PartProps) {
   return (
     <>
       <ReadPanel
-        // Reads the password again after a rotation.
-        key={role.value}
+        // Hides the previous password after a rotation.
+        key={changeCount}
         path={`${mount}static-creds/${name}`}
         title={t.staticAccount}
         {...(role.value && { hint: role.value })}

@@ -11,7 +11,7 @@ import { Failure, LoadingOrFailure, Notice } from "../../parts/notice.tsx";
 import { ShownOnceSecret } from "../../parts/one-time-secret.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { isAllowed, sendIfAllowed } from "../../state/capabilities.ts";
-import { useAction, useLoaded } from "../../state/use-loaded.ts";
+import { useAction, useChangeCount, useLoaded } from "../../state/use-loaded.ts";
 import { agoText, fill, t } from "../../texts/texts.ts";
 import { ActionForm } from "./action-form.tsx";
 import type { PartProps } from "./part-props.ts";
@@ -44,7 +44,7 @@ export function ProgramLogin({ mount, name }: PartProps) {
   const role = `${mount}role/${name}`;
   const id = useLoaded(
     async () => textOf((await sendIfAllowed({ method: "GET", path: `${role}/role-id` })).data.role_id),
-    [role],
+    [role, useChangeCount()],
   );
   const ids = useLoaded(() => secretIds(role), [role]);
   const [isNew, setNew] = useState(false);

@@ -12,7 +12,7 @@ import { Panel } from "../../parts/panel.tsx";
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import { useKnownNames } from "../../state/known-names.ts";
 import { loadMounts, type Mount } from "../../state/mounts.ts";
-import { useChanges } from "../../state/use-loaded.ts";
+import { useResult } from "../../state/use-loaded.ts";
 import { labelOf } from "../../texts/api-name.tsx";
 import { descriptionOf } from "../../texts/catalog.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -28,13 +28,6 @@ export function SetupTest({ mount, base }: { mount: Mount; base: string }) {
   }
   const roles = descriptionOf(mount.type, mount.kind)?.lists?.find(({ folder }) => folder.startsWith("role"));
   return roles ? <CredentialsTest mount={mount} roles={roles.folder} base={base} /> : null;
-}
-
-/** A result is about the settings that were saved when the test ran. */
-export function useResult<T>() {
-  const [result, setResult] = useState<T | undefined>(undefined);
-  useChanges(useRef(() => setResult(undefined)).current);
-  return [result, setResult] as const;
 }
 
 function LoginTest({ mount: { path, isListed }, method }: { mount: Mount; method: Method }) {

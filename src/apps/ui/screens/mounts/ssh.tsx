@@ -10,7 +10,7 @@ import { useMay } from "../../parts/may.tsx";
 import { LoadingOrFailure, Notice, Waiting } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { dataIfAllowed } from "../../state/capabilities.ts";
-import { useLoaded } from "../../state/use-loaded.ts";
+import { useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { ActionForm } from "./action-form.tsx";
 import type { MountPageProps, PartProps } from "./part-props.ts";
@@ -18,13 +18,14 @@ import type { MountPageProps, PartProps } from "./part-props.ts";
 export function SshLogin({ mount, name }: PartProps) {
   const path = `${mount}roles/${name}`;
   const role = useLoaded(() => dataIfAllowed(path), [path]);
+  useChanges(role.reload);
   const mayGetPassword = useMay(["write"], `${mount}creds/${name}`);
   if ((!role.value && !role.error) || mayGetPassword === undefined) return <Waiting />;
   // If the role is not readable, the user's permissions suggest its type.
   const action = (role.value ? role.value.key_type === "otp" : mayGetPassword)
     ? { template: "creds/{role}", title: t.newSshPassword, action: t.make }
     : { template: "sign/{role}", title: t.signSshKey, action: t.sign, show: SignedKey };
-  return <ActionForm mount={mount} type="ssh" values={{ role: name }} {...action} />;
+  return <ActionForm key={action.template} mount={mount} type="ssh" values={{ role: name }} {...action} />;
 }
 
 function SignedKey(response: ApiResponse) {

@@ -7,7 +7,7 @@ import { CopyButton } from "../../parts/copy.tsx";
 import { Failure, Notice } from "../../parts/notice.tsx";
 import { ShownOnceSecret } from "../../parts/one-time-secret.tsx";
 import { Panel } from "../../parts/panel.tsx";
-import { useAction } from "../../state/use-loaded.ts";
+import { useAction, useResult } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import type { PartProps } from "./part-props.ts";
 
@@ -25,7 +25,7 @@ async function codeOf(path: string): Promise<Code> {
 
 /** After the first code the following ones are shown automatically. */
 export function OneTimeCode({ mount, name }: PartProps) {
-  const [code, setCode] = useState<Code | undefined>(undefined);
+  const [code, setCode] = useResult<Code>();
   const [left, setLeft] = useState(0);
   const { error, run } = useAction();
   const show = (): Promise<void> => run(async () => setCode(await codeOf(`${mount}code/${name}`)));

@@ -9,7 +9,7 @@ import { Link } from "../../parts/link.tsx";
 import { Failure, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { allMounts } from "../../state/all-mounts.ts";
-import { useAction, useLoaded } from "../../state/use-loaded.ts";
+import { useAction, useLoaded, useResult } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { CAPABILITIES } from "./completion.ts";
 import { pathsIn } from "./known-paths.ts";
@@ -59,7 +59,7 @@ export function AccessCheck({ chosen, rejected }: AccessCheckProps) {
   const [whose, setWhose] = useState(chosen ?? "");
   const [capability, setCapability] = useState(rejected?.capability ?? "read");
   const [path, setPath] = useState(rejected?.path ?? "");
-  const [result, setResult] = useState<AccessResult | undefined>(undefined);
+  const [result, setResult] = useResult<AccessResult>();
   const { isBusy, error, run } = useAction();
   const names = useLoaded(() => subjectNames(who), [who]);
   const folder = path.slice(0, path.lastIndexOf("/") + 1);

@@ -8,7 +8,7 @@ import { Neighbors } from "../../parts/neighbors.tsx";
 import { LoadingOrFailure, Notice } from "../../parts/notice.tsx";
 import { sendIfAllowed } from "../../state/capabilities.ts";
 import { creationAt, type Destination } from "../../state/destination.ts";
-import { useLoaded } from "../../state/use-loaded.ts";
+import { announceChange, useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
 import { AccessCheck } from "./access-check.tsx";
 import { NO_POLICY, PolicyEditor, readPolicy } from "./policy-editor.tsx";
@@ -63,12 +63,13 @@ function PolicyList() {
 
 function PolicyScreen({ name }: { name: string }) {
   const { value, error, reload } = useLoaded(() => readPolicy(name), [name]);
+  useChanges(reload);
   return (
     <>
       <Head title={name} above={[[t.policies, "policies/"]]} isCode />
       {!value && <LoadingOrFailure error={error} />}
       {value && value.text === undefined && <Notice kind="bad">{t.noSuchPolicy}</Notice>}
-      {value && name !== "root" && <PolicyEditor name={name} stored={value} onSaved={reload} />}
+      {value && name !== "root" && <PolicyEditor name={name} stored={value} onSaved={announceChange} />}
       {name === "root" && <p class="muted">{t.rootPolicy}</p>}
       <AccessCheck chosen={name} />
     </>

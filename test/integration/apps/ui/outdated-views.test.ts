@@ -1,0 +1,92 @@
+// A screen of the web UI does not keep showing what one of its own actions has replaced.
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { withoutBrowser } from "#test/browser/browser.ts";
+import { handsOn } from "#test/browser/hands.ts";
+import { openNamespace } from "#test/browser/server-with-page.ts";
+import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
+
+const skip = withoutBrowser;
+const place = await openNamespace("outdated");
+const { at, page, root } = place;
+after(() => place[Symbol.asyncDispose]());
+
+const { agree, fill, logIn, panel, press, shown } = handsOn(page);
+
+async function put(path: string, body: object) {
+  const response = (await root.put(`/v1/${path}`, body)).expect(200, 204);
+  return response.status === 200 ? response.json : undefined;
+}
+
+async function visit(screen: string): Promise<void> {
+  await page().goto(at(screen));
+  await logIn(page(), "root");
+}
+
+const gone = (text: string) => page().getByText(text).waitFor({ state: "detached" });
+
+test("rotating a static role hides its old password", { skip: skip || postgresqlMissing() }, async () => {
+  await using server = await Postgresql.start();
+  await server.query("CREATE ROLE app LOGIN");
+  await put("sys/mounts/database", { type: "database" });
+  await put("database/config/main", { ...server.config, allowed_roles: "*" });
+  await put("database/static-roles/app", { db_name: "main", username: "app", rotation_period: "1d" });
+  await visit("secrets/database/static-roles/app");
+  await shown("Next rotation");
+  await press("Show it");
+  const values = panel("Static credentials").locator(".values");
+  await values.waitFor();
+  await press("Rotate now");
+  await agree("Rotate now");
+  await values.waitFor({ state: "detached" });
+});
+
+test("an AppRole shows its new role ID", { skip }, async () => {
+  await put("sys/auth/approle", { type: "approle" });
+  await put("auth/approle/role/ci", { role_id: "first-id" });
+  await visit("access/auth/approle/role/ci");
+  await shown("first-id");
+  await press("Change");
+  await page().getByText("More settings").click();
+  await fill(page(), { role_id: "second-id" });
+  await press("Save");
+  await shown("second-id", panel("Login credentials"));
+});
+
+test("an entity's access follows its groups", { skip }, async () => {
+  await put("sys/policies/acl/payroll", { policy: 'path "payroll/*" { capabilities = ["read"] }' });
+  await put("identity/group", { name: "clerks", policies: ["payroll"] });
+  const { data } = await put("identity/entity", { name: "ann" });
+  await visit(`access/identity/entity/id/${data.id}`);
+  await page().getByText("What can they access?").click();
+  await shown("From their own policies");
+  await page().getByPlaceholder(/group/i).fill("clerks");
+  await press("Add");
+  await shown("payroll/*");
+  await press("Remove: clerks");
+  await agree("Remove");
+  await gone("payroll/*");
+});
+
+test("saving a policy discards the result of an access check", { skip }, async () => {
+  await put("sys/policies/acl/books", { policy: 'path "books/*" { capabilities = ["read"] }' });
+  await visit("policies/books");
+  await fill(page(), { Path: "books/a" });
+  await press("Check");
+  await shown("read is allowed");
+  await page().locator("textarea").fill('path "books/*" { capabilities = ["deny"] }');
+  await press("Save");
+  await shown("Saved.");
+  await gone("read is allowed");
+});
+
+test("a token that is revoked after a lookup leaves the list", { skip }, async () => {
+  const { auth } = await put("auth/token/create", { display_name: "leaked", policies: ["default"] });
+  await visit(`access/tokens/${auth.accessor}`);
+  const row = page().getByRole("row", { name: /leaked/ });
+  await row.waitFor();
+  await press("Revoke", panel("Look up a token"));
+  await agree("Revoke");
+  await row.waitFor({ state: "detached" });
+  assert.deepEqual(place.complaints, []);
+});
