@@ -29,6 +29,7 @@ export class LocalChanges {
   /** Paths of deleted records whose write changes nothing, as for a user whose login has renewed the hash. */
   readonly #untraced: string[] = [];
   #shared: RegExp | undefined;
+  #derived: RegExp | undefined;
   #decided: string | undefined;
 
   constructor(part: ImportPart, copied: CopiedMount) {
@@ -41,6 +42,7 @@ export class LocalChanges {
     const { core, report } = this.#part;
     const { entry } = this.#copied;
     this.#shared = importer.sharedRecords;
+    this.#derived = importer.derivedRecords;
     const failure = await failureOf(() =>
       core.dryRun((run) => importer.fill(this.#dryMount(run, before, importer.serverRules?.(server)))),
     );
@@ -128,7 +130,10 @@ export class LocalChanges {
         written
           .entries()
           .some(([key, state]) => state === "deleted" && UUID.test(name) && key.endsWith(name));
-      if (isDeleted || states.has("changed")) this.#records.set(record, { path: path ?? record, isDeleted });
+      const isChanged = written
+        .entries()
+        .some(([key, state]) => state === "changed" && !this.#derived?.test(nameInMount(key)));
+      if (isDeleted || isChanged) this.#records.set(record, { path: path ?? record, isDeleted });
     }
     return true;
   }
