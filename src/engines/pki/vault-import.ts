@@ -20,6 +20,7 @@ import { writeBinding } from "./acme/external-binding.ts";
 import { requesterFor, storeCertificate } from "./certificates/stored-certificates.ts";
 import { hasUrls, NO_URLS, type UrlSettings } from "./issuers/authority-urls.ts";
 import { catalogueOf, writeCatalogue } from "./issuers/catalog.ts";
+import { keyIdFor } from "./issuers/import-paths.ts";
 import {
   addIssuerWithoutChain,
   allIssuers,
@@ -34,7 +35,8 @@ import {
   writeIssuer,
 } from "./issuers/stored-issuers.ts";
 import { keepRevocations } from "./kept-revocations.ts";
-import { keyById, readPrivateKey, storeKey } from "./keys/stored-keys.ts";
+import { readPrivateKey, storeKey } from "./keys/stored-keys.ts";
+import { keepLocalAuthorities } from "./local-authorities.ts";
 import { rotateLists } from "./revocation/crl-config.ts";
 import { absentCaIdOf, caIdOf, findRevocation, noteRemoval, writeRevocation } from "./revocation/revoked.ts";
 import { importedRole, type RoleRules, roleRulesOf } from "./roles/imported-role.ts";
@@ -45,6 +47,7 @@ export const vaultImport: VaultImport<RoleRules> = {
   // Adding an issuer rewrites the chains of the others.
   sharedRecords: /^(?:catalogue$|crl-|issuer\/)/,
   derivedRecords: /^crl-(?:latest\/|tidied\/|rotated$)/,
+  keepLocalItems: keepLocalAuthorities,
   keepRevocations,
   async fill(mount) {
     await fillAuthorities(mount);
@@ -68,47 +71,46 @@ export const vaultImport: VaultImport<RoleRules> = {
 
 async function fillAuthorities(mount: ImportedMount): Promise<void> {
   const { data } = mount;
-  await mount.change(({ cachedStorage }) => forgetReplaced(cachedStorage));
+  // By the old server's IDs. This cluster may have the same key or certificate under another ID.
+  const ids = new Map<string, string>();
   for await (const [id, { name = "", private_key }] of data.records("config/key/")) {
     const key = readPrivateKey(private_key);
-    if (key) await mount.change(({ cachedStorage }) => storeKey(cachedStorage, key, name, id));
+    if (key)
+      ids.set(id, await mount.change(({ cachedStorage }) => storeKey(cachedStorage, key, name, id).id));
     else mount.left(`the key ${name || id}`, "it is of a type that Coffer does not support");
   }
   for await (const [id, record] of data.records("config/issuer/")) {
-    await mount.change(({ cachedStorage }) => writeImportedIssuer(cachedStorage, id, record));
+    const keyId = ids.get(record.key_id) ?? record.key_id ?? "";
+    ids.set(
+      id,
+      await mount.change(({ cachedStorage }) => writeImportedIssuer(cachedStorage, id, record, keyId)),
+    );
     mount.came("issuers");
   }
   const issuers = await mount.change(({ cachedStorage }) => allIssuers(cachedStorage));
   for (const chain of await changedChains(issuers))
     await mount.change(({ cachedStorage }) => writeChain(cachedStorage, chain));
+  for (const { id } of issuers.filter(({ keyId }) => keyId === ""))
+    await mount.change(({ cachedStorage }) => linkKey(cachedStorage, id));
   const { default: defaultIssuer = "", default_follows_latest_issuer: follows } =
     data.json("config/issuers") ?? {};
   const { default: defaultKey = "" } = data.json("config/keys") ?? {};
   const bundle = data.json("config/ca_bundle");
   if (defaultIssuer === "" && bundle && !isConverted(mount, bundle)) await fillBundle(mount, bundle);
   else {
-    // A mount without a default issuer stays without one.
+    // There is no default if the old server has none, or if this cluster has deleted it.
+    const defaults = { defaultIssuer: ids.get(defaultIssuer) ?? "", defaultKey: ids.get(defaultKey) ?? "" };
     await mount.change(({ cachedStorage }) => {
       const catalogue = catalogueOf(cachedStorage);
-      // This cluster may have deleted them since the last import.
-      const hasIssuer = defaultIssuer === "" || issuerById(cachedStorage, defaultIssuer);
-      const hasKey = defaultKey === "" || keyById(cachedStorage, defaultKey);
-      const defaults = {
-        defaultIssuer: hasIssuer ? defaultIssuer : "",
-        defaultKey: hasKey ? defaultKey : "",
-      };
       writeCatalogue(cachedStorage, { ...catalogue, ...defaults, defaultFollowsLatest: follows === true });
     });
   }
 }
 
-/** A catalog that this cluster has changed still lists the earlier import's records, which are replaced. */
-function forgetReplaced(cachedStorage: StorageView): void {
-  const catalogue = catalogueOf(cachedStorage);
-  const issuers = catalogue.issuers.filter(({ id }) => issuerById(cachedStorage, id));
-  const keys = catalogue.keys.filter(({ id }) => keyById(cachedStorage, id));
-  if (issuers.length + keys.length < catalogue.issuers.length + catalogue.keys.length)
-    writeCatalogue(cachedStorage, { ...catalogue, issuers, keys });
+function linkKey(cachedStorage: StorageView, id: string): void {
+  const issuer = issuerById(cachedStorage, id);
+  const keyId = issuer && keyIdFor(cachedStorage, certificateOf(issuer));
+  if (keyId) writeIssuer(cachedStorage, { ...issuer, keyId });
 }
 
 /**
@@ -144,10 +146,16 @@ const SIGNATURES: Readonly<Record<number, string>> = {
   15: "SHA512WithRSAPSS",
 };
 
-function writeImportedIssuer(cachedStorage: StorageView, id: string, record: VaultRecord): void {
+/** @returns the issuer's ID in this cluster; "": it has no certificate */
+function writeImportedIssuer(
+  cachedStorage: StorageView,
+  id: string,
+  record: VaultRecord,
+  keyId: string,
+): string {
   const [block] = pemBlocks(record.certificate);
-  if (!block) return;
-  const { name = "", key_id: keyId = "" } = record;
+  if (!block) return "";
+  const { name = "" } = record;
   const leafNotAfterBehavior = NOT_AFTER_BEHAVIORS[record.not_after_behavior ?? 0];
   if (!leafNotAfterBehavior)
     throw new Error(`the issuer ${name || id} has an unknown leaf_not_after_behavior`);
@@ -163,6 +171,7 @@ function writeImportedIssuer(cachedStorage: StorageView, id: string, record: Vau
     urls: hasUrls(urls) ? urls : null,
     revokedAtMs: record.revoked ? Number(record.revocation_time) * 1000 : 0,
   });
+  return issuer.id;
 }
 
 async function fillSettings(mount: ImportedMount): Promise<void> {

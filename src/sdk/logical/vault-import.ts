@@ -127,6 +127,12 @@ export interface VaultImport<Rules = unknown> {
   /** Names of bookkeeping records. Rewriting one loses nothing, so the plan does not list it. */
   readonly derivedRecords?: RegExp;
   /**
+   * Runs before a repeated import empties the mount. A shared record that an import has rewritten counts as
+   * imported, although it may describe this cluster's items.
+   * @returns a function that restores them before `fill`
+   */
+  keepLocalItems?(change: ImportedMount["change"]): Promise<() => Promise<void>>;
+  /**
    * Runs before a repeated import empties the mount, to read the revocations in records that it replaces.
    * @returns a function that applies them again after `fill`
    */

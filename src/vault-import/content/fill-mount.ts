@@ -113,10 +113,11 @@ export async function fillMount(part: MountPart, copied: CopiedMount, former: Fo
   const local = new LocalChanges(part, copied);
   const importer = core.parts.mounts.engineOfMount(entry)?.vaultImport;
   const isRepeated = vault.before && !copied.presentData && former.isSame(old);
-  const revokeAgain =
-    isRepeated && importer?.keepRevocations && (await isOutdated(part, copied, importer))
-      ? await importer.keepRevocations((work) => changeStorage(core, entry, work))
-      : undefined;
+  const keepsRecords = importer?.keepLocalItems ?? importer?.keepRevocations;
+  const isRefilled = isRepeated && keepsRecords && (await isOutdated(part, copied, importer));
+  const change: ImportedMount["change"] = (work) => changeStorage(core, entry, work);
+  const restoreLocal = isRefilled ? await importer?.keepLocalItems?.(change) : undefined;
+  const revokeAgain = isRefilled ? await importer?.keepRevocations?.(change) : undefined;
   const source = importer && (await sourceFor(part, copied, importer, { isSame: former.isSame(old), local }));
   if (!importer || !source) return;
   if (!copied.presentData && former.get(old.entry) && !former.isSame(old))
@@ -128,6 +129,7 @@ export async function fillMount(part: MountPart, copied: CopiedMount, former: Fo
   const mount = importedMount(part, copied, source, { local, unread });
   // Whatever the importer did not reach may restrict what it has written.
   await attemptRestriction(report, `a part of ${entry.path}`, async () => {
+    await restoreLocal?.();
     await importer.fill(mount);
     await revokeAgain?.();
     unread?.finish();

@@ -126,3 +126,37 @@ test("-since after an upgrade of the old server", { skip: archivesMissing }, asy
     assert.equal((await root.get("/v1/pki/issuer/default")).data.revoked, true);
   });
 });
+
+for (const format of ["issuer", "legacy bundle"])
+  test(`-since keeps this cluster's CAs next to an imported ${format}`, {
+    skip: archivesMissing,
+  }, async () => {
+    const vault = await OldVault.open();
+    const folder = folderOf("pki/");
+    if (format === "legacy bundle") {
+      const { certificate, key_id } = vault.json(
+        `${folder}config/issuer/${vault.json(`${folder}config/issuers`).default}`,
+      );
+      const { private_key } = vault.json(`${folder}config/key/${key_id}`);
+      for (const { key } of vault.entries) if (key.startsWith(`${folder}config/`)) vault.delete(key);
+      vault.put(`${folder}config/ca_bundle`, { certificate, private_key });
+    }
+    await using server = await UnsealedServer.start({ tls: false });
+    const { root } = server;
+    await bringEntries(server, vault.entries);
+    const write = async (path: string, body: object) => (await root.put(`/v1/pki/${path}`, body)).expect(200);
+    await write("root/generate/internal", { common_name: "Own", key_type: "ec", issuer_name: "own" });
+    await write("root/generate/existing", { common_name: "Again", key_ref: "default", issuer_name: "again" });
+    await write("keys/generate/internal", { key_type: "ec", key_name: "spare" });
+    await write("roles/any", { allow_any_name: true, key_type: "ec", ttl: "1m" });
+    const { serial_number } = (await write("issue/any", { common_name: "a" })).data;
+    await write("revoke", { serial_number });
+    for (const name of ["first", "second", "third"]) {
+      vault.put(`${folder}role/${name}`, { allow_any_name: true });
+      const { overwritten } = await bringEntries(server, vault.entries, { since: true });
+      assert.doesNotMatch(String(overwritten), /revoked/);
+      for (const issuer of ["own", "again", "default"])
+        await write(`issuer/${issuer}/issue/any`, { common_name: "a" });
+      (await root.get("/v1/pki/key/spare")).expect(200);
+    }
+  });

@@ -19,6 +19,8 @@ export interface Catalogue {
   readonly defaultFollowsLatest: boolean;
   /** Log time of the last change; absent in records of earlier versions. */
   readonly changedMs?: number;
+  /** Issuers that this cluster added. An import may rewrite their records, which then look imported. */
+  readonly localIssuerIds?: readonly string[];
 }
 
 /** Reserved: not allowed as a name. */

@@ -142,7 +142,7 @@ export function importKey(
 }
 
 /** The key of the mount that belongs to a certificate; "": none. */
-function keyIdFor(cachedStorage: StorageView, { native }: Certificate): string {
+export function keyIdFor(cachedStorage: StorageView, { native }: Certificate): string {
   return entryOfKey(cachedStorage, AsymmetricKey.ofCertificate(native))?.id ?? "";
 }
 

@@ -1,0 +1,35 @@
+// A repeated import replaces the catalog, but must keep the issuers and keys that this cluster has added.
+import type { StorageView } from "#sdk/logical/storage-view.ts";
+import type { ImportedMount } from "#sdk/logical/vault-import.ts";
+import { type Catalogue, catalogueOf, writeCatalogue } from "./issuers/catalog.ts";
+import { allIssuers, type Issuer, issuerById, writeIssuer } from "./issuers/stored-issuers.ts";
+import { keyById } from "./keys/stored-keys.ts";
+
+/** Reads the catalog. @returns a function that reduces it to this cluster's entries in the emptied mount */
+export async function keepLocalAuthorities(change: ImportedMount["change"]): Promise<() => Promise<void>> {
+  const catalog = await change(({ cachedStorage }) => catalogueOf(cachedStorage));
+  const issuers = await change(({ cachedStorage }) => allIssuers(cachedStorage));
+  return () => change(({ cachedStorage }) => restore(cachedStorage, catalog, issuers));
+}
+
+function restore(cachedStorage: StorageView, catalog: Catalogue, issuers: readonly Issuer[]): void {
+  const local = issuers.filter(
+    ({ id }) => issuerById(cachedStorage, id) || catalog.localIssuerIds?.includes(id),
+  );
+  for (const issuer of local) {
+    // An imported key may return with another ID, so the import links it again.
+    const keyId = keyById(cachedStorage, issuer.keyId) ? issuer.keyId : "";
+    if (issuerById(cachedStorage, issuer.id)?.keyId !== keyId)
+      writeIssuer(cachedStorage, { ...issuer, keyId });
+  }
+  const localIssuerIds = local.map(({ id }) => id);
+  writeCatalogue(cachedStorage, {
+    ...catalog,
+    issuers: catalog.issuers.filter(({ id }) => localIssuerIds.includes(id)),
+    keys: catalog.keys.filter(({ id }) => keyById(cachedStorage, id)),
+    // The old server's defaults take precedence.
+    defaultIssuer: "",
+    defaultKey: "",
+    localIssuerIds,
+  });
+}
