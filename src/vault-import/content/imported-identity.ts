@@ -192,7 +192,7 @@ async function importEntities(
       // Names are case-insensitive here.
       const owner = records.entityByName(entity.name);
       const isTaken = owner !== undefined && owner.id !== entity.id;
-      const name = isTaken ? `${entity.name}_${entity.id.slice(0, 8)}` : entity.name;
+      const name = isTaken ? substituteName(entity) : entity.name;
       if (isTaken)
         report.left(
           `the name of the entity ${entity.name}`,
@@ -203,6 +203,11 @@ async function importEntities(
     if (core.takeOverwritten()) report.overwritten(`the entity ${entity.name}`);
     report.came("entities");
   }
+}
+
+/** For an entity whose name is taken. */
+export function substituteName({ id, name }: Entity): string {
+  return `${name}_${id.slice(0, 8)}`;
 }
 
 /** Entities and groups of the last import that this cluster no longer has, by their IDs. */

@@ -1,6 +1,7 @@
 // Coffer drops a templated rule if the caller's value has a wildcard or a disallowed slash, or is from an
 // alias or group membership that is not imported. The old server may apply that rule or deny the caller, so
-// the import stops if the rule restricts an entity with such a value.
+// the import stops if the rule restricts an entity with such a value, or with a name that it had to change.
+import type { Entity } from "#core/identity/entity.ts";
 import { IdentityTemplates } from "#core/identity/identity-templates.ts";
 import type { TemplateContext } from "#core/model/caller-identity.ts";
 import { DEFAULT_POLICY_TEXT } from "#core/policies/built-in-policies.ts";
@@ -9,7 +10,12 @@ import { renderTemplate } from "#core/policies/document/path-template.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
 import { GroupGraph } from "./deleted-identities.ts";
 import { EntityPolicies } from "./entity-policies.ts";
-import { type IdentityImportOptions, storedGroups, storedIdentities } from "./imported-identity.ts";
+import {
+  type IdentityImportOptions,
+  storedGroups,
+  storedIdentities,
+  substituteName,
+} from "./imported-identity.ts";
 import { POLICIES } from "./imported-settings.ts";
 import { rulesOf } from "./policy-paths.ts";
 import { isExplicitRestriction, isSameRule, mayOverride } from "./policy-reach.ts";
@@ -21,11 +27,16 @@ interface TemplatedRule {
   readonly allowsSlashes: boolean;
 }
 
+const NAME_TAKEN = "another entity already has its name: rename one of them";
+const VALUE_UNUSED =
+  "Coffer does not use its value for the template, such as one with *, + or /, or from a skipped auth method or group membership: change the value or the rule on the old server";
+
 export async function checkPolicyTemplates(options: IdentityImportOptions): Promise<void> {
   const { core, vault, report, mounts, prefix } = options;
   if (!(await vault.hasChanged(POLICIES.folder, `${prefix}packer/`, "auth/"))) return;
   const templated = await templatedRules(options);
   if (templated.length === 0) return;
+  const named = templated.filter(usesEntityName);
   const graph = new GroupGraph(await storedGroups(options), []);
   const policies = await EntityPolicies.of(vault);
   // One entity per policy keeps the plan short.
@@ -37,7 +48,8 @@ export async function checkPolicyTemplates(options: IdentityImportOptions): Prom
       old: new IdentityTemplates(entity, groups),
       imported: new IdentityTemplates({ ...entity, aliases }, graph.importedGroupsOf(entity)),
     };
-    const dropped = templated.filter((one) => isDropped(one, values));
+    const misnamed = await rulesAfterRename(options, entity, named);
+    const dropped = templated.filter((one) => misnamed.includes(one) || isDropped(one, values));
     if (dropped.length === 0) continue;
     const held = await policies.possibleFor(entity, groups);
     const reachable = policies.rulesIn(held);
@@ -45,11 +57,31 @@ export async function checkPolicyTemplates(options: IdentityImportOptions): Prom
       if (!held.has(policy) || reported.has(policy)) continue;
       if (!isExplicitRestriction(rule) && !mayOverride(rule, reachable)) continue;
       reported.add(policy);
+      const reason = misnamed.some((one) => one.rule === rule) ? NAME_TAKEN : VALUE_UNUSED;
       report.obstacle(
-        `line ${rule.line} of the policy ${core.namespacePath}${policy} might not restrict the entity ${entity.name}, because Coffer does not use its value for the template, such as one with *, + or /, or from a skipped auth method or group membership: change the value or the rule on the old server, then import again`,
+        `line ${rule.line} of the policy ${core.namespacePath}${policy} might not restrict the entity ${entity.name}, because ${reason}, then import again`,
       );
     }
   }
+}
+
+function usesEntityName({ rule }: TemplatedRule): boolean {
+  return rule.pattern.parts.some(
+    (part) => typeof part !== "string" && part.of === "entity" && part.field === "name",
+  );
+}
+
+/** These rules if the import has renamed the entity; otherwise none. */
+async function rulesAfterRename(
+  { core }: IdentityImportOptions,
+  entity: Entity,
+  rules: readonly TemplatedRule[],
+): Promise<readonly TemplatedRule[]> {
+  if (rules.length === 0) return [];
+  const { result: imported } = await core.run((transaction) =>
+    core.parts.identity.records(transaction, core.namespace).entities.byId(entity.id),
+  );
+  return imported?.name === substituteName(entity) ? rules : [];
 }
 
 async function templatedRules({ vault, report }: IdentityImportOptions): Promise<TemplatedRule[]> {

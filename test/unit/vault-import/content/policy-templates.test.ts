@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { aGroup, anEntity, aStagedCore, aVault } from "#test/in-process-import.ts";
+import { importIdentity } from "#vault-import/content/imported-identity.ts";
 import { checkPolicyTemplates } from "#vault-import/content/policy-templates.ts";
 import { ImportReport } from "#vault-import/import-report.ts";
 
@@ -57,5 +58,24 @@ for (const [title, stops, imported] of [
     });
     const mounts = new Map(imported.map((accessor) => [accessor, { accessor, uuid: "k" } as MountEntry]));
     await checkPolicyTemplates({ core: await aStagedCore(), vault, report, mounts, prefix: "logical/id/" });
+    assert.equal(report.isBlocked, stops);
+  });
+
+for (const [stops, Raw] of [
+  [true, DENY],
+  [false, DENY.replace("name", "id")],
+] as const)
+  test(`an entity whose name is taken ${stops ? "stops" : "does not stop"} the import with ${Raw}`, async () => {
+    const report = new ImportReport();
+    const vault = aVault({
+      ...anEntity("Ada", "other"),
+      ...anEntity("ada", "up"),
+      ...aGroup("team", { members: ["ada"], policies: ["templated"] }),
+      "sys/policy/templated": { Raw },
+    });
+    const core = await aStagedCore();
+    const options = { core, vault, report, mounts: new Map(), prefix: "logical/id/" };
+    await importIdentity(options);
+    await checkPolicyTemplates(options);
     assert.equal(report.isBlocked, stops);
   });
