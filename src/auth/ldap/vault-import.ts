@@ -1,6 +1,7 @@
 // Imports an ldap mount, whose logins then follow the rules of the old server's version.
 
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { fillFilter } from "#sdk/framework/directory/names.ts";
 import { directoryParameters } from "#sdk/framework/directory/vault-settings.ts";
 import { rotationOfVault } from "#sdk/framework/rotation-schedule.ts";
 import { tokenParameters } from "#sdk/framework/token-settings.ts";
@@ -29,6 +30,18 @@ function loginParameters(config: VaultRecord, serverVersion: string): JsonObject
 /** Every login would fail, because the LDAP client cannot parse it. */
 const UNSUPPORTED_SYNTAX = /\([\w-]+;|\(\d|\*\*/;
 
+const COMPARISON = /\([\w:.-]+[~<>]?=(?:[^()\\]|\\[\da-f]{2})*\)/gi;
+/** An operator whose operands were reduced to `()`. */
+const COMBINATION = /\((?:!\(\)|[&|](?:\(\))+)\)/g;
+
+/** RFC 4515. Each server tolerates different mistakes, so a malformed filter may work on only one. */
+function isWellFormed(template: string): boolean {
+  const filter = fillFilter(template, { UserAttr: "a", UserDN: "a", Username: "a" });
+  let rest = filter.replace(COMPARISON, "()");
+  while (rest.search(COMBINATION) >= 0) rest = rest.replace(COMBINATION, "()");
+  return rest === "()" && !filter.includes("()");
+}
+
 /** Why Coffer may find other users or groups than the old server. Groups can deny, so no guess is safe. */
 function searchDifference(config: VaultRecord, serverVersion: string): string | undefined {
   if ((config.dereference_aliases || "never") !== "never")
@@ -39,8 +52,8 @@ function searchDifference(config: VaultRecord, serverVersion: string): string | 
   const isSearched = config.discoverdn || (config.binddn && config.bindpass);
   const used = { userfilter: isSearched, groupfilter: config.groupdn && !config.use_token_groups };
   for (const [name, isUsed] of Object.entries(used))
-    if (isUsed && /^[^(]/.test(config[name] ?? ""))
-      return `${name} does not start with a parenthesis, so the old server denies every login; rewrite it`;
+    if (isUsed && config[name] && !isWellFormed(config[name]))
+      return `${name} is not a well-formed LDAP filter, so Coffer may allow other logins; check its parentheses and escapes`;
   return loginRulesOf(serverVersion).alias === "login name" ? earlyDifference(config, isSearched) : undefined;
 }
 
