@@ -106,7 +106,7 @@ function tlsOf(environment: Environment, flags: SharedFlags): ClientOptions["tls
   };
 }
 
-function timeoutMs(environment: Environment): number | undefined {
+export function timeoutMs(environment: Environment): number | undefined {
   const text = setting(environment, "CLIENT_TIMEOUT");
   if (text === undefined) return undefined;
   const ms = parseDurationMs(text);

@@ -261,3 +261,19 @@ test("a load that times out is not reported as a restore", async (t) => {
   const { stderr } = await runCommand(["operator", "raft", "snapshot", "load", file], { environment });
   assert.match(stderr, /^Error loading the snapshot: .*no response within the time limit/s);
 });
+
+test("save fails if the server stalls during the download", async (t) => {
+  const directory = await aDirectory(t);
+  await using vault = await FakeVault.start((_request, response) => {
+    response.writeHead(200, { "Content-Type": "application/gzip" });
+    response.write(archiveOf(snapshotFiles()).subarray(0, 100));
+    return undefined;
+  });
+  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t", VAULT_CLIENT_TIMEOUT: "2s" };
+  for (const path of [join(directory, "backup.snap"), "/dev/null"]) {
+    const run = await runCommand(`operator raft snapshot save ${path}`, { environment });
+    assert.equal(run.code, 2);
+    assert.match(run.stderr, /the server sent nothing for 2 s/);
+  }
+  assert.deepEqual(await readdir(directory), []);
+});

@@ -4,6 +4,7 @@ import { type FileHandle, open, realpath, rename, rm, stat } from "node:fs/promi
 import { dirname } from "node:path";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import { type FlagSet, switchFlag } from "#lib/base/flags/flag.ts";
 import { type JsonObject, parseJson } from "#lib/client/json-text.ts";
 import type { ApiResponse } from "#lib/client/vault-client.ts";
@@ -12,6 +13,7 @@ import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";
 import { setting } from "../../environment.ts";
 import { fileFault } from "../../input/text.ts";
+import { timeoutMs } from "../../open-client.ts";
 import { printData } from "../../output/print.ts";
 import { megabytes, Progress } from "../../output/progress.ts";
 import { inspect } from "./inspect-snapshot.ts";
@@ -56,7 +58,7 @@ async function saveToFile(call: Call<FlagSet>, path: string): Promise<{ index: s
       call.terminal,
       () => `Saving the snapshot: ${megabytes(file.bytesWritten)}`,
     );
-    await pipeline(stream, file, { signal });
+    await pipeline(stream, (body) => untilStalled(call, body as Readable), file, { signal });
     const { meta } = await checkArchive(createReadStream(temporary, { signal }));
     await rename(temporary, path);
     await syncDirectory(path);
@@ -73,7 +75,7 @@ async function saveToFile(call: Call<FlagSet>, path: string): Promise<{ index: s
 async function saveToDevice(call: Call<FlagSet>, path: string): Promise<void> {
   const file = await open(path, "w");
   try {
-    await checkArchive(copied(await download(call), file));
+    await checkArchive(copied(untilStalled(call, await download(call)), file));
   } finally {
     await file.close();
   }
@@ -89,6 +91,25 @@ async function* copied(chunks: AsyncIterable<Uint8Array>, file: FileHandle): Asy
 async function download(call: Call<FlagSet>): Promise<Readable> {
   const request = { method: "GET", path: "sys/storage/raft/snapshot" };
   return await call.request("Error taking the snapshot", (client) => client.stream(request));
+}
+
+const MAX_STALL_MS = 5 * 60_000;
+
+/** The client's timeout covers only the headers. Time spent on writing a chunk does not count. */
+async function* untilStalled(call: Call<FlagSet>, body: Readable): AsyncGenerator<Uint8Array> {
+  const limitMs = Math.min((timeoutMs(call.terminal.environment) ?? MAX_STALL_MS) || Infinity, MAX_TIMER_MS);
+  const message = `Error taking the snapshot: the server sent nothing for ${limitMs / 1000} s`;
+  const watch = () => setTimeout(() => body.destroy(new CliError(message, 2)), limitMs);
+  let timer = watch();
+  try {
+    for await (const chunk of body) {
+      clearTimeout(timer);
+      yield chunk;
+      timer = watch();
+    }
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 /** Makes the new name durable. */
