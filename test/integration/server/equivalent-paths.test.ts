@@ -17,6 +17,7 @@ const RULES = {
 };
 const EXPECTED = {
   "ssh/issuers/import": ["read"],
+  "/ssh/issuers/import": ["read"],
   "team/ssh/issuers/import": ["read"],
   "ssh/roles/web": GRANTED,
   "kv/detailed-metadata/hr/": ["read", "update"],

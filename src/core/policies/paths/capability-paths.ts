@@ -204,9 +204,10 @@ async function byPath(
  */
 async function respond(acl: Acl, asked: CapabilityQuery, routeOf: RouteOf | undefined): Promise<Response> {
   const paths = requirePaths(asked.fields);
-  const data = await byPath(asked, (path) =>
-    effectiveCapabilities(acl, routeOf?.(asked.request, path), path).sort(),
-  );
+  const data = await byPath(asked, (given) => {
+    const path = given.replace(/^\/+/, "");
+    return effectiveCapabilities(acl, routeOf?.(asked.request, path), path).sort();
+  });
   const [only] = paths;
   if (paths.length === 1 && only !== undefined) data.capabilities = data[only] ?? [];
   return { data: data as JsonObject };
