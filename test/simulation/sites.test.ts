@@ -6,7 +6,7 @@ import { type SitesResult, simulateSites } from "#test/simulation/sites/simulate
 import { INCIDENTS } from "#test/simulation/sites/site-incidents.ts";
 
 /** In the seventh, nodes that still know the voters of the lost site find each other before the new leader. */
-const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12];
+const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 63_067];
 
 test("what a site has answered is there after a take-over, or in its list", async () => {
   const results: SitesResult[] = [];

@@ -272,8 +272,11 @@ class SitesSimulation {
   /** What was answered is there, or in a list: as surely committed, if the old site told so. */
   #check(): void {
     const { executed } = this.#machines.newest.world.history.reference;
+    const { incomplete } = this.#machines;
     for (const [name, own] of this.#received) {
-      if (executed.has(name) || this.#machines.incomplete.has(own)) continue;
+      if (executed.has(name) || incomplete.has(own)) continue;
+      // The write may have survived one failover, and been lost with a later lineage.
+      if (incomplete.values().some(({ world }) => world.history.reference.executed.has(name))) continue;
       if (own === this.#machines.newest)
         throw new Violation("answered writes stay", `${name} is lost in the newest lineage`);
       if (!this.#machines.listed.has(name))
