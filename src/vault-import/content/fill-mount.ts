@@ -114,7 +114,7 @@ export async function fillMount(part: MountPart, copied: CopiedMount, former: Fo
   const importer = core.parts.mounts.engineOfMount(entry)?.vaultImport;
   const isRepeated = vault.before && !copied.presentData && former.isSame(old);
   const keepsRecords = importer?.keepLocalItems ?? importer?.keepRevocations;
-  const isRefilled = isRepeated && keepsRecords && (await isOutdated(part, copied, importer));
+  const isRefilled = isRepeated && importer && keepsRecords && (await isOutdated(part, copied, importer));
   const change: ImportedMount["change"] = (work) => changeStorage(core, entry, work);
   const restoreLocal = isRefilled ? await importer?.keepLocalItems?.(change) : undefined;
   const revokeAgain = isRefilled ? await importer?.keepRevocations?.(change) : undefined;
