@@ -1,10 +1,30 @@
-// A host may accept an upload before it has read it. A client that has the whole response may stop sending
-// or exit, so the end of such a response waits until the upload has reached the host.
-import type { IncomingMessage } from "node:http";
+// A host may respond to an upload before it has read it. A client that has the whole response may stop
+// sending or exit, so the end of a success response waits until the upload has reached the host.
+import type { IncomingMessage, ServerResponse } from "node:http";
 import { Transform } from "node:stream";
 import type { WireResponse } from "#lib/client/transport.ts";
+import { leaveUnread } from "#lib/http/streamed-body.ts";
 
 const STALL_MS = 10_000;
+const DISCARD_MS = 30_000;
+
+/**
+ * Call before responding. Some HTTP/1.1 clients, such as Python's, read the response only after they have
+ * sent the whole body, and would lose it if the connection closed earlier.
+ */
+export function discardRest(incoming: IncomingMessage, outgoing: ServerResponse): void {
+  leaveUnread(incoming, outgoing);
+  if (incoming.httpVersionMajor !== 1 || incoming.complete || outgoing.shouldKeepAlive) return;
+  const { socket } = incoming;
+  const close = socket.destroySoon.bind(socket);
+  // Node calls it after the last response of a connection.
+  socket.destroySoon = () => {
+    if (incoming.complete) return close();
+    const deadline = setTimeout(close, DISCARD_MS).unref();
+    socket.once("close", () => clearTimeout(deadline));
+    incoming.unpipe().resume().once("end", close);
+  };
+}
 
 /** @returns a wait until the upload completes, fails or stalls; `undefined` if there is no need to wait */
 export function uploadWait(

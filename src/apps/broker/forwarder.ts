@@ -6,7 +6,6 @@ import type { Logger } from "#lib/base/logger.ts";
 import type { WireResponse } from "#lib/client/transport.ts";
 import type { Exchange, HttpResponse } from "#lib/http/exchange.ts";
 import { hasBody } from "#lib/http/read-body.ts";
-import { leaveUnread } from "#lib/http/streamed-body.ts";
 import { tunnel, UPGRADE_HEADERS } from "#lib/http/tunnel.ts";
 import type { TakeChannel } from "#lib/http/upgrade.ts";
 import { BrokerRejection, rejectionOf, rejectionResponse, ServiceChanged } from "./broker-rejection.ts";
@@ -20,6 +19,7 @@ import { webSocketCleaner } from "./credentials/message-cleaner.ts";
 import type { RequestHead } from "./credentials/place-credential.ts";
 import { authorityOf, type Destination, readHead } from "./credentials/request-head.ts";
 import { ResponseCleaner } from "./credentials/response-cleaner.ts";
+import { discardRest } from "./early-response.ts";
 import { networksOf, type OtherHosts } from "./listener/other-hosts.ts";
 import type { Origins, Owner } from "./origin/origins.ts";
 import { cleanHeaders, passBack, rejectedUpgrade } from "./pass-back.ts";
@@ -120,10 +120,10 @@ export class Forwarder {
       const { cleaner, ...ranged } = await withCurrentServices(async () =>
         this.#send(await this.#judge(incoming, { program, destination }), sending),
       );
-      leaveUnread(incoming, outgoing);
+      discardRest(incoming, outgoing);
       await passBack(ranged, outgoing, cleaner, leaving.signal);
-      if (ranged.response.uploaded && !incoming.readableEnded) {
-        // A stalled upload would keep its connection to the host.
+      if (hasBody(incoming) && !incoming.readableEnded) {
+        // An incomplete upload would keep its connection to the host.
         leaving.abort();
         incoming.unpipe().resume();
       }
@@ -136,7 +136,7 @@ export class Forwarder {
         return;
       }
       const { status, contentType = "", headers, body } = this.#rejection(incoming, destination, error);
-      leaveUnread(incoming, outgoing);
+      discardRest(incoming, outgoing);
       // A response that could not be sent leaves its headers behind, and they would fail this one too.
       for (const name of outgoing.getHeaderNames()) outgoing.removeHeader(name);
       outgoing.writeHead(status, { ...headers, "content-type": contentType });

@@ -74,3 +74,36 @@ test("a bidirectional stream completes while the client is still sending", { tim
   request.write("first");
   assert.equal(await text(request), "ok");
 });
+
+for (const [status, authorization] of [
+  [307, `Bearer ${PLACEHOLDER}`],
+  [429, `Bearer ${PLACEHOLDER}`],
+  [403, "Bearer other"],
+] as const) {
+  test(`a client that reads only after sending gets an early ${status}`, { timeout }, async () => {
+    const api: Api = (_, outgoing) => void outgoing.writeHead(status).end();
+    await using lab = await BrokerLab.start({ api });
+    const socket = await lab.tunnel();
+    const events: string[] = [];
+    const response = text(socket).finally(() => events.push("closed"));
+    const head = `Host: localhost:${lab.apiPort}\r\nAuthorization: ${authorization}`;
+    socket.write(`POST / HTTP/1.1\r\n${head}\r\nContent-Length: ${body.length + 1}\r\n\r\n`);
+    await new Promise((resolve) => socket.write(body, resolve));
+    await sleep(200);
+    events.push("sent");
+    socket.write("x");
+    assert.match(await response, new RegExp(`^HTTP/1.1 ${status} `));
+    assert.deepEqual(events, ["sent", "closed"]);
+  });
+}
+
+test("an early redirect releases the connection to the host", { timeout }, async () => {
+  const closed = Promise.withResolvers<void>();
+  const api: Api = (incoming) => {
+    incoming.resume().socket.once("close", () => closed.resolve());
+    incoming.socket.write("HTTP/1.1 307 Early\r\nContent-Length: 0\r\n\r\n");
+  };
+  await using lab = await BrokerLab.start({ api });
+  assert.equal((await lab.request({ method: "POST", body })).status, 307);
+  await closed.promise;
+});
