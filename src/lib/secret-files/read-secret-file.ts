@@ -113,6 +113,8 @@ function formatOf(name: string, text: string): TextFormat {
   if (/^\s*\[/.test(text) && !SECTION.test(first)) return "json";
   if (/(^|\.)env(\.|$)/.test(name) || ASSIGNMENT.test(first) || !/[,;\t]/.test(first)) return "env";
   if (lines.some((line) => ASSIGNMENT.test(line))) throw new AmbiguousFile("format", ["env", "csv"]);
+  // In `keys[0]=ab,cd`, the first cell would display the start of a value.
+  if (/^[^,;\t]*=/.test(first)) throw new AmbiguousFile("format", ["properties", "csv"]);
   return "csv";
 }
 
@@ -129,16 +131,16 @@ function isFlowYaml(name: string, text: string): boolean {
 }
 
 function differsFromEnv(name: string, text: string): boolean {
-  // Java has other rules for backslashes, quotes, comments and spaces.
+  // Java has other rules for keys, separators, backslashes, quotes, comments and spaces.
   if (name.endsWith(".properties"))
-    return /\\|=[ \t]*["']|\S[ \t]+#|[^\S \t\n]/.test(text) || hasTrailingSpace(text);
+    return /\\|=[ \t]*["']|\S[ \t]+#|[^\S \t\n]/.test(text) || text.split("\n").some(isJavaOnly);
   return /\.(?:ini|cfg|cnf|conf|toml|hcl|tfvars)$/.test(name) && NOT_DOTENV.test(text) && !SECTION.test(text);
 }
 
-function hasTrailingSpace(text: string): boolean {
-  return text
-    .split("\n")
-    .some((line) => /[ \t]$/.test(line) && !line.trimEnd().endsWith("=") && ASSIGNMENT.test(line));
+/** Such as `users[0].name=a`, `name: a`, or a value with a trailing space. */
+function isJavaOnly(line: string): boolean {
+  if (!ASSIGNMENT.test(line)) return !COMMENT_OR_EMPTY.test(line);
+  return /[ \t]$/.test(line) && !line.trimEnd().endsWith("=");
 }
 
 /** Both versions of the format start with this signature. */

@@ -40,6 +40,22 @@ test("Java properties can be read by Java's rules", async () => {
   });
 });
 
+for (const [text, data] of [
+  ["keys[0]=Made4up,rest", { "keys[0]": "Made4up,rest" }],
+  ["url=x\nusers[0].name=a", { url: "x", "users[0].name": "a" }],
+  ["password: Made4up", { password: "Made4up" }],
+] as const) {
+  test(`the Java properties ${JSON.stringify(text)} are not taken for another format`, async () => {
+    await assert.rejects(dataOf("a.properties", text), { choices: ["properties", "env"] });
+    assert.deepEqual(await dataOf("a.properties", text, { format: "properties" }), data);
+  });
+}
+
+test("an assignment whose value has a comma is not taken for a table", async () => {
+  for (const text of ["keys[0]=Made4up,rest", "set PASS=Made4up;rest"])
+    await assert.rejects(dataOf("a.txt", text), { choices: ["properties", "csv"] });
+});
+
 test("the rest of a multiline Java property does not become a key", async () => {
   for (const rest of ["AAAA", "bWFkZS11cC1wYXNzd29yZA=="])
     await assert.rejects(dataOf("a.properties", `key=a\n${rest}`, { format: "properties" }), /line 2 must/);
