@@ -6,6 +6,8 @@ const MIN_UNIQUE_LENGTH = 8;
 const MIN_PIN_LENGTH = 4;
 /** Only the start of a value is compared, which bounds the work for each character of a name. */
 const MAX_COMPARED_LENGTH = 32;
+/** Punctuation may surround a password or be part of it, so a name is split in several ways. */
+const WORD_SEPARATORS = [/\s+/, /[\s(),/:;=]+/, /[\s"'`[\]]+/, /[^\p{L}\p{N}]+/u];
 
 /** Whether it is unlikely to occur in a name by chance, unlike `password`, `postgres` or `example.com`. */
 export function isDistinctive(value: string): boolean {
@@ -47,7 +49,7 @@ export class ConcealedValues {
     if (this.#short.size === 0) return false;
     const isValue = (word: string) =>
       word.length >= MIN_PIN_LENGTH && this.#short.has(word) && !isWords(word);
-    return this.#short.has(name.trim()) || name.split(/[\s(),/:;=]+/).some(isValue);
+    return this.#short.has(name.trim()) || WORD_SEPARATORS.some((signs) => name.split(signs).some(isValue));
   }
 
   #hasLong(name: string): boolean {

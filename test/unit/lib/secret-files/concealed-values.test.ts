@@ -51,6 +51,8 @@ for (const [what, name, content] of [
     bitwarden([{ ...login(TITLE), passwordHistory: [{ password: PASSWORD }] }]),
   ],
   ["a PIN", "a.json", bitwarden([login("Door (4711)", "4711")])],
+  ["a PIN next to punctuation", "a.json", bitwarden([login("Door #4711.", "4711")])],
+  ["a short password in quotes", "a.json", bitwarden([login('db "x9(k"', "x9(k")])],
   ["a password at which it is cut", "a.json", bitwarden([login("db Made4up&key=x", "Made4up&key=x")])],
   ["a protected field", "a.xml", keePass(TITLE, "Zugang")],
   ["a token of its row", "a.csv", `Service,User,Token\n${TITLE},,${PASSWORD}`],
