@@ -1,7 +1,9 @@
 // From an empty cluster to a program that uses a token of GitHub without holding it, by the commands of the
 // manual.
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { createServer, request } from "node:http";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
 import { type Host, LittleInternet } from "#test/broker/little-internet.ts";
@@ -64,6 +66,30 @@ describe("a program uses a secret that it never sees", () => {
     const before = await tokens();
     assert.deepEqual(await ask(), [7, "hello octo"]);
     assert.equal(await tokens(), before);
+  });
+
+  test("a revocation that fails during an election is retried", async (t) => {
+    let hasFailed = false;
+    const follower = createServer((incoming, outgoing) => {
+      const { method, url = "", headers } = incoming;
+      if (!hasFailed && url.endsWith("/revoke-self")) {
+        hasFailed = true;
+        outgoing.writeHead(409).end();
+        return;
+      }
+      const forwarded = request(server.process.address + url, { method, headers }, (response) =>
+        response.pipe(outgoing.writeHead(response.statusCode ?? 0, response.headers)),
+      );
+      incoming.pipe(forwarded);
+    });
+    const port = await freePort();
+    await once(follower.listen(port, "127.0.0.1"), "listening");
+    t.after(() => follower.close().closeAllConnections());
+    const before = await tokens();
+    await runCommand("broker run -- true", {
+      environment: { ...environment, VAULT_ADDR: `http://127.0.0.1:${port}` },
+    });
+    assert.deepEqual([hasFailed, await tokens()], [true, before]);
   });
 
   test("the command exits soon if the cluster does not respond", { timeout: 30_000 }, async (t) => {

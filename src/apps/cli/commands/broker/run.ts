@@ -24,6 +24,7 @@ import { variableProblem } from "#lib/base/placeholder-variable.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { isJsonObject, type JsonObject, objectOf, textOf, textsOf } from "#lib/client/json-text.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
+import { ApiError } from "#lib/client/response.ts";
 import { systemAuthorities } from "#lib/client/tls-settings.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../../call.ts";
@@ -230,6 +231,8 @@ const TTL_SECONDS = 3600;
 const RENEWAL_MS = (TTL_SECONDS * 1000) / 3;
 /** Outlasts an election, without delaying the exit for long if the cluster does not respond. */
 const REVOCATION_MS = 5000;
+/** The status of a write that was forwarded to a leader that then failed. */
+const OUTCOME_UNKNOWN = 409;
 
 interface TokenSpec {
   /** Shown in the error if creation fails. */
@@ -287,6 +290,10 @@ class OwnToken implements AsyncDisposable {
     clearInterval(this.#renewal);
     // If revocation fails, the token still expires.
     const client = this.client.with({ timeoutMs: REVOCATION_MS });
-    await client.post("auth/token/revoke-self", {}).catch(() => undefined);
+    const revoke = () =>
+      client.envelope({ method: "POST", path: "auth/token/revoke-self", json: {}, repeatable: true });
+    await revoke()
+      .catch((error) => error instanceof ApiError && error.status === OUTCOME_UNKNOWN && revoke())
+      .catch(() => undefined);
   }
 }
