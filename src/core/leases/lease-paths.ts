@@ -80,7 +80,11 @@ const BY_ID = {
   sync: defaultTrue("Wait until the revocation is complete. Default: true."),
   ...SCAN_FIELDS,
 };
-const RENEWAL = { ...BY_ID, increment: seconds("Requested TTL, counted from now.") };
+const RENEWAL = {
+  ...BY_ID,
+  increment: seconds("Requested TTL, counted from now."),
+  sync: ignored("Only for revocation"),
+};
 const BY_PREFIX = { prefix: text("Lease ID prefix."), sync: BY_ID.sync, ...SCAN_FIELDS };
 const SCAN = {
   access: "sudo",
@@ -323,7 +327,7 @@ function storedSpelling(call: PrefixCall, path: string): string {
 }
 
 /** Policies have checked the path, so the ID in it overrides one in the body. */
-function idOf({ fields }: SystemReadCall<Omit<typeof BY_ID, "increment">>): string {
+function idOf({ fields }: SystemReadCall<Pick<typeof BY_ID, "lease_id" | "url_lease_id">>): string {
   return fields.url_lease_id || fields.lease_id || throwInvalid("lease_id must be specified");
 }
 

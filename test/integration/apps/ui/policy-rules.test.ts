@@ -371,6 +371,26 @@ test("a secret that a list filter hides is not compared as missing", { skip }, a
   await row(/^db a set no access$/);
 });
 
+test("a secret that is deleted in every environment is not compared", { skip }, async () => {
+  for (const name of ["dev/gone", "dev/web", "prod/db"])
+    await put(`secret/data/stages/${name}`, { data: { a: "1" } });
+  (await root.delete("/v1/secret/data/stages/dev/gone")).expect(204);
+  await visit("secrets/secret/stages/", "root");
+  await press("Compare environments");
+  await press("Compare");
+  await row(/^web a/);
+  assert.equal(await page().getByRole("row", { name: /^gone/ }).count(), 0);
+});
+
+test("deleting a configuration leads to its mount", { skip }, async () => {
+  await put("sys/mounts/bastion", { type: "ssh" });
+  await put("bastion/config/ca", { key_type: "ed25519" });
+  await visit("secrets/bastion/config/ca", "root");
+  await press("Delete");
+  await handsOn(page).agree("Delete");
+  await page().waitForURL(({ pathname }) => pathname.endsWith("/secrets/bastion/"));
+});
+
 test("the form for a root CA states the mount's maximum TTL", { skip }, async () => {
   await put("sys/mounts/short", { type: "pki" });
   await visit("secrets/short/", "root");

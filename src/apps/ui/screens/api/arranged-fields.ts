@@ -31,7 +31,7 @@ export function arrangedFields(form: FormDescription | undefined, all: readonly 
     for (const field of some) taken.add(field);
     return some;
   };
-  const isOfTokens = ({ name }: ApiField): boolean => name.startsWith("token_");
+  const isOfTokens = ({ name }: ApiField): boolean => /^token_(?!label)/.test(name);
   const groups: readonly FieldGroup[] = form
     ? form.groups.map(([title, names, how]) => {
         const asked = names.replace("connection_url", place).split(" ");

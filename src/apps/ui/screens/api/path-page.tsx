@@ -269,7 +269,9 @@ function DeleteButton(props: DeleteButtonProps) {
   const remove = async (): Promise<void> => {
     if (!(await confirmed(...deletion(props)))) return;
     await send({ method: "DELETE", path });
-    redirect(base + address.slice(0, address.lastIndexOf("/") + 1));
+    // Only an item has a list above it; `config/ca` has none.
+    const isItem = props.path.template.includes("{");
+    redirect(base + (isItem ? address.slice(0, address.lastIndexOf("/") + 1) : ""));
   };
   return (
     <May to={["delete"]} at={path}>

@@ -84,6 +84,8 @@ function canonical(value: unknown): string {
 }
 
 function keysOf(secret: string, contents: readonly Content[]): readonly ComparedKey[] {
+  // A deleted KV v2 secret is still listed.
+  if (contents.every((one) => one === "missing")) return [];
   const keys = new Set(contents.flatMap((one) => (typeof one === "string" ? [] : Object.keys(one))));
   const cellOf = (content: Content, key: string): Cell => {
     if (typeof content === "string") return content;
