@@ -233,6 +233,8 @@ test("a static role shows its next rotation after its schedule is saved", { skip
   });
   await fill(form, { rotation_schedule: "0 6 * * *" });
   await press("Save", form);
+  await shown("is rotated now", tab.getByRole("dialog"));
+  await press("Save", tab.getByRole("dialog"));
   await shown("Rotation schedule: 0 6 * * *", panel("Static credentials", tab));
 });
 

@@ -258,6 +258,7 @@ test("a key's form does not overwrite another user's change of the same field", 
   await put("transit/keys/box/config", { auto_rotate_period: "72h" });
   await fill(page(), { auto_rotate_period: "24h" });
   await press("Save");
+  await press("Save", page().getByRole("dialog"));
   await shown("Another user changed");
   assert.equal((await read("transit/keys/box")).auto_rotate_period, 72 * 3600);
   await press("Cancel");

@@ -184,20 +184,24 @@ test("a form that overwrites what it cannot read asks first", () => {
   );
 });
 
-test("a rotation period that makes a static role due asks first", () => {
-  const form = FORMS.find(({ template }) => template === "static-roles/{name}") ?? assert.fail("no form");
-  const recent = { last_vault_rotation: new Date(Date.now() - 7_200_000).toISOString() };
-  for (const [from, to, stored, asks] of [
-    ["1d", "1h59m", recent, true],
-    ["", "3600", recent, true],
-    ["1d", "3h", recent, false],
-    ["1d", "", recent, false],
-    ["1d", "3h", {}, true],
-    ["1d", "1d", {}, false],
+test("a change of rotation settings asks first, since it may make a credential due", () => {
+  for (const [type, template, name, asks] of [
+    ["database", "static-roles/{name}", "rotation_period", true],
+    ["database", "static-roles/{name}", "rotation_schedule", true],
+    ["database", "static-roles/{name}", "rotation_window", true],
+    ["database", "static-roles/{name}", "rotation_statements", false],
+    ["database", "config/{name}", "rotation_schedule", true],
+    ["aws", "config/root", "disable_automated_rotation", true],
+    ["transit", "keys/{name}/config", "auto_rotate_period", true],
+    ["identity", "oidc/key/{name}", "rotation_period", false],
   ] as const) {
-    const [before, typed] = [{ rotation_period: from }, { username: "robot", rotation_period: to }];
-    const names = rotatedAccounts("database", form, { fields: [], typed, before, stored });
-    assert.deepEqual(names, asks ? ["robot"] : [], `${from} to ${to}`);
+    const form = FORMS.find(
+      (one) => one.template === template && one.fields.some((field) => field.name === name),
+    );
+    assert.ok(form, `${template} ${name}`);
+    const input = { fields: form.fields, typed: { [name]: "new" }, before: { [name]: "old" }, stored: {} };
+    assert.equal(lossOf(type, form, input), asks ? "rescheduleQuestion" : undefined, `${template} ${name}`);
+    assert.equal(lossOf(type, form, { ...input, typed: input.before }), undefined);
   }
 });
 

@@ -1,5 +1,5 @@
 // Recognizes writes that destroy something and reads that create something: their methods do not say so.
-import { linesOf, type Sent, secondsOf } from "./field-values.ts";
+import { changedFields, linesOf, type Sent } from "./field-values.ts";
 import type { ApiPath } from "./open-api.ts";
 
 const VERBS =
@@ -27,20 +27,15 @@ export function runsOperation(path: ApiPath): boolean {
 /** Engines whose static roles rotate access keys. */
 export const WITH_ACCESS_KEYS = ["aws", "alicloud"];
 
-/** A shorter period counts from the last rotation. Roles that do not return that time may be due. */
-function becomesDue({ typed, before, stored }: Sent): boolean {
-  const [from = 0, to = 0] = [before, typed].map((one) => secondsOf(one.rotation_period ?? "") || Infinity);
-  return to < from && !(Date.parse(`${stored?.last_vault_rotation}`) + to * 1000 > Date.now());
-}
+/** These settings count from the last rotation, so a change can make the next one due at once. */
+const SCHEDULES = /^(rotation_(period|schedule|window)|auto_rotate_period|disable_automated_rotation)$/;
 
-/** Existing accounts that lose a password or access key when a static role or a library is saved. */
+/** Existing accounts that lose a password or access key when a static role or a library takes them over. */
 export function rotatedAccounts(type: string, { template }: ApiPath, input: Sent): readonly string[] {
   const { typed, before, stored } = input;
   if (!["database", "ldap", ...WITH_ACCESS_KEYS].includes(type)) return [];
   if (template.startsWith("static-role"))
-    return (stored ? becomesDue(input) : typed.skip_import_rotation !== "true")
-      ? linesOf(typed.username ?? "")
-      : [];
+    return stored || typed.skip_import_rotation === "true" ? [] : linesOf(typed.username ?? "");
   if (template !== "library/{name}") return [];
   const known = linesOf(before.service_account_names ?? "");
   return linesOf(typed.service_account_names ?? "").filter((name) => !known.includes(name));
@@ -62,8 +57,14 @@ export function lowersVersionLimit(from: number, to: number): boolean {
   return to !== from && to < (from || DEFAULT_VERSIONS);
 }
 
-type LossQuestion =
-  `${"replaceAccount" | "rotateSigningKey" | "forgetAccounts" | "fewerVersions" | "newSnapshot"}Question`;
+type Loss =
+  | "replaceAccount"
+  | "rotateSigningKey"
+  | "forgetAccounts"
+  | "fewerVersions"
+  | "newSnapshot"
+  | "reschedule";
+type LossQuestion = `${Loss}Question`;
 
 /** The text that names what a change of stored settings destroys as a side effect. */
 export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQuestion | undefined {
@@ -73,6 +74,9 @@ export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQu
     return "replaceAccountQuestion";
   if (template === "oidc/key/{name}" && typed.algorithm !== before.algorithm)
     return "rotateSigningKeyQuestion";
+  // An OIDC key keeps the time of its next rotation.
+  if (type !== "identity" && changedFields(input).some(({ name }) => SCHEDULES.test(name)))
+    return "rescheduleQuestion";
   const kept = linesOf(typed.service_account_names ?? "");
   if (
     template === "library/{name}" &&

@@ -20,14 +20,6 @@ export function durationText(seconds: number): string {
   return `${seconds / size}${unit}`;
 }
 
-/** Converts "1h30m" to 5400. Other units count as seconds. */
-export function secondsOf(text: string): number {
-  return [...text.matchAll(/([\d.]+)([a-z]*)/g)].reduce(
-    (sum, [, count, unit]) => sum + Number(count) * (UNITS.find(([one]) => one === unit)?.[1] ?? 1),
-    0,
-  );
-}
-
 /** Multiline values that are sent unchanged, since the server splits them. */
 export const STATEMENTS = /_statements$/;
 
