@@ -168,6 +168,12 @@ test("a change that destroys something as a side effect asks first", () => {
   }
 });
 
+test("creating a snapshot schedule asks first, since it may inherit snapshots", () => {
+  const [form = assert.fail("no forms")] = FORMS;
+  const schedule = { ...form, template: "storage/raft/snapshot-auto/config/{name}" };
+  assert.equal(lossOf("system", schedule, { fields: [], typed: {}, before: {} }), "newSnapshotQuestion");
+});
+
 test("a form that overwrites what it cannot read asks first", () => {
   const silent = FORMS.filter(
     (form) =>

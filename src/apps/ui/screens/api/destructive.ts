@@ -69,6 +69,8 @@ type LossQuestion = `${Loss}Question`;
 /** The text that names what a change of stored settings destroys as a side effect. */
 export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQuestion | undefined {
   const { typed, before, stored } = input;
+  // Every save applies the retention limits, and a new schedule inherits the snapshots of its name.
+  if (template.endsWith("snapshot-auto/config/{name}")) return "newSnapshotQuestion";
   if (!stored) return undefined;
   if (type === "gcp" && template === "roleset/{name}" && typed.bindings !== before.bindings)
     return "replaceAccountQuestion";
@@ -83,8 +85,6 @@ export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQu
     linesOf(before.service_account_names ?? "").some((one) => !kept.includes(one))
   )
     return "forgetAccountsQuestion";
-  // Even an unchanged save takes a snapshot, which may replace the only one that has a deleted secret.
-  if (template.endsWith("snapshot-auto/config/{name}")) return "newSnapshotQuestion";
   const [from = 0, to = 0] = [before, typed].map(({ max_versions }) => Number(max_versions ?? 0));
   return lowersVersionLimit(from, to) ? "fewerVersionsQuestion" : undefined;
 }
