@@ -219,3 +219,15 @@ test("a move that cannot delete its source mentions the copy", { skip }, async (
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
+
+test("the choices for an ambiguous file fit a phone", { skip }, async () => {
+  await using phone = await place.anotherPage();
+  await phone.setViewportSize({ width: 375, height: 800 });
+  const hands = handsOn(() => phone);
+  await phone.goto(at("secrets/secret/"));
+  await logIn(phone, "root");
+  await hands.choose("Import from a file…");
+  await hands.chooseFile("Choose a file", { name: ".env", text: String.raw`A='a\\b'` });
+  await hands.shown("Decode backslash escapes");
+  assert.equal(await phone.evaluate("document.documentElement.scrollWidth"), 375);
+});
