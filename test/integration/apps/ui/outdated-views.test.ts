@@ -11,7 +11,7 @@ const place = await openNamespace("outdated");
 const { at, page, root } = place;
 after(() => place[Symbol.asyncDispose]());
 
-const { agree, fill, logIn, panel, press, shown } = handsOn(page);
+const { agree, choose, fill, logIn, panel, press, shown } = handsOn(page);
 
 async function put(path: string, body: object) {
   const response = (await root.put(`/v1/${path}`, body)).expect(200, 204);
@@ -66,6 +66,9 @@ test("an entity's access follows its groups", { skip }, async () => {
   await press("Remove: clerks");
   await agree("Remove");
   await gone("payroll/*");
+  await choose("Disable");
+  await agree("Disable");
+  await gone("What can they access?");
 });
 
 test("saving a policy discards the result of an access check", { skip }, async () => {

@@ -83,7 +83,7 @@ export function EntityScreen({ path, data, onChange }: IdentityScreenProps) {
           <p class="muted">{fill(t.inheritedGroups, { names: inherited.join(", ") })}</p>
         )}
       </Members>
-      <EntityAccessPanel id={id} />
+      {!isDisabled && <EntityAccessPanel id={id} />}
       <ActivityOf title={t.whatTheyDid} filter={{ person: id }} />
       <AuthenticatorApp id={id} name={name} />
     </>
