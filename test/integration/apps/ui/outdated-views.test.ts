@@ -39,6 +39,7 @@ test("rotating a static role hides its old password", { skip: skip || postgresql
   await press("Rotate now");
   await agree("Rotate now");
   await values.waitFor({ state: "detached" });
+  await page().locator("button:focus", { hasText: "Rotate now" }).waitFor();
 });
 
 test("an AppRole shows its new role ID", { skip }, async () => {

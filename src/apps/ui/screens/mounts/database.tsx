@@ -1,6 +1,6 @@
 // Databases: testing a connection, and the accounts of roles.
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
 import { numberOf, objectOf, textOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
@@ -79,8 +79,7 @@ export function StaticAccount({ mount, name }: PartProps) {
   return (
     <>
       <ReadPanel
-        // Hides the previous password after a rotation.
-        key={changeCount}
+        changeCount={changeCount}
         path={`${mount}static-creds/${name}`}
         title={t.staticAccount}
         {...(role.value && { hint: role.value })}
@@ -111,12 +110,15 @@ interface ReadPanelProps {
   title: string;
   hint?: string;
   action: string;
+  /** A new count hides the response, whose password may have been rotated. */
+  changeCount?: number;
   children?: ComponentChildren;
 }
 
 /** For paths whose read creates something new: the request is sent only after a click. */
-function ReadPanel({ path, title, hint, action, children }: ReadPanelProps) {
+function ReadPanel({ path, title, hint, action, changeCount, children }: ReadPanelProps) {
   const [response, setResponse] = useState<ApiResponse | undefined>(undefined);
+  useEffect(() => setResponse(undefined), [changeCount]);
   const read = async (): Promise<void> => setResponse(await send({ method: "GET", path }));
   return (
     <Panel title={title} text={hint}>
