@@ -8,6 +8,7 @@ import { ActivityScreen } from "./screens/activity/activity-screen.tsx";
 import { Audit } from "./screens/cluster/audit.tsx";
 import { Clients } from "./screens/cluster/clients.tsx";
 import { Leases } from "./screens/cluster/leases.tsx";
+import { Recover } from "./screens/cluster/recover.tsx";
 import { IdentityScreen } from "./screens/identity/identity.tsx";
 import { Settings } from "./screens/settings/settings.tsx";
 
@@ -19,5 +20,6 @@ export const SCREENS: Screens = {
   IdentityScreen,
   Leases,
   Namespaces,
+  Recover,
   Settings,
 };

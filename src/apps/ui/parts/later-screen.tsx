@@ -8,7 +8,7 @@ import { ReloadButton } from "./reload-button.tsx";
 
 export interface Screens
   extends Record<
-    "ActivityScreen" | "Audit" | "Clients" | "IdentityScreen" | "Leases" | "Namespaces",
+    "ActivityScreen" | "Audit" | "Clients" | "IdentityScreen" | "Leases" | "Namespaces" | "Recover",
     Screen
   > {
   readonly HeldCard: FunctionComponent<{ accessor: string }>;

@@ -23,7 +23,6 @@ import { Charts } from "./chart.tsx";
 import { Expiring } from "./expiring.tsx";
 import { Failover } from "./failover.tsx";
 import { NodeTable } from "./node-table.tsx";
-import { Recover } from "./recover.tsx";
 import { Snapshots } from "./snapshots.tsx";
 import { hasSuccessor, toleranceOf } from "./tolerance.ts";
 import { AUTOPILOT, type ClusterNode, useCluster } from "./watch-cluster.ts";
@@ -125,7 +124,7 @@ export const OF_CLUSTER: readonly Destination[] = [
     hint: "recoverDataHint",
     needs: { at: `${ARCHIVE}-load`, to: ["write"] },
     isOfRoot: true,
-    Screen: Recover,
+    Screen: laterScreen("Recover"),
   },
   {
     text: "leases",

@@ -2,13 +2,10 @@
 import { send } from "../../api/client.ts";
 import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { fetchList, orEmpty } from "../../api/read.ts";
-import { session } from "../../api/session.ts";
 import { uploadFile } from "../../api/transfer-file.ts";
 import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { FileButton } from "../../parts/file-button.tsx";
-import { Link } from "../../parts/link.tsx";
-import { May } from "../../parts/may.tsx";
 import { Failure, LoadingOrFailure, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { ProgressBar } from "../../parts/progress-bar.tsx";
@@ -17,20 +14,9 @@ import { sendIfAllowed } from "../../state/capabilities.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { useTransfer } from "../../state/use-transfer.ts";
 import { agoText, momentText, sizeText, t } from "../../texts/texts.ts";
-import { LOADED, type LoadedSnapshot, SnapshotComparison } from "./snapshot-comparison.tsx";
+import { LOADED } from "./look-in-snapshot.tsx";
+import { type LoadedSnapshot, SnapshotComparison } from "./snapshot-comparison.tsx";
 import { AUTO } from "./snapshots.tsx";
-
-/** For the screen of a missing secret or folder. */
-export function LookInSnapshot({ path }: { path: string }) {
-  if (session.value?.home) return null;
-  return (
-    <May to={["list"]} at={LOADED}>
-      <Link to="cluster/recover/" query={{ path }} class="button">
-        {t.lookInSnapshot}
-      </Link>
-    </May>
-  );
-}
 
 async function loadedSnapshot(): Promise<LoadedSnapshot | "none"> {
   const [id] = textsOf((await fetchList({ method: "LIST", path: LOADED }, sendIfAllowed)).keys);

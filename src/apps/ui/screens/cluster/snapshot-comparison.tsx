@@ -17,8 +17,7 @@ import { place } from "../../state/place.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { useTransfer } from "../../state/use-transfer.ts";
 import { fill, momentText, numberText, t } from "../../texts/texts.ts";
-
-export const LOADED = "sys/storage/raft/snapshot-load";
+import { LOADED } from "./look-in-snapshot.tsx";
 
 export interface LoadedSnapshot {
   readonly id: string;

@@ -22,7 +22,7 @@ import { useMedia } from "../../state/use-media.ts";
 import { type Pages, type PartOfList, useAllPages, usePages } from "../../state/use-pages.ts";
 import { useTransfer } from "../../state/use-transfer.ts";
 import { fill, numberText, t } from "../../texts/texts.ts";
-import { LookInSnapshot } from "../cluster/recover.tsx";
+import { LookInSnapshot } from "../cluster/look-in-snapshot.tsx";
 import { MountSettings } from "../mount-settings.tsx";
 import { EnvironmentsPanel, stagesIn } from "./environments-panel.tsx";
 import { Facts, factsLoader } from "./folder-facts.tsx";

@@ -26,7 +26,7 @@ import { useAction, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { RequestState, RequestWriteAccess } from "../access/access-requests.tsx";
 import { ActivityOf } from "../activity/activity-list.tsx";
-import { LookInSnapshot } from "../cluster/recover.tsx";
+import { LookInSnapshot } from "../cluster/look-in-snapshot.tsx";
 import { SUBJECTS, WhoCanRead } from "../policies/who-may.tsx";
 import { ShareForm } from "../share/one-time-link.tsx";
 import { Details } from "./details.tsx";

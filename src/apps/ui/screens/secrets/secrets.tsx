@@ -9,7 +9,7 @@ import { place } from "../../state/place.ts";
 import { useStore } from "../../state/store.ts";
 import { useLoaded } from "../../state/use-loaded.ts";
 import { t } from "../../texts/texts.ts";
-import { LookInSnapshot } from "../cluster/recover.tsx";
+import { LookInSnapshot } from "../cluster/look-in-snapshot.tsx";
 import { MountScreen, NotMounted } from "../mounts/mount-screen.tsx";
 import { Engines, keptMounts, rightToWrite, writableMounts } from "./engines.tsx";
 import { Folder } from "./folder.tsx";
