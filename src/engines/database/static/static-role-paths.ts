@@ -45,11 +45,11 @@ const fields = {
   credential_type: text('"password" or "rsa_private_key".'),
   credential_config: textMap("Settings for new credentials, such as password_policy=strict."),
   password: secretText(
-    "The current password of the account. Required if the connection is self_managed, and useful with skip_import_rotation. Never returned here.",
+    "The current password of the account. Required if the connection is self_managed. Otherwise, used only when creating a role with skip_import_rotation. Never returned here.",
   ),
   self_managed_password: secretText("The same."),
   skip_import_rotation: boolean(
-    "Keep the password until its rotation is due. Default: the setting of the connection, otherwise the password is changed immediately.",
+    "Only for a new role: keep the password until its rotation is due. Default: the setting of the connection, otherwise the password is changed immediately.",
   ),
   ...ROTATION_FIELDS,
 };
