@@ -73,6 +73,7 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       [`${REQUEST}events/event-delivery.ts`]: "filters each event for each subscriber, too often for routing",
       "cluster/membership/lineage/missing-writes-view.ts": "filters lost writes, whose mounts may be gone",
       "cluster/membership/paths/failover-paths.ts": "filters lost writes, whose mounts may be gone",
+      "vault-import/content/policy-versions.ts": "analyzes the old server's policies; authorizes no request",
     },
   },
   {

@@ -35,6 +35,7 @@ import { type OldServer, oldServerOf } from "./content/old-server.ts";
 import { checkPolicyNames, ownPolicies } from "./content/policy-names.ts";
 import { checkPolicyPaths, type ImportedNamespace } from "./content/policy-paths.ts";
 import { checkPolicyTemplates } from "./content/policy-templates.ts";
+import { checkPolicyVersions } from "./content/policy-versions.ts";
 import { checkSharedCredentials } from "./content/shared-credentials.ts";
 import { checkSystemData } from "./content/unknown-data.ts";
 import { EVERY_MOUNT, type ImportChoice } from "./import-choice.ts";
@@ -90,6 +91,7 @@ async function importMounts(
   const isWhole = choice.only.length === 0;
   // Before the mounts are filled: roles may name password policies.
   if (isWhole) await importPolicies(part);
+  if (isWhole) await checkPolicyVersions(part, server.version);
   if (isWhole) await importPlugins(part);
   if (isWhole) await listWorkflows(part);
   if (isWhole) await listTaintedMounts(part);
