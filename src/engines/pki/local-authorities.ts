@@ -1,15 +1,30 @@
 // A repeated import replaces the catalog, but must keep the issuers and keys that this cluster has added.
 import type { StorageView } from "#sdk/logical/storage-view.ts";
-import type { ImportedMount } from "#sdk/logical/vault-import.ts";
+import type { ImportedMount, LocalItems } from "#sdk/logical/vault-import.ts";
 import { type Catalogue, catalogueOf, writeCatalogue } from "./issuers/catalog.ts";
 import { allIssuers, type Issuer, issuerById, writeIssuer } from "./issuers/stored-issuers.ts";
 import { keyById } from "./keys/stored-keys.ts";
 
-/** Reads the catalog. @returns a function that reduces it to this cluster's entries in the emptied mount */
-export async function keepLocalAuthorities(change: ImportedMount["change"]): Promise<() => Promise<void>> {
+/** Reads the catalog, so that `restore` can reduce it to this cluster's entries in the emptied mount. */
+export async function keepLocalAuthorities(change: ImportedMount["change"]): Promise<LocalItems> {
   const catalog = await change(({ cachedStorage }) => catalogueOf(cachedStorage));
   const issuers = await change(({ cachedStorage }) => allIssuers(cachedStorage));
-  return () => change(({ cachedStorage }) => restore(cachedStorage, catalog, issuers));
+  return {
+    restore: () => change(({ cachedStorage }) => restore(cachedStorage, catalog, issuers)),
+    losses: () => change(({ cachedStorage }) => lostKeys(cachedStorage, issuers)),
+  };
+}
+
+/** The old server lets its operator delete a key that only this cluster's issuer uses. */
+function lostKeys(cachedStorage: StorageView, issuers: readonly Issuer[]): string[] {
+  const { localIssuerIds = [] } = catalogueOf(cachedStorage);
+  return issuers
+    .filter(({ id, keyId }) => keyId !== "" && localIssuerIds.includes(id))
+    .filter(({ id }) => issuerById(cachedStorage, id)?.keyId === "")
+    .map(
+      ({ id, name }) =>
+        `the issuer ${name || id} would lose its key, which the old server has deleted: delete the issuer in this cluster`,
+    );
 }
 
 function restore(cachedStorage: StorageView, catalog: Catalogue, issuers: readonly Issuer[]): void {

@@ -19,7 +19,7 @@ import { type Account, writeAccount } from "./acme/accounts.ts";
 import { writeBinding } from "./acme/external-binding.ts";
 import { requesterFor, storeCertificate } from "./certificates/stored-certificates.ts";
 import { hasUrls, NO_URLS, type UrlSettings } from "./issuers/authority-urls.ts";
-import { catalogueOf, writeCatalogue } from "./issuers/catalog.ts";
+import { catalogueOf, type Named, writeCatalogue } from "./issuers/catalog.ts";
 import { keyIdFor } from "./issuers/import-paths.ts";
 import {
   addIssuerWithoutChain,
@@ -30,6 +30,7 @@ import {
   type Issuer,
   issuerById,
   NOT_AFTER_BEHAVIORS,
+  renameIssuer,
   USAGES,
   writeChain,
   writeIssuer,
@@ -50,9 +51,11 @@ export const vaultImport: VaultImport<RoleRules> = {
   keepLocalItems: keepLocalAuthorities,
   keepRevocations,
   async fill(mount) {
-    await fillAuthorities(mount);
+    const localId = await fillAuthorities(mount);
     for await (const [name, record] of mount.data.records("role/")) {
-      await mount.write(`roles/${name}`, importedRole(mount, name, record));
+      const role = importedRole(mount, name, record);
+      const issuer = typeof role.issuer_ref === "string" && { issuer_ref: localId(role.issuer_ref) };
+      await mount.write(`roles/${name}`, { ...role, ...issuer });
       mount.came("certificate roles");
     }
     for await (const [name, record] of mount.data.records("cel/role/")) {
@@ -60,7 +63,7 @@ export const vaultImport: VaultImport<RoleRules> = {
       mount.came("certificate roles");
     }
     // After the roles, which the settings of ACME may name.
-    await fillSettings(mount);
+    await fillSettings(mount, localId);
     await fillCertificates(mount);
   },
   lease(type, internal) {
@@ -69,10 +72,15 @@ export const vaultImport: VaultImport<RoleRules> = {
   },
 };
 
-async function fillAuthorities(mount: ImportedMount): Promise<void> {
+/** Replaces an ID of the old server with this cluster's. Other references stay. */
+type LocalId = (reference: string) => string;
+
+async function fillAuthorities(mount: ImportedMount): Promise<LocalId> {
   const { data } = mount;
   // By the old server's IDs. This cluster may have the same key or certificate under another ID.
   const ids = new Map<string, string>();
+  const localId: LocalId = (reference) => ids.get(reference) || reference;
+  const duplicates = new Map<string, string>();
   for await (const [id, { name = "", private_key }] of data.records("config/key/")) {
     const key = readPrivateKey(private_key);
     if (key)
@@ -85,8 +93,10 @@ async function fillAuthorities(mount: ImportedMount): Promise<void> {
       id,
       await mount.change(({ cachedStorage }) => writeImportedIssuer(cachedStorage, id, record, keyId)),
     );
+    if (localId(id) !== id) duplicates.set(id, record.name ?? "");
     mount.came("issuers");
   }
+  for (const [id, name] of duplicates) await adoptIssuer(mount, { id, name }, localId);
   const issuers = await mount.change(({ cachedStorage }) => allIssuers(cachedStorage));
   for (const chain of await changedChains(issuers))
     await mount.change(({ cachedStorage }) => writeChain(cachedStorage, chain));
@@ -105,6 +115,26 @@ async function fillAuthorities(mount: ImportedMount): Promise<void> {
       writeCatalogue(cachedStorage, { ...catalogue, ...defaults, defaultFollowsLatest: follows === true });
     });
   }
+  return localId;
+}
+
+/** This cluster has added the same certificate under another ID, and roles and policies use the old name. */
+async function adoptIssuer(mount: ImportedMount, { id, name }: Named, localId: LocalId): Promise<void> {
+  const localName = await mount.change(({ cachedStorage }) => {
+    let found = "";
+    for (const one of allIssuers(cachedStorage)) {
+      const isAdopted = one.id === localId(id);
+      if (!isAdopted && !one.manualChain.includes(id)) continue;
+      const issuer = isAdopted ? renameIssuer(cachedStorage, one, one.name || name) : one;
+      const manualChain = one.manualChain.map((link) => (link === id ? localId(id) : link));
+      writeIssuer(cachedStorage, { ...issuer, manualChain });
+      if (isAdopted) found = issuer.name;
+    }
+    return found;
+  });
+  if (name !== "" && localName !== name)
+    mount.stop(`issuer/${name}`, `this cluster has the same certificate under the name ${localName}`);
+  else mount.left(`the ID of the issuer ${name || id}`, `this cluster has its certificate as ${localId(id)}`);
 }
 
 function linkKey(cachedStorage: StorageView, id: string): void {
@@ -174,7 +204,7 @@ function writeImportedIssuer(
   return issuer.id;
 }
 
-async function fillSettings(mount: ImportedMount): Promise<void> {
+async function fillSettings(mount: ImportedMount, localId: LocalId): Promise<void> {
   const { data } = mount;
   const urls = data.json("urls");
   if (urls) await mount.write("config/urls", withoutNulls(urls));
@@ -186,7 +216,11 @@ async function fillSettings(mount: ImportedMount): Promise<void> {
   if (acme) {
     // Stored field names differ from the API's.
     const { "allowed_issuers=": issuers, eab_policy_name: policy, ...others } = acme;
-    const named = { allowed_issuers: listOf(issuers), eab_policy: policy, ...(await acmeRoles(mount, acme)) };
+    const named = {
+      allowed_issuers: listOf(issuers).map(localId),
+      eab_policy: policy,
+      ...(await acmeRoles(mount, acme)),
+    };
     await mount.write("config/acme", { ...withSeconds(withoutNulls(others)), ...named });
   }
   await fillAcmeClients(mount);

@@ -129,9 +129,8 @@ export interface VaultImport<Rules = unknown> {
   /**
    * Runs before a repeated import empties the mount. A shared record that an import has rewritten counts as
    * imported, although it may describe this cluster's items.
-   * @returns a function that restores them before `fill`
    */
-  keepLocalItems?(change: ImportedMount["change"]): Promise<() => Promise<void>>;
+  keepLocalItems?(change: ImportedMount["change"]): Promise<LocalItems>;
   /**
    * Runs before a repeated import empties the mount, to read the revocations in records that it replaces.
    * @returns a function that applies them again after `fill`
@@ -143,4 +142,12 @@ export interface VaultImport<Rules = unknown> {
   lease?(type: string, internal: VaultRecord, lease: VaultLease): ImportedLease | undefined;
   /** The data for renewing the token; `undefined`: it works until it expires but cannot be renewed. */
   login?(login: VaultLogin): JsonObject | undefined;
+}
+
+/** What this cluster has added to an imported mount. */
+export interface LocalItems {
+  /** Runs before `fill`. */
+  restore(): Promise<void>;
+  /** Runs after `fill`. @returns what the items would lose, with a remedy. Each entry stops the import. */
+  losses(): Promise<string[]>;
 }

@@ -116,7 +116,7 @@ export async function fillMount(part: MountPart, copied: CopiedMount, former: Fo
   const keepsRecords = importer?.keepLocalItems ?? importer?.keepRevocations;
   const isRefilled = isRepeated && importer && keepsRecords && (await isOutdated(part, copied, importer));
   const change: ImportedMount["change"] = (work) => changeStorage(core, entry, work);
-  const restoreLocal = isRefilled ? await importer?.keepLocalItems?.(change) : undefined;
+  const localItems = isRefilled ? await importer?.keepLocalItems?.(change) : undefined;
   const revokeAgain = isRefilled ? await importer?.keepRevocations?.(change) : undefined;
   const source = importer && (await sourceFor(part, copied, importer, { isSame: former.isSame(old), local }));
   if (!importer || !source) return;
@@ -129,9 +129,11 @@ export async function fillMount(part: MountPart, copied: CopiedMount, former: Fo
   const mount = importedMount(part, copied, source, { local, unread });
   // Whatever the importer did not reach may restrict what it has written.
   await attemptRestriction(report, `a part of ${entry.path}`, async () => {
-    await restoreLocal?.();
+    await localItems?.restore();
     await importer.fill(mount);
     await revokeAgain?.();
+    for (const loss of (await localItems?.losses()) ?? [])
+      report.obstacle(`in ${core.namespacePath}${entry.path}, ${loss}, then import again`);
     unread?.finish();
   });
 }

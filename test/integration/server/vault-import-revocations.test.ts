@@ -160,3 +160,43 @@ for (const format of ["issuer", "legacy bundle"])
       (await root.get("/v1/pki/key/spare")).expect(200);
     }
   });
+
+test("-since and issuers that depend on the old server's", { skip: archivesMissing }, async (t) => {
+  const vault = await OldVault.open();
+  const folder = folderOf("pki/");
+  const first = vault.json(`${folder}config/issuer/${vault.json(`${folder}config/issuers`).default}`);
+  await using server = await UnsealedServer.start({ tls: false });
+  await bringEntries(server, vault.entries);
+  const write = async (path: string, body: object) =>
+    (await server.root.put(`/v1/pki/${path}`, body)).expect(200);
+  const { certificate } = (await write("root/generate/existing", { common_name: "Both", key_ref: "default" }))
+    .data;
+  const obstacles = async () => String((await planEntries(server, vault.entries, { since: true })).obstacles);
+  const id = "00000000-0000-4000-8000-000000000001";
+
+  await t.test("roles find a certificate that both servers added by its old name and ID", async () => {
+    vault.put(`${folder}config/issuer/${id}`, {
+      ...first,
+      id,
+      name: "both",
+      certificate,
+      manual_chain: [id],
+    });
+    const role = { allow_any_name: true, key_type: "ec", key_bits: 256, ttl: 60e9 };
+    vault.put(`${folder}role/by-id`, { ...role, issuer: id });
+    vault.put(`${folder}role/by-name`, { ...role, issuer: "both" });
+    await bringEntries(server, vault.entries, { since: true });
+    for (const name of ["by-id", "by-name"])
+      assert.equal((await write(`issue/${name}`, { common_name: "a" })).data.issuing_ca, certificate);
+  });
+
+  await t.test("two names for one certificate stop the import", async () => {
+    vault.put(`${folder}config/issuer/${id}`, { ...first, id, name: "other", certificate });
+    assert.match(await obstacles(), /same certificate under the name both/);
+  });
+
+  await t.test("deleting the key of this cluster's issuer stops the import", async () => {
+    for (const { key } of vault.entries) if (key.startsWith(`${folder}config/`)) vault.delete(key);
+    assert.match(await obstacles(), /the issuer both would lose its key/);
+  });
+});
