@@ -29,7 +29,10 @@ function lostKeys(cachedStorage: StorageView, issuers: readonly Issuer[]): strin
 
 function restore(cachedStorage: StorageView, catalog: Catalogue, issuers: readonly Issuer[]): void {
   const local = issuers.filter(
-    ({ id }) => issuerById(cachedStorage, id) || catalog.localIssuerIds?.includes(id),
+    ({ id, keyId }) =>
+      issuerById(cachedStorage, id) ||
+      // Version 0.1.0 kept no list, but its imports never rewrote this cluster's keys.
+      (catalog.localIssuerIds?.includes(id) ?? keyById(cachedStorage, keyId)),
   );
   for (const issuer of local) {
     // An imported key may return with another ID, so the import links it again.
