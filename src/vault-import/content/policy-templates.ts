@@ -18,7 +18,7 @@ import {
 } from "./imported-identity.ts";
 import { POLICIES } from "./imported-settings.ts";
 import { rulesOf } from "./policy-paths.ts";
-import { isExplicitRestriction, isSameRule, mayOverride } from "./policy-reach.ts";
+import { isExplicitRestriction, isSameRule, mayOverride, treatsAlike } from "./policy-reach.ts";
 import { isVaultPolicy } from "./vault-policies.ts";
 
 interface TemplatedRule {
@@ -27,6 +27,7 @@ interface TemplatedRule {
   readonly allowsSlashes: boolean;
 }
 
+const ONE_ENTITY = /^identity\/entity\/name\/[^+]/;
 const NAME_TAKEN = "another entity already has its name: rename one of them";
 const VALUE_UNUSED =
   "Coffer does not use its value for the template, such as one with *, + or /, or from a skipped auth method or group membership: change the value or the rule on the old server";
@@ -34,6 +35,7 @@ const VALUE_UNUSED =
 export async function checkPolicyTemplates(options: IdentityImportOptions): Promise<void> {
   const { core, vault, report, mounts, prefix } = options;
   if (!(await vault.hasChanged(POLICIES.folder, `${prefix}packer/`, "auth/"))) return;
+  await checkEntityPaths(options);
   const templated = await templatedRules(options);
   if (templated.length === 0) return;
   const named = templated.filter(usesEntityName);
@@ -65,6 +67,28 @@ export async function checkPolicyTemplates(options: IdentityImportOptions): Prom
   }
 }
 
+/** After a rename, a rule for one entity's path would apply to the entity that has the name instead. */
+async function checkEntityPaths(options: IdentityImportOptions): Promise<void> {
+  const { core, vault, report } = options;
+  const byPolicy = new Map<string, Rule[]>();
+  for await (const policy of vault.names(POLICIES.folder)) {
+    const rules = rulesOf(vault.json(POLICIES.folder + policy)?.Raw).filter(
+      ({ pattern }) => !pattern.isTemplate && ONE_ENTITY.test(String(pattern.parts[0])),
+    );
+    if (rules.length > 0) byPolicy.set(policy, rules);
+  }
+  if (byPolicy.size === 0) return;
+  for await (const entity of storedIdentities(options)) {
+    if (!(await isRenamed(options, entity))) continue;
+    const [from, to] = [entity.name, substituteName(entity)];
+    for (const [policy, rules] of byPolicy)
+      if (!treatsAlike(rules, `identity/entity/name/${from}/`, `identity/entity/name/${to}/`))
+        report.obstacle(
+          `the policy ${core.namespacePath}${policy} has a rule for the entity ${from}, but ${NAME_TAKEN}, then import again`,
+        );
+  }
+}
+
 function usesEntityName({ rule }: TemplatedRule): boolean {
   return rule.pattern.parts.some(
     (part) => typeof part !== "string" && part.of === "entity" && part.field === "name",
@@ -73,15 +97,18 @@ function usesEntityName({ rule }: TemplatedRule): boolean {
 
 /** These rules if the import has renamed the entity; otherwise none. */
 async function rulesAfterRename(
-  { core }: IdentityImportOptions,
+  options: IdentityImportOptions,
   entity: Entity,
   rules: readonly TemplatedRule[],
 ): Promise<readonly TemplatedRule[]> {
-  if (rules.length === 0) return [];
+  return rules.length > 0 && (await isRenamed(options, entity)) ? rules : [];
+}
+
+async function isRenamed({ core }: IdentityImportOptions, entity: Entity): Promise<boolean> {
   const { result: imported } = await core.run((transaction) =>
     core.parts.identity.records(transaction, core.namespace).entities.byId(entity.id),
   );
-  return imported?.name === substituteName(entity) ? rules : [];
+  return imported?.name === substituteName(entity);
 }
 
 async function templatedRules({ vault, report }: IdentityImportOptions): Promise<TemplatedRule[]> {

@@ -64,6 +64,8 @@ for (const [title, stops, imported] of [
 for (const [stops, Raw] of [
   [true, DENY],
   [false, DENY.replace("name", "id")],
+  [true, 'path "identity/entity/name/ada" { capabilities = ["deny"] }'],
+  [false, 'path "identity/entity/name/bob" { capabilities = ["deny"] }'],
 ] as const)
   test(`an entity whose name is taken ${stops ? "stops" : "does not stop"} the import with ${Raw}`, async () => {
     const report = new ImportReport();
