@@ -1,9 +1,13 @@
 // Settings of the server itself, such as CORS and autopilot: an old record each, set here through the API.
+
+import { isDeepStrictEqual } from "node:util";
 import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import { KEYRING } from "#sdk/vault-format/vault-barrier.ts";
 import type { StoredJson } from "#vault-import/reader/stored-vault.ts";
-import { type ImportPart, setByRequest, type WantedSetting } from "./import-part.ts";
+import { failureOf, type ImportPart, setByRequest, type WantedSetting } from "./import-part.ts";
 
+/** Each kind of header is stored in one record, so a changed record does not tell which header changed. */
+const HEADER = /^sys\/config\/(?:auditing\/request-|ui\/)headers\//;
 /** Headers and CORS. The other settings always exist. */
 const DELETABLE = /^sys\/config\//;
 /** Vault's default for a key. */
@@ -76,15 +80,41 @@ export async function importServerSettings(part: ImportPart): Promise<void> {
     });
     const isDeleted = ({ path }: WantedSetting) =>
       DELETABLE.test(path) && !next.some((one) => one.path === path);
+    const edited = await editedHeaders(core, last, next);
     for (const { path } of last.filter(isDeleted)) {
       await core.request("delete", path, {});
       report.removed("settings");
-      if (core.takeOverwritten()) report.overwritten(path);
+      if (core.takeOverwritten() && !HEADER.test(path)) report.overwritten(path);
     }
-    for (const setting of next)
-      await setByRequest(part, { ...setting, wasImported: last.some(({ path }) => path === setting.path) });
+    for (const setting of next) {
+      const wasImported = last.some(({ path }) => path === setting.path);
+      await setByRequest(part, { ...setting, wasImported }, async () => {
+        if (HEADER.test(setting.path)) core.takeOverwritten();
+      });
+    }
+    for (const what of edited) report.overwritten(what);
   }
   if (await vault.hasChanged(KEYRING)) await importRotation(part);
+}
+
+/** The headers whose value in this cluster is neither the last import's nor this one's. */
+async function editedHeaders(
+  core: ImportPart["core"],
+  last: readonly WantedSetting[],
+  next: readonly WantedSetting[],
+): Promise<string[]> {
+  const edited: string[] = [];
+  for (const { what, path } of [...last, ...next].filter((one) => HEADER.test(one.path))) {
+    let present: unknown;
+    // Reading a header that is not audited fails.
+    await failureOf(async () => {
+      const data = (await core.request("read", path, { multivalue: true })).response?.data;
+      present = data && (path.includes("/ui/") ? data : Object.values(data)[0]);
+    });
+    const values = [last, next].map((all) => all.find((one) => one.path === path)?.parameters);
+    if (!values.some((value) => isDeepStrictEqual(value, present))) edited.push(what);
+  }
+  return edited;
 }
 
 async function importRotation(part: ImportPart): Promise<void> {

@@ -200,3 +200,18 @@ test("-since and issuers that depend on the old server's", { skip: archivesMissi
     assert.match(await obstacles(), /the issuer both would lose its key/);
   });
 });
+
+test("-since lists only the headers that this cluster has changed", { skip: archivesMissing }, async () => {
+  const vault = await OldVault.open();
+  const key = "sys/audited-headers-config/audited-headers";
+  const headers = { "x-same": { hmac: false }, "x-edited": { hmac: false } };
+  vault.put(key, headers);
+  await using server = await UnsealedServer.start({ tls: false });
+  await bringEntries(server, vault.entries);
+  for (const name of ["x-own", "x-edited"])
+    (await server.root.put(`/v1/sys/config/auditing/request-headers/${name}`, { hmac: true })).expect(204);
+  vault.put(key, { "x-new": { hmac: true }, ...headers });
+  const { overwritten } = await bringEntries(server, vault.entries, { since: true });
+  assert.deepEqual(overwritten, ["the audited header x-edited"]);
+  (await server.root.get("/v1/sys/config/auditing/request-headers/x-own")).expect(200);
+});
