@@ -56,8 +56,9 @@ function pathOf(name: string): string {
 }
 
 export function providerPaths(apiAddress: ApiAddress): AnyPath<unknown>[] {
-  const describe = (provider: Provider, name: string, { namespacePath }: Request): JsonObject => ({
-    issuer: issuerOf(apiAddress, { ...provider, name, namespacePath }),
+  const describe = (provider: Provider, name: string, { namespacePath, recovery }: Request): JsonObject => ({
+    // A recovery writes this back, and a write takes only the origin.
+    issuer: recovery ? provider.issuer : issuerOf(apiAddress, { ...provider, name, namespacePath }),
     allowed_client_ids: provider.allowedClientIds,
     scopes_supported: provider.scopes,
   });
