@@ -51,9 +51,13 @@ export const vaultImport: VaultImport<RoleRules> = {
   keepLocalItems: keepLocalAuthorities,
   keepRevocations,
   async fill(mount) {
-    const localId = await fillAuthorities(mount);
+    const { localId, oldNames } = await fillAuthorities(mount);
     for await (const [name, record] of mount.data.records("role/")) {
       const role = importedRole(mount, name, record);
+      if (!oldNames.has(record.issuer || "default") && (await isLocalName(mount, record.issuer))) {
+        mount.left(`the role ${name}`, `only this cluster has its issuer ${record.issuer}`);
+        continue;
+      }
       const issuer = typeof role.issuer_ref === "string" && { issuer_ref: localId(role.issuer_ref) };
       await mount.write(`roles/${name}`, { ...role, ...issuer });
       mount.came("certificate roles");
@@ -75,11 +79,14 @@ export const vaultImport: VaultImport<RoleRules> = {
 /** Replaces an ID of the old server with this cluster's. Other references stay. */
 type LocalId = (reference: string) => string;
 
-async function fillAuthorities(mount: ImportedMount): Promise<LocalId> {
+async function fillAuthorities(
+  mount: ImportedMount,
+): Promise<{ localId: LocalId; oldNames: ReadonlySet<string> }> {
   const { data } = mount;
   // By the old server's IDs. This cluster may have the same key or certificate under another ID.
   const ids = new Map<string, string>();
   const localId: LocalId = (reference) => ids.get(reference) || reference;
+  const oldNames = new Set(["default"]);
   const duplicates = new Map<string, string>();
   for await (const [id, { name = "", private_key }] of data.records("config/key/")) {
     const key = readPrivateKey(private_key);
@@ -93,7 +100,9 @@ async function fillAuthorities(mount: ImportedMount): Promise<LocalId> {
       id,
       await mount.change(({ cachedStorage }) => writeImportedIssuer(cachedStorage, id, record, keyId)),
     );
-    if (localId(id) !== id) duplicates.set(id, record.name ?? "");
+    const { name = "" } = record;
+    oldNames.add(name);
+    if (localId(id) !== id) duplicates.set(id, name);
     mount.came("issuers");
   }
   for (const [id, name] of duplicates) await adoptIssuer(mount, { id, name }, localId);
@@ -115,7 +124,12 @@ async function fillAuthorities(mount: ImportedMount): Promise<LocalId> {
       writeCatalogue(cachedStorage, { ...catalogue, ...defaults, defaultFollowsLatest: follows === true });
     });
   }
-  return localId;
+  return { localId, oldNames };
+}
+
+/** A role that cannot issue on the old server must not start to issue from this cluster's CA. */
+function isLocalName({ change }: ImportedMount, name: string): Promise<boolean> {
+  return change(({ cachedStorage }) => catalogueOf(cachedStorage).issuers.some((one) => one.name === name));
 }
 
 /** This cluster has added the same certificate under another ID, and roles and policies use the old name. */

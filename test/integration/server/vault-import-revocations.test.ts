@@ -195,6 +195,12 @@ test("-since and issuers that depend on the old server's", { skip: archivesMissi
     assert.match(await obstacles(), /same certificate under the name both/);
   });
 
+  await t.test("a role whose issuer only this cluster still has is skipped", async () => {
+    vault.delete(`${folder}config/issuer/${id}`);
+    await bringEntries(server, vault.entries, { since: true });
+    (await server.root.get("/v1/pki/roles/by-name")).expect(404);
+  });
+
   await t.test("deleting the key of this cluster's issuer stops the import", async () => {
     for (const { key } of vault.entries) if (key.startsWith(`${folder}config/`)) vault.delete(key);
     assert.match(await obstacles(), /the issuer both would lose its key/);
