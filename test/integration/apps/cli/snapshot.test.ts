@@ -277,12 +277,3 @@ test("save fails if the server stalls during the download", async (t) => {
   }
   assert.deepEqual(await readdir(directory), []);
 });
-
-test("an import honors VAULT_CLIENT_TIMEOUT", async (t) => {
-  const file = join(await aDirectory(t), "old.snap");
-  await writeFile(file, archiveOf(snapshotFiles()));
-  await using vault = await FakeVault.start(() => undefined);
-  const environment = { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t", VAULT_CLIENT_TIMEOUT: "1s" };
-  const { stderr } = await runCommand(["import", "-plan", "-share=AAAA", file], { environment });
-  assert.match(stderr, /^Error importing.*no response within the time limit/ms);
-});

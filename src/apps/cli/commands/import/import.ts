@@ -12,7 +12,6 @@ import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
-import { setting } from "../../environment.ts";
 import { isConfirmed, promptHidden, requireSomebody } from "../../input/prompt.ts";
 import { fileFault } from "../../input/text.ts";
 import { printTable, printValue } from "../../output/print.ts";
@@ -123,7 +122,7 @@ async function isAccepted(call: ImportCall, id: string): Promise<boolean> {
 /** Other users may change data while the plan waits for its confirmation. */
 async function acceptsChanges(call: ImportCall, id: string): Promise<boolean> {
   const response = await call.request("Error importing the data", (client) =>
-    withLongTimeout(call, client).read(`sys/import/${id}/changes`),
+    client.with({ timeoutMs: TIMEOUT_MS }).read(`sys/import/${id}/changes`),
   );
   const { overwritten = [] } = (response?.data ?? {}) as { readonly overwritten?: readonly string[] };
   if (overwritten.length === 0) return true;
@@ -136,7 +135,9 @@ async function decide(call: ImportCall, id: string, isWanted: boolean): Promise<
   using server = new ServerProgress(await call.client(), id);
   using _progress = new Progress(call.terminal, () => server.text ?? "Waiting for the server");
   await call.request("Error importing the data", (client) =>
-    withLongTimeout(call, client).call({ method: isWanted ? "POST" : "DELETE", path: `sys/import/${id}` }),
+    client
+      .with({ timeoutMs: TIMEOUT_MS })
+      .call({ method: isWanted ? "POST" : "DELETE", path: `sys/import/${id}` }),
   );
 }
 
@@ -227,7 +228,7 @@ async function prepare(call: ImportCall, source: ImportSource, given: JsonObject
     yield* upload.parts();
   }
   const request = call.request("Error importing the old server's data", (client) =>
-    withLongTimeout(call, client).json({
+    client.with({ timeoutMs: TIMEOUT_MS }).json({
       method: "POST",
       path: "sys/import",
       headers: [["Content-Type", "application/octet-stream"]],
@@ -383,10 +384,4 @@ async function keysInFields(text: string): Promise<string[]> {
   }
   const lists = FIELDS.map((name) => fields[name]).filter((list) => Array.isArray(list) && list.length > 0);
   return (lists[0] as unknown[] | undefined)?.map(String) ?? [];
-}
-
-/** `VAULT_CLIENT_TIMEOUT` takes precedence, as it does for a restore. */
-function withLongTimeout({ terminal }: ImportCall, client: VaultClient): VaultClient {
-  const hasTimeout = setting(terminal.environment, "CLIENT_TIMEOUT") !== undefined;
-  return hasTimeout ? client : client.with({ timeoutMs: TIMEOUT_MS });
 }
