@@ -106,6 +106,14 @@ describe("a program uses a secret that it never sees", () => {
     assert.match(stderr, /the policy broker-use-shop does not exist/);
   });
 
+  test("a policy that prevents renewal and revocation is reported", async () => {
+    const policy = 'path "broker/use/github" { capabilities = ["update"] }';
+    (await server.root.put("/v1/sys/policies/acl/clerk", { policy })).expect(204);
+    const { stderr } = await runCommand("broker run -policy=clerk -- true", { environment });
+    assert.match(stderr, /cannot be renewed.*\n.*the token with clerk was not revoked/);
+    assert.deepEqual(await ask("-policy=clerk", "-policy=broker-use-github"), [7, "hello octo"]);
+  });
+
   test("with a shared proxy, which reloads its CA file", async () => {
     const { folder, address } = server.process;
     const body = { policies: ["broker-proxy"], no_default_policy: true };

@@ -20,6 +20,7 @@ import { isOfSameUser } from "#apps/broker/program/same-user.ts";
 import { DEFAULT_MOUNT, PROXY_POLICY, usePolicyOf } from "#lib/base/broker-policies.ts";
 import { type FlagSet, namesFlag, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { type Logger, SILENT_LOGGER } from "#lib/base/logger.ts";
+import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
 import { variableProblem } from "#lib/base/placeholder-variable.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { isJsonObject, type JsonObject, objectOf, textOf, textsOf } from "#lib/client/json-text.ts";
@@ -89,6 +90,7 @@ export const run = defineCommand({
     const proxyToken = { ...PROXY_TOKEN, policies: [named(PROXY_POLICY)] };
     const name = `broker-run-${basename(call.argument(0))}`;
     const token = await ownToken({ purpose: "the application", name, policies });
+    if (policy.length > 0) await warnIfNotRenewable(call, token.client);
     const logger = call.flags.verbose ? loggerOf(call) : SILENT_LOGGER;
     const options = { environment, token: token.text, furtherCa, logger };
     const port = shared
@@ -100,6 +102,19 @@ export const run = defineCommand({
     return await runProgram(call.args, { environment: given });
   },
 });
+
+/** Otherwise, the application would lose access after an hour without notice. */
+async function warnIfNotRenewable(call: RunCall, client: VaultClient): Promise<void> {
+  const error = await client.post("auth/token/renew-self", {}).catch((error: unknown) => error);
+  if (isDeniedByPolicy(error))
+    call.warn(
+      "Warning: the application's token cannot be renewed, and expires in an hour: allow update on auth/token/renew-self in its policy.",
+    );
+}
+
+function isDeniedByPolicy(error: unknown): boolean {
+  return error instanceof ApiError && error.status === 403 && !error.message.includes(INVALID_TOKEN);
+}
 
 function warnOf(call: RunCall, given: Environment, byName: ReadonlyMap<string, UsableService>): void {
   const services = [...byName.values()];
@@ -247,10 +262,12 @@ class OwnToken implements AsyncDisposable {
   /** Uses this token. */
   readonly client: VaultClient;
   readonly #renewal: NodeJS.Timeout;
+  readonly #onRevocationDenied: () => void;
 
-  private constructor(text: string, client: VaultClient) {
+  private constructor(text: string, client: VaultClient, onRevocationDenied: () => void) {
     this.text = text;
     this.client = client;
+    this.#onRevocationDenied = onRevocationDenied;
     // A failed renewal is retried before the token expires.
     const renew = () => void client.post("auth/token/renew-self", {}).catch(() => undefined);
     this.#renewal = setInterval(renew, RENEWAL_MS).unref();
@@ -273,7 +290,11 @@ class OwnToken implements AsyncDisposable {
     const text = made.auth?.clientToken ?? "";
     if (text === "") throw new CliError("The server's response contains no token", 2);
     const client = (await call.client()).with({ token: Secret.ofText(text), retries: 5 });
-    const token = new OwnToken(text, client);
+    const token = new OwnToken(text, client, () =>
+      call.warn(
+        `Warning: the token with ${policies.join(", ")} was not revoked, and expires within an hour: allow update on auth/token/revoke-self in its policy.`,
+      ),
+    );
     for (const name of policies)
       if (made.warnings?.includes(`Policy ${JSON.stringify(name)} does not exist`))
         call.warn(
@@ -293,7 +314,10 @@ class OwnToken implements AsyncDisposable {
     const revoke = () =>
       client.envelope({ method: "POST", path: "auth/token/revoke-self", json: {}, repeatable: true });
     await revoke()
-      .catch((error) => error instanceof ApiError && error.status === OUTCOME_UNKNOWN && revoke())
-      .catch(() => undefined);
+      .catch((error) => {
+        if (error instanceof ApiError && error.status === OUTCOME_UNKNOWN) return revoke();
+        throw error;
+      })
+      .catch((error) => isDeniedByPolicy(error) && this.#onRevocationDenied());
   }
 }
