@@ -115,6 +115,9 @@ function formatOf(name: string, text: string): TextFormat {
   if (lines.some((line) => ASSIGNMENT.test(line))) throw new AmbiguousFile("format", ["env", "csv"]);
   // In `keys[0]=ab,cd`, the first cell would display the start of a value.
   if (/^[^,;\t]*=/.test(first)) throw new AmbiguousFile("format", ["properties", "csv"]);
+  // So would a single line, such as a password or a .netrc entry.
+  if (lines.filter((line) => !COMMENT_OR_EMPTY.test(line)).length < 2)
+    throw new AmbiguousFile("format", ["csv"]);
   return "csv";
 }
 

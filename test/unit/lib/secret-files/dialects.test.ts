@@ -56,6 +56,12 @@ test("an assignment whose value has a comma is not taken for a table", async () 
     await assert.rejects(dataOf("a.txt", text), { choices: ["properties", "csv"] });
 });
 
+test("a single line is a table only if the file name or an option says so", async () => {
+  for (const text of ["Made4up,rest\n", "# note\nmachine a login b password Made4up;rest"])
+    await assert.rejects(dataOf("a.txt", text), { choices: ["csv"] });
+  assert.deepEqual(await dataOf("a.txt", "DB_PASS,Made4up", { format: "csv" }), { DB_PASS: "Made4up" });
+});
+
 test("the rest of a multiline Java property does not become a key", async () => {
   for (const rest of ["AAAA", "bWFkZS11cC1wYXNzd29yZA=="])
     await assert.rejects(dataOf("a.properties", `key=a\n${rest}`, { format: "properties" }), /line 2 must/);

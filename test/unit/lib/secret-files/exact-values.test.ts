@@ -299,7 +299,7 @@ const REJECTED: readonly (readonly [string, string, string, string])[] = [
     "needs quotes: line 3",
   ],
   ["a file with only a token", "token.txt", "bWFkZS11cC1wYXNzd29yZA==", "needs quotes: line 1"],
-  ["a password after a colon", ".pgpass", "db:5432:shop:app:made;up", "ambiguous: header"],
+  ["a password after a colon", "a.csv", "db:5432:shop:app:made;up", "ambiguous: header"],
   ["a TOML escape", "a.toml", 'p = "Made\\u0034up"', "ambiguous: format"],
   ["an INI comment after a value", "a.ini", "p = Made4up ; note", "ambiguous: format"],
   ["an INI comment in a .cfg file", "a.cfg", "p = Made4up ; note", "ambiguous: format"],
