@@ -6,8 +6,7 @@ const MIN_UNIQUE_LENGTH = 8;
 const MIN_PIN_LENGTH = 4;
 /** Only the start of a value is compared, which bounds the work for each character of a name. */
 const MAX_COMPARED_LENGTH = 32;
-/** Punctuation may surround a password or be part of it, so a name is split in several ways. */
-const WORD_SEPARATORS = [/\s+/, /[\s(),/:;=]+/, /[\s"'`[\]]+/, /[^\p{L}\p{N}]+/u];
+const WITHIN_WORD = /^[\p{L}\p{N}]{2}$/u;
 
 /** Whether it is unlikely to occur in a name by chance, unlike `password`, `postgres` or `example.com`. */
 export function isDistinctive(value: string): boolean {
@@ -47,9 +46,17 @@ export class ConcealedValues {
 
   #hasShort(name: string): boolean {
     if (this.#short.size === 0) return false;
-    const isValue = (word: string) =>
-      word.length >= MIN_PIN_LENGTH && this.#short.has(word) && !isWords(word);
-    return this.#short.has(name.trim()) || WORD_SEPARATORS.some((signs) => name.split(signs).some(isValue));
+    if (this.#short.has(name.trim())) return true;
+    // Punctuation may surround a password or be part of it, so the name cannot be split at it.
+    const isBoundary = (at: number) => at === 0 || !WITHIN_WORD.test(name.slice(at - 1, at + 1));
+    for (let at = 0; at + MIN_PIN_LENGTH <= name.length; at++) {
+      if (!isBoundary(at)) continue;
+      for (let end = at + MIN_PIN_LENGTH; end < at + MIN_UNIQUE_LENGTH; end++) {
+        const word = name.slice(at, end);
+        if (this.#short.has(word) && !isWords(word) && isBoundary(end)) return true;
+      }
+    }
+    return false;
   }
 
   #hasLong(name: string): boolean {

@@ -53,6 +53,7 @@ for (const [what, name, content] of [
   ["a PIN", "a.json", bitwarden([login("Door (4711)", "4711")])],
   ["a PIN next to punctuation", "a.json", bitwarden([login("Door #4711.", "4711")])],
   ["a short password in quotes", "a.json", bitwarden([login('db "x9(k"', "x9(k")])],
+  ["a short password with a symbol", "a.json", bitwarden([login("db-x9!kQ.", "x9!kQ")])],
   ["a password at which it is cut", "a.json", bitwarden([login("db Made4up&key=x", "Made4up&key=x")])],
   ["a protected field", "a.xml", keePass(TITLE, "Zugang")],
   ["a token of its row", "a.csv", `Service,User,Token\n${TITLE},,${PASSWORD}`],
