@@ -143,7 +143,7 @@ function differsFromEnv(name: string, text: string): boolean {
 /** Such as `users[0].name=a`, `name: a`, or a value with a trailing space. */
 function isJavaOnly(line: string): boolean {
   if (!ASSIGNMENT.test(line)) return !COMMENT_OR_EMPTY.test(line);
-  return /[ \t]$/.test(line) && !line.trimEnd().endsWith("=");
+  return /[ \t]$/.test(line) && line.slice(line.indexOf("=") + 1).trim() !== "";
 }
 
 /** Both versions of the format start with this signature. */

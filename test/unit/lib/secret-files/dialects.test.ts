@@ -43,6 +43,7 @@ test("Java properties can be read by Java's rules", async () => {
 for (const [text, data] of [
   ["keys[0]=Made4up,rest", { "keys[0]": "Made4up,rest" }],
   ["url=x\nusers[0].name=a", { url: "x", "users[0].name": "a" }],
+  ["key=Made4up= ", { key: "Made4up= " }],
   ["password: Made4up", { password: "Made4up" }],
 ] as const) {
   test(`the Java properties ${JSON.stringify(text)} are not taken for another format`, async () => {
