@@ -229,6 +229,20 @@ test("a removed secret that the server kept is reported", () => {
   assert.deepEqual(unclearedFields(input, { secret_key_set: true, region: "" }), [fields[0]]);
 });
 
+for (const [description, sent, zero] of [
+  ["TTL of the tokens. Default: 24h.", "24h", "0"],
+  ["Backdate certificates; default 30 s.", "30s", "0"],
+  ["Maximum check-out duration. Default: 24 hours.", "24h", "0"],
+  ["Lifetime of a secret. Default: 6 months.", 0, ""],
+  ["Default lease TTL. Default: the mount's.", 0, ""],
+] as const)
+  test(`an emptied duration with the hint "${description}" is sent as ${sent}`, () => {
+    const fields = [field("ttl", "integer", { isDuration: true, description })];
+    assert.deepEqual(bodyOf(form(fields, { ttl: 3600 }, { ttl: "" })), { ttl: sent });
+    assert.deepEqual(typedOf(fields, { ttl: 0 }), { ttl: zero });
+    assert.deepEqual(bodyOf(form(fields, { ttl: 0 })), { ttl: 0 });
+  });
+
 test("an unchanged save resends the fields that a plugin declares by reference", () => {
   const content = { "application/json": { schema: { $ref: "#/components/schemas/Group" } } };
   const [path] = pathsIn({

@@ -20,6 +20,12 @@ export function durationText(seconds: number): string {
   return `${seconds / size}${unit}`;
 }
 
+/** The default that a duration's hint names. The server takes 0 literally there, so empty must not mean 0. */
+function defaultDuration({ isDuration, description }: ApiField): string | undefined {
+  const found = /default:? (\d+) ?([smhd])(?:inutes|ours|ays)?[.;]/i.exec(description);
+  return isDuration ? found?.slice(1).join("") : undefined;
+}
+
 /** Multiline values that are sent unchanged, since the server splits them. */
 export const STATEMENTS = /_statements$/;
 
@@ -41,6 +47,7 @@ function isJsonList({ name, isExternal }: ApiField, value: unknown): boolean {
 function typedValue(field: ApiField, value: unknown): string {
   const { name, type, isDuration } = field;
   if (value === undefined || value === null) return "";
+  if (value === 0 && defaultDuration(field)) return "0";
   if (isDuration && typeof value === "number") return durationText(value);
   if (isJsonList(field, value)) return JSON.stringify(value, null, 2);
   if (type === "array" && Array.isArray(value)) return value.map((one) => textOf(one)).join("\n");
@@ -178,7 +185,7 @@ function sentValue(field: ApiField, value: string, stored: unknown): unknown {
   if (type === "array") return STATEMENTS.test(name) && value.trim() !== "" ? [value.trim()] : linesOf(value);
   // Tuning a mount ignores an empty TTL.
   if (value === "" && /^(default|max)_lease_ttl$/.test(name)) return "system";
-  if (value === "" && (isDuration || type === "integer")) return 0;
+  if (value === "" && (isDuration || type === "integer")) return defaultDuration(field) ?? 0;
   if (value === "" && type === "object") return {};
   if (type !== "object" && (type !== "" || !/^[[{]/.test(value))) return value;
   const pairs = linesOf(value).map((line) => /^\s*([^\s={][^={]*?)\s*=(.*)$/.exec(line));
