@@ -54,11 +54,12 @@ const RECORDS: Readonly<Record<string, (stored: StoredJson) => readonly WantedSe
       path: "sys/storage/raft/autopilot/configuration",
       parameters: {
         cleanup_dead_servers: cleansUp(stored),
-        last_contact_threshold: secondsOf(stored.last_contact_threshold),
-        dead_server_last_contact_threshold: secondsOf(stored.dead_server_last_contact_threshold),
-        max_trailing_logs: stored.max_trailing_logs,
+        // Vault stores 0 for a threshold that has its default.
+        last_contact_threshold: secondsOf(stored.last_contact_threshold) || "10s",
+        dead_server_last_contact_threshold: secondsOf(stored.dead_server_last_contact_threshold) || "24h",
+        max_trailing_logs: stored.max_trailing_logs || 1000,
         min_quorum: stored.min_quorum,
-        server_stabilization_time: secondsOf(stored.server_stabilization_time),
+        server_stabilization_time: secondsOf(stored.server_stabilization_time) || "10s",
         disable_upgrade_migration: stored.disable_upgrade_migration === true,
       },
     },

@@ -94,14 +94,16 @@ export function replicationPaths(cluster: MembershipOperations): AnyPath<unknown
 
 const CONFIGURATION = {
   cleanup_dead_servers: boolean("Remove dead members."),
-  last_contact_threshold: seconds("Time without contact after which a member is considered unhealthy."),
+  last_contact_threshold: seconds(
+    "Time without contact after which a member is considered unhealthy. Default: 10s.",
+  ),
   dead_server_last_contact_threshold: seconds(
-    "Time without contact after which a member is considered dead.",
+    "Time without contact after which a member is considered dead. Default: 24h.",
   ),
   max_trailing_logs: integer("Number of log entries by which a healthy member can lag behind the leader."),
   min_quorum: integer("Minimum number of voters that dead server cleanup keeps."),
   server_stabilization_time: seconds(
-    "Time for which a new member must be healthy before it becomes a voter.",
+    "Time for which a new member must be healthy before it becomes a voter. Default: 10s.",
   ),
   disable_upgrade_migration: boolean("Accepted: members of a newer version are not preferred."),
 };
