@@ -114,6 +114,34 @@ describe("a program uses a secret that it never sees", () => {
     assert.deepEqual(await ask("-policy=clerk", "-policy=broker-use-github"), [7, "hello octo"]);
   });
 
+  test("applications do not share tokens behind a caching API proxy", async (t) => {
+    const { folder, address } = server.process;
+    const body = { policies: ["broker-run", "broker-proxy", "broker-use-github"] };
+    const made = (await server.root.put("/v1/auth/token/create", body)).expect(200).json;
+    const [port, file] = [await freePort(), join(folder, "cache")];
+    writeFileSync(`${file}.token`, made.auth.client_token);
+    const config = `vault { address = "${address}" }
+      auto_auth { method "token_file" { config = { token_file_path = "${file}.token" } } }
+      cache {}
+      listener "tcp" { address = "127.0.0.1:${port}" tls_disable = true }`;
+    writeFileSync(`${file}.hcl`, config);
+    const launcher = join(import.meta.dirname, "../../../bin/coffer");
+    const proxy = new PrintingProcess(launcher, ["proxy", `-config=${file}.hcl`], { env: {} });
+    t.after(() => proxy.end("SIGTERM"));
+    await until("the proxy has logged in", () => /logged in/.test(proxy.output) || undefined);
+    const cached = { VAULT_ADDR: `http://127.0.0.1:${port}`, VAULT_TOKEN: made.auth.client_token };
+    const run = (script: string) =>
+      runCommand(["broker", "run", "--", "sh", "-c", script], { environment: { ...environment, ...cached } });
+    const before = await tokens();
+    const first = run(`: > ${file}.ready; until [ -e ${file}.done ]; do sleep 0.01; done`);
+    await until("the first application runs", () => existsSync(`${file}.ready`) || undefined);
+    await run("true");
+    const during = await tokens();
+    writeFileSync(`${file}.done`, "");
+    await first;
+    assert.deepEqual([during, await tokens()], [before + 2, before]);
+  });
+
   test("with a shared proxy, which reloads its CA file", async () => {
     const { folder, address } = server.process;
     const body = { policies: ["broker-proxy"], no_default_policy: true };

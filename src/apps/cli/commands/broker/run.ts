@@ -28,6 +28,7 @@ import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import { ApiError } from "#lib/client/response.ts";
 import { systemAuthorities } from "#lib/client/tls-settings.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
@@ -286,7 +287,11 @@ class OwnToken implements AsyncDisposable {
       display_name: name,
     };
     const failure = `Error creating a token for ${purpose}, with ${policies.join(", ")}`;
-    const made = await call.requestResponse(failure, (client) => client.post("auth/token/create", request));
+    // A caching agent would give identical requests one token, which the first exit would revoke.
+    const headers = [["Coffer-Nonce", randomUuid()]] as const;
+    const made = await call.requestResponse(failure, (client) =>
+      client.envelope({ method: "POST", path: "auth/token/create", json: request, headers }),
+    );
     const text = made.auth?.clientToken ?? "";
     if (text === "") throw new CliError("The server's response contains no token", 2);
     const client = (await call.client()).with({ token: Secret.ofText(text), retries: 5 });
