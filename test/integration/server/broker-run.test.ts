@@ -142,6 +142,12 @@ describe("a program uses a secret that it never sees", () => {
     assert.deepEqual([during, await tokens()], [before + 2, before]);
   });
 
+  test("a warning says that -service does not narrow -policy", async () => {
+    const command = "broker run -service=github -policy=broker-use-github -- true";
+    const { stderr } = await runCommand(command, { environment });
+    assert.match(stderr, /can use every service that its policies allow/);
+  });
+
   test("with a shared proxy, which reloads its CA file", async () => {
     const { folder, address } = server.process;
     const body = { policies: ["broker-proxy"], no_default_policy: true };

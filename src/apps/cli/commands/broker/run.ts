@@ -41,7 +41,7 @@ import { policyNamer } from "./policies.ts";
 const flags = {
   mount: textFlag("Mount path of the broker secrets engine. The default is broker."),
   service: namesFlag(
-    "Service that the application may use. Can be specified multiple times. The default is all services that you may use.",
+    "Service that the application may use. Can be specified multiple times. The default is all services that you may use. With -policy, this only selects variables.",
   ),
   policy: textsFlag(
     "Policy for the application's token. Can be specified multiple times. The default is broker-use-SERVICE for each service.",
@@ -92,6 +92,10 @@ export const run = defineCommand({
     const name = `broker-run-${basename(call.argument(0))}`;
     const token = await ownToken({ purpose: "the application", name, policies });
     if (policy.length > 0) await warnIfNotRenewable(call, token.client);
+    if (policy.length > 0 && call.flags.service.length > 0)
+      call.warn(
+        "Warning: with -policy, -service only selects variables: the application can use every service that its policies allow.",
+      );
     const logger = call.flags.verbose ? loggerOf(call) : SILENT_LOGGER;
     const options = { environment, token: token.text, furtherCa, logger };
     const port = shared
