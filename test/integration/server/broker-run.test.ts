@@ -148,6 +148,14 @@ describe("a program uses a secret that it never sees", () => {
     assert.match(stderr, /can use every service that its policies allow/);
   });
 
+  test("the default policy allows renewal and revocation if it is named", async () => {
+    const policy = 'path "broker/use/github" { capabilities = ["update"] }';
+    (await server.root.put("/v1/sys/policies/acl/use-only", { policy })).expect(204);
+    const before = await tokens();
+    assert.deepEqual(await ask("-policy=use-only", "-policy=default"), [7, "hello octo"]);
+    assert.equal(await tokens(), before);
+  });
+
   test("with a shared proxy, which reloads its CA file", async () => {
     const { folder, address } = server.process;
     const body = { policies: ["broker-proxy"], no_default_policy: true };

@@ -286,7 +286,8 @@ class OwnToken implements AsyncDisposable {
     const request = {
       policies,
       ttl: `${TTL_SECONDS}s`,
-      no_default_policy: true,
+      // This parameter also removes a `default` that is listed in `policies`.
+      no_default_policy: !policies.includes("default"),
       limit_identity_policies: true,
       display_name: name,
     };
