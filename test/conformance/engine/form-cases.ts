@@ -16,6 +16,8 @@ import {
   full,
   opened,
   read,
+  save,
+  variantForms,
   withVariant,
   write,
 } from "./form-driver.ts";
@@ -98,22 +100,17 @@ async function savingFaults(form: Form): Promise<string[]> {
   const faults = secrets
     .filter((name) => !input.before[name] && !form.isException(name))
     .map((name) => `${name} is stored, but not shown as set`);
-  // No provider is reachable, and this parameter is not stored.
-  const unchecked = form.body.skip_jwks_validation === true && { skip_jwks_validation: true };
-  const { status, errors } = await write(form, { ...bodyOf(input), ...unchecked });
+  const { status, errors } = await save(form, input);
   if (status >= 300) faults.push(`rejected: ${errors}`);
   return [...faults, ...(await differences(form, input, secrets))];
 }
 
 export async function oneFieldFaults(given: Form): Promise<string[]> {
-  const { fields, keepsOmitted } = given.declared.path;
+  const { keepsOmitted } = given.declared.path;
   const faults = await eachFieldFaults(await full(given));
   // A new value of one field may reset an omitted one that only a variant has.
-  for (const variant of keepsOmitted ? given.variants : []) {
-    if (!Object.keys(variant).every((name) => name in fields || variant[name] === undefined)) continue;
-    const { form, status } = await withVariant(given, variant);
-    if (status < 300) faults.push(...(await eachFieldFaults(form)));
-  }
+  if (keepsOmitted)
+    for await (const form of variantForms(given)) faults.push(...(await eachFieldFaults(form)));
   return faults;
 }
 

@@ -1,7 +1,7 @@
 // Fills, opens and saves the web UI's form for each stored object. The forms are built as in the browser: from
 // the OpenAPI description, by the UI's own code.
 import type { JsonObject } from "#apps/ui/api/json.ts";
-import { readOf, type Sent, storedIn, typedOf } from "#apps/ui/screens/api/field-values.ts";
+import { bodyOf, readOf, type Sent, storedIn, typedOf } from "#apps/ui/screens/api/field-values.ts";
 import { type ApiField, pathsIn } from "#apps/ui/screens/api/open-api.ts";
 import { openApiOf } from "#core/help/open-api.ts";
 import type { Field } from "#sdk/logical/fields/field.ts";
@@ -91,6 +91,12 @@ export function write({ client, declared }: Form, body: JsonObject) {
   return client.request({ ...declared.request, body });
 }
 
+export function save(form: Form, input: Sent) {
+  // No provider is reachable, and this parameter is not stored.
+  const unchecked = form.body.skip_jwks_validation === true && { skip_jwks_validation: true };
+  return write(form, { ...bodyOf(input), ...unchecked });
+}
+
 export async function read({ client, declared }: Form): Promise<JsonObject | undefined> {
   const { path } = declared.request;
   const at = declared.path.operations.read ? path : path.replace(/\/config$/, "");
@@ -134,6 +140,16 @@ export async function withVariant(given: Form, variant: JsonObject) {
   await form.client.request({ method: "DELETE", path: form.declared.request.path });
   const { status, errors } = await write(form, form.body);
   return { form, status, errors };
+}
+
+/** The form of each variant that the path accepts. */
+export async function* variantForms(given: Form): AsyncGenerator<Form> {
+  const { fields } = given.declared.path;
+  for (const variant of given.variants) {
+    if (!Object.keys(variant).every((name) => name in fields || variant[name] === undefined)) continue;
+    const { form, status } = await withVariant(given, variant);
+    if (status < 300) yield form;
+  }
 }
 
 export async function opened(form: Form): Promise<Sent> {

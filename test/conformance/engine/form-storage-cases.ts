@@ -1,8 +1,8 @@
 // Compares stored records, since a read can hide a change: "a,b" is the read of both ["a", "b"] and ["a,b"].
 import { isObject, type JsonObject } from "#apps/ui/api/json.ts";
-import { bodyOf, linesOf, type Sent } from "#apps/ui/screens/api/field-values.ts";
+import { bodyOf, linesOf } from "#apps/ui/screens/api/field-values.ts";
 import type { ApiField } from "#apps/ui/screens/api/open-api.ts";
-import { type Form, filled, full, opened, read, withVariant, write } from "./form-driver.ts";
+import { type Form, filled, full, opened, read, save, variantForms, write } from "./form-driver.ts";
 
 /** Values with the separators that a form or a field parser may act on. */
 const AWKWARD: Readonly<Record<string, readonly unknown[]>> = {
@@ -25,12 +25,7 @@ export async function storageFaults(given: Form): Promise<string[]> {
   const faults = await faultsOf(await full(given));
   for (const values of [PLAIN, AWKWARD])
     faults.push(...(await faultsOf(await filled(given, (_, { type }) => values[type] ?? []))));
-  for (const variant of given.variants) {
-    const { fields } = given.declared.path;
-    if (!Object.keys(variant).every((name) => name in fields || variant[name] === undefined)) continue;
-    const { form, status } = await withVariant(given, variant);
-    if (status < 300) faults.push(...(await faultsOf(form)));
-  }
+  for await (const form of variantForms(given)) faults.push(...(await faultsOf(form)));
   return faults;
 }
 
@@ -56,7 +51,6 @@ async function shorterListFaults(form: Form, { name }: ApiField): Promise<string
   await write(form, form.body);
   const input = await opened(form);
   const text = withoutItem(input.before[name] ?? "", list.at(-1));
-  if (text === undefined) return [];
   const shorter = { ...input, typed: { ...input.typed, [name]: text } };
   if ((await write(form, { ...bodyOf(input), [name]: list.slice(0, -1) })).status >= 300) return [];
   const expected = await leavesOf(form);
@@ -66,16 +60,10 @@ async function shorterListFaults(form: Form, { name }: ApiField): Promise<string
   return differences(form, expected, await leavesOf(form)).map((one) => `without an item of ${name}, ${one}`);
 }
 
-function withoutItem(text: string, item: unknown): string | undefined {
+function withoutItem(text: string, item: unknown): string {
   if (text.startsWith("[\n")) return JSON.stringify(JSON.parse(text).slice(0, -1), null, 2);
   const lines = linesOf(text);
   return lines.filter((line) => line !== item).join("\n");
-}
-
-function save(form: Form, input: Sent) {
-  // No provider is reachable, and this parameter is not stored.
-  const unchecked = form.body.skip_jwks_validation === true && { skip_jwks_validation: true };
-  return write(form, { ...bodyOf(input), ...unchecked });
 }
 
 type Leaves = ReadonlyMap<string, string>;
