@@ -19,9 +19,10 @@ import { importLockouts } from "./content/imported-lockouts.ts";
 import { importMfa } from "./content/imported-mfa.ts";
 import { listTaintedMounts, vaultMounts } from "./content/imported-mounts.ts";
 import { importPlugins } from "./content/imported-plugins.ts";
+import { importPolicies } from "./content/imported-policies.ts";
 import { importQuotas } from "./content/imported-quotas.ts";
 import { importServerSettings } from "./content/imported-server-settings.ts";
-import { importPolicies, importTokenRoles } from "./content/imported-settings.ts";
+import { importTokenRoles } from "./content/imported-settings.ts";
 import {
   importBatchKeys,
   importIdentityTokens,
@@ -53,7 +54,7 @@ export async function importVault(root: ImportPart, choice: ImportChoice): Promi
     );
   const server = await oldServerOf(vault);
   const copied = new Map([["", await importMounts(root, server, choice)]]);
-  if (!isWhole) return await finishChosen(root, copied.get("") ?? [], choice);
+  if (!isWhole) return await finishChosen(root, copied.get("") ?? [], choice, server);
   const imported: ImportedNamespace[] = [{ part: root, copied: copied.get("") ?? [] }];
   await importCallers(root, copied.get("") ?? [], []);
   for (const namespace of await copyNamespaces(root)) {
@@ -90,7 +91,7 @@ async function importMounts(
   );
   const isWhole = choice.only.length === 0;
   // Before the mounts are filled: roles may name password policies.
-  if (isWhole) await importPolicies(part);
+  if (isWhole) await importPolicies(part, server.version);
   if (isWhole) await checkPolicyVersions(part, server.version);
   if (isWhole) await importPlugins(part);
   if (isWhole) await listWorkflows(part);
@@ -146,9 +147,10 @@ async function finishChosen(
   root: ImportPart,
   copied: readonly CopiedMount[],
   choice: ImportChoice,
+  { version }: OldServer,
 ): Promise<void> {
   await checkSharedCredentials(root, copied, choice);
-  await checkLoginRestrictions(root, copied);
+  await checkLoginRestrictions(root, copied, version);
   await checkMovedMounts(root, copied);
   await importLockouts(root, copied);
   await importQuotas(root, (path, namespace) => (namespace === "" ? renamedPath(copied, path) : undefined));

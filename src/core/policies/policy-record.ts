@@ -13,11 +13,16 @@ export interface PolicyRecord {
   modifiedAtMs: number;
   /** Template values may contain slashes, and so match several path segments. */
   allowsSlashes?: boolean;
+  /** A value must match `allowed_parameters` as sent, as in Vault before 1.21. */
+  matchesExactly?: boolean;
   /** After this time the policy counts as deleted. */
   expiresAtMs?: number;
 }
 
-export const policyRecord = jsonRecord<PolicyRecord>("policy", 1);
+export const policyRecord = jsonRecord<PolicyRecord>("policy", 2, {
+  oldest: 1,
+  versionOf: ({ matchesExactly }) => (matchesExactly ? 2 : 1),
+});
 
 /** Names may contain slashes. */
 export function policyPrefix(namespace: string): string {

@@ -7,8 +7,11 @@ import type { Rule } from "#core/policies/document/rule.ts";
 import { policyKey } from "#core/policies/policy-record.ts";
 import { readForChange } from "#core/policies/policy-store.ts";
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
+import type { ServerVersion } from "#sdk/logical/server-version.ts";
+import { needsExactMatching } from "./exact-matching.ts";
 import { failureOf, type ImportPart } from "./import-part.ts";
-import { expirationConflict, POLICIES } from "./imported-settings.ts";
+import { expirationConflict } from "./imported-policies.ts";
+import { POLICIES } from "./imported-settings.ts";
 import { isCoveredBy, isExplicitRestriction, isSameRule, mayOverride } from "./policy-reach.ts";
 
 export interface LoginPolicies {
@@ -38,6 +41,7 @@ path "identity/oidc/provider/+/authorize" { capabilities = ["read", "update"] }`
 export async function checkLoginPolicies(
   part: ImportPart,
   { direct, ofIdentities }: LoginPolicies,
+  version: ServerVersion,
 ): Promise<void> {
   const { report } = part;
   const attached = new Set([DEFAULT_POLICY, ...direct]);
@@ -71,11 +75,15 @@ export async function checkLoginPolicies(
       );
     else if (there && !here) report.left(`the policy ${name}`, "-only does not import policies");
   }
-  await checkSettings(part, present);
+  await checkSettings(part, present, version);
 }
 
-/** Equal rules still grant more if they expire at another time or their templates match more. */
-async function checkSettings({ core, vault, report }: ImportPart, present: RulesByName): Promise<void> {
+/** Equal rules still grant more if they expire at another time, or their templates or values match more. */
+async function checkSettings(
+  { core, vault, report }: ImportPart,
+  present: RulesByName,
+  version: ServerVersion,
+): Promise<void> {
   for (const [name, rules] of present) {
     const { result: here } = await core.run((transaction) =>
       readForChange(transaction, core.namespace, name),
@@ -88,6 +96,10 @@ async function checkSettings({ core, vault, report }: ImportPart, present: Rules
     if (isTemplated && here.allowsSlashes && there.AllowSlashesInIdentityTemplates === false)
       report.obstacle(
         `the policy ${name} has allow_slashes_in_identity_templates only in this cluster: use the same setting on both servers`,
+      );
+    if (!here.matchesExactly && needsExactMatching(version, rules))
+      report.obstacle(
+        `the policy ${name} allows more values in this cluster than on the old server: set exact_allowed_parameters=true on it`,
       );
   }
 }

@@ -1,7 +1,8 @@
 // An auth method that is imported alone has no policies, identities or MFA enforcements. The import stops if
 // these restrict its logins on the old server.
-
 import { resolvePolicyName } from "#sdk/logical/policy-names.ts";
+import type { ServerVersion } from "#sdk/logical/server-version.ts";
+
 import type { CopiedMount } from "./copy-mounts.ts";
 import type { StoredGroup } from "./deleted-identities.ts";
 import type { ImportPart } from "./import-part.ts";
@@ -15,6 +16,7 @@ import { checkLoginData } from "./unknown-data.ts";
 export async function checkLoginRestrictions(
   part: ImportPart,
   copied: readonly CopiedMount[],
+  version: ServerVersion,
 ): Promise<void> {
   const { vault, report } = part;
   const methods = copied.map(({ entry }) => entry).filter(({ kind }) => kind === "auth");
@@ -44,7 +46,7 @@ export async function checkLoginRestrictions(
   }
   const groups = prefix ? await storedGroups({ ...part, mounts, prefix }) : [];
   addNames(ofIdentities, groupPolicies(groups, entityIds));
-  await checkLoginPolicies(part, { direct: await policiesOfMethods(vault, copied), ofIdentities });
+  await checkLoginPolicies(part, { direct: await policiesOfMethods(vault, copied), ofIdentities }, version);
 }
 
 /** The policies that the roles and users of the auth methods among `mounts` name. */

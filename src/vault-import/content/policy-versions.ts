@@ -23,7 +23,6 @@ const ISSUER_PATHS: readonly PathPair[] = [
 ];
 
 export async function checkPolicyVersions(part: Part, version: ServerVersion): Promise<void> {
-  if (!hasChange(version, { vault: ["1.21.0"], openbao: "never" })) await warnAboutValues(part);
   if (hasChange(version, { vault: ["1.11.0"], openbao: "always" })) return;
   const mounts = (await vaultMounts(part.vault)).filter(({ entry }) => entry.type === "pki");
   if (mounts.length === 0) return;
@@ -35,20 +34,6 @@ export async function checkPolicyVersions(part: Part, version: ServerVersion): P
 
 function rulesIn(vault: StoredVault, policy: string): readonly Rule[] {
   return rulesOf(vault.json(POLICIES.folder + policy)?.Raw);
-}
-
-/** Only warns: no policy text expresses the old rule, so the operator could not resolve a stop. */
-async function warnAboutValues({ vault, report }: Part): Promise<void> {
-  const listsValues = ({ constraints }: Rule) =>
-    constraints?.allowed.values().some(({ length }) => length > 0);
-  const names: string[] = [];
-  for await (const name of vault.names(POLICIES.folder))
-    if ((await vault.hasChanged(POLICIES.folder + name)) && rulesIn(vault, name).some(listsValues))
-      names.push(name);
-  if (names.length > 0)
-    report.warning(
-      `unlike the old server, Coffer lets an empty value or a list of allowed values pass allowed_parameters. An empty value can clear a setting: to deny it, add the parameter to required_parameters. Review these policies: ${names.join(", ")}`,
-    );
 }
 
 async function checkIssuerPaths(

@@ -102,6 +102,9 @@ export const TESTED_ELSEWHERE: Readonly<Record<string, Readonly<Record<string, F
   "unit/core/identity/oidc.test.ts": {
     "a token without an entity, a foreign client and a key in use are refused": "identity allowed_client_ids",
   },
+  "integration/server/vault-import-exact-matching.test.ts": {
+    "deny empty values, combinations and other spellings": "sys exact_allowed_parameters",
+  },
   "unit/core/policies/paths/policy-change.test.ts": {
     "makes a policy unreadable, unlisted and new": "sys expiration",
     "once required it must be given, until a write says otherwise": "sys cas_required",

@@ -9,7 +9,7 @@ import { parseRule, type ReadRule } from "./parse-rule.ts";
 import type { PathPattern } from "./path-pattern.ts";
 import { POLICY_LIMITS } from "./policy-limits.ts";
 import { quoted, rejecting, rejectPolicy } from "./reject-policy.ts";
-import type { Rule } from "./rule.ts";
+import { type Constraints, listsAllowedValues, type Rule } from "./rule.ts";
 
 export interface ParsedPolicy {
   readonly rules: readonly Rule[];
@@ -22,7 +22,7 @@ export interface ParsedPolicy {
 const MAX_WARNINGS = 20;
 
 /** Options that are stored with the policy, outside of its text. */
-type PolicyOptions = Pick<PathPattern, "allowsSlashes">;
+type PolicyOptions = Pick<PathPattern, "allowsSlashes"> & Pick<Constraints, "matchesExactly">;
 
 /** @param text HCL or JSON; not base64. @throws VaultError invalid_request, too_large */
 export function parsePolicy(text: string, options: PolicyOptions = {}): ParsedPolicy {
@@ -49,14 +49,23 @@ function pathBlocks(text: string): readonly HclBlock[] {
   return blocks;
 }
 
-function policyOf(read: readonly ReadRule[], { allowsSlashes = false }: PolicyOptions): ParsedPolicy {
-  const rules = read.map(({ rule }) =>
-    allowsSlashes ? { ...rule, pattern: { ...rule.pattern, allowsSlashes } } : rule,
-  );
+function policyOf(read: readonly ReadRule[], options: PolicyOptions): ParsedPolicy {
+  const rules = read.map(({ rule }) => withOptions(rule, options));
   return {
     rules,
     isTemplated: rules.some((rule) => rule.pattern.isTemplate),
     warnings: shortened(read.flatMap(({ warnings }) => warnings)),
+  };
+}
+
+function withOptions(rule: Rule, { allowsSlashes, matchesExactly }: PolicyOptions): Rule {
+  const { pattern, constraints } = rule;
+  const isExact = matchesExactly && constraints && listsAllowedValues(rule);
+  if (!allowsSlashes && !isExact) return rule;
+  return {
+    ...rule,
+    ...(allowsSlashes && { pattern: { ...pattern, allowsSlashes } }),
+    ...(isExact && { constraints: { ...constraints, matchesExactly } }),
   };
 }
 

@@ -18,6 +18,8 @@ export type ParameterValues = ReadonlyMap<string, readonly ParameterValue[]>;
 export interface Constraints {
   /** Empty: every parameter is allowed. */
   readonly allowed: ParameterValues;
+  /** A value must also match `allowed` as sent, not only item by item. */
+  readonly matchesExactly?: boolean;
   readonly denied: ParameterValues;
   readonly required: ReadonlySet<string>;
   /** 0: no bound. */
@@ -37,4 +39,8 @@ export interface Rule {
   readonly constraints: Constraints | undefined;
   /** Event types that `subscribe` grants; `*` matches any string. Absent: none. */
   readonly eventTypes?: readonly string[];
+}
+
+export function listsAllowedValues({ constraints }: Rule): boolean {
+  return constraints?.allowed.values().some(({ length }) => length > 0) === true;
 }

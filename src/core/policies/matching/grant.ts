@@ -38,6 +38,7 @@ function mergeConstraints(all: readonly Constraints[]): Constraints | undefined 
     ...(list && { list: { limit: list.limit, filters: list.filters.slice(0, 1) } }),
     ...(factors.length > 0 && { factors }),
     allowed: mergeValues(all.flatMap(({ allowed }) => [...allowed])),
+    ...(all.some((one) => one.matchesExactly) && { matchesExactly: true }),
     denied: mergeValues(all.flatMap(({ denied }) => [...denied])),
     required: new Set(all.flatMap(({ required }) => [...required])),
     minWrappingTtlSeconds: all.map((one) => one.minWrappingTtlSeconds).reduce(smallerBound),

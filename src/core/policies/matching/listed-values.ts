@@ -91,6 +91,7 @@ class ListedValues {
   readonly #isCaseless: boolean;
   #denying: TextPatterns | undefined;
   #allowing: TextPatterns | undefined;
+  #exact: TextPatterns | undefined;
 
   constructor(values: Values, field: AnyField) {
     this.#values = values;
@@ -111,11 +112,20 @@ class ListedValues {
 
   allows(item: JsonValue, budget: MatchBudget): boolean {
     if (typeof item !== "string") return this.asWritten.has(item, budget);
-    this.#allowing ??= new TextPatterns(
-      this.#values.filter((value) => typeof value === "string"),
-      this.#isCaseless,
-    );
+    this.#allowing ??= this.#patterns(this.#isCaseless);
     return this.#allowing.matches(item, budget);
+  }
+
+  /** Compares the whole value as it was sent, with its case. */
+  allowsExactly(value: JsonValue, budget: MatchBudget): boolean {
+    if (typeof value !== "string") return this.asWritten.has(value, budget);
+    this.#exact ??= this.#patterns(false);
+    return this.#exact.matches(value, budget);
+  }
+
+  #patterns(isCaseless: boolean): TextPatterns {
+    const strings = this.#values.filter((value) => typeof value === "string");
+    return new TextPatterns(strings, isCaseless);
   }
 }
 

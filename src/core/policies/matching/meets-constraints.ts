@@ -69,10 +69,18 @@ function meetsParameters(constraints: Constraints, question: AclQuestion): boole
     const accepted = allowed.get(key);
     const isImplied = startsRecovery && name === SNAPSHOT_PARAMETERS.recover;
     if (accepted === undefined && !isAnyNameAllowed && !isImplied) return false;
-    if (accepted && accepted.length > 0 && !isAllowed(given, accepted, constraints.required.has(key)))
-      return false;
+    if (accepted?.length && !meetsAllowed(constraints, key, given, accepted)) return false;
   }
   return true;
+}
+
+function meetsAllowed(constraints: Constraints, key: string, given: GivenParameter, values: Values): boolean {
+  if (!isAllowed(given, values, constraints.required.has(key))) return false;
+  const { parameter, field, budget } = given;
+  return (
+    !constraints.matchesExactly ||
+    listedValues(values, field, budget).allowsExactly(jsonOf(parameter), budget)
+  );
 }
 
 /** Handlers read parameters by exact name, so another spelling does not satisfy `required_parameters`. */

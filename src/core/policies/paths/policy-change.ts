@@ -7,6 +7,7 @@ import { boolean, integer, jsonOf, seconds, text } from "#sdk/logical/fields/sca
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
 import { decodePolicyText } from "../document/decode-policy.ts";
 import { parsePolicyInSlices } from "../document/parse-policy.ts";
+import type { Rule } from "../document/rule.ts";
 import type { PolicyRecord } from "../policy-record.ts";
 
 const UNIX_SECONDS = /^\d{1,11}$/;
@@ -40,14 +41,19 @@ export const policyFields = {
   allow_slashes_in_identity_templates: boolean(
     "Allow slashes in template values, such as the path of a GitLab project. The value a/b then gives access to paths under a.",
   ),
+  exact_allowed_parameters: narrowing(
+    boolean(
+      "Match each value against `allowed_parameters` as a whole, as Vault before 1.21 does. If omitted, the current setting is kept.",
+    ),
+  ),
 };
 export type SentPolicy = FieldValues<typeof policyFields>;
 
 export interface PolicyChange {
   record: PolicyRecord;
   warnings: readonly string[];
-  /** Version 0.1.0 cannot parse the policy, and would deny everything to its holders. */
-  hasNewKeys: boolean;
+  /** What the policy uses that version 0.1.0 cannot read. */
+  newFeature: string | undefined;
 }
 
 const SLASHES =
@@ -106,6 +112,8 @@ async function changed(
   const { warnings, isTemplated, rules } = await parsePolicyInSlices(text);
   const expiresAtMs = content.expiresAtMs ?? endOf(sent, nowMs);
   if (expiresAtMs !== undefined) rejectEnd(name, expiresAtMs, nowMs);
+  // `vault policy write` cannot send this setting, and must not widen the policy by omitting it.
+  const matchesExactly = sent.exact_allowed_parameters ?? stored?.matchesExactly;
   const record = {
     name,
     text,
@@ -113,14 +121,20 @@ async function changed(
     casRequired: content.casRequired,
     modifiedAtMs: nowMs,
     ...(content.allowsSlashes && { allowsSlashes: true }),
+    ...(matchesExactly && { matchesExactly }),
     ...(expiresAtMs !== undefined && { expiresAtMs }),
   };
-  const hasNewKeys = rules.some(({ constraints }) => constraints?.list ?? constraints?.factors);
   return {
     record,
-    hasNewKeys,
+    newFeature: newFeatureOf(record, rules),
     warnings: content.allowsSlashes && isTemplated ? [...warnings, SLASHES] : warnings,
   };
+}
+
+function newFeatureOf({ matchesExactly }: PolicyRecord, rules: readonly Rule[]): string | undefined {
+  if (matchesExactly) return "exact_allowed_parameters";
+  const hasNewKeys = rules.some(({ constraints }) => constraints?.list ?? constraints?.factors);
+  return hasNewKeys ? "control groups and list restrictions" : undefined;
 }
 
 /** @param cas 0 or -1: the policy must not exist */

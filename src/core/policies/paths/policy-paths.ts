@@ -167,6 +167,7 @@ function policyResponse(record: PolicyRecord, textKey: "policy" | "rules"): Json
     // Template values can never add a wildcard to a rule.
     allow_wildcards_in_identity_templates: false,
     allow_slashes_in_identity_templates: record.allowsSlashes === true,
+    exact_allowed_parameters: record.matchesExactly === true,
     ...(record.modifiedAtMs > 0 && { modified: new Date(record.modifiedAtMs).toISOString() }),
     ...(record.expiresAtMs !== undefined && { expiration: new Date(record.expiresAtMs).toISOString() }),
   };
@@ -206,10 +207,9 @@ class PolicyHandlers {
     const stored = readForChange(call.transaction, namespace, name);
     // A recovery replaces whatever is stored.
     const sent = call.request.recovery ? { ...call.fields, cas: stored?.version ?? 0 } : call.fields;
-    const { record, warnings, hasNewKeys } = await change({ name, stored, sent, nowMs: call.nowMs });
-    const outdated = hasNewKeys ? this.#outdatedMembers() : [];
-    if (outdated.length > 0)
-      throwInvalid(`control groups and list restrictions: upgrade ${outdated.join(", ")} first`);
+    const { record, warnings, newFeature } = await change({ name, stored, sent, nowMs: call.nowMs });
+    const outdated = newFeature ? this.#outdatedMembers() : [];
+    if (outdated.length > 0) throwInvalid(`${newFeature}: upgrade ${outdated.join(", ")} first`);
     writePolicy(call.transaction, namespace, record);
     call.emitEvent("policy/write", {
       dataPath: route.stem.slice(SYSTEM_MOUNT.length) + name,

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEFAULT_POLICY_TEXT } from "#core/policies/built-in-policies.ts";
+import { UNRECORDED_VERSION } from "#sdk/logical/server-version.ts";
 import { aGroup, anEntity, aStagedCore, aVault } from "#test/in-process-import.ts";
 import type { CopiedMount } from "#vault-import/content/copy-mounts.ts";
 import { checkLoginRestrictions } from "#vault-import/content/login-restrictions.ts";
@@ -23,7 +24,7 @@ async function obstaclesOf(limits: string, here: Record<string, string> = {}, en
   });
   const report = new ImportReport();
   const core = await aStagedCore({ writer: WRITER, ...here });
-  await checkLoginRestrictions({ core, vault, report }, [METHOD as CopiedMount]);
+  await checkLoginRestrictions({ core, vault, report }, [METHOD as CopiedMount], UNRECORDED_VERSION);
   return String(report.describe().obstacles);
 }
 
@@ -37,6 +38,11 @@ for (const [kind, limits] of Object.entries({
     assert.match(await obstaclesOf(limits, { limits: rule("other", "read") }), /policy limits/);
     assert.equal(await obstaclesOf(limits, { limits: `# Copied.\n${limits}` }), "");
   });
+
+test("-only stops if this cluster's policy matches allowed values less strictly", async () => {
+  const limits = rule("kv/*", "update", 'allowed_parameters = { "pin" = ["1"] }');
+  assert.match(await obstaclesOf(limits, { limits }), /policy limits .* exact_allowed_parameters=true/);
+});
 
 test("-only does not need policies that only grant", async () => {
   assert.equal(await obstaclesOf(`${rule("other/*", "read")}\n${rule("kv/*", "read")}`), "");

@@ -5,10 +5,11 @@ import { aVault } from "#test/in-process-import.ts";
 import { checkPolicyVersions } from "#vault-import/content/policy-versions.ts";
 import { ImportReport } from "#vault-import/import-report.ts";
 
-const allow = (path: string, rest = "") => `path "${path}" {\ncapabilities = ["update"]\n${rest}\n}\n`;
+const allow = (path: string) => `path "${path}" { capabilities = ["update"] }\n`;
 const deny = (path: string) => `path "${path}" { capabilities = ["deny"] }\n`;
 
-async function check(server: string, policies: readonly string[], report = new ImportReport()) {
+async function check(server: string, policies: readonly string[]) {
+  const report = new ImportReport();
   const vault = aVault({
     "core/mounts": { entries: [{ table: "mounts", path: "pki/", type: "pki", uuid: "ca", config: {} }] },
     "logical/ca/role/admin": {},
@@ -30,13 +31,3 @@ for (const [title, stops, policies] of [
     assert.equal((await check("vault-1.10.11", policies)).isBlocked, stops);
     assert.equal((await check("vault-1.11.0", policies)).isBlocked, false);
   });
-
-test("the plan names the policies whose allowed values the old server matches exactly", async (t) => {
-  const policies = ['["x"]', "[]"].map((values) => allow("a", `allowed_parameters = { b = ${values} }`));
-  const report = new ImportReport();
-  const { mock } = t.mock.method(report, "warning");
-  await check("vault-1.21.0", policies, report);
-  assert.equal(mock.callCount(), 0);
-  await check("vault-1.19.0", policies, report);
-  assert.match(String(mock.calls[0]?.arguments), /these policies: p0$/);
-});

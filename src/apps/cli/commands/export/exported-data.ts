@@ -19,6 +19,7 @@ import { certificates } from "./exported-pki.ts";
 import {
   checkAndSet,
   differences,
+  EXACT_MATCHING,
   type KnownFields,
   namesOfSet,
   omittedSettings,
@@ -75,7 +76,9 @@ function policyWrite(
   { what, wanted }: ReadBack,
   there: JsonObject | undefined,
 ): Pick<ExportItem, "replaces" | "writes"> {
-  const write = put(path, { ...onlySet(wanted), ...checkAndSet(there) });
+  // Unlike the other settings, a write keeps this one if it is omitted.
+  const cleared = there?.[EXACT_MATCHING] ? { [EXACT_MATCHING]: false } : {};
+  const write = put(path, { ...cleared, ...onlySet(wanted), ...checkAndSet(there) });
   if (!there) return { writes: [{ ...write, readBack: { what, wanted } }] };
   return {
     replaces: there.policy === wanted.policy ? "different settings" : "different rules",

@@ -6,6 +6,7 @@ import type { VaultClient } from "#lib/client/vault-client.ts";
 import { CliError } from "../../cli-error.ts";
 import { contentText, type ExportItem, type ReadBack, readIfAllowed } from "./export-item.ts";
 
+export const EXACT_MATCHING = "exact_allowed_parameters";
 const UNSET = new Set(["null", "false", "0", '""', '"0s"', "[]", "{}"]);
 /** A server without such a field may allow it. Servers handle templates without a setting. */
 const PERMISSION = /^allow_(?!.*_in_identity_templates$)/;
@@ -44,8 +45,8 @@ function isMet(name: string, wanted: JsonObject, stored: JsonObject): boolean {
   // Vault, which has no start time either, only signs with a role for any key type.
   if (name === "require_csr") return stored.not_before === undefined && stored.key_type === "any";
   if (name === "allowed_ip_sans_cidr") return String(networksOf(wanted)) === String(networksOf(stored));
-  // Vault has no settings for templates. `TargetFeatures` covers the case in which it allows more.
-  return name.endsWith("_in_identity_templates") && stored[name] === undefined;
+  // Vault has none of these settings. `TargetFeatures` covers the cases in which it allows more.
+  return (name.endsWith("_in_identity_templates") || name === EXACT_MATCHING) && stored[name] === undefined;
 }
 
 /** Coffer shows a single address without a prefix length, which OpenBao requires. */

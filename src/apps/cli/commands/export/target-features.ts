@@ -6,7 +6,7 @@ import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import type { JsonObject } from "#lib/client/json-text.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { dataOf } from "./export-item.ts";
-import { namesOfSet } from "./exported-settings.ts";
+import { EXACT_MATCHING, namesOfSet } from "./exported-settings.ts";
 
 interface Product {
   readonly name: string;
@@ -27,7 +27,7 @@ const FREE_TEXT_TEMPLATE = /\{\{\s*identity\.[^}]*(?:\.name\s*\}\}|metadata\.)/;
 const SLASHES = "allow_slashes_in_identity_templates";
 const TEMPLATES_WITHOUT_SLASHES = `${SLASHES}=false`;
 const LIST_RULES = [FILTER, "pagination_limit"];
-const ADDED_IN_COFFER_0_2 = ["ML-DSA", "control_group", "require_csr", ...LIST_RULES];
+const ADDED_IN_COFFER_0_2 = ["ML-DSA", "control_group", "require_csr", EXACT_MATCHING, ...LIST_RULES];
 const ADDED_IN_OPENBAO_2_7 = ["ML-DSA"];
 /** OpenBao 2.7 has control groups, but can drop one when it merges rules for the same path. */
 const NOT_IN_OPENBAO = [
@@ -115,11 +115,12 @@ async function productOf(target: VaultClient): Promise<Product> {
     return { name: `Coffer ${coffer}`, lacks: isBefore(coffer, 0, 2) ? ADDED_IN_COFFER_0_2 : [] };
   const health = dataOf(await target.read("sys/health", ANY_NODE));
   const version = String(health.version ?? "");
+  const notInVault = isBefore(version, 1, 21) ? NOT_IN_VAULT : [...NOT_IN_VAULT, EXACT_MATCHING];
   if (health.enterprise === true || version.includes("+ent"))
-    return { name: "Vault Enterprise", lacks: NOT_IN_VAULT };
+    return { name: "Vault Enterprise", lacks: notInVault };
   // OpenBao's versions start at 2.0, and it does not report an edition.
   if ("enterprise" in health || isBefore(version, 2, 0))
-    return { name: "Vault Community Edition", lacks: [...NOT_IN_VAULT, "control_group"] };
+    return { name: "Vault Community Edition", lacks: [...notInVault, "control_group"] };
   const later = isBefore(version, 2, 7) ? ADDED_IN_OPENBAO_2_7 : [];
   return { name: `OpenBao ${version}`, lacks: [...NOT_IN_OPENBAO, ...later] };
 }

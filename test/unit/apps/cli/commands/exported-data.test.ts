@@ -228,6 +228,16 @@ test("export writes a policy's settings even if the target has the same rules", 
   assert.deepEqual(parametersOf(item), json);
 });
 
+for (const [version, isSkipped] of [
+  ["1.20.4", false],
+  ["1.21.0", true],
+] as const)
+  test(`export ${isSkipped ? "skips" : "writes"} a policy with exact matching for Vault ${version}`, async () => {
+    const policy = { policy: TEMPORARY.policy, exact_allowed_parameters: true };
+    const [item] = await exportOfPolicy(policy, { "sys/health": { version, enterprise: false } });
+    assert.equal(/exact_allowed_parameters/.test(item?.reason ?? ""), isSkipped);
+  });
+
 test("export skips an expiring policy that would be permanent on the target", async () => {
   const [item] = await exportOfPolicy(TEMPORARY, VAULT);
   assert.match(item?.reason ?? "", /does not support Coffer's expiration/);

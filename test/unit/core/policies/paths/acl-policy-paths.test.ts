@@ -25,6 +25,7 @@ describe("reading and writing", () => {
       cas_required: false,
       allow_wildcards_in_identity_templates: false,
       allow_slashes_in_identity_templates: false,
+      exact_allowed_parameters: false,
       modified: NOW,
     };
     assert.deepEqual(await read(harness, "policies/acl/p"), { ...shown, policy: TEXT });

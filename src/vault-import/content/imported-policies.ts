@@ -1,0 +1,131 @@
+// Imports ACL and password policies, with the settings that keep their meaning.
+import { listsAllowedValues } from "#core/policies/document/rule.ts";
+import { type PolicyRecord, policyKey } from "#core/policies/policy-record.ts";
+import { readForChange } from "#core/policies/policy-store.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import type { ServerVersion } from "#sdk/logical/server-version.ts";
+import { timeMsOf } from "#sdk/vault-format/values.ts";
+import type { StoredJson } from "#vault-import/reader/stored-vault.ts";
+import { needsExactMatching } from "./exact-matching.ts";
+import { attemptRestriction, type ImportPart } from "./import-part.ts";
+import { importKind, POLICIES, type SettingKind } from "./imported-settings.ts";
+import { rulesOf } from "./policy-paths.ts";
+import { isVaultPolicy } from "./vault-policies.ts";
+
+/** Vault always allows slashes in template values (GitLab project shop/web); OpenBao has a setting. */
+function allowsSlashes({ Raw: text, AllowSlashesInIdentityTemplates: allows = true }: StoredJson): boolean {
+  return String(text).includes("{{") && allows === true;
+}
+
+function matchesExactly({ Raw: text }: StoredJson, version: ServerVersion): boolean {
+  return needsExactMatching(version, rulesOf(text));
+}
+
+function policyParameters(stored: StoredJson, version: ServerVersion, nowMs: number): JsonObject | undefined {
+  const expiresAtMs = timeMsOf(stored.Expiration);
+  if (expiresAtMs > 0 && expiresAtMs <= nowMs) return undefined;
+  return {
+    policy: stored.Raw,
+    cas_required: stored.CASRequired === true,
+    allow_slashes_in_identity_templates: allowsSlashes(stored),
+    exact_allowed_parameters: matchesExactly(stored, version),
+    ...(expiresAtMs > 0 && { expiration: new Date(expiresAtMs).toISOString() }),
+  };
+}
+
+/** Vault Enterprise's Sentinel policies, which can only restrict. */
+const SENTINEL_POLICIES = ["sys/policy-rgp/", "sys/policy-egp/"];
+
+const PASSWORD_POLICIES: SettingKind = {
+  folder: "sys/password_policy/",
+  path: "sys/policies/password/",
+  one: "the password policy",
+  all: "password policies",
+  parametersOf: ({ policy }) => ({ policy }),
+};
+
+/** @returns an obstacle if the two policies of this name expire at different times */
+export function expirationConflict(
+  name: string,
+  present: PolicyRecord,
+  stored: StoredJson,
+): string | undefined {
+  const expiresAtMs = timeMsOf(stored.Expiration);
+  // Allows for timestamps that were copied without their fractional seconds.
+  if (Math.abs(expiresAtMs - (present.expiresAtMs ?? 0)) < 1000) return undefined;
+  const there = expiresAtMs > 0 ? new Date(expiresAtMs).toISOString() : "none";
+  return `the policy ${name} has a different expiration on the old server (${there}): set the same expiration on both servers, or rename the policy in this cluster`;
+}
+
+/** Replacing a policy that this cluster created would change the access of its holders. */
+async function checkSameNames(part: ImportPart, version: ServerVersion): Promise<void> {
+  const { core, vault, report } = part;
+  for await (const { name, isGone } of vault.changes(POLICIES.folder)) {
+    const key = POLICIES.folder + name;
+    const former = vault.before?.json(key);
+    if (isGone || isVaultPolicy(name, vault.json(key)) || (former && !isVaultPolicy(name, former))) continue;
+    const { result: present } = await core.run((transaction) =>
+      readForChange(transaction, core.namespace, name),
+    );
+    if (!present) continue;
+    if (present.text.trim() === String(vault.json(key)?.Raw).trim()) {
+      const conflict = expirationConflict(core.namespacePath + name, present, vault.json(key));
+      if (conflict) report.obstacle(conflict);
+      checkOtherSettings(part, present, vault.json(key));
+      checkMatching(part, present, matchesExactly(vault.json(key), version));
+    } else if (name !== "default")
+      report.obstacle(
+        `the policy ${core.namespacePath}${name} differs between this cluster and the old server, and replacing it would change existing access. Make the rules identical, or unassign the policy here, revoke its tokens and delete it. Then import again`,
+      );
+    else if (present.version > 1) report.overwritten("the policy default");
+  }
+}
+
+function checkOtherSettings({ core, report }: ImportPart, present: PolicyRecord, stored: StoredJson): void {
+  const { name, text, version, casRequired } = present;
+  const changesSlashes = text.includes("{{") && Boolean(present.allowsSlashes) !== allowsSlashes(stored);
+  // The old server's default policy always replaces this cluster's.
+  if (changesSlashes && name !== "default")
+    report.obstacle(
+      `the policy ${core.namespacePath}${name} would change existing access, because the old server has allow_slashes_in_identity_templates=${allowsSlashes(stored)}: use the same setting, or rename the policy in this cluster`,
+    );
+  else if ((changesSlashes && version > 1) || (casRequired && stored.CASRequired !== true))
+    report.overwritten(`the policy ${name}`);
+}
+
+function checkMatching({ core, report }: ImportPart, present: PolicyRecord, isExact: boolean): void {
+  const { name, text } = present;
+  if (Boolean(present.matchesExactly) === isExact || !rulesOf(text).some(listsAllowedValues)) return;
+  report.obstacle(
+    `the policy ${core.namespacePath}${name} would change existing access, because the old server matches allowed_parameters differently: set exact_allowed_parameters=${isExact} on it, or rename it in this cluster`,
+  );
+}
+
+/** An unchanged policy needs another setting if the old server or Coffer was upgraded since the last import. */
+async function updateMatching({ core, vault, report }: ImportPart, version: ServerVersion): Promise<void> {
+  for await (const name of vault.names(POLICIES.folder)) {
+    const key = POLICIES.folder + name;
+    if (core.isChangedHere(policyKey(core.namespace, name)) || (await vault.hasChanged(key))) continue;
+    const { result: present } = await core.run((transaction) =>
+      readForChange(transaction, core.namespace, name),
+    );
+    const isExact = matchesExactly(vault.json(key), version);
+    if (!present || Boolean(present.matchesExactly) === isExact) continue;
+    await attemptRestriction(report, `the policy ${name}`, async () => {
+      await core.request("patch", POLICIES.path + name, { exact_allowed_parameters: isExact });
+      report.came("policies");
+    });
+  }
+}
+
+export async function importPolicies(part: ImportPart, version: ServerVersion): Promise<void> {
+  const { core, vault, report } = part;
+  const nowMs = core.thread.clock.wallMs();
+  await checkSameNames(part, version);
+  await importKind(part, { ...POLICIES, parametersOf: (stored) => policyParameters(stored, version, nowMs) });
+  if (vault.isIncremental) await updateMatching(part, version);
+  for (const folder of SENTINEL_POLICIES)
+    for await (const name of vault.names(folder))
+      report.restrictionLost(`the Sentinel policy ${name}`, "Coffer does not support Sentinel");
+  await importKind(part, PASSWORD_POLICIES);
+}
