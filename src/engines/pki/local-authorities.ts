@@ -11,7 +11,7 @@ export async function keepLocalAuthorities(change: ImportedMount["change"]): Pro
   const issuers = await change(({ cachedStorage }) => allIssuers(cachedStorage));
   return {
     restore: () => change(({ cachedStorage }) => restore(cachedStorage, catalog, issuers)),
-    losses: () => change(({ cachedStorage }) => lostKeys(cachedStorage, issuers)),
+    finish: () => change(({ cachedStorage }) => lostKeys(cachedStorage, issuers)),
   };
 }
 

@@ -48,8 +48,11 @@ export const vaultImport: VaultImport<RoleRules> = {
   // Adding an issuer rewrites the chains of the others.
   sharedRecords: /^(?:catalogue$|crl-|issuer\/)/,
   derivedRecords: /^crl-(?:latest\/|tidied\/|rotated$)/,
-  keepLocalItems: keepLocalAuthorities,
-  keepRevocations,
+  async keepLocalItems(change) {
+    const authorities = await keepLocalAuthorities(change);
+    const revokeAgain = await keepRevocations(change);
+    return { restore: authorities.restore, finish: () => revokeAgain().then(authorities.finish) };
+  },
   async fill(mount) {
     const { localId, oldNames } = await fillAuthorities(mount);
     for await (const [name, record] of mount.data.records("role/")) {

@@ -131,11 +131,6 @@ export interface VaultImport<Rules = unknown> {
    * imported, although it may describe this cluster's items.
    */
   keepLocalItems?(change: ImportedMount["change"]): Promise<LocalItems>;
-  /**
-   * Runs before a repeated import empties the mount, to read the revocations in records that it replaces.
-   * @returns a function that applies them again after `fill`
-   */
-  keepRevocations?(change: ImportedMount["change"]): Promise<() => Promise<void>>;
   /** Fills the mount. What cannot be imported is reported. An error stops the whole import. */
   fill(mount: ImportedMount<Rules>): Promise<void>;
   /** @param type Vault's name for the kind of secret; `undefined`: Coffer cannot revoke it */
@@ -144,10 +139,10 @@ export interface VaultImport<Rules = unknown> {
   login?(login: VaultLogin): JsonObject | undefined;
 }
 
-/** What this cluster has added to an imported mount. */
+/** What this cluster has added to an imported mount, or revoked in it. */
 export interface LocalItems {
   /** Runs before `fill`. */
   restore(): Promise<void>;
   /** Runs after `fill`. @returns what the items would lose, with a remedy. Each entry stops the import. */
-  losses(): Promise<string[]>;
+  finish(): Promise<string[]>;
 }

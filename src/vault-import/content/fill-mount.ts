@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { credentialPrefix, writeCredential } from "#core/effects/credential-entry.ts";
 import { ignoredParameters } from "#core/model/read-fields.ts";
 import { canonicalPath } from "#lib/http/request-target.ts";
-import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
+import type { ImportedMount, LocalItems, VaultImport } from "#sdk/logical/vault-import.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
@@ -12,7 +12,7 @@ import type { FormerMounts } from "./former-mounts.ts";
 import { attempt, attemptRestriction, type ImportPart } from "./import-part.ts";
 import { checkRawRecord, knownDataOf } from "./known-mount-data.ts";
 import { LocalChanges } from "./local-changes.ts";
-import { changeStorage, mountData, nameInMount } from "./mount-access.ts";
+import { changeStorage, isDerivedRecord, mountData } from "./mount-access.ts";
 import type { OldServer } from "./old-server.ts";
 import { reportLostWrites } from "./replaced-mounts.ts";
 import { checkRecords } from "./unknown-data.ts";
@@ -22,13 +22,19 @@ interface MountPart extends ImportPart {
   readonly server: OldServer;
 }
 
+interface MountSource {
+  readonly data: StoredVault;
+  /** Read before the mount was emptied. */
+  readonly localItems?: LocalItems | undefined;
+}
+
 /** The data to import; `undefined`: nothing has changed since the last import. */
 async function sourceFor(
   part: MountPart,
   { old, entry, presentData }: CopiedMount,
   importer: VaultImport,
   { isSame, local }: { readonly isSame: boolean; readonly local: LocalChanges },
-): Promise<StoredVault | undefined> {
+): Promise<MountSource | undefined> {
   const { core, vault, server } = part;
   const prefixes = (["logical", "settings"] as const).map((area) =>
     storageKey(area, core.namespace, `${entry.uuid}/`),
@@ -41,21 +47,22 @@ async function sourceFor(
     if (!presentData && vault.before) await reportLostWrites(part, entry);
     await forgetCredentials(core, entry, () => true);
     if (presentData || vault.before) core.replaceWhole(...prefixes);
-    return vault.whole;
+    return { data: vault.whole };
   }
   if (importer.takesChanges) {
     // Hidden records need no memory, unlike those that the importer deletes one by one.
     if (!vault.isIncremental && !importer.editsInPlace) core.replace(...prefixes);
-    return vault;
+    return { data: vault };
   }
   if (!vault.before) return undefined;
   if (!(await isOutdated(part, { old, entry }, importer))) return undefined;
+  const localItems = await importer.keepLocalItems?.((work) => changeStorage(core, entry, work));
   for await (const { isGone } of vault.changes(old.prefix))
     if (isGone) part.report.removed(`storage entries in ${core.namespacePath}${entry.path}`);
   await local.find(importer, vault.before, server.formerVersion);
   await forgetCredentials(core, entry, (key) => !core.isChangedHere(key));
   core.replace(...prefixes);
-  return vault.whole;
+  return { data: vault.whole, localItems };
 }
 
 type Entry = CopiedMount["entry"];
@@ -107,17 +114,11 @@ async function forgetCredentials(
 }
 
 export async function fillMount(part: MountPart, copied: CopiedMount, former: FormerMounts): Promise<void> {
-  const { core, vault, report } = part;
+  const { core, report } = part;
   const { old, entry } = copied;
   await checkMount(part, copied, former);
   const local = new LocalChanges(part, copied);
   const importer = core.parts.mounts.engineOfMount(entry)?.vaultImport;
-  const isRepeated = vault.before && !copied.presentData && former.isSame(old);
-  const keepsRecords = importer?.keepLocalItems ?? importer?.keepRevocations;
-  const isRefilled = isRepeated && importer && keepsRecords && (await isOutdated(part, copied, importer));
-  const change: ImportedMount["change"] = (work) => changeStorage(core, entry, work);
-  const localItems = isRefilled ? await importer?.keepLocalItems?.(change) : undefined;
-  const revokeAgain = isRefilled ? await importer?.keepRevocations?.(change) : undefined;
   const source = importer && (await sourceFor(part, copied, importer, { isSame: former.isSame(old), local }));
   if (!importer || !source) return;
   if (!copied.presentData && former.get(old.entry) && !former.isSame(old))
@@ -126,13 +127,12 @@ export async function fillMount(part: MountPart, copied: CopiedMount, former: Fo
     );
   const known = knownDataOf(entry);
   const unread = known && new UnreadFields(report, entry.path, known.fields);
-  const mount = importedMount(part, copied, source, { local, unread });
+  const mount = importedMount(part, copied, source.data, { local, unread });
   // Whatever the importer did not reach may restrict what it has written.
   await attemptRestriction(report, `a part of ${entry.path}`, async () => {
-    await localItems?.restore();
+    await source.localItems?.restore();
     await importer.fill(mount);
-    await revokeAgain?.();
-    for (const loss of (await localItems?.losses()) ?? [])
+    for (const loss of (await source.localItems?.finish()) ?? [])
       report.obstacle(`in ${core.namespacePath}${entry.path}, ${loss}, then import again`);
     unread?.finish();
   });
@@ -165,7 +165,7 @@ function importedMount(
   /** Whether the last import had the record that is being converted. */
   let wasImported = false;
   const importer = core.parts.mounts.engineOfMount(entry)?.vaultImport;
-  const isDerived = (key: string): boolean => importer?.derivedRecords?.test(nameInMount(key)) === true;
+  const isDerived = (key: string): boolean => isDerivedRecord(importer, key);
   const visit = (name?: string): void => {
     wasImported = name !== undefined && source.before?.has(old.prefix + name) === true;
     if (name !== undefined) hasFailed = false;

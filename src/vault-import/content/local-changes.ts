@@ -8,7 +8,13 @@ import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
 import { attemptRestriction, failureOf, type ImportPart } from "./import-part.ts";
-import { changeStorage, mountData, nameInMount, type RecordVisitor } from "./mount-access.ts";
+import {
+  changeStorage,
+  isDerivedRecord,
+  mountData,
+  nameInMount,
+  type RecordVisitor,
+} from "./mount-access.ts";
 
 interface LocalChange {
   /** Below the mount. */
@@ -28,8 +34,7 @@ export class LocalChanges {
   readonly #changedKeys = new Set<string>();
   /** Paths of deleted records whose write changes nothing, as for a user whose login has renewed the hash. */
   readonly #untraced: string[] = [];
-  #shared: RegExp | undefined;
-  #derived: RegExp | undefined;
+  #importer: VaultImport | undefined;
   #decided: string | undefined;
 
   constructor(part: ImportPart, copied: CopiedMount) {
@@ -41,8 +46,7 @@ export class LocalChanges {
   async find(importer: VaultImport, before: StoredVault, server: ServerVersion): Promise<void> {
     const { core, report } = this.#part;
     const { entry } = this.#copied;
-    this.#shared = importer.sharedRecords;
-    this.#derived = importer.derivedRecords;
+    this.#importer = importer;
     const failure = await failureOf(() =>
       core.dryRun((run) => importer.fill(this.#dryMount(run, before, importer.serverRules?.(server)))),
     );
@@ -132,7 +136,7 @@ export class LocalChanges {
           .some(([key, state]) => state === "deleted" && UUID.test(name) && key.endsWith(name));
       const isChanged = written
         .entries()
-        .some(([key, state]) => state === "changed" && !this.#derived?.test(nameInMount(key)));
+        .some(([key, state]) => state === "changed" && !isDerivedRecord(this.#importer, key));
       if (isDeleted || isChanged) this.#records.set(record, { path: path ?? record, isDeleted });
     }
     return true;
@@ -146,7 +150,7 @@ export class LocalChanges {
     const id = record.slice(record.lastIndexOf("/"));
     for (const [key, state] of written) {
       const name = nameInMount(key);
-      const isOfOthers = this.#shared?.test(name) && !(UUID.test(id) && name.endsWith(id));
+      const isOfOthers = this.#importer?.sharedRecords?.test(name) && !(UUID.test(id) && name.endsWith(id));
       if (state !== "changed" || isOfOthers) continue;
       this.#changedKeys.add(key);
       this.#part.report.overwritten(this.#copied.entry.path + (path ?? record));

@@ -1,7 +1,7 @@
 // An importer's access to the old server's data of a mount, and to the storage of the new mount.
 import { viewsOfMount } from "#core/state/mount-view.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
-import type { ImportViews, VaultMountData, VaultRecord } from "#sdk/logical/vault-import.ts";
+import type { ImportViews, VaultImport, VaultMountData, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { decompressed } from "#sdk/vault-format/compression.ts";
 import { jsonOf, type StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
@@ -85,4 +85,8 @@ export async function changeStorage<T>(
 /** A storage key without its area, namespace and mount UUID. */
 export function nameInMount(key: string): string {
   return key.split("/").slice(3).join("/");
+}
+
+export function isDerivedRecord(importer: VaultImport | undefined, key: string): boolean {
+  return importer?.derivedRecords?.test(nameInMount(key)) === true;
 }

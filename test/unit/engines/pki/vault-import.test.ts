@@ -143,9 +143,9 @@ test("an ACME account that was deactivated here stays deactivated in a repeated 
   const account = await read();
   assert.ok(account);
   await mount.change(({ storage }) => writeAccount(storage, { ...account, status: "deactivated" }));
-  const revokeAgain = await pkiEngine.vaultImport?.keepRevocations?.(mount.change);
+  const kept = await pkiEngine.vaultImport?.keepLocalItems?.(mount.change);
   await again(records);
-  await revokeAgain?.();
+  await kept?.finish();
   assert.equal((await read())?.status, "deactivated");
 });
 
