@@ -3,6 +3,8 @@
 
 export const DEFAULT_MOUNT = "broker";
 export const PROXY_POLICY = "broker-proxy";
+/** Token metadata with comma-separated service names. It only narrows what the token's policies allow. */
+export const SERVICES_METADATA = "broker_services";
 
 export function usePolicyOf(service: string): string {
   return `broker-use-${service}`;

@@ -59,6 +59,24 @@ describe("a program uses a secret that it never sees", () => {
     return [code, readFileSync(response, "utf8")];
   }
 
+  async function assertNarrowed(...options: readonly string[]): Promise<void> {
+    const policy = 'path "broker/use/*" { capabilities = ["update"] }';
+    (await server.root.put("/v1/sys/policies/acl/agents", { policy })).expect(204);
+    await runCommand("broker add other hosts=api.github.com variables=OTHER_KEY", {
+      environment,
+      input: "k",
+    });
+    const wide = [...options, "-policy=agents", "-policy=default"];
+    assert.deepEqual(await ask(...wide, "-service=github"), [7, "hello octo"]);
+    const { placeholder } = (await server.root.get("/v1/broker/services/github")).expect(200).json.data;
+    const file = join(server.process.folder, "excluded");
+    const curl = `curl -sS -H "Authorization: Bearer ${placeholder}" https://api.github.com/ > ${file}`;
+    const flags = [`-extra-ca-cert=${authorities}`, ...wide, "-service=other"];
+    await runCommand(["broker", "run", ...flags, "--", "sh", "-c", curl], { environment });
+    await runCommand("delete broker/services/other", { environment });
+    assert.match(readFileSync(file, "utf8"), /other credentials are not allowed for this host: for other/);
+  }
+
   const tokens = async (): Promise<number> =>
     (await server.root.list("/v1/auth/token/accessors")).expect(200).json.data.keys.length;
 
@@ -142,11 +160,7 @@ describe("a program uses a secret that it never sees", () => {
     assert.deepEqual([during, await tokens()], [before + 2, before]);
   });
 
-  test("a warning says that -service does not narrow -policy", async () => {
-    const command = "broker run -service=github -policy=broker-use-github -- true";
-    const { stderr } = await runCommand(command, { environment });
-    assert.match(stderr, /can use every service that its policies allow/);
-  });
+  test("-service narrows -policy", () => assertNarrowed());
 
   test("the default policy allows renewal and revocation if it is named", async () => {
     const policy = 'path "broker/use/github" { capabilities = ["update"] }';
@@ -177,6 +191,7 @@ describe("a program uses a secret that it never sees", () => {
     writeFileSync(caFile, readFileSync(authorities));
     await until("the proxy has reloaded its CAs", () => /reloaded/.test(proxy.output) || undefined);
     assert.deepEqual(await ask(`-proxy=127.0.0.1:${port}`), [7, "hello octo"]);
+    await assertNarrowed(`-proxy=127.0.0.1:${port}`);
     assert.ok(existsSync(tokenFile));
   });
 });

@@ -1,10 +1,11 @@
-// Lists the services whose `use/NAME` path the caller may update.
+// Lists the services whose `use/NAME` path the caller may update, and that its token selects.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { SubRequests } from "#sdk/logical/sub-requests.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { type Service, serviceSettings, services } from "../services/service.ts";
+import { selectionOf } from "./use.ts";
 
 export const usePathOf = ({ path }: BrokerMount, service: string): string => `${path}use/${service}`;
 
@@ -18,15 +19,16 @@ const MAX_TOTAL_MIB = 8;
 export async function usableServices(
   mount: BrokerMount,
   cachedStorage: ReadStorageView,
-  caller: Pick<SubRequests, "may">,
+  caller: Pick<SubRequests, "may" | "caller">,
   selected: readonly string[] = [],
 ): Promise<[name: string, service: Service][]> {
   const usable: [string, Service][] = [];
   const pause = timeSlices();
   const wanted = new Set(selected);
+  const isSelected = selectionOf(caller.caller);
   let length = 0;
   for (const name of await services.list(cachedStorage)) {
-    if (wanted.size > 0 && !wanted.has(name)) continue;
+    if (!isSelected(name) || (wanted.size > 0 && !wanted.has(name))) continue;
     await pause();
     const service = caller.may("update", usePathOf(mount, name)) && services.find(cachedStorage, name);
     if (!service) continue;

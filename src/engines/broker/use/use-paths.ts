@@ -1,4 +1,5 @@
 // broker/use/:name: the path on which policies grant use of a service. It never returns a credential.
+import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { allowsEveryReading, deniesSomeReading, namesRequest } from "#lib/base/request-pattern.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
@@ -10,7 +11,7 @@ import { approvalStatus } from "../approvals/approval-status.ts";
 import type { BrokerMount } from "../broker-mount.ts";
 import { digestOf, requireService } from "../services/service.ts";
 import { usableServices } from "./usable.ts";
-import { programOf, rememberedSeconds, requireAllowedUse } from "./use.ts";
+import { programOf, rememberedSeconds, requireAllowedUse, selectionOf } from "./use.ts";
 import { listUses, noteUse } from "./used.ts";
 
 /** As a method or path, it stands for every value: only a policy that lists none allows it. */
@@ -64,7 +65,8 @@ export const usePaths = [
           name,
           { hosts, placeholder, variables, place },
         ]);
-        return { data: { services: Object.fromEntries(shown) } };
+        // Older servers ignore the metadata, so clients need to know that it takes effect.
+        return { data: { services: Object.fromEntries(shown), enforces_broker_services: true } };
       }),
     },
   }),
@@ -79,6 +81,7 @@ async function decideUse(mount: BrokerMount, call: WriteCall<typeof useFields>):
   const { caller, fields, cachedStorage, storage, nowMs } = call;
   const { name: service = "", host = "", method: given = "", path = "" } = fields;
   const program = programOf(caller);
+  if (!selectionOf(caller)(service)) throw permissionDenied("the token is limited to other services");
   const use = { service, host, method: given.toUpperCase(), path };
   if (host === "" || given === "" || path === "") throwInvalid("host, method and path are required");
   if (!/^[\w-]{1,32}$/.test(given)) throwInvalid("method must be an HTTP method of at most 32 characters");

@@ -1,4 +1,5 @@
 // An application's use of a service, and whether the service allows it.
+import { SERVICES_METADATA } from "#lib/base/broker-policies.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/base/request-pattern.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
@@ -32,6 +33,14 @@ export function programOf(caller: Caller | undefined): Program {
       "a batch token has no accessor for tracking and revoking its uses: give the application a service token",
     );
   return { accessor: caller.accessor, name: displayNameOf(caller), entityId: caller.entityId };
+}
+
+/** @returns whether the token's metadata allows a service. Its policies must allow it too. */
+export function selectionOf(caller: Caller | undefined): (service: string) => boolean {
+  const listed = caller?.metadata[SERVICES_METADATA];
+  if (listed === undefined) return () => true;
+  const names = new Set(listed.split(",").map((name) => name.trim()));
+  return (service) => names.has(service);
 }
 
 export function displayNameOf({ displayName }: Pick<Caller, "displayName">): string {

@@ -82,3 +82,18 @@ test("a source in a child namespace is rejected", async () => {
   const { errors } = await core.post("broker/services/github", { source: "team/secret/data/github" });
   assert.match(errors.join(), /the path is in a child namespace/);
 });
+
+test("broker_services in a token's metadata narrows its policies, and never widens them", async () => {
+  const { core, proxy, token, fetch } = await aBroker();
+  for (const [policy, listed, isAllowed] of [
+    ["program", "app,github", true],
+    ["program", "app", false],
+    ["program", "", false],
+    ["dynamic", "github", false],
+  ] as const) {
+    const limited = await token(policy, { meta: { broker_services: listed } });
+    const session = await core.post("broker/proxy/session", { token: limited, address: "127.0.0.1" }, proxy);
+    assert.deepEqual(Object.keys(session.data.services), isAllowed ? ["github"] : []);
+    assert.equal((await fetch({ token: limited })).status, isAllowed ? 200 : 403);
+  }
+});

@@ -17,7 +17,7 @@ import {
 } from "#apps/broker/program/program-environment.ts";
 import { Relay } from "#apps/broker/program/relay.ts";
 import { isOfSameUser } from "#apps/broker/program/same-user.ts";
-import { DEFAULT_MOUNT, PROXY_POLICY, usePolicyOf } from "#lib/base/broker-policies.ts";
+import { DEFAULT_MOUNT, PROXY_POLICY, SERVICES_METADATA, usePolicyOf } from "#lib/base/broker-policies.ts";
 import { type FlagSet, namesFlag, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { type Logger, SILENT_LOGGER } from "#lib/base/logger.ts";
 import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
@@ -41,7 +41,7 @@ import { policyNamer } from "./policies.ts";
 const flags = {
   mount: textFlag("Mount path of the broker secrets engine. The default is broker."),
   service: namesFlag(
-    "Service that the application may use. Can be specified multiple times. The default is all services that you may use. With -policy, this only selects variables.",
+    "Service that the application may use. Can be specified multiple times. The default is all services that you may use.",
   ),
   policy: textsFlag(
     "Policy for the application's token. Can be specified multiple times. The default is broker-use-SERVICE for each service.",
@@ -85,17 +85,14 @@ export const run = defineCommand({
     await using stack = new AsyncDisposableStack();
     const ownToken = async (wish: TokenSpec): Promise<OwnToken> =>
       stack.use(await OwnToken.create(call, wish));
-    const { policy } = call.flags;
+    const { policy, service } = call.flags;
     const named = await policyNamer(call, mount);
     const policies = policy.length > 0 ? policy : [...services.keys()].map(usePolicyOf).map(named);
     const proxyToken = { ...PROXY_TOKEN, policies: [named(PROXY_POLICY)] };
     const name = `broker-run-${basename(call.argument(0))}`;
-    const token = await ownToken({ purpose: "the application", name, policies });
+    const meta = service.length > 0 ? { [SERVICES_METADATA]: [...services.keys()].join() } : undefined;
+    const token = await ownToken({ purpose: "the application", name, policies, meta });
     if (policy.length > 0) await warnIfNotRenewable(call, token.client);
-    if (policy.length > 0 && call.flags.service.length > 0)
-      call.warn(
-        "Warning: with -policy, -service only selects variables: the application can use every service that its policies allow.",
-      );
     const logger = call.flags.verbose ? loggerOf(call) : SILENT_LOGGER;
     const options = { environment, token: token.text, furtherCa, logger };
     const port = shared
@@ -142,7 +139,7 @@ function warnOf(call: RunCall, given: Environment, byName: ReadonlyMap<string, U
 
 /** Keyed by name. */
 async function usableServices(call: RunCall, mount: string): Promise<ReadonlyMap<string, UsableService>> {
-  const { service: wanted } = call.flags;
+  const { service: wanted, policy } = call.flags;
   // Other services could exceed the limit on the total size. Version 0.1.0 ignores the parameter.
   const query = wanted.length > 0 ? [["services", wanted.join()] as const] : [];
   const response = await call.read("Error reading the services", `${mount}/usable`, query);
@@ -157,6 +154,11 @@ async function usableServices(call: RunCall, mount: string): Promise<ReadonlyMap
   if (all.size === 0)
     throw new CliError(
       `No services are available to you: add one, for example with "${call.program} broker add github"`,
+    );
+  if (wanted.length > 0 && policy.length > 0 && response?.data?.enforces_broker_services !== true)
+    throw new CliError(
+      "The server cannot restrict -policy with -service: upgrade it to 0.2.0, or omit -service to allow every service of the policy",
+      2,
     );
   return wanted.length === 0 ? all : new Map([...all].filter(([name]) => wanted.includes(name)));
 }
@@ -260,6 +262,7 @@ interface TokenSpec {
   /** Shown in the audit log. */
   readonly name: string;
   readonly policies: readonly string[];
+  readonly meta?: Readonly<Record<string, string>> | undefined;
 }
 
 class OwnToken implements AsyncDisposable {
@@ -281,7 +284,7 @@ class OwnToken implements AsyncDisposable {
   /** @throws CliError */
   static async create(
     call: Pick<Call<FlagSet>, "client" | "requestResponse" | "warn">,
-    { purpose, name, policies }: TokenSpec,
+    { purpose, name, policies, meta }: TokenSpec,
   ): Promise<OwnToken> {
     const request = {
       policies,
@@ -290,6 +293,7 @@ class OwnToken implements AsyncDisposable {
       no_default_policy: !policies.includes("default"),
       limit_identity_policies: true,
       display_name: name,
+      ...(meta && { meta }),
     };
     const failure = `Error creating a token for ${purpose}, with ${policies.join(", ")}`;
     // A caching agent would give identical requests one token, which the first exit would revoke.

@@ -13,3 +13,12 @@ for (const flag of ["-extra-ca-cert", "-further-ca-cert"]) {
     assert.match(run.stderr, /\/nonexistent\/ca\.pem: no such file/);
   });
 }
+
+test("broker run rejects -service with -policy if the server would ignore it", async () => {
+  await using vault = await FakeVault.start(() => ({ json: { data: { services: { github: {} } } } }));
+  const run = await runCommand("broker run -service=github -policy=agents -- true", {
+    environment: { VAULT_ADDR: vault.address, VAULT_TOKEN: "s.t" },
+  });
+  assert.equal(run.code, 2);
+  assert.match(run.stderr, /cannot restrict -policy with -service/);
+});
