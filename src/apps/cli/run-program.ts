@@ -27,6 +27,38 @@ function isForegroundJob(): boolean {
   }
 }
 
+/** How long a signal waits for a request in progress, whose result may need cleanup. */
+const GRACE_MS = 3000;
+
+/** Keeps signals from terminating this process, so that it can clean up before and after `runProgram`. */
+export class DeferredSignals implements Disposable {
+  #first: NodeJS.Signals | undefined;
+  readonly #graceOver = Promise.withResolvers<undefined>();
+  readonly #handle = (signal: NodeJS.Signals): void => {
+    this.#first ??= signal;
+    setTimeout(() => this.#graceOver.resolve(undefined), GRACE_MS).unref();
+  };
+
+  constructor() {
+    for (const signal of [...FORWARDED, ...OF_TERMINAL]) process.on(signal, this.#handle);
+  }
+
+  /** As shells report the first signal. */
+  get exitCode(): number {
+    return SIGNAL_EXIT + (this.#first ? constants.signals[this.#first] : 0);
+  }
+
+  /** @returns `undefined` if a signal has arrived */
+  async during<T>(work: Promise<T>): Promise<T | undefined> {
+    const result = await Promise.race([work, this.#graceOver.promise]);
+    return this.#first ? undefined : result;
+  }
+
+  [Symbol.dispose](): void {
+    for (const signal of [...FORWARDED, ...OF_TERMINAL]) process.off(signal, this.#handle);
+  }
+}
+
 /** @returns its exit code, as shells give it. @throws CliError when it cannot be started */
 export async function runProgram(
   [program = "", ...args]: readonly string[],

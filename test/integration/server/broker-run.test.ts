@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { createServer, request } from "node:http";
+import { createServer, type IncomingMessage, request, type ServerResponse } from "node:http";
 import { join } from "node:path";
-import { after, before, describe, test } from "node:test";
+import { after, before, describe, type TestContext, test } from "node:test";
 import { type Host, LittleInternet } from "#test/broker/little-internet.ts";
 import { runCommand } from "#test/run-command.ts";
 import { freePort } from "#test/server/free-port.ts";
@@ -44,15 +44,22 @@ describe("a program uses a secret that it never sees", () => {
     });
     assert.deepEqual([code, questions[0]?.hidden], [0, true]);
     assert.match(stderr, /stops working when your token expires or is revoked/);
+    const policy = 'path "broker/use/github" { capabilities = ["update"] }';
+    (await server.root.put("/v1/sys/policies/acl/clerk", { policy })).expect(204);
   });
   after(() => stack[Symbol.asyncDispose]());
 
-  /** @returns the exit code, and what the API has answered */
-  async function ask(...options: readonly string[]): Promise<readonly [number, string]> {
+  const ask = (...options: readonly string[]) => askWith({}, ...options);
+
+  /** @returns the exit code and the API's response */
+  async function askWith(
+    variables: Record<string, string>,
+    ...options: readonly string[]
+  ): Promise<readonly [number, string]> {
     const response = join(server.process.folder, "answer");
     const curl = `env > ${response}.env; curl -sS -H "Authorization: Bearer $GITHUB_TOKEN" https://api.github.com/ > ${response}; exit 7`;
     const words = ["broker", "run", `-further-ca-cert=${authorities}`, ...options, "--", "sh", "-c", curl];
-    const { code, stderr } = await runCommand(words, { environment });
+    const { code, stderr } = await runCommand(words, { environment: { ...environment, ...variables } });
     assert.equal(stderr, "");
     const held = readFileSync(`${response}.env`, "utf8");
     assert.ok(!held.includes(REAL) && !held.includes(server.rootToken), held);
@@ -77,6 +84,30 @@ describe("a program uses a secret that it never sees", () => {
     assert.match(readFileSync(file, "utf8"), /other credentials are not allowed for this host: for other/);
   }
 
+  async function userToken(...more: readonly string[]): Promise<string> {
+    const body = { policies: ["broker-run", ...more], no_default_policy: !more.includes("default") };
+    return (await server.root.put("/v1/auth/token/create", body)).expect(200).json.auth.client_token;
+  }
+
+  /** Forwards the requests for which `handle` returns false. @returns its address */
+  async function intercept(
+    t: TestContext,
+    handle: (incoming: IncomingMessage, outgoing: ServerResponse) => boolean,
+  ): Promise<string> {
+    const front = createServer((incoming, outgoing) => {
+      if (handle(incoming, outgoing)) return;
+      const { method, url = "", headers } = incoming;
+      const forwarded = request(server.process.address + url, { method, headers }, (response) =>
+        response.pipe(outgoing.writeHead(response.statusCode ?? 0, response.headers)),
+      );
+      incoming.pipe(forwarded);
+    });
+    const port = await freePort();
+    await once(front.listen(port, "127.0.0.1"), "listening");
+    t.after(() => front.close().closeAllConnections());
+    return `http://127.0.0.1:${port}`;
+  }
+
   const tokens = async (): Promise<number> =>
     (await server.root.list("/v1/auth/token/accessors")).expect(200).json.data.keys.length;
 
@@ -88,25 +119,14 @@ describe("a program uses a secret that it never sees", () => {
 
   test("a revocation that fails during an election is retried", async (t) => {
     let hasFailed = false;
-    const follower = createServer((incoming, outgoing) => {
-      const { method, url = "", headers } = incoming;
-      if (!hasFailed && url.endsWith("/revoke-self")) {
-        hasFailed = true;
-        outgoing.writeHead(409).end();
-        return;
-      }
-      const forwarded = request(server.process.address + url, { method, headers }, (response) =>
-        response.pipe(outgoing.writeHead(response.statusCode ?? 0, response.headers)),
-      );
-      incoming.pipe(forwarded);
+    const VAULT_ADDR = await intercept(t, ({ url }, outgoing) => {
+      if (hasFailed || !url?.endsWith("/revoke-self")) return false;
+      hasFailed = true;
+      outgoing.writeHead(409).end();
+      return true;
     });
-    const port = await freePort();
-    await once(follower.listen(port, "127.0.0.1"), "listening");
-    t.after(() => follower.close().closeAllConnections());
     const before = await tokens();
-    await runCommand("broker run -- true", {
-      environment: { ...environment, VAULT_ADDR: `http://127.0.0.1:${port}` },
-    });
+    await runCommand("broker run -- true", { environment: { ...environment, VAULT_ADDR } });
     assert.deepEqual([hasFailed, await tokens()], [true, before]);
   });
 
@@ -124,13 +144,67 @@ describe("a program uses a secret that it never sees", () => {
     assert.match(stderr, /the policy broker-use-shop does not exist/);
   });
 
-  test("a policy that prevents renewal and revocation is reported", async () => {
-    const policy = 'path "broker/use/github" { capabilities = ["update"] }';
-    (await server.root.put("/v1/sys/policies/acl/clerk", { policy })).expect(204);
-    const { stderr } = await runCommand("broker run -policy=clerk -- true", { environment });
-    assert.match(stderr, /cannot be renewed.*\n.*the token with clerk was not revoked/);
-    assert.deepEqual(await ask("-policy=clerk", "-policy=broker-use-github"), [7, "hello octo"]);
+  test("an administrator's token revokes a token whose policy does not allow that", async () => {
+    const before = await tokens();
+    assert.deepEqual(await ask("-policy=clerk"), [7, "hello octo"]);
+    assert.equal(await tokens(), before);
   });
+
+  test("a parent token does so for other users", async () => {
+    const VAULT_TOKEN = await userToken("clerk", "default", "broker-proxy");
+    const before = await tokens();
+    assert.deepEqual(await askWith({ VAULT_TOKEN }, "-policy=clerk"), [7, "hello octo"]);
+    // Only the unused token of the first attempt remains.
+    assert.equal(await tokens(), before + 1);
+  });
+
+  test("the application does not start if nothing can renew its token", async () => {
+    const { code, stderr } = await runCommand("broker run -policy=clerk -- true", {
+      environment: { ...environment, VAULT_TOKEN: await userToken("clerk") },
+    });
+    assert.equal(code, 2);
+    assert.match(stderr, /could not be renewed. Allow update on auth\/token\/renew-self/);
+  });
+
+  test("a renewal check without a response neither blocks the start nor prevents revocation", async (t) => {
+    const VAULT_ADDR = await intercept(t, ({ url }) => url?.endsWith("/renew-self") === true);
+    const VAULT_TOKEN = await userToken("broker-use-github", "broker-proxy");
+    const [before, startMs] = [await tokens(), performance.now()];
+    assert.deepEqual(await askWith({ VAULT_ADDR, VAULT_TOKEN }), [7, "hello octo"]);
+    assert.ok(performance.now() - startMs < 30_000);
+    assert.equal(await tokens(), before);
+  });
+
+  test("an API proxy that forces its own token keeps it", async (t) => {
+    let forced = server.rootToken;
+    const VAULT_ADDR = await intercept(t, ({ headers }) => {
+      headers["x-vault-token"] = forced;
+      return false;
+    });
+    const before = await tokens();
+    assert.deepEqual(await askWith({ VAULT_ADDR }), [7, "hello octo"]);
+    assert.equal(await tokens(), before);
+    forced = await userToken("broker-use-github", "broker-proxy");
+    const options = { environment: { ...environment, VAULT_ADDR } };
+    assert.match((await runCommand("broker run -- true", options)).stderr, /an API proxy replaces it/);
+    assert.equal((await runCommand("token lookup", options)).code, 0);
+  });
+
+  for (const [when, path, code] of [
+    ["startup", "/broker/ca", 129],
+    ["revocation", "/revoke-self", 0],
+  ] as const)
+    test(`a signal during ${when} leaves no token`, async (t) => {
+      const VAULT_ADDR = await intercept(t, ({ url }) => {
+        if (url?.endsWith(path)) cli.signal("SIGHUP");
+        return false;
+      });
+      const before = await tokens();
+      const launcher = join(import.meta.dirname, "../../../bin/coffer");
+      const env = { ...environment, VAULT_ADDR };
+      const cli = new PrintingProcess(launcher, ["broker", "run", "--", "true"], { env });
+      assert.deepEqual([await cli.end("SIGCONT"), await tokens()], [code, before]);
+    });
 
   test("applications do not share tokens behind a caching API proxy", async (t) => {
     const { folder, address } = server.process;

@@ -18,24 +18,21 @@ import {
 import { Relay } from "#apps/broker/program/relay.ts";
 import { isOfSameUser } from "#apps/broker/program/same-user.ts";
 import { DEFAULT_MOUNT, PROXY_POLICY, SERVICES_METADATA, usePolicyOf } from "#lib/base/broker-policies.ts";
-import { type FlagSet, namesFlag, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import { namesFlag, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { type Logger, SILENT_LOGGER } from "#lib/base/logger.ts";
-import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
 import { variableProblem } from "#lib/base/placeholder-variable.ts";
-import { Secret } from "#lib/base/secret.ts";
 import { isJsonObject, type JsonObject, objectOf, textOf, textsOf } from "#lib/client/json-text.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
-import { ApiError } from "#lib/client/response.ts";
 import { systemAuthorities } from "#lib/client/tls-settings.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
-import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
 import { setting } from "../../environment.ts";
 import { cleanPath } from "../../input/paths.ts";
 import { readTextFile } from "../../input/text.ts";
-import { runProgram } from "../../run-program.ts";
+import { DeferredSignals, runProgram } from "../../run-program.ts";
+import { createOwnToken, type TokenSpec } from "./own-token.ts";
 import { policyNamer } from "./policies.ts";
 
 const flags = {
@@ -74,48 +71,52 @@ export const run = defineCommand({
   startsProgram: true,
   isNeverWrapped: true,
   async run(call) {
-    const { environment } = call.terminal;
     const mount = cleanPath(call.flags.mount ?? DEFAULT_MOUNT);
     const services = await usableServices(call, mount);
     const furtherCaPath = call.flags["extra-ca-cert"];
     const furtherCa = furtherCaPath
       ? await readTextFile(call.terminal, furtherCaPath, "the authorities")
       : "";
-    const shared = call.flags.proxy || setting(environment, "BROKER_PROXY");
-    await using stack = new AsyncDisposableStack();
-    const ownToken = async (wish: TokenSpec): Promise<OwnToken> =>
-      stack.use(await OwnToken.create(call, wish));
-    const { policy, service } = call.flags;
     const named = await policyNamer(call, mount);
-    const policies = policy.length > 0 ? policy : [...services.keys()].map(usePolicyOf).map(named);
-    const proxyToken = { ...PROXY_TOKEN, policies: [named(PROXY_POLICY)] };
-    const name = `broker-run-${basename(call.argument(0))}`;
-    const meta = service.length > 0 ? { [SERVICES_METADATA]: [...services.keys()].join() } : undefined;
-    const token = await ownToken({ purpose: "the application", name, policies, meta });
-    if (policy.length > 0) await warnIfNotRenewable(call, token.client);
-    const logger = call.flags.verbose ? loggerOf(call) : SILENT_LOGGER;
-    const options = { environment, token: token.text, furtherCa, logger };
-    const port = shared
-      ? await reachSharedProxy(stack, shared, options)
-      : await startOwnProxy(stack, { mount, client: (await ownToken(proxyToken)).client }, options);
-    const files = await writeAuthorities(stack, [furtherCa, await brokerAuthority(call, mount)]);
-    const given = programEnvironment(environment, [...services.values()], { port, ...files });
-    warnOf(call, given, services);
-    return await runProgram(call.args, { environment: given });
+    // Declared before the stack, so that no signal interrupts the revocation.
+    using signals = new DeferredSignals();
+    await using stack = new AsyncDisposableStack();
+    const environment = await signals.during(prepare(call, stack, { mount, services, furtherCa, named }));
+    return environment ? await runProgram(call.args, { environment }) : signals.exitCode;
   },
 });
 
-/** Otherwise, the application would lose access after an hour without notice. */
-async function warnIfNotRenewable(call: RunCall, client: VaultClient): Promise<void> {
-  const error = await client.post("auth/token/renew-self", {}).catch((error: unknown) => error);
-  if (isDeniedByPolicy(error))
-    call.warn(
-      "Warning: the application's token cannot be renewed, and expires in an hour: allow update on auth/token/renew-self in its policy.",
-    );
+interface Setup {
+  readonly mount: string;
+  readonly services: ReadonlyMap<string, UsableService>;
+  readonly furtherCa: string;
+  readonly named: (policy: string) => string;
 }
 
-function isDeniedByPolicy(error: unknown): boolean {
-  return error instanceof ApiError && error.status === 403 && !error.message.includes(INVALID_TOKEN);
+/** Creates the tokens and starts the proxy. @returns the application's environment */
+async function prepare(
+  call: RunCall,
+  stack: AsyncDisposableStack,
+  { mount, services, furtherCa, named }: Setup,
+): Promise<Environment> {
+  const { environment } = call.terminal;
+  const { policy, service } = call.flags;
+  const shared = call.flags.proxy || setting(environment, "BROKER_PROXY");
+  const ownToken = (spec: TokenSpec) => createOwnToken(call, stack, spec);
+  const policies = policy.length > 0 ? policy : [...services.keys()].map(usePolicyOf).map(named);
+  const proxyToken = { ...PROXY_TOKEN, policies: [named(PROXY_POLICY)] };
+  const name = `broker-run-${basename(call.argument(0))}`;
+  const meta = service.length > 0 ? { [SERVICES_METADATA]: [...services.keys()].join() } : undefined;
+  const token = await ownToken({ purpose: "the application", name, policies, meta });
+  const logger = call.flags.verbose ? loggerOf(call) : SILENT_LOGGER;
+  const options = { environment, token: token.text, furtherCa, logger };
+  const port = shared
+    ? await reachSharedProxy(stack, shared, options)
+    : await startOwnProxy(stack, { mount, client: (await ownToken(proxyToken)).client }, options);
+  const files = await writeAuthorities(stack, [furtherCa, await brokerAuthority(call, mount)]);
+  const given = programEnvironment(environment, [...services.values()], { port, ...files });
+  warnOf(call, given, services);
+  return given;
 }
 
 function warnOf(call: RunCall, given: Environment, byName: ReadonlyMap<string, UsableService>): void {
@@ -247,91 +248,4 @@ async function startOwnProxy(
   const port = await proxy.listen();
   stack.defer(() => proxy.close());
   return port;
-}
-
-const TTL_SECONDS = 3600;
-const RENEWAL_MS = (TTL_SECONDS * 1000) / 3;
-/** Outlasts an election, without delaying the exit for long if the cluster does not respond. */
-const REVOCATION_MS = 5000;
-/** The status of a write that was forwarded to a leader that then failed. */
-const OUTCOME_UNKNOWN = 409;
-
-interface TokenSpec {
-  /** Shown in the error if creation fails. */
-  readonly purpose: string;
-  /** Shown in the audit log. */
-  readonly name: string;
-  readonly policies: readonly string[];
-  readonly meta?: Readonly<Record<string, string>> | undefined;
-}
-
-class OwnToken implements AsyncDisposable {
-  readonly text: string;
-  /** Uses this token. */
-  readonly client: VaultClient;
-  readonly #renewal: NodeJS.Timeout;
-  readonly #onRevocationDenied: () => void;
-
-  private constructor(text: string, client: VaultClient, onRevocationDenied: () => void) {
-    this.text = text;
-    this.client = client;
-    this.#onRevocationDenied = onRevocationDenied;
-    // A failed renewal is retried before the token expires.
-    const renew = () => void client.post("auth/token/renew-self", {}).catch(() => undefined);
-    this.#renewal = setInterval(renew, RENEWAL_MS).unref();
-  }
-
-  /** @throws CliError */
-  static async create(
-    call: Pick<Call<FlagSet>, "client" | "requestResponse" | "warn">,
-    { purpose, name, policies, meta }: TokenSpec,
-  ): Promise<OwnToken> {
-    const request = {
-      policies,
-      ttl: `${TTL_SECONDS}s`,
-      // This parameter also removes a `default` that is listed in `policies`.
-      no_default_policy: !policies.includes("default"),
-      limit_identity_policies: true,
-      display_name: name,
-      ...(meta && { meta }),
-    };
-    const failure = `Error creating a token for ${purpose}, with ${policies.join(", ")}`;
-    // A caching agent would give identical requests one token, which the first exit would revoke.
-    const headers = [["Coffer-Nonce", randomUuid()]] as const;
-    const made = await call.requestResponse(failure, (client) =>
-      client.envelope({ method: "POST", path: "auth/token/create", json: request, headers }),
-    );
-    const text = made.auth?.clientToken ?? "";
-    if (text === "") throw new CliError("The server's response contains no token", 2);
-    const client = (await call.client()).with({ token: Secret.ofText(text), retries: 5 });
-    const token = new OwnToken(text, client, () =>
-      call.warn(
-        `Warning: the token with ${policies.join(", ")} was not revoked, and expires within an hour: allow update on auth/token/revoke-self in its policy.`,
-      ),
-    );
-    for (const name of policies)
-      if (made.warnings?.includes(`Policy ${JSON.stringify(name)} does not exist`))
-        call.warn(
-          `Warning: the policy ${name} does not exist, so ${purpose} cannot use it: "broker add" creates it.`,
-        );
-    // Early 0.1.0 builds ignore the parameter with a warning.
-    if (!made.auth?.entityId || !made.warnings?.some((one) => one.includes("limit_identity_policies")))
-      return token;
-    await token[Symbol.asyncDispose]();
-    throw new CliError(`${failure}: the server cannot limit identity policies; upgrade it to 0.2.0`, 2);
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    clearInterval(this.#renewal);
-    // If revocation fails, the token still expires.
-    const client = this.client.with({ timeoutMs: REVOCATION_MS });
-    const revoke = () =>
-      client.envelope({ method: "POST", path: "auth/token/revoke-self", json: {}, repeatable: true });
-    await revoke()
-      .catch((error) => {
-        if (error instanceof ApiError && error.status === OUTCOME_UNKNOWN) return revoke();
-        throw error;
-      })
-      .catch((error) => isDeniedByPolicy(error) && this.#onRevocationDenied());
-  }
 }

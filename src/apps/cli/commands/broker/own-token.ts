@@ -1,0 +1,185 @@
+// A token that `broker run` creates, renews while the application runs, and revokes at exit.
+import type { FlagSet } from "#lib/base/flags/flag.ts";
+import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
+import { Secret } from "#lib/base/secret.ts";
+import type { Envelope } from "#lib/client/envelope.ts";
+import type { JsonObject } from "#lib/client/json-text.ts";
+import { ApiError } from "#lib/client/response.ts";
+import type { VaultClient } from "#lib/client/vault-client.ts";
+import { randomUuid } from "#lib/crypto/random-text.ts";
+import type { Call } from "../../call.ts";
+import { CliError } from "../../cli-error.ts";
+
+const TTL_SECONDS = 3600;
+const RENEWAL_MS = (TTL_SECONDS * 1000) / 3;
+/** The server lowers it to the maximum TTL, which renewals cannot exceed either. */
+const LONGEST_TTL = "87600h";
+/** The application does not wait for a cluster that is unavailable. */
+const CHECK = { timeoutMs: 1500, retries: 0 };
+const RENEWAL = { retries: 5 };
+/** Outlasts an election, without delaying the exit for long if the cluster does not respond. */
+const REVOCATION = { timeoutMs: 5000, retries: 5 };
+/** The status of a write that was forwarded to a leader that then failed. */
+const OUTCOME_UNKNOWN = 409;
+const REJECTIONS = [400, 403];
+
+type TokenCall = Pick<Call<FlagSet>, "client" | "attempt" | "warn">;
+type Patience = typeof CHECK | typeof RENEWAL;
+type Outcome = "done" | "rejected" | "invalid token" | "unknown";
+
+export interface TokenSpec {
+  /** Shown in errors and warnings. */
+  readonly purpose: string;
+  /** Shown in the audit log. */
+  readonly name: string;
+  readonly policies: readonly string[];
+  readonly meta?: Readonly<Record<string, string>> | undefined;
+}
+
+export interface UsableToken {
+  readonly text: string;
+  /** Uses this token. */
+  readonly client: VaultClient;
+}
+
+/** @param stack revokes the token @throws CliError if it cannot be created, or could not be renewed */
+export async function createOwnToken(
+  call: TokenCall,
+  stack: AsyncDisposableStack,
+  { purpose, name, policies, meta }: TokenSpec,
+): Promise<UsableToken> {
+  const caller = await call.client();
+  const failure = `Error creating a token for ${purpose}, with ${policies.join(", ")}`;
+  const create = async (creator: VaultClient, settings: JsonObject): Promise<OwnToken> => {
+    const json = { ttl: `${TTL_SECONDS}s`, display_name: name, ...settings };
+    const request = { method: "POST", path: "auth/token/create", json, headers: uncached() };
+    const response = await call.attempt(failure, creator.envelope(request));
+    if (!response?.auth?.clientToken) throw new CliError("The server's response contains no token", 2);
+    return new OwnToken(creator, response, (problem) =>
+      call.warn(`Warning: the token for ${purpose} ${problem}, and expires within an hour.`),
+    );
+  };
+  const settings = {
+    policies,
+    // This parameter also removes a `default` that is listed in `policies`.
+    no_default_policy: !policies.includes("default"),
+    limit_identity_policies: true,
+    ...(meta && { meta }),
+  };
+  const token = stack.use(await create(caller, settings));
+  for (const policy of policies)
+    if (token.warnings.includes(`Policy ${JSON.stringify(policy)} does not exist`))
+      call.warn(
+        `Warning: the policy ${policy} does not exist, so ${purpose} cannot use it: "broker add" creates it.`,
+      );
+  // Early 0.1.0 builds ignore the parameter with a warning.
+  if (token.hasEntity && token.warnings.some((one) => one.includes("limit_identity_policies")))
+    throw new CliError(`${failure}: the server cannot limit identity policies; upgrade it to 0.2.0`, 2);
+  if (await token.startRenewal()) return token;
+  if (token.isReplaced)
+    throw new CliError(
+      `${failure}: an API proxy replaces it with its auto-auth token, so it could not be renewed or revoked. Connect to the server directly, or allow the auto-auth token update on auth/token/renew-accessor and auth/token/revoke-accessor`,
+      2,
+    );
+  // A child is revoked with its parent, so a parent with the caller's policies can control its lifetime.
+  const parent = stack.use(await create(caller, { display_name: `${name}-parent` }));
+  if (await parent.startRenewal()) return await create(parent.client, { ...settings, ttl: LONGEST_TTL });
+  throw new CliError(
+    `${failure}: it could not be renewed. Allow update on auth/token/renew-self and auth/token/revoke-self in one of these policies`,
+    2,
+  );
+}
+
+/** Uses the token's own permissions, or else its creator's permissions on the accessor. */
+class OwnToken implements UsableToken, AsyncDisposable {
+  readonly text: string;
+  readonly client: VaultClient;
+  readonly warnings: readonly string[];
+  readonly hasEntity: boolean;
+  readonly #accessor: string;
+  readonly #creator: VaultClient;
+  readonly #warn: (problem: string) => void;
+  /** The token that the server sees in requests of `client`, once a response has shown it. */
+  #seenAccessor: string | undefined;
+  /** Set while the token is in use. */
+  #renewal: NodeJS.Timeout | undefined;
+
+  constructor(creator: VaultClient, { auth, warnings }: Envelope, warn: (problem: string) => void) {
+    this.text = auth?.clientToken ?? "";
+    this.client = creator.with({ token: Secret.ofText(this.text), retries: 5 });
+    this.warnings = warnings ?? [];
+    this.hasEntity = Boolean(auth?.entityId);
+    this.#accessor = auth?.accessor ?? "";
+    this.#creator = creator;
+    this.#warn = warn;
+  }
+
+  /** An API proxy with `use_auto_auth_token = "force"` sends its own token instead. */
+  get isReplaced(): boolean {
+    return this.#seenAccessor !== undefined && this.#seenAccessor !== this.#accessor;
+  }
+
+  /** @returns false if the server rejects renewal */
+  async startRenewal(): Promise<boolean> {
+    if ((await this.#renew(CHECK)) === "rejected") return false;
+    // A failed renewal is retried before the token expires.
+    const renew = async (): Promise<void> => {
+      if ((await this.#renew(RENEWAL)) === "rejected") this.#warn("was not renewed (request rejected)");
+    };
+    this.#renewal = setInterval(() => void renew(), RENEWAL_MS).unref();
+    return true;
+  }
+
+  /** If revocation fails, the token still expires. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    clearInterval(this.#renewal);
+    // revoke-self must not reach another token.
+    if (this.#seenAccessor === undefined) await this.#sendAsSelf("lookup-self", CHECK);
+    if (this.#seenAccessor === undefined) await this.#sendAsSelf("renew-self", CHECK);
+    const isOurs = this.#seenAccessor === this.#accessor;
+    let outcome = isOurs ? await this.#sendAsSelf("revoke-self", REVOCATION) : "rejected";
+    if (outcome === "rejected") outcome = await this.#sendAsCreator("revoke-accessor", REVOCATION);
+    if (outcome === "rejected" && this.#renewal) this.#warn("was not revoked (permission denied)");
+  }
+
+  async #renew(patience: Patience): Promise<Outcome> {
+    const outcome = await this.#sendAsSelf("renew-self", patience);
+    if (outcome !== "rejected" && !this.isReplaced) return outcome;
+    return await this.#sendAsCreator("renew-accessor", patience);
+  }
+
+  async #sendAsSelf(action: string, patience: Patience): Promise<Outcome> {
+    const { outcome, response } = await send(this.client.with(patience), action, {});
+    const accessor = response?.auth?.accessor ?? response?.data?.accessor;
+    if (typeof accessor === "string") this.#seenAccessor = accessor;
+    return outcome;
+  }
+
+  async #sendAsCreator(action: string, patience: Patience): Promise<Outcome> {
+    return (await send(this.#creator.with(patience), action, { accessor: this.#accessor })).outcome;
+  }
+}
+
+async function send(
+  client: VaultClient,
+  action: string,
+  json: JsonObject,
+): Promise<{ readonly outcome: Outcome; readonly response?: Envelope | undefined }> {
+  const method = action === "lookup-self" ? { method: "GET" } : { method: "POST", json };
+  const request = { ...method, path: `auth/token/${action}`, headers: uncached(), repeatable: true };
+  try {
+    const response = await client.envelope(request).catch((error: unknown) => {
+      if (error instanceof ApiError && error.status === OUTCOME_UNKNOWN) return client.envelope(request);
+      throw error;
+    });
+    return { outcome: "done", response };
+  } catch (error) {
+    if (!(error instanceof ApiError && REJECTIONS.includes(error.status))) return { outcome: "unknown" };
+    return { outcome: error.message.includes(INVALID_TOKEN) ? "invalid token" : "rejected" };
+  }
+}
+
+/** A caching agent would give identical requests one response, and so several applications one token. */
+function uncached() {
+  return [["Coffer-Nonce", randomUuid()]] as const;
+}
