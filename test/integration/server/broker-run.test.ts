@@ -158,12 +158,22 @@ describe("a program uses a secret that it never sees", () => {
     assert.equal(await tokens(), before + 1);
   });
 
+  test("the token is revoked if its policy allows only renewal", async () => {
+    const policy = `path "broker/use/github" { capabilities = ["update"] }
+      path "auth/token/renew-self" { capabilities = ["update"] }`;
+    (await server.root.put("/v1/sys/policies/acl/renewing", { policy })).expect(204);
+    const VAULT_TOKEN = await userToken("renewing", "default", "broker-proxy");
+    assert.deepEqual(await askWith({ VAULT_TOKEN }, "-policy=renewing"), [7, "hello octo"]);
+    // The check's token would expire while other tests count tokens.
+    (await server.root.put("/v1/auth/token/revoke", { token: VAULT_TOKEN })).expect(204);
+  });
+
   test("the application does not start if nothing can renew its token", async () => {
     const { code, stderr } = await runCommand("broker run -policy=clerk -- true", {
       environment: { ...environment, VAULT_TOKEN: await userToken("clerk") },
     });
     assert.equal(code, 2);
-    assert.match(stderr, /could not be renewed. Allow update on auth\/token\/renew-self/);
+    assert.match(stderr, /could not be renewed or revoked. Allow update on auth\/token\/renew-self/);
   });
 
   test("a renewal check without a response neither blocks the start nor prevents revocation", async (t) => {

@@ -3,12 +3,13 @@ import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
-import type { JsonObject } from "#lib/client/json-text.ts";
+import { type JsonObject, textsOf } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
+import { ignoreFailure } from "./policies.ts";
 
 const TTL_SECONDS = 3600;
 const RENEWAL_MS = (TTL_SECONDS * 1000) / 3;
@@ -42,7 +43,7 @@ export interface UsableToken {
   readonly client: VaultClient;
 }
 
-/** @param stack revokes the token @throws CliError if it cannot be created, or could not be renewed */
+/** @param stack revokes the token @throws CliError if it cannot be created, or could not be renewed and revoked */
 export async function createOwnToken(
   call: TokenCall,
   stack: AsyncDisposableStack,
@@ -58,6 +59,18 @@ export async function createOwnToken(
     return new OwnToken(creator, response, (problem) =>
       call.warn(`Warning: the token for ${purpose} ${problem}, and expires within an hour.`),
     );
+  };
+  const adopt = async (token: OwnToken, settings: JsonObject): Promise<boolean> => {
+    const renewal = await token.renew(CHECK);
+    if (renewal === "rejected") return false;
+    if (renewal === "done" && !(await mayRevokeByAccessor(caller))) {
+      // A token cannot query its capabilities without a policy for that, so revoke an equivalent one.
+      const brief = { ...settings, ttl: "10s", display_name: `${name}-check` };
+      const twin = await create(caller.with(CHECK), brief).catch(ignoreFailure);
+      if ((await twin?.revoke(CHECK)) === "rejected") return false;
+    }
+    token.startRenewal();
+    return true;
   };
   const settings = {
     policies,
@@ -75,7 +88,7 @@ export async function createOwnToken(
   // Early 0.1.0 builds ignore the parameter with a warning.
   if (token.hasEntity && token.warnings.some((one) => one.includes("limit_identity_policies")))
     throw new CliError(`${failure}: the server cannot limit identity policies; upgrade it to 0.2.0`, 2);
-  if (await token.startRenewal()) return token;
+  if (await adopt(token, settings)) return token;
   if (token.isReplaced)
     throw new CliError(
       `${failure}: an API proxy replaces it with its auto-auth token, so it could not be renewed or revoked. Connect to the server directly, or allow the auto-auth token update on auth/token/renew-accessor and auth/token/revoke-accessor`,
@@ -83,9 +96,9 @@ export async function createOwnToken(
     );
   // A child is revoked with its parent, so a parent with the caller's policies can control its lifetime.
   const parent = stack.use(await create(caller, { display_name: `${name}-parent` }));
-  if (await parent.startRenewal()) return await create(parent.client, { ...settings, ttl: LONGEST_TTL });
+  if (await adopt(parent, {})) return await create(parent.client, { ...settings, ttl: LONGEST_TTL });
   throw new CliError(
-    `${failure}: it could not be renewed. Allow update on auth/token/renew-self and auth/token/revoke-self in one of these policies`,
+    `${failure}: it could not be renewed or revoked. Allow update on auth/token/renew-self and auth/token/revoke-self in one of these policies`,
     2,
   );
 }
@@ -119,30 +132,31 @@ class OwnToken implements UsableToken, AsyncDisposable {
     return this.#seenAccessor !== undefined && this.#seenAccessor !== this.#accessor;
   }
 
-  /** @returns false if the server rejects renewal */
-  async startRenewal(): Promise<boolean> {
-    if ((await this.#renew(CHECK)) === "rejected") return false;
+  startRenewal(): void {
     // A failed renewal is retried before the token expires.
     const renew = async (): Promise<void> => {
-      if ((await this.#renew(RENEWAL)) === "rejected") this.#warn("was not renewed (request rejected)");
+      if ((await this.renew(RENEWAL)) === "rejected") this.#warn("was not renewed (request rejected)");
     };
     this.#renewal = setInterval(() => void renew(), RENEWAL_MS).unref();
-    return true;
   }
 
   /** If revocation fails, the token still expires. */
   async [Symbol.asyncDispose](): Promise<void> {
     clearInterval(this.#renewal);
+    const outcome = await this.revoke(REVOCATION);
+    if (outcome === "rejected" && this.#renewal) this.#warn("was not revoked (request rejected)");
+  }
+
+  async revoke(patience: Patience): Promise<Outcome> {
     // revoke-self must not reach another token.
     if (this.#seenAccessor === undefined) await this.#sendAsSelf("lookup-self", CHECK);
     if (this.#seenAccessor === undefined) await this.#sendAsSelf("renew-self", CHECK);
     const isOurs = this.#seenAccessor === this.#accessor;
-    let outcome = isOurs ? await this.#sendAsSelf("revoke-self", REVOCATION) : "rejected";
-    if (outcome === "rejected") outcome = await this.#sendAsCreator("revoke-accessor", REVOCATION);
-    if (outcome === "rejected" && this.#renewal) this.#warn("was not revoked (permission denied)");
+    const outcome = isOurs ? await this.#sendAsSelf("revoke-self", patience) : "rejected";
+    return outcome === "rejected" ? await this.#sendAsCreator("revoke-accessor", patience) : outcome;
   }
 
-  async #renew(patience: Patience): Promise<Outcome> {
+  async renew(patience: Patience): Promise<Outcome> {
     const outcome = await this.#sendAsSelf("renew-self", patience);
     if (outcome !== "rejected" && !this.isReplaced) return outcome;
     return await this.#sendAsCreator("renew-accessor", patience);
@@ -158,6 +172,13 @@ class OwnToken implements UsableToken, AsyncDisposable {
   async #sendAsCreator(action: string, patience: Patience): Promise<Outcome> {
     return (await send(this.#creator.with(patience), action, { accessor: this.#accessor })).outcome;
   }
+}
+
+async function mayRevokeByAccessor(caller: VaultClient): Promise<boolean> {
+  const path = "auth/token/revoke-accessor";
+  const asking = caller.with(CHECK).post("sys/capabilities-self", { paths: [path] });
+  const capabilities = textsOf((await asking.catch(() => undefined))?.data?.[path]);
+  return capabilities.includes("root") || capabilities.includes("update");
 }
 
 async function send(
