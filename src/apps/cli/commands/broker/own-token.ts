@@ -43,7 +43,7 @@ export interface UsableToken {
   readonly client: VaultClient;
 }
 
-/** @param stack revokes the token @throws CliError if it cannot be created, or could not be renewed and revoked */
+/** @param stack revokes the token @throws CliError if it cannot be created, renewed or revoked */
 export async function createOwnToken(
   call: TokenCall,
   stack: AsyncDisposableStack,
