@@ -236,6 +236,21 @@ test("import writes nothing to a mount that is not KV", async () => {
   assert.ok(vault.requests.every(({ method }) => method === "GET"));
 });
 
+test("import does not print values in a curl command", async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), "coffer-import-"));
+  const file = join(folder.path, "app.env");
+  await writeFile(file, "A=Made4up\n");
+  await using vault = await FakeVault.start(withMounts(() => ({ json: { data: METADATA } })));
+  const { code, stdout, stderr } = await runCommand(
+    `kv import -yes -output-curl-string ${file} secret/team`,
+    {
+      environment: environmentOf(vault),
+    },
+  );
+  assert.deepEqual([code, stdout], [1, ""]);
+  assert.match(stderr, /would print secret values/);
+});
+
 test("import sends the HTTP headers of -header", async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), "coffer-import-"));
   const file = join(folder.path, "app.env");

@@ -90,6 +90,8 @@ export const importFile = defineCommand({
   isNeverWrapped: true,
   async run(call) {
     const { yes, plan, replace } = call.flags;
+    if (call.shared["output-curl-string"] && !plan)
+      throw new CliError("-output-curl-string would print secret values: use -plan to preview the import");
     requireSomebody(call, { yes, plan });
     const { secrets, leftOut, splitPaths } = await readGiven(call, call.argument(0), optionsOf(call.flags));
     const target = await findSecret(call, call.argument(1), call.flags.mount);
