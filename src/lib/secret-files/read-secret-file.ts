@@ -4,7 +4,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { parseKeepingNumbers } from "#lib/base/json/raw-json.ts";
 import { decodeText, placeOfFault, withLineFeeds } from "#lib/base/text-file.ts";
 import { isBitwarden, readBitwarden } from "./bitwarden.ts";
-import { ASSIGNMENT, COMMENT_OR_EMPTY, scanEnv } from "./env-file.ts";
+import { ASSIGNMENT, COMMENT_OR_EMPTY, isBase64, scanEnv } from "./env-file.ts";
 import { FoundItems } from "./found-items.ts";
 import { parseJson } from "./json-file.ts";
 import { isRecord, type Json } from "./json-parts.ts";
@@ -39,6 +39,9 @@ const SECTION = /^[ \t]*\[\[?[A-Za-z_][^\n[\]]*\]\]?[ \t]*(?:[#;]|$)/m;
 
 /** Escapes, comments, lists and tables of INI, TOML and HCL, which `.env` rules would misread. */
 const NOT_DOTENV = /\\[bfuU]|\$\$\{|%%\{|\S[ \t]+(?:;|\/\/)|(?:^|[ \t])\/\*|=[ \t]*[[{]/m;
+
+/** Also with a suffix, as in `application.properties.prod`, unless that names another format. */
+const PROPERTIES_NAME = /\.properties(?:[.~_-](?!(?:.*\.)?(?:env|jsonc?|ya?ml|[ct]sv)$)|$)/;
 
 /** Lets callers reject a file before they load it. @throws UnreadableFile */
 export function checkFileSize(bytes: number): void {
@@ -105,20 +108,33 @@ function formatOf(name: string, text: string): TextFormat {
   if (/^\s*\{/.test(text)) return isFlowYaml(name, text) ? "yaml" : "json";
   if (/\.jsonc?$/.test(name) && /^\s*\/[/*]/.test(text)) return "json";
   if (differsFromEnv(name, text))
-    throw new AmbiguousFile("format", name.endsWith(".properties") ? ["properties", "env"] : ["env"]);
+    throw new AmbiguousFile("format", PROPERTIES_NAME.test(name) ? ["properties", "env"] : ["env"]);
   if (/\.ya?ml$/.test(name)) return "yaml";
   if (/\.[ct]sv$/.test(name) || DELIMITER_LINE.test(text)) return "csv";
+  return formatOfLines(name, text);
+}
+
+function formatOfLines(name: string, text: string): TextFormat {
   const lines = text.split("\n", LIMITS.values.max);
   const first = lines.find((line) => !COMMENT_OR_EMPTY.test(line)) ?? "";
   if (/^\s*\[/.test(text) && !SECTION.test(first)) return "json";
-  if (/(^|\.)env(\.|$)/.test(name) || ASSIGNMENT.test(first) || !/[,;\t]/.test(first)) return "env";
+  if (/(^|\.)env(\.|$)/.test(name)) return "env";
+  // Padded base64 looks like a key without a value, and keys are displayed.
+  const settings = lines.filter((line) => !COMMENT_OR_EMPTY.test(line));
+  if (first !== "" && settings.every(isShortBase64)) throw new AmbiguousFile("format", ["env"]);
+  if (ASSIGNMENT.test(first) || !/[,;\t]/.test(first)) return "env";
   if (lines.some((line) => ASSIGNMENT.test(line))) throw new AmbiguousFile("format", ["env", "csv"]);
   // In `keys[0]=ab,cd`, the first cell would display the start of a value.
   if (/^[^,;\t]*=/.test(first)) throw new AmbiguousFile("format", ["properties", "csv"]);
   // So would a single line, such as a password or a .netrc entry.
-  if (lines.filter((line) => !COMMENT_OR_EMPTY.test(line)).length < 2)
-    throw new AmbiguousFile("format", ["csv"]);
+  if (settings.length < 2) throw new AmbiguousFile("format", ["csv"]);
   return "csv";
+}
+
+/** Too short for the `.env` parser to reject it. */
+function isShortBase64(line: string): boolean {
+  const word = line.trim();
+  return word.length % 4 === 0 && /^[\w+/-]+=$/.test(word) && /[a-z]/.test(word) && !isBase64("", word);
 }
 
 /** JSON in a YAML file is read as JSON, which keeps the types of its values. */
@@ -135,7 +151,7 @@ function isFlowYaml(name: string, text: string): boolean {
 
 function differsFromEnv(name: string, text: string): boolean {
   // Java has other rules for keys, separators, backslashes, quotes, comments and spaces.
-  if (name.endsWith(".properties"))
+  if (PROPERTIES_NAME.test(name))
     return /\\|=[ \t]*["']|\S[ \t]+#|[^\S \t\n]/.test(text) || text.split("\n").some(isJavaOnly);
   return /\.(?:ini|cfg|cnf|conf|toml|hcl|tfvars)$/.test(name) && NOT_DOTENV.test(text) && !SECTION.test(text);
 }

@@ -89,3 +89,13 @@ test("malformed parts of Kubernetes objects are rejected", async () => {
 test("an archive with the data.json of another application is rejected", async () => {
   await assert.rejects(dataOf("a.zip", zip("data.json", '{"p":"x"}', ["a.txt"])), { fault: "unknown" });
 });
+
+test("a properties file is recognized with a suffix, unless that names another format", async () => {
+  await assert.rejects(dataOf("a.properties.prod", "p=a\\:b"), { choices: ["properties", "env"] });
+  await assert.doesNotReject(dataOf("a.properties.yaml", "p: a"));
+});
+
+test("padded base64 is not read as a key without a value", async () => {
+  await assert.rejects(dataOf("password.txt", "MTIzNDU2Nzg=\n"), { choices: ["env"] });
+  await assert.doesNotReject(dataOf("settings.txt", "optional_id=\nA=1\n"));
+});
