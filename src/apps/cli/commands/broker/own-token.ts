@@ -63,7 +63,7 @@ export async function createOwnToken(
   const adopt = async (token: OwnToken, settings: JsonObject): Promise<boolean> => {
     const renewal = await token.renew(CHECK);
     if (renewal === "rejected") return false;
-    if (renewal === "done" && !(await mayRevokeByAccessor(caller))) {
+    if (renewal === "done" && (await lacksRevokeAccessor(caller))) {
       // A token cannot query its capabilities without a policy for that, so revoke an equivalent one.
       const brief = { ...settings, ttl: "10s", display_name: `${name}-check` };
       const twin = await create(caller.with(CHECK), brief).catch(ignoreFailure);
@@ -174,11 +174,15 @@ class OwnToken implements UsableToken, AsyncDisposable {
   }
 }
 
-async function mayRevokeByAccessor(caller: VaultClient): Promise<boolean> {
+/** False if the check fails for another reason than a denial, so that an outage does not delay the start. */
+async function lacksRevokeAccessor(caller: VaultClient): Promise<boolean> {
   const path = "auth/token/revoke-accessor";
-  const asking = caller.with(CHECK).post("sys/capabilities-self", { paths: [path] });
-  const capabilities = textsOf((await asking.catch(() => undefined))?.data?.[path]);
-  return capabilities.includes("root") || capabilities.includes("update");
+  try {
+    const response = await caller.with(CHECK).post("sys/capabilities-self", { paths: [path] });
+    return !textsOf(response?.data?.[path]).some((one) => one === "root" || one === "update");
+  } catch (error) {
+    return error instanceof ApiError && error.status === 403;
+  }
 }
 
 async function send(
