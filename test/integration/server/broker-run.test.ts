@@ -168,12 +168,13 @@ describe("a program uses a secret that it never sees", () => {
     (await server.root.put("/v1/auth/token/revoke", { token: VAULT_TOKEN })).expect(204);
   });
 
-  test("the application does not start if nothing can renew its token", async () => {
-    const { code, stderr } = await runCommand("broker run -policy=clerk -- true", {
+  test("the application starts with a warning if nothing can renew its token", async (t) => {
+    const unused = await intercept(t, () => false);
+    const { code, stderr } = await runCommand(`broker run -policy=clerk -proxy=${unused} -- true`, {
       environment: { ...environment, VAULT_TOKEN: await userToken("clerk") },
     });
-    assert.equal(code, 2);
-    assert.match(stderr, /could not be renewed or revoked. Allow update on auth\/token\/renew-self/);
+    assert.equal(code, 0);
+    assert.match(stderr, /expires in an hour: allow update on auth\/token\/renew-self/);
   });
 
   test("a renewal check without a response neither blocks the start nor prevents revocation", async (t) => {

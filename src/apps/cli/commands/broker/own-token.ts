@@ -43,7 +43,7 @@ export interface UsableToken {
   readonly client: VaultClient;
 }
 
-/** @param stack revokes the token @throws CliError if it cannot be created, renewed or revoked */
+/** @param stack revokes the token @throws CliError if it cannot be created */
 export async function createOwnToken(
   call: TokenCall,
   stack: AsyncDisposableStack,
@@ -89,18 +89,20 @@ export async function createOwnToken(
   if (token.hasEntity && token.warnings.some((one) => one.includes("limit_identity_policies")))
     throw new CliError(`${failure}: the server cannot limit identity policies; upgrade it to 0.2.0`, 2);
   if (await adopt(token, settings)) return token;
-  if (token.isReplaced)
-    throw new CliError(
-      `${failure}: an API proxy replaces it with its auto-auth token, so it could not be renewed or revoked. Connect to the server directly, or allow the auto-auth token update on auth/token/renew-accessor and auth/token/revoke-accessor`,
-      2,
-    );
-  // A child is revoked with its parent, so a parent with the caller's policies can control its lifetime.
-  const parent = stack.use(await create(caller, { display_name: `${name}-parent` }));
-  if (await adopt(parent, {})) return await create(parent.client, { ...settings, ttl: LONGEST_TTL });
-  throw new CliError(
-    `${failure}: it could not be renewed or revoked. Allow update on auth/token/renew-self and auth/token/revoke-self in one of these policies`,
-    2,
+  if (!token.isReplaced) {
+    // A child is revoked with its parent, so a parent with the caller's policies can control its lifetime.
+    const parent = stack.use(await create(caller, { display_name: `${name}-parent` }).catch(ignoreFailure));
+    if (parent && (await adopt(parent, {})))
+      return await create(parent.client, { ...settings, ttl: LONGEST_TTL });
+  }
+  // Not an error, because short runs work anyway.
+  const remedy = token.isReplaced
+    ? "an API proxy replaces it with its auto-auth token, so allow that token update on auth/token/renew-accessor and auth/token/revoke-accessor"
+    : "allow update on auth/token/renew-self and auth/token/revoke-self in one of its policies";
+  call.warn(
+    `Warning: the token for ${purpose} cannot be both renewed and revoked, and expires in an hour: ${remedy}.`,
   );
+  return token;
 }
 
 /** Uses the token's own permissions, or else its creator's permissions on the accessor. */
