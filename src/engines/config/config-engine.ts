@@ -4,6 +4,7 @@ import { notificationPath, servicesPath } from "./apollo/notification-path.ts";
 import { openItemPaths, openReleasePaths } from "./apollo/open-api/content-paths.ts";
 import { openNamespacePaths } from "./apollo/open-api/namespace-paths.ts";
 import { settingsPaths } from "./apollo/settings-paths.ts";
+import { grantedClients } from "./applications/application.ts";
 import { accessKeyPaths, applicationPaths } from "./applications/application-paths.ts";
 import { draftPath, itemPaths } from "./drafts/draft-paths.ts";
 import { dataPaths } from "./effective/data-paths.ts";
@@ -34,6 +35,7 @@ export const configEngine = defineEngine<ConfigMount>({
     ...namespacePaths,
     ...applicationPaths,
   ],
+  grantedClients,
   periodicTask: { isDeferrable: true, step: (_mount, { storage }) => removeSome(storage) },
   open: ({ path, namespacePath, random, wallMs }) => ({ path, namespacePath, random, wallMs }),
 });

@@ -44,6 +44,8 @@ export interface Engine<E = unknown> {
   upgrade?: EngineUpgrade;
   /** Absent: the mount's records assign no policies to logins. */
   grantedLogins?: readonly GrantedLogins[];
+  /** The records that give policies to clients without a token, for access reviews. */
+  grantedClients?: (views: MountViews) => AsyncIterable<GrantedClient>;
   /** Absent: its mounts have nothing to search by name. */
   searchedNames?: SearchedNames;
   /** Keys that operators should rotate periodically. */
@@ -57,6 +59,13 @@ export interface Engine<E = unknown> {
   help?: (engine: E, path: string) => Promise<JsonObject>;
   /** Imports its mounts from Vault. Absent: they are skipped. */
   vaultImport?: VaultImport;
+}
+
+export interface GrantedClient {
+  readonly name: string;
+  /** The record's path in the mount. */
+  readonly path: string;
+  readonly policies: readonly string[];
 }
 
 export interface RotatedKey {

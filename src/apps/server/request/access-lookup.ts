@@ -1,11 +1,15 @@
-// Lists all users, roles, entities and groups that can have policies.
+// Lists all users, roles, entities, groups and clients that can have policies.
 import { type Entity, shownName } from "#core/identity/entity.ts";
+import { groupsHolding } from "#core/identity/group.ts";
 import type { Identity } from "#core/identity/identity.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { KnownSubject, SubjectSource } from "#core/policies/paths/holder-paths.ts";
+import { storedNames } from "#core/policies/policy-store.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { viewsOfMount } from "#core/state/mount-view.ts";
 import type { Transaction } from "#core/state/transaction.ts";
+import { policiesGivenBy } from "#core/tokens/token-policies.ts";
+import { tokenRoleKey, tokenRoleRecord } from "#core/tokens/token-roles.ts";
 import type { Tokens } from "#core/tokens/tokens.ts";
 import type { GrantedLogins } from "#sdk/logical/granted-logins.ts";
 
@@ -42,16 +46,24 @@ export class AccessLookup implements SubjectSource {
       }
       for (const { mountUuid, name } of entity.aliases) listed.add(`${mountUuid} ${name}`);
     }
-    for await (const { id, name, policies } of records.groups.all())
+    for await (const group of records.groups.all()) {
+      const parents = groupsHolding([group], (id) => records.groups.byId(id));
       yield {
         kind: "group",
-        name,
-        path: `identity/group/id/${id}`,
-        sources: [],
-        holder: { namespace, policies },
+        name: group.name,
+        path: `identity/group/id/${group.id}`,
+        sources: parents.map(({ id }) => `identity/group/id/${id}`),
+        holder: {
+          namespace,
+          policies: [...new Set([group, ...parents].flatMap(({ policies }) => policies))],
+        },
       };
+    }
     for (const mount of await this.#options.mounts.list(transaction, namespace, "auth"))
       yield* this.#loginsAt(transaction, namespace, mount, listed);
+    yield* this.#clients(transaction, namespace);
+    // Last, because a role counts toward the caller's limit once for each policy.
+    yield* tokenRoles(transaction, namespace);
   }
 
   entity(transaction: Transaction, namespace: string, id: string): KnownSubject | undefined {
@@ -127,7 +139,29 @@ export class AccessLookup implements SubjectSource {
     }
   }
 
+  async *#clients(transaction: Transaction, namespace: string): AsyncIterable<KnownSubject> {
+    const { mounts } = this.#options;
+    for (const mount of await mounts.list(transaction, namespace, "secret")) {
+      const views = viewsOfMount(transaction, { namespace, uuid: mount.uuid });
+      for await (const { name, path, policies } of mounts.engineOfMount(mount)?.grantedClients?.(views) ?? [])
+        yield { kind: "login", name, path: mount.path + path, sources: [], holder: { namespace, policies } };
+    }
+  }
+
   #grantedAt({ kind, type }: MountEntry): readonly GrantedLogins[] {
     return this.#options.mounts.engineOf(kind, type)?.grantedLogins ?? [];
+  }
+}
+
+/** A token can have any subset of its role's policies, so one policy's deny rule does not bind the others. */
+async function* tokenRoles(transaction: Transaction, namespace: string): AsyncIterable<KnownSubject> {
+  const names = (await Array.fromAsync(transaction.allChildren(tokenRoleKey(namespace, "")))).flat();
+  if (names.length === 0) return;
+  const policies = [...new Set([...(await storedNames(transaction, namespace, "")), DEFAULT_POLICY])];
+  for (const name of names) {
+    const role = transaction.read(tokenRoleRecord, tokenRoleKey(namespace, name));
+    const path = `auth/token/roles/${name}`;
+    for (const policy of role ? policiesGivenBy(role, policies) : [])
+      yield { kind: "login", name, path, sources: [], holder: { namespace, policies: [policy] } };
   }
 }

@@ -30,9 +30,9 @@ export interface KnownSubject {
   readonly holder: PolicySubject;
 }
 
-/** Everything that can have policies: entities, groups, and the users and roles of auth methods. */
+/** Everything that can have policies: entities, groups, users, roles and the clients of engines. */
 export interface SubjectSource {
-  /** An entity appears once for each of its logins. */
+  /** An entity appears once for each of its logins, and a token role once for each policy. */
   all(transaction: Transaction, namespace: string): AsyncIterable<KnownSubject>;
   /** Includes the policies from the entity's logins. `undefined`: the entity was deleted or disabled */
   entity(transaction: Transaction, namespace: string, id: string): KnownSubject | undefined;

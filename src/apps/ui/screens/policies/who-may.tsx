@@ -70,11 +70,12 @@ function Subjects({ path }: { path: string }) {
 function Subject({ one }: { one: JsonObject }) {
   const [path, name] = [textOf(one.path), one.name === "*" ? t.allUsers : textOf(one.name)];
   const isHere = one.namespace_path === undefined;
+  const area = /^(auth|identity)\//.test(path) ? "access" : "secrets";
   return (
     <li>
       <Icon name={ICONS[textOf(one.kind)] ?? "user"} />
       <span class="grow">
-        {isHere ? <Link to={`access/${path}`}>{name}</Link> : name}{" "}
+        {isHere ? <Link to={`${area}/${path}`}>{name}</Link> : name}{" "}
         <span class="muted">
           {KINDS[textOf(one.kind)] ?? path.replace(/\/[^/]+$/, "")}
           {!isHere && ` · /${textOf(one.namespace_path)}`}

@@ -224,3 +224,42 @@ test("deleting an MFA method does not name an unreadable enforcement that uses i
   const { errors } = (await client.delete(`/v1/identity/mfa/method/totp/${id}`)).expect(400).json;
   assert.deepEqual(errors, ["a login enforcement uses this method: change it first"]);
 });
+
+test("a token role is a holder if it can give a policy that allows the read", async () => {
+  await put("sys/policies/acl/deploy-read", { policy: rule("deploy/*", "read") });
+  await put("sys/policies/acl/deploy-deny", { policy: rule("deploy/*", "deny") });
+  for (const [name, role] of Object.entries({
+    named: { allowed_policies: "deploy-deny,deploy-read" },
+    glob: { allowed_policies_glob: "deploy-*" },
+    open: { disallowed_policies: "other" },
+    disallowed: { allowed_policies: "deploy-read", disallowed_policies_glob: "*-read" },
+    unrelated: { allowed_policies: "wiki" },
+    inheriting: { orphan: true },
+  }))
+    await put(`auth/token/roles/${name}`, role);
+  assert.deepEqual(await readersOf("deploy/a"), ["login glob", "login named", "login open"]);
+  (await root.delete("/v1/auth/token/roles/open")).expect(204);
+});
+
+test("anonymous clients and enabled access keys of a config mount are holders", async () => {
+  await put("sys/policies/acl/shop", { policy: rule("shop/*", "read") });
+  await put("sys/mounts/apollo", { type: "config" });
+  await put("apollo/apps/shop", { anonymous_policies: "shop" });
+  await put("apollo/access-keys/shop/web", { policies: "shop" });
+  await put("apollo/access-keys/shop/old", { policies: "shop", disabled: true });
+  assert.deepEqual(await readersOf("shop/a"), ["login shop (anonymous)", "login shop/web"]);
+  const rules = ["sys/*", "apollo/apps/*"].map((path) => rule(path, "read"));
+  const client = await clientWith({ "without-keys": rules.join("") });
+  const { holders } = (await client.get("/v1/sys/internal/ui/holders?path=shop/a")).expect(200).json.data;
+  assert.deepEqual(
+    holders.map(({ path }: Record<string, string>) => path),
+    ["apollo/apps/shop"],
+  );
+});
+
+test("a group holds the policies of its parent groups", async () => {
+  await put("sys/policies/acl/nested", { policy: rule("nested/*", "read") });
+  const { id } = (await put("identity/group", { name: "inner", type: "external" })).json.data;
+  await put("identity/group", { name: "outer", policies: "nested", member_group_ids: [id] });
+  assert.deepEqual((await readersOf("nested/a")).toSorted(), ["group inner", "group outer"]);
+});
