@@ -159,6 +159,23 @@ test("access for an LDAP user says that their groups can deny it", { skip }, asy
   await shown("such as those of LDAP groups, can still deny this");
 });
 
+for (const [token_policies, policies, hasEntity, result] of [
+  ["staff", "default", false, "Yes: read is allowed"],
+  ["guests", "staff", true, "No: read is not allowed"],
+] as const)
+  test(`the access check of a RADIUS user includes the config's policy ${token_policies}`, {
+    skip,
+  }, async () => {
+    const mount = `auth/radius-${token_policies}`;
+    await put(`sys/${mount}`, { type: "radius" });
+    await put(`${mount}/config`, { host: "127.0.0.1", secret: "s", token_policies });
+    await put(`${mount}/users/rita`, { policies });
+    const { accessor: mount_accessor } = await read(`sys/${mount}`);
+    if (hasEntity) await put("identity/entity-alias", { name: "rita", mount_accessor });
+    await checkRole(`${mount}/users/rita`);
+    await shown(result);
+  });
+
 test("the access check of a role says that it omits the entity's policies", { skip }, async () => {
   await put("sys/auth/machines", { type: "approle" });
   await put("auth/machines/role/ci", { token_policies: "default" });

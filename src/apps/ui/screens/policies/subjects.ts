@@ -2,6 +2,7 @@
 // `sys/capabilities`.
 import { type JsonObject, textOf, textsOf } from "../../api/json.ts";
 import { dataAt, namesAt, unless } from "../../api/read.ts";
+import { dataIfAllowed } from "../../state/capabilities.ts";
 import { knownMounts, loadMounts, mounts } from "../../state/mounts.ts";
 import { descriptionOf } from "../../texts/catalog.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -74,7 +75,8 @@ async function usersWithoutEntity(): Promise<readonly { readonly text: string; r
 async function policiesOfUser(name: string): Promise<readonly string[]> {
   const user = (await usersWithoutEntity()).find(({ text }) => text === name);
   if (!user) throw new Error(fill(t.nobodyKnown, { name }));
-  return policiesIn(await roleAt(user.path));
+  const { path = "", type = "" } = mountAt(user.path) ?? {};
+  return [...policiesIn(await roleAt(user.path)), ...((await sharedPolicies(path, type)) ?? [])];
 }
 
 /** Adds the policies of a login to those of the entity. */
@@ -83,16 +85,17 @@ async function subjectOfEntity({ id, aliases }: Identity): Promise<Subject> {
   const given = await Promise.all(
     aliases.map(async (alias) => {
       const user = userPathOf(alias);
-      return { alias, policies: user && (await roleAt(user).then(policiesIn, () => undefined)) };
+      const policies = user && (await roleAt(user).then(policiesIn, () => undefined));
+      return { alias, policies, shared: await sharedPolicies(alias.mountPath, alias.mountType) };
     }),
   );
   // Groups and teams of the auth method are known only at login.
   const unknown = given
-    .filter((one) => !one.policies || foldersOf(one.alias.mountType).length > 1)
+    .filter((one) => !one.policies || !one.shared || foldersOf(one.alias.mountType).length > 1)
     .map(({ alias }) => aliasText(alias));
   const logins = (given.length > 0 ? given : [undefined]).map((one) => ({
     entity_id: id,
-    policies: one?.policies || ["default"],
+    policies: [...(one?.policies || ["default"]), ...(one?.shared ?? [])],
   }));
   return { path: "capabilities", logins, unknown, names: aliases.length > 1 ? aliases.map(aliasText) : [] };
 }
@@ -105,10 +108,25 @@ async function subjectOfRole(path: string): Promise<Subject> {
     if (alias) return subjectOfEntity({ ...entity, aliases: [alias] });
   }
   await loadMounts();
-  const type = mounts.value?.find((one) => path.startsWith(one.path))?.type ?? "";
+  const { path: mount = "", type = "" } = mountAt(path) ?? {};
+  const shared = await sharedPolicies(mount, type);
   // A login combines the policies of a user and of their groups or teams.
-  const unknown = usersFolderOf(type) && foldersOf(type).length > 1 ? [path] : [];
-  return { path: "capabilities", logins: [{ policies: policiesIn(data) }], unknown, omitsEntity: true };
+  const unknown = !shared || (usersFolderOf(type) && foldersOf(type).length > 1) ? [path] : [];
+  const policies = [...policiesIn(data), ...(shared ?? [])];
+  return { path: "capabilities", logins: [{ policies }], unknown, omitsEntity: true };
+}
+
+function mountAt(path: string) {
+  return mounts.value?.find((one) => path.startsWith(one.path));
+}
+
+/** The policies that an auth method's config gives to all its users; `undefined` if it cannot be read. */
+async function sharedPolicies(mount: string, type: string): Promise<readonly string[] | undefined> {
+  if (type === "userpass" || !usersFolderOf(type)) return [];
+  return dataIfAllowed(`${mount}config`).then(
+    ({ token_policies }) => textsOf(token_policies),
+    () => undefined,
+  );
 }
 
 function subjectOfTokenRole(path: string, data: JsonObject): Subject {
