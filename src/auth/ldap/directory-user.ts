@@ -1,6 +1,7 @@
 // Verifies a password against the directory, and identifies the user.
 import { comparable, escapeNameValue, fillFilter, groupNameOf } from "#sdk/framework/directory/names.ts";
 import { bindAccount, findPrincipal, type SearchedDirectory } from "#sdk/framework/directory/server.ts";
+import { DIRECTORY_DEFAULTS } from "#sdk/framework/directory/settings.ts";
 import type { Directory, DirectoryEntry } from "#sdk/logical/egress.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import { groupsOf } from "./directory-groups.ts";
@@ -81,10 +82,11 @@ async function searchUser(
     upndomain === ""
       ? { UserAttr: userattr, Username: username }
       : { UserAttr: "userPrincipalName", Username: `${username}@${upndomain}` };
-  const usual = fillFilter(config.userfilter, values);
+  const template = config.userfilter || DIRECTORY_DEFAULTS.userfilter;
+  const usual = fillFilter(template, values);
   const filter =
     upndomain !== "" && config.enable_samaccountname_login
-      ? `(|${usual}${fillFilter(config.userfilter, { UserAttr: "sAMAccountName", Username: username })})`
+      ? `(|${usual}${fillFilter(template, { UserAttr: "sAMAccountName", Username: username })})`
       : usual;
   const entries = await directory.search(userdn, { filter, attributes: [userattr], pageSize });
   return entries.length === 1 ? entries[0] : undefined;

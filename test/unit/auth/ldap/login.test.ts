@@ -183,6 +183,13 @@ describe("ldap", { skip: slapdMissing() }, () => {
     for (const name of ["dora17", "dora"]) assert.equal((await login(core, name, "dora-pw")).status, 200);
   });
 
+  test("an emptied userfilter searches by userattr", async () => {
+    const core = await withLdap(ADMIN);
+    await core.post("auth/ldap/config", { userfilter: "" });
+    assert.equal((await login(core, "ann", "ann-pw")).status, 200);
+    assert.equal((await login(core, "ann", "bob-pw")).status, 400);
+  });
+
   test("userfilter also restricts logins by sAMAccountName", async () => {
     const userfilter = "(&({{.UserAttr}}={{.Username}})(!(sn=dora)))";
     const core = await withLdap({
