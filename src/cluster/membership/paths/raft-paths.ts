@@ -100,7 +100,9 @@ const CONFIGURATION = {
   dead_server_last_contact_threshold: seconds(
     "Time without contact after which a member is considered dead. Default: 24h.",
   ),
-  max_trailing_logs: integer("Number of log entries by which a healthy member can lag behind the leader."),
+  max_trailing_logs: integer(
+    "Number of log entries by which a healthy member can lag behind the leader. Default: 1000.",
+  ),
   min_quorum: integer("Minimum number of voters that dead server cleanup keeps."),
   server_stabilization_time: seconds(
     "Time for which a new member must be healthy before it becomes a voter. Default: 10s.",

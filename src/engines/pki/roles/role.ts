@@ -65,7 +65,9 @@ export const roleSettings = {
   client_flag: boolean("Allow client authentication; default true."),
   code_signing_flag: boolean("Allow code signing."),
   email_protection_flag: boolean("Allow email protection."),
-  key_usage: textList("Key usage; default DigitalSignature, KeyAgreement, KeyEncipherment."),
+  key_usage: textList(
+    "Key usage; default DigitalSignature, KeyAgreement, KeyEncipherment. An empty list sets no usage.",
+  ),
   ext_key_usage: textList("Additional extended key usages, such as TimeStamping."),
   ext_key_usage_oids: textList("Additional extended key usages, as OIDs."),
   basic_constraints_valid_for_non_ca: boolean("Add basic constraints that mark certificates as not a CA."),

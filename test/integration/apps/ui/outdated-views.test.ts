@@ -94,3 +94,21 @@ test("a token that is revoked after a lookup leaves the list", { skip }, async (
   await row.waitFor({ state: "detached" });
   assert.deepEqual(place.complaints, []);
 });
+
+test("a stored 0 is shown, and the summary names what an emptied number becomes", { skip }, async () => {
+  const { data } = await put("identity/mfa/method/totp", { issuer: "example", skew: 0 });
+  const path = `identity/mfa/method/totp/${data.method_id}`;
+  await visit(`tools/api/${path}`);
+  await panel("Settings").getByText("skew", { exact: true }).waitFor();
+  await press("Change");
+  await page()
+    .locator("main form details")
+    .evaluateAll((all) => {
+      for (const one of all) one.setAttribute("open", "");
+    });
+  await fill(page(), { skew: "" });
+  await shown("0 → 1");
+  await press("Save");
+  await shown("Saved.");
+  assert.equal((await root.get(`/v1/${path}`)).expect(200).json.data.skew, 1);
+});

@@ -243,6 +243,23 @@ for (const [description, sent, zero] of [
     assert.deepEqual(bodyOf(form(fields, { ttl: 0 })), { ttl: 0 });
   });
 
+for (const [description, sent] of [
+  ["Width of the QR code; default 200; 0: no QR code.", "200"],
+  ["Accepted periods: 0 or 1 (default).", "1"],
+  ["The attribute NAS-Port. Default 10.", "10"],
+  ["Size of keys: 2048 (default), 3072 for rsa; 224, 256 (default) for ec.", 0],
+  ["Key size of the CA. Default: 521 for ec.", 0],
+] as const)
+  test(`an emptied integer with the hint "${description}" is sent as ${sent}`, () => {
+    const fields = [field("size", "integer", { description })];
+    assert.deepEqual(bodyOf(form(fields, { size: 3 }, { size: "" })), { size: sent });
+  });
+
+test("an emptied duration that already had its default is not reported as kept", () => {
+  const fields = [field("ttl", "integer", { isDuration: true, description: "TTL. Default: 24h." })];
+  assert.deepEqual(unclearedFields(form(fields, { ttl: 86_400 }, { ttl: "" }), { ttl: 86_400 }), []);
+});
+
 test("an unchanged save resends the fields that a plugin declares by reference", () => {
   const content = { "application/json": { schema: { $ref: "#/components/schemas/Group" } } };
   const [path] = pathsIn({

@@ -20,10 +20,23 @@ export function durationText(seconds: number): string {
   return `${seconds / size}${unit}`;
 }
 
-/** The default that a duration's hint names. The server takes 0 literally there, so empty must not mean 0. */
-function defaultDuration({ isDuration, description }: ApiField): string | undefined {
-  const found = /default:? (\d+) ?([smhd])(?:inutes|ours|ays)?[.;]/i.exec(description);
-  return isDuration ? found?.slice(1).join("") : undefined;
+/** The default that a number's hint names. The server may take 0 literally, so empty must not mean 0. */
+function defaultNumber({ type, isDuration, description }: ApiField): string | undefined {
+  if (isDuration)
+    return /default:? (\d+) ?([smhd])(?:inutes|ours|ays)?[.;]/i.exec(description)?.slice(1).join("");
+  // Key sizes have a default for each key type, separated by semicolons.
+  const found = /default:? (\d+)[.;,]|^[^;]*\b(\d+) \(default\)[^;]*$/i.exec(description);
+  return type === "integer" ? (found?.[1] ?? found?.[2]) : undefined;
+}
+
+/** What saving an emptied number stores; `undefined` for other fields. */
+export function emptiedNumber(field: ApiField): string | 0 | undefined {
+  return field.isDuration || field.type === "integer" ? (defaultNumber(field) ?? 0) : undefined;
+}
+
+/** Whether a stored 0 differs from the default, which may also be the value of another field. */
+export function showsZero(field: ApiField): boolean {
+  return defaultNumber(field) !== undefined || /default: \w+_\w+\./.test(field.description);
 }
 
 /** Multiline values that are sent unchanged, since the server splits them. */
@@ -47,7 +60,7 @@ function isJsonList({ name, isExternal }: ApiField, value: unknown): boolean {
 function typedValue(field: ApiField, value: unknown): string {
   const { name, type, isDuration } = field;
   if (value === undefined || value === null) return "";
-  if (value === 0 && defaultDuration(field)) return "0";
+  if (value === 0 && showsZero(field)) return "0";
   if (isDuration && typeof value === "number") return durationText(value);
   if (isJsonList(field, value)) return JSON.stringify(value, null, 2);
   if (type === "array" && Array.isArray(value)) return value.map((one) => textOf(one)).join("\n");
@@ -151,7 +164,10 @@ export function clearedFields(input: Sent): readonly ApiField[] {
 /** Cleared fields that still have their value, since some paths treat an empty value as omitted. */
 export function unclearedFields(input: Sent, saved: JsonObject): readonly ApiField[] {
   const after = typedOf(input.fields, saved);
-  return clearedFields(input).filter(({ name }) => after[name] === input.before[name]);
+  // A number that already had its default keeps it.
+  return clearedFields(input).filter(
+    (one) => after[one.name] === input.before[one.name] && !defaultNumber(one),
+  );
 }
 
 /** Write-only secrets that saving would delete. */
@@ -179,14 +195,13 @@ export function omittedSecrets({ fields, typed, stored }: Sent): readonly ApiFie
 }
 
 function sentValue(field: ApiField, value: string, stored: unknown): unknown {
-  const { name, type, isDuration } = field;
+  const { name, type } = field;
   if (type === "boolean") return value === "true";
   if (isJsonList(field, stored) && /^\s*\[/.test(value)) return jsonOf(name, value);
   if (type === "array") return STATEMENTS.test(name) && value.trim() !== "" ? [value.trim()] : linesOf(value);
   // Tuning a mount ignores an empty TTL.
   if (value === "" && /^(default|max)_lease_ttl$/.test(name)) return "system";
-  if (value === "" && (isDuration || type === "integer")) return defaultDuration(field) ?? 0;
-  if (value === "" && type === "object") return {};
+  if (value === "") return type === "object" ? {} : (emptiedNumber(field) ?? "");
   if (type !== "object" && (type !== "" || !/^[[{]/.test(value))) return value;
   const pairs = linesOf(value).map((line) => /^\s*([^\s={][^={]*?)\s*=(.*)$/.exec(line));
   if (type === "object" && pairs.every((pair) => pair !== null)) {

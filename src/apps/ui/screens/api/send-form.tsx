@@ -35,6 +35,7 @@ import {
   changedFields,
   clearedFields,
   droppedSecrets,
+  emptiedNumber,
   fieldNamedBy,
   type Sent as Input,
   InputError,
@@ -201,7 +202,8 @@ function changesOf(type: string, input: Input): readonly Change[] {
   return changedFields(input).map((field) => {
     const label = labelOf({ name: field.name, type });
     const unset = field.type === "boolean" ? "false" : "";
-    const [from, to] = [input.before[field.name] || unset, input.typed[field.name] || unset];
+    const from = input.before[field.name] || unset;
+    const to = input.typed[field.name] || String(emptiedNumber(field) ?? unset);
     return isOpen(field) ? { label, from, to } : { label, to: to === "" ? t.removed : t.changed };
   });
 }

@@ -9,6 +9,7 @@ import { Masked } from "../../parts/masked.tsx";
 import { PolicyLinks } from "../../parts/policy-links.tsx";
 import { labelOf } from "../../texts/api-name.tsx";
 import { agoText, fill, lengthText, momentText, sizeText, t } from "../../texts/texts.ts";
+import { showsZero } from "./field-values.ts";
 import type { ApiField } from "./open-api.ts";
 
 const SECRET =
@@ -193,8 +194,9 @@ interface SettingsViewProps extends Pick<ValuesViewProps, "data" | "areSecret" |
 export function SettingsView({ data, fields, type, areSecret = false }: SettingsViewProps) {
   const [isWhole, setWhole] = useState(false);
   const isSet = ([name, value]: [string, unknown]): boolean => {
-    const byDefault = fields.find((field) => field.name === name)?.byDefault;
-    return byDefault === undefined ? !isUnset(value) : JSON.stringify(value) !== JSON.stringify(byDefault);
+    const field = fields.find((one) => one.name === name);
+    if (field?.byDefault !== undefined) return JSON.stringify(value) !== JSON.stringify(field.byDefault);
+    return value === 0 && field ? showsZero(field) : !isUnset(value);
   };
   // Some responses have a placeholder instead of a secret. The keys of a KV secret are user-defined.
   const entries = Object.entries(data).filter(([name]) => areSecret || data[`${name}_set`] !== true);
