@@ -13,6 +13,7 @@ import { Panel } from "../parts/panel.tsx";
 import { editedFields } from "../parts/safe-write.ts";
 import { loadMounts, type Mount } from "../state/mounts.ts";
 import { useRedirect } from "../state/place.ts";
+import { useUnsaved } from "../state/unsaved.ts";
 import { useAction, useLoaded } from "../state/use-loaded.ts";
 import { labelOf } from "../texts/api-name.tsx";
 import { fill, t } from "../texts/texts.ts";
@@ -60,6 +61,7 @@ interface MountSettingsProps {
 export function MountSettings({ mount, to, onClose }: MountSettingsProps) {
   const redirect = useRedirect();
   const [typed, setTyped] = useState<Partial<Tuning>>({});
+  useUnsaved(Object.keys(typed).length > 0);
   const [isSaved, setSaved] = useState(false);
   const { isBusy, error, run } = useAction();
   const tuned = useLoaded(() => readTuning(mount), [mount.path]);

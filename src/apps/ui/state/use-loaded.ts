@@ -3,6 +3,7 @@ import { useCallback, useEffect, useRef, useState } from "preact/hooks";
 import { ApiError, LONG_PAUSE_MS } from "../api/client.ts";
 import { clearWarnings } from "../api/warnings.ts";
 import { Store, useStore } from "./store.ts";
+import { hasUnsaved } from "./unsaved.ts";
 
 export interface Loaded<T> {
   readonly value: T | undefined;
@@ -18,7 +19,7 @@ export function useLoaded<T>(
   reasons: readonly unknown[],
 ): Loaded<T> {
   const [count, setCount] = useState(0);
-  const key = JSON.stringify([reasons, count]);
+  const key = JSON.stringify([reasons, count + useRefreshCount()]);
   const [state, setState] = useState<{ of?: string; value?: T; error?: unknown }>({});
   const latest = useRef(load);
   latest.current = load;
@@ -89,6 +90,18 @@ const changes = new Store(0);
 
 export function announceChange(): void {
   changes.set(changes.value + 1);
+}
+
+const refreshes = new Store(0);
+
+/** After a write that may have changed anything. A failed load would unmount a form with its input. */
+export function refreshScreen(): void {
+  announceChange();
+  if (!hasUnsaved()) refreshes.set(refreshes.value + 1);
+}
+
+export function useRefreshCount(): number {
+  return useStore(refreshes);
 }
 
 export function useChanges(reload: () => void): void {

@@ -1,6 +1,6 @@
 // Loads a long list page by page, when the user scrolls or filters.
 import { useEffect, useRef, useState } from "preact/hooks";
-import { useRetry } from "./use-loaded.ts";
+import { useRefreshCount, useRetry } from "./use-loaded.ts";
 
 export interface PartOfList<T> {
   readonly items: readonly T[];
@@ -53,7 +53,7 @@ export function usePages<T>(
   useEffect(() => {
     void read(undefined);
     return () => underWay.current?.abort();
-  }, [reason]);
+  }, [reason, useRefreshCount()]);
   useRetry(failure?.error, () => void read(failure?.before));
   return {
     items: known?.items,

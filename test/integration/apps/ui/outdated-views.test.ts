@@ -5,6 +5,7 @@ import { withoutBrowser } from "#test/browser/browser.ts";
 import { handsOn } from "#test/browser/hands.ts";
 import { openNamespace } from "#test/browser/server-with-page.ts";
 import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
+import { until } from "#test/until.ts";
 
 const skip = withoutBrowser;
 const place = await openNamespace("outdated");
@@ -111,4 +112,38 @@ test("a stored 0 is shown, and the summary names what an emptied number becomes"
   await press("Save");
   await shown("Saved.");
   assert.equal((await root.get(`/v1/${path}`)).expect(200).json.data.skew, 1);
+});
+
+async function runCommand(command: string): Promise<void> {
+  const line = page().getByRole("textbox", { name: "Command" });
+  if (!(await line.isVisible())) await page().getByText("Command line", { exact: true }).click();
+  await line.fill(command);
+  await line.press("Enter");
+}
+
+test("a write in the command line refreshes a secret and a folder", { skip }, async () => {
+  await put("secret/data/shop/db", { data: { a: "1" } });
+  await visit("secrets/secret/shop/db");
+  await shown("Version 1");
+  await runCommand("kv put secret/shop/db a=2");
+  await shown("Version 2", panel("Versions"));
+  await visit("secrets/secret/shop/");
+  await page().getByRole("link", { name: "db" }).waitFor();
+  await runCommand("kv put secret/shop/mail a=1");
+  await page().getByRole("link", { name: "mail" }).waitFor();
+});
+
+test("a write in the command line refreshes a policy, but keeps edited text", { skip }, async () => {
+  await put("sys/policies/acl/notes", { policy: "# first" });
+  await visit("policies/notes");
+  const editor = page().locator("textarea");
+  await editor.waitFor();
+  await runCommand("write sys/policies/acl/notes policy='# second'");
+  await until("the new text", async () => (await editor.inputValue()) === "# second");
+  await editor.fill("# mine");
+  await runCommand("write sys/policies/acl/notes policy='# third'");
+  await page().getByRole("log").getByText("$ write").nth(1).waitFor();
+  await press("Save");
+  await shown("# third");
+  assert.equal(await editor.inputValue(), "# mine");
 });

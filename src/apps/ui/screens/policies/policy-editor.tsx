@@ -1,5 +1,5 @@
 // Reads, edits and deletes a policy, without overwriting concurrent changes.
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
 import { isConflict, send } from "../../api/client.ts";
 import { type JsonObject, numberOf, textOf } from "../../api/json.ts";
@@ -26,17 +26,28 @@ interface PolicyEditorProps {
   onClose?(): void;
 }
 
+function useDraft(stored: StoredPolicy) {
+  const [text, setText] = useState(stored.text ?? "");
+  /** The policy that the next save replaces. */
+  const [replaced, setReplaced] = useState(stored);
+  const [kept, setKept] = useState(text);
+  useUnsaved(text !== kept);
+  // Edited text keeps its old version, so that saving reports the conflict.
+  useLayoutEffect(() => {
+    if (text !== kept) return;
+    setReplaced(stored);
+    for (const set of [setText, setKept]) set(stored.text ?? "");
+  }, [stored]);
+  return { text, setText, kept, setKept, replaced, setReplaced };
+}
+
 export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorProps) {
   const redirect = useRedirect();
   const [newName, setName] = useState(name);
-  const [text, setText] = useState(stored.text ?? "");
+  const { text, setText, kept, setKept, replaced, setReplaced } = useDraft(stored);
   const [isSaved, setSaved] = useState(false);
-  /** The policy that the next save replaces. */
-  const [replaced, setReplaced] = useState(stored);
   const [theirs, setTheirs] = useState<string | undefined>(undefined);
-  const [kept, setKept] = useState(text);
   const { isBusy, error, run } = useAction();
-  useUnsaved(text !== kept);
   const save = (): Promise<void> =>
     run(async () => {
       setSaved(false);

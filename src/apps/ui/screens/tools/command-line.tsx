@@ -10,7 +10,7 @@ import { Failure } from "../../parts/notice.tsx";
 import { findMount } from "../../state/find-mount.ts";
 import { knownMounts, type Mount } from "../../state/mounts.ts";
 import { Store, useStore } from "../../state/store.ts";
-import { useAction } from "../../state/use-loaded.ts";
+import { refreshScreen, useAction } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { namesDestruction } from "../api/destructive.ts";
 import { keepOneTimeSecrets } from "../api/one-time-secrets.ts";
@@ -94,6 +94,7 @@ function Lines() {
       const open = request?.method === "GET" ? ["version", "help"] : [];
       const response = request && (await send({ ...request, open }));
       if (response && request?.method === "POST") keepOneTimeSecrets(request.path, response);
+      if (request && request.method !== "GET" && request.method !== "LIST") refreshScreen();
       const number = (done.value.at(-1)?.number ?? 0) + 1;
       const one = { number, command, response, isSecret: !!request && returnsSecrets(mounts, request) };
       done.set([...done.value, one].slice(-MAX_LINES));
