@@ -196,6 +196,23 @@ test("after a load, table and charts show the figures of sys/metrics", { skip },
   await page.close();
 });
 
+test("a node whose address is unknown does not show another node's figures", { skip }, async () => {
+  const { cluster } = parts();
+  await using page = (await browser?.newPage()) ?? assert.fail("no browser");
+  await page.route("**/autopilot/state", async (route) => {
+    const response = await route.fetch();
+    const json = await response.json();
+    json.data.servers.lost = { id: "lost", connected: false, api_address: "", last_contact: "20s" };
+    await route.fulfill({ response, json });
+  });
+  await page.goto(`${cluster.node(0).address}/ui/cluster/`);
+  await handsOn(() => page).logIn(page, cluster.rootToken);
+  const storedOf = (name: string) => page.locator(`[data-node="${name}"] [data-label="Stored"]`);
+  await storedOf(cluster.node(0).name).getByText("free").waitFor();
+  assert.equal((await storedOf("lost").innerText()).trim(), "–");
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+});
+
 test("the unseal form still lists the members that a sealed node cannot report", { skip }, async () => {
   const { cluster } = parts();
   await using page = (await browser?.newPage()) ?? assert.fail("no browser");

@@ -12,7 +12,7 @@ import type { Member } from "./tolerance.ts";
 export interface ClusterNode extends Member {
   /** The address for other members. */
   readonly address: string;
-  /** The address for this browser; empty for the web UI's origin. */
+  /** The address for this browser; empty for the web UI's origin, or `UNKNOWN`. */
   readonly from: string;
   readonly isLeader: boolean;
   /** Empty without DR sites. */
@@ -35,6 +35,9 @@ const POLL_MS = 500;
 const TIMEOUT_MS = 2500;
 /** A node that hangs keeps its connections. A healthy one responds to the leader several times a second. */
 const SILENT_MS = 900;
+
+/** The leader learns a node's API address from that node, so it may not know that of a failed one. */
+const UNKNOWN = "unknown";
 
 export function useCluster(): ClusterView | undefined {
   const [view, setView] = useState<ClusterView | undefined>(undefined);
@@ -73,7 +76,10 @@ export async function readCluster(): Promise<ClusterView> {
     return {
       id: textOf(server.id),
       address: textOf(server.address),
-      from: addressOfNode(textOf(server.api_address)),
+      from:
+        server.connected === false && !server.api_address
+          ? UNKNOWN
+          : addressOfNode(textOf(server.api_address)),
       isLeader: server.status === "leader",
       isVoter: server.node_type === "voter",
       isHealthy: server.healthy === true,
@@ -85,7 +91,7 @@ export async function readCluster(): Promise<ClusterView> {
     };
   });
   nodes.sort((a, b) => a.id.localeCompare(b.id));
-  expectNodes(nodes.map(({ from }) => from));
+  expectNodes(nodes.map(({ from }) => from).filter((from) => from !== UNKNOWN));
   return { nodes, error: undefined };
 }
 
