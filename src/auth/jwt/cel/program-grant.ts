@@ -26,7 +26,8 @@ export const GRANT_TYPES: MessageTypes = {
       bound_cidrs: "string[]",
       token_type: "uint",
     },
-    "pb.LeaseOptions": { TTL: "int", MaxTTL: "int", renewable: "bool" },
+    // OpenBao requires `issue_time`, and then replaces it.
+    "pb.LeaseOptions": { TTL: "int", MaxTTL: "int", renewable: "bool", issue_time: "timestamp" },
     "logical.Alias": { name: "string", metadata: "map" },
   },
 };
@@ -55,12 +56,14 @@ interface AliasMessage {
 const TOKEN_TYPES = ["default", "service", "batch", "default-service", "default-batch"];
 /** Durations are Go's. */
 const NANOSECONDS = 1e9;
-const secondsOf = (duration = 0): number => Math.floor(duration / NANOSECONDS);
+/** Rounds up, because a limit of 0 means no limit. */
+const secondsOf = (duration = 0): number => Math.ceil(duration / NANOSECONDS);
 
 /** Without an alias the token has no entity. @throws VaultError naming what the program may not grant */
 export function grantOfProgram(message: Message, roleName: string): AuthGrant {
   const made = message as GrantMessage;
   const { alias, lease_options: lease = {}, metadata = {} } = made;
+  if (alias && !alias.name) throwInvalid("missing name in alias");
   const settings = withTokenFields(DEFAULT_ROLE_TOKEN_SETTINGS, {
     token_policies: [...(made.policies ?? []), ...(made.token_policies ?? [])],
     token_no_default_policy: made.no_default_policy ?? false,

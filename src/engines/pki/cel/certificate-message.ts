@@ -193,8 +193,11 @@ export function namesOfMessage(template: TemplateMessage): SubjectNames {
   };
 }
 
+/** As in Go, a value from the request cannot end its part of the URL and start another. */
 function urlText({ Scheme = "", Opaque = "", Host = "", Path = "", RawQuery = "" }: UrlMessage): string {
-  const place = Opaque === "" ? `//${Host}${Path}` : Opaque;
+  const host = Host.replaceAll(/[/?#@%\\]/g, encodeURIComponent);
+  const path = encodeURI(Path.toWellFormed()).replaceAll(/[?#]/g, encodeURIComponent);
+  const place = Opaque === "" ? `//${host}${path === "" || path.startsWith("/") ? "" : "/"}${path}` : Opaque;
   return `${Scheme}:${place}${RawQuery === "" ? "" : `?${RawQuery}`}`;
 }
 

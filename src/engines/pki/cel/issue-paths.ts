@@ -114,7 +114,7 @@ async function outputOf(
   const verdict = await runProgram(requireProgram(cachedStorage, role), {
     types: CERTIFICATE_TYPES,
     variables: {
-      request: parametersOf(call),
+      request: { ...parametersOf(call), role },
       now: new Date(mount.wallMs()),
       use_csr: csr !== undefined,
       entity_id: caller?.entityId ?? "",

@@ -168,7 +168,7 @@ function worstCaseOf(name: string, operands: readonly CelValue[]): { steps?: num
   if (name !== "replace" || typeof replacement !== "string" || steps > MAX_CALL_STEPS) return { steps };
   // The library copies the text for each replacement, and finds "" as often as it is asked to.
   const found = part === "" ? Number.POSITIVE_INFINITY : text.split(part).length - 1;
-  const times = Math.min(found, typeof count === "bigint" ? Number(count) : text.length);
+  const times = Math.min(found, typeof count === "bigint" && count >= 0n ? Number(count) : text.length);
   const bytes = text.length + times * Math.max(replacement.length - part.length, 0);
   return { steps: times * (bytes / 4 + 64), bytes };
 }

@@ -13,7 +13,6 @@ import {
   parse,
   plan,
 } from "@bufbuild/cel";
-import { strings } from "@bufbuild/cel/ext";
 import type { Registry } from "@bufbuild/protobuf";
 import {
   isReflectList,
@@ -26,6 +25,7 @@ import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import type { Pause } from "../time-slices.ts";
 import { addCheckpoints, Budget } from "./budget.ts";
 import { type MessageTypes, registryOf } from "./message-types.ts";
+import { STANDARD_FUNCTIONS } from "./standard-functions.ts";
 
 /** A value without the library's classes: numbers are plain, times are `Date`. */
 export type PlainValue =
@@ -78,8 +78,7 @@ export class Evaluator {
     };
     this.#environment = celEnv({ namespace: types.package, registry, re2, funcs: functionsFor(identity) });
     this.#budget = new Budget(this.#environment);
-    for (const [name, value] of Object.entries(variables))
-      this.#variables[name] = value instanceof Date ? timestampFromDate(value) : (value as CelInput);
+    for (const [name, value] of Object.entries(variables)) this.#variables[name] = inputOf(value);
   }
 
   /** @param pause awaited between parsing and running, which can each take a while */
@@ -112,6 +111,16 @@ export class Evaluator {
   }
 }
 
+/** The library would read an object with a `$typeName` key as a message, such as a wrapped string. */
+function inputOf(value: unknown): CelInput {
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value as CelInput;
+  if (value instanceof Date) return timestampFromDate(value);
+  if (Array.isArray(value)) return value.map(inputOf);
+  const entries = new Map<string, CelInput>();
+  for (const [key, one] of Object.entries(value)) entries.set(key, inputOf(one));
+  return entries;
+}
+
 function plainMessage(message: ReflectMessage): Message {
   const set = message.fields.filter((field) => message.isSet(field));
   return Object.fromEntries(set.map((field) => [field.name, plainOf(message.get(field))]));
@@ -132,13 +141,14 @@ function plainOf(value: unknown): PlainValue {
 
 const { STRING, BOOL, BYTES, DYN } = CelScalar;
 const EMAIL = /^[^\s@<>()[\]\\,;:"]{1,64}@[^\s@<>()[\]\\,;:"]{1,253}$/;
+const NOT_IN_EMAIL = /(?:^|[.@])\.|\.(?:@|$)|\p{Cc}/u;
 
 const FIXED: readonly CelFunc[] = [
-  ...strings,
-  celFunc("check_valid_email", [STRING], BOOL, (text) => EMAIL.test(text)),
+  ...STANDARD_FUNCTIONS,
+  celFunc("check_valid_email", [STRING], BOOL, (text) => EMAIL.test(text) && !NOT_IN_EMAIL.test(text)),
   celFunc("decode_json", [STRING], DYN, (text) => {
     try {
-      return JSON.parse(text);
+      return inputOf(JSON.parse(text));
     } catch {
       return false;
     }

@@ -18,7 +18,7 @@ const PROGRAM = {
         policies: ['ci'] + (claims.ref == 'main' ? ['deploy'] : []),
         metadata: {'project': claims.project},
         alias: logical.Alias{name: claims.sub},
-        lease_options: pb.LeaseOptions{TTL: 600000000000, renewable: true},
+        lease_options: pb.LeaseOptions{TTL: 600000000000, renewable: true, issue_time: now},
       }`,
     },
   ],
@@ -58,6 +58,7 @@ const rejections: [string, object, object, JWTPayload, RegExp][] = [
   ["the role's message", { expression: "claims.sub == 'x'" }, { message: "ask Ann" }, {}, /ask Ann/],
   ["the claim that is missing", PROGRAM, {}, { ref: "main" }, /variable is_shop: .*project/],
   ["the audience", PROGRAM, { bound_audiences: "vault" }, { project: "shop/a" }, /invalid audience/],
+  ["an empty alias", { expression: "pb.Auth{alias: logical.Alias{name: ''}}" }, {}, {}, /missing name/],
   ["the policy root", { expression: "pb.Auth{policies: ['root']}" }, {}, {}, /root/],
   ["a field that a program must not set", { expression: "pb.Auth{entity_id: 'x'}" }, {}, {}, /entity_id/],
 ];
@@ -77,4 +78,9 @@ test("a role is read back, changed in part, listed and removed", async () => {
   assert.deepEqual((await core.list("auth/jwt/cel/role")).data.keys, ["ci"]);
   await core.delete("auth/jwt/cel/role/ci");
   assert.equal((await core.get("auth/jwt/cel/role/ci")).status, 404);
+});
+
+test("a limit below one second still limits the token", async () => {
+  const { auth } = await logIn(await withProgram({ expression: "pb.Auth{explicit_max_ttl: 3600}" }), {});
+  assert.equal(auth.lease_duration, 1);
 });

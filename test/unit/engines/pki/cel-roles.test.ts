@@ -109,3 +109,14 @@ test("a program may make a CA, but none that the root's own constraints forbid",
   const { errors } = await core.post("below/cel/issue/shop", {});
   assert.match(errors.join(), /cannot have intermediates/);
 });
+
+test("the host and path of a URI are escaped", async () => {
+  const uri = "url.URL{Scheme: 'spiffe', Host: request.host, Path: request.role + '?a'}";
+  const expression = `ValidationOutput{key_type: 'ec', template: CertTemplate{URIs: [${uri}], NotAfter: now + duration('1h')}}`;
+  const core = await withProgram({ expression });
+  const { data } = await core.post("pki/cel/issue/shop", { host: "prod/.test" });
+  assert.equal(
+    new X509Certificate(String(data.certificate)).subjectAltName,
+    "URI:spiffe://prod%2F.test/shop%3Fa",
+  );
+});

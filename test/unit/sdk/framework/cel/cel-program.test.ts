@@ -79,6 +79,26 @@ for (const [what, expression, variables, reason] of faults) {
   });
 }
 
+const input = { none: null, wrapped: { $typeName: "google.protobuf.StringValue", value: "a" } };
+
+for (const expression of [
+  "timestamp(1700000000) == timestamp('2023-11-14T22:13:20Z')",
+  "'a,b,c'.split(',', 2) == ['a', 'b,c'] && 'a,b'.split(',', 0) == [] && 'a,b'.split(',', -1) == ['a', 'b']",
+  "'aaa'.replace('a', 'b', -1) == 'bbb' && 'aaa'.replace('a', 'b', 1) == 'baa'",
+  "has(request.none) && 'none' in request && !has(request.other)",
+  "request.wrapped != 'a' && request.wrapped.value == 'a'",
+  "int('-1') == -1 && uint('1') == 1u && double('1.5e1') == 15.0",
+  "check_valid_email('a.b@c.d') && !['a..b@c', '.a@c', 'a.@c', 'a@c.'].exists(a, check_valid_email(a))",
+])
+  test(`${expression.slice(0, 70)} is true, as in OpenBao`, async () => {
+    assert.deepEqual(await verdict(`string(${expression})`, [], input), { rejection: "true" });
+  });
+
+for (const call of ["int('')", "int('0x10')", "uint(' 1')", "double('x')", "duration('')"])
+  test(`${call} fails, as in OpenBao`, async () => {
+    await assert.rejects(verdict(`string(${call})`), /not a valid/);
+  });
+
 test("a pattern that is slow elsewhere keeps nobody waiting", async () => {
   const text = `${"a".repeat(50_000)}b`;
   assert.deepEqual(await verdict("request.text.matches('^(a+)+$')", [], { text }), { rejection: "" });
@@ -98,6 +118,7 @@ const COSTLY: readonly (readonly [string, RegExp, [string, string][]?])[] = [
   ["request.names.map(n, request.text + n)", /128 MiB for all values/],
   ["request.names.join(request.text)", /2 MiB for one value/],
   ["request.text.replace('a', request.text)", /2 MiB for one value/],
+  ["request.text.replace('a', request.text, -1)", /2 MiB for one value/],
   ["'a'.replace('', '', 1000000000000)", /steps in one call of replace/],
   [`[${"1,".repeat(5000)}1]`, /main expression exceeds the limit of 10000 tokens/],
   [`request.text.lastIndexOf('${"a".repeat(200)}b')`, /steps in one call of lastIndexOf/],
