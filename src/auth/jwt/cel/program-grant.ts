@@ -6,6 +6,7 @@ import type { MessageTypes } from "#sdk/framework/cel/message-types.ts";
 import { DEFAULT_ROLE_TOKEN_SETTINGS, withTokenFields } from "#sdk/framework/token-settings.ts";
 import type { AuthGrant } from "#sdk/logical/grants.ts";
 import type { ReadCall } from "#sdk/logical/path.ts";
+import type { VaultLogin } from "#sdk/logical/vault-import.ts";
 import { readProgramRole } from "./program-role.ts";
 
 export const GRANT_TYPES: MessageTypes = {
@@ -30,6 +31,13 @@ export const GRANT_TYPES: MessageTypes = {
     "pb.LeaseOptions": { TTL: "int", MaxTTL: "int", renewable: "bool", issue_time: "timestamp" },
     "logical.Alias": { name: "string", metadata: "map" },
   },
+};
+
+const { token_policies: _ignored, ...IMPORTED_FIELDS } = GRANT_TYPES.messages["pb.Auth"] ?? {};
+/** OpenBao ignores `token_policies`, so an imported program that sets them would grant more. */
+export const IMPORTED_GRANT_TYPES: MessageTypes = {
+  ...GRANT_TYPES,
+  messages: { ...GRANT_TYPES.messages, "pb.Auth": IMPORTED_FIELDS },
 };
 
 /** As the table above says; a field that the program has not set is absent. */
@@ -84,6 +92,25 @@ export function grantOfProgram(message: Message, roleName: string): AuthGrant {
     renewable: lease.renewable ?? false,
   };
   return { ...grant, internal: { role: roleName, role_type: "cel", grant } as unknown as JsonObject };
+}
+
+/** The renewal data for a token that a CEL role of OpenBao issued. */
+export function importedProgramLogin({ name, policies, metadata, internal, stored }: VaultLogin): JsonObject {
+  const aliases: readonly AliasMessage[] = stored.group_aliases ?? [];
+  const grant = {
+    settings: {
+      ...DEFAULT_ROLE_TOKEN_SETTINGS,
+      policies,
+      ttlSeconds: secondsOf(stored.lease),
+      maxTtlSeconds: secondsOf(stored.max_ttl),
+      periodSeconds: secondsOf(stored.period),
+    },
+    displayName: stored.display_name ?? "",
+    metadata,
+    alias: { name, metadata: stored.alias?.metadata ?? {} },
+    groupAliases: aliases.flatMap((alias) => alias.name ?? []),
+  };
+  return { role: internal.role ?? "", role_type: "cel", grant } as unknown as JsonObject;
 }
 
 export function isProgramLogin(internal: JsonObject): boolean {

@@ -186,7 +186,7 @@ export function addCheckpoints(root: Expression | undefined): void {
   }
 }
 
-function childrenOf(kind: Expression["exprKind"] | undefined): readonly (Expression | undefined)[] {
+export function childrenOf(kind: Expression["exprKind"] | undefined): readonly (Expression | undefined)[] {
   switch (kind?.case) {
     case "selectExpr":
       return [kind.value.operand];

@@ -1,5 +1,6 @@
 // Evaluates expressions of CEL. Loaded with the first program, since the library is large.
 import {
+  type CelEnv,
   type CelFunc,
   type CelInput,
   CelScalar,
@@ -23,7 +24,7 @@ import {
 import { timestampDate, timestampFromDate } from "@bufbuild/protobuf/wkt";
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import type { Pause } from "../time-slices.ts";
-import { addCheckpoints, Budget } from "./budget.ts";
+import { addCheckpoints, Budget, childrenOf } from "./budget.ts";
 import { type MessageTypes, registryOf } from "./message-types.ts";
 import { STANDARD_FUNCTIONS } from "./standard-functions.ts";
 
@@ -58,6 +59,43 @@ export function faultInSyntax(expression: string): string | undefined {
   } catch (error) {
     return (error as Error).message.replace(/^<input>:/, "");
   }
+}
+
+/** OpenBao's extensions. `sets.contains` is not the method `contains` of a variable. */
+const EXTENSION = /^(?:lists|math|optional|regex|sets)\.$/;
+
+/** Names a function or message field that would fail at run time. */
+export function unknownName(expression: string, types: MessageTypes): string | undefined {
+  const { funcs } = celEnv({ funcs: functionsFor(() => undefined) });
+  const pending: ReturnType<typeof childrenOf>[number][] = [parse(expression).expr];
+  while (pending.length > 0) {
+    const kind = pending.pop()?.exprKind;
+    const unknown = unknownFunction(kind, funcs) ?? unknownField(kind, types);
+    if (unknown) return unknown;
+    pending.push(...childrenOf(kind));
+  }
+  return undefined;
+}
+
+type ExpressionKind = Parameters<typeof childrenOf>[0];
+
+function unknownFunction(kind: ExpressionKind, funcs: CelEnv["funcs"]): string | undefined {
+  // The names of operators start with a symbol.
+  if (kind?.case !== "callExpr" || !/^[a-z]/i.test(kind.value.function)) return undefined;
+  const { function: name, target } = kind.value;
+  const qualifier = target?.exprKind.case === "identExpr" ? `${target.exprKind.value.name}.` : "";
+  if (funcs.find(qualifier + name) || (!EXTENSION.test(qualifier) && funcs.find(name))) return undefined;
+  return `the function ${qualifier}${name}`;
+}
+
+function unknownField(kind: ExpressionKind, types: MessageTypes): string | undefined {
+  if (kind?.case !== "structExpr") return undefined;
+  const message = kind.value.messageName.replace(/^\./, "").replace(types.package && `${types.package}.`, "");
+  const fields = types.messages[message];
+  for (const { keyKind } of kind.value.entries)
+    if (fields && keyKind.case === "fieldKey" && !Object.hasOwn(fields, keyKind.value))
+      return `the field ${keyKind.value} of ${message}`;
+  return undefined;
 }
 
 /** Cached by message table. */
