@@ -28,9 +28,13 @@ const NAME_TEMPLATES = ["allowed_users_template", "allowed_domains_template", "d
 
 export const vaultImport: VaultImport = {
   async fill(mount) {
-    await fillIssuers(mount);
+    const oldIds = await fillIssuers(mount);
     await fillSingleCa(mount);
-    for await (const [name, record] of mount.data.records("roles/")) await fillRole(mount, name, record);
+    for await (const [name, record] of mount.data.records("roles/")) {
+      const issuer = await issuerOfRole(mount, record, oldIds);
+      if (issuer) await fillRole(mount, name, record, issuer);
+      else mount.left(`the role ${name}`, `only this cluster has its issuer ${record.issuer_ref}`);
+    }
     await fillZeroAddress(mount);
     let passwords = 0;
     for await (const _ of mount.data.names("otp/")) passwords++;
@@ -42,7 +46,25 @@ export const vaultImport: VaultImport = {
       : undefined,
 };
 
-async function fillRole(mount: ImportedMount, name: string, record: VaultRecord): Promise<void> {
+/** A role must not start to sign with this cluster's CA. `undefined`: the old server lacks its issuer. */
+async function issuerOfRole(
+  { change }: ImportedMount,
+  { issuer_ref: reference = "" }: VaultRecord,
+  oldIds: ReadonlyMap<string, string>,
+): Promise<JsonObject | undefined> {
+  if (reference === "" || reference === "default") return {};
+  const found = await change(({ cachedStorage }) => findIssuer(cachedStorage, reference));
+  const oldId = oldIds.get(reference);
+  if (!found || found.id === oldId) return {};
+  return oldId === undefined ? undefined : { issuer_ref: oldId };
+}
+
+async function fillRole(
+  mount: ImportedMount,
+  name: string,
+  record: VaultRecord,
+  issuer: JsonObject,
+): Promise<void> {
   const lists = effectiveLists(record, (what, reason) => mount.left(`${what} of the role ${name}`, reason));
   if (lists.allowed_critical_options === "") {
     mount.left(`the role ${name}`, "it would allow all critical options: correct allowed_critical_options");
@@ -54,6 +76,7 @@ async function fillRole(mount: ImportedMount, name: string, record: VaultRecord)
     ...(hasNameTemplate && { allow_commas_in_identity_templates: true }),
     ...roleParameters(record),
     ...lists,
+    ...issuer,
     // Requests for the dropped default user would get a certificate without principals.
     ...(lists.default_user === "" && { allow_empty_principals: false }),
   });
@@ -81,10 +104,15 @@ async function fillSingleCa(mount: ImportedMount): Promise<void> {
   mount.came("SSH CAs");
 }
 
-/** Not through the API, which assigns new IDs and makes the first issuer the default. */
-async function fillIssuers(mount: ImportedMount): Promise<void> {
+/**
+ * Not through the API, which assigns new IDs and makes the first issuer the default.
+ * @returns the IDs of the old server's issuers, by name and by ID
+ */
+async function fillIssuers(mount: ImportedMount): Promise<Map<string, string>> {
+  const ids = new Map<string, string>();
   const defaultId = (await hasOwnDefault(mount)) ? undefined : mount.data.json("config/issuers")?.default;
   for await (const [id, record] of mount.data.records("config/issuer/")) {
+    ids.set(id, id).set(record.name || id, id);
     let issuer: Issuer;
     try {
       const converted = issuerOf(parsePrivateKey(record.private_key), record.name ?? "");
@@ -105,6 +133,7 @@ async function fillIssuers(mount: ImportedMount): Promise<void> {
     }, `issuer/${id}`);
     mount.came("SSH CAs");
   }
+  return ids;
 }
 
 /** If both clusters generated the mount's CA, hosts may already trust this cluster's. */

@@ -73,6 +73,20 @@ test("an imported issuer does not take the name of this cluster's issuer", async
   assert.equal((await core.get(`old/issuer/${ID}`)).data.issuer_name, "");
 });
 
+test("an imported role never signs with a named issuer of this cluster", async () => {
+  const { core, left, again } = await imported(sshEngine, {});
+  for (const name of ["prod", "own"]) await core.post(`old/issuers/import/${name}`, { private_key: aKey() });
+  const role = { key_type: "ca", allow_user_certificates: true };
+  await again({
+    ...WITH_DEFAULT,
+    "roles/taken": { ...role, issuer_ref: "prod" },
+    "roles/dangling": { ...role, issuer_ref: "own" },
+  });
+  assert.equal((await core.get("old/roles/taken")).data.issuer_ref, ID);
+  assert.equal((await core.get("old/roles/dangling")).status, 404);
+  assert.ok(left.includes("the role dangling"));
+});
+
 test("a default user whom Vault denies gets no certificate", async () => {
   const role = { key_type: "ca", allow_user_certificates: true, default_user: "root", allowed_users: "" };
   const { core, left } = await imported(sshEngine, {
