@@ -86,6 +86,7 @@ const policyMapPaths: readonly AnyPath<Github>[] = MAPS.flatMap((map) => [
     caseless: ["key"],
     printable: ["key"],
     summary: "Policies of a team or user.",
+    exists: (_github, { storage, fields: { key = "" } }) => storage.has(`${map}/${key}`),
     operations: {
       read: reads((_github, { storage, fields: { key = "" } }) => {
         const found = storage.read(mappingRecord, `${map}/${key}`);

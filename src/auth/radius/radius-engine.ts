@@ -92,6 +92,7 @@ const userPaths: readonly AnyPath<Radius>[] = [
     caseless: ["name"],
     printable: ["name"],
     summary: "Policies of a user.",
+    exists: (_radius, { storage, fields: { name = "" } }) => storage.has(FOLDER + name),
     operations: {
       read: reads((_radius, { storage, fields: { name = "" } }) => {
         const policies = ownPoliciesOf(storage, name);
