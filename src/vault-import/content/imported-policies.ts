@@ -105,7 +105,7 @@ function checkMatching({ core, report }: ImportPart, present: PolicyRecord, isEx
 async function updateMatching({ core, vault, report }: ImportPart, version: ServerVersion): Promise<void> {
   for await (const name of vault.names(POLICIES.folder)) {
     const key = POLICIES.folder + name;
-    if (core.isChangedHere(policyKey(core.namespace, name)) || (await vault.hasChanged(key))) continue;
+    if (core.isChangedHere(policyKey(core.namespace, name))) continue;
     const { result: present } = await core.run((transaction) =>
       readForChange(transaction, core.namespace, name),
     );

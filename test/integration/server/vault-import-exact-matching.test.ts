@@ -48,6 +48,8 @@ test("allowed_parameters from Vault before 1.21", { skip: archivesMissing }, asy
 
   await t.test("are matched by item after an upgrade of the old server and -since", async () => {
     upgrade(vault, "1.21.0", 2101);
+    // A change to a policy with a longer name must not count as a change to this one.
+    vault.put("sys/policy/limited-too", { Raw: policy });
     await bringEntries(server, vault.entries, { since: true });
     assert.equal(await allows(["a", "b"]), true);
   });
