@@ -101,7 +101,7 @@ function checkMatching({ core, report }: ImportPart, present: PolicyRecord, isEx
   );
 }
 
-/** An unchanged policy needs another setting if the old server or Coffer was upgraded since the last import. */
+/** An upgrade of the old server or of Coffer can change the setting that an unchanged policy needs. */
 async function updateMatching({ core, vault, report }: ImportPart, version: ServerVersion): Promise<void> {
   for await (const name of vault.names(POLICIES.folder)) {
     const key = POLICIES.folder + name;
