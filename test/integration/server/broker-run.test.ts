@@ -177,6 +177,21 @@ describe("a program uses a secret that it never sees", () => {
     assert.match(stderr, /expires in an hour: allow update on auth\/token\/renew-self/);
   });
 
+  test("the application starts with a warning if the parent may not create its token", async () => {
+    const policy = `path "auth/token/create" {
+      capabilities = ["update"]
+      denied_parameters = { "ttl" = ["87600h"] }
+    }`;
+    (await server.root.put("/v1/sys/policies/acl/short", { policy })).expect(204);
+    const VAULT_TOKEN = await userToken("short", "clerk", "default", "broker-proxy");
+    const before = await tokens();
+    const { code, stderr } = await runCommand("broker run -policy=clerk -- true", {
+      environment: { ...environment, VAULT_TOKEN },
+    });
+    assert.deepEqual([code, await tokens()], [0, before + 1]);
+    assert.match(stderr, /expires in an hour: allow update on auth\/token\/renew-self/);
+  });
+
   test("a renewal check without a response neither blocks the start nor prevents revocation", async (t) => {
     const VAULT_ADDR = await intercept(t, ({ url }) => url?.endsWith("/renew-self") === true);
     const VAULT_TOKEN = await userToken("broker-use-github", "broker-proxy");

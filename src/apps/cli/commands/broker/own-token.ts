@@ -92,8 +92,12 @@ export async function createOwnToken(
   if (!token.isReplaced) {
     // A child is revoked with its parent, so a parent with the caller's policies can control its lifetime.
     const parent = stack.use(await create(caller, { display_name: `${name}-parent` }).catch(ignoreFailure));
-    if (parent && (await adopt(parent, {})))
-      return await create(parent.client, { ...settings, ttl: LONGEST_TTL });
+    if (parent && (await adopt(parent, {}))) {
+      // A policy may limit the TTL, and a parent lacks the caller's policies of other namespaces.
+      const child = await create(parent.client, { ...settings, ttl: LONGEST_TTL }).catch(ignoreFailure);
+      if (child) return child;
+      await parent[Symbol.asyncDispose]();
+    }
   }
   // Not an error, because short runs work anyway.
   const remedy = token.isReplaced
