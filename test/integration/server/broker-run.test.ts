@@ -192,6 +192,26 @@ describe("a program uses a secret that it never sees", () => {
     assert.match(stderr, /expires in an hour: allow update on auth\/token\/renew-self/);
   });
 
+  test("a parent token is used if a control group holds requests by accessor", async (t) => {
+    const rule = (action: string) => `path "auth/token/${action}-accessor" {
+      capabilities = ["update"]
+      control_group = { factor "a" { identity { group_names = ["security"] approvals = 1 } } }
+    }\n`;
+    const policy = rule("renew") + rule("revoke");
+    (await server.root.put("/v1/sys/policies/acl/controlled", { policy })).expect(204);
+    const VAULT_TOKEN = await userToken("controlled", "clerk", "default", "broker-proxy");
+    const creators = new Set<unknown>();
+    const VAULT_ADDR = await intercept(t, ({ url, headers }) => {
+      if (url?.endsWith("/token/create")) creators.add(headers["x-vault-token"]);
+      return false;
+    });
+    const { stderr } = await runCommand("broker run -policy=clerk -- true", {
+      environment: { ...environment, VAULT_ADDR, VAULT_TOKEN },
+    });
+    assert.doesNotMatch(stderr, /Warning: the token/);
+    assert.ok(creators.size > 1);
+  });
+
   test("a renewal check without a response neither blocks the start nor prevents revocation", async (t) => {
     const VAULT_ADDR = await intercept(t, ({ url }) => url?.endsWith("/renew-self") === true);
     const VAULT_TOKEN = await userToken("broker-use-github", "broker-proxy");

@@ -3,6 +3,7 @@ import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
+import { HeldRequestError } from "#lib/client/held-request.ts";
 import { type JsonObject, textsOf } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
@@ -205,6 +206,8 @@ async function send(
     });
     return { outcome: "done", response };
   } catch (error) {
+    // A request that a control group holds has not run.
+    if (error instanceof HeldRequestError) return { outcome: "rejected" };
     if (!(error instanceof ApiError && REJECTIONS.includes(error.status))) return { outcome: "unknown" };
     return { outcome: error.message.includes(INVALID_TOKEN) ? "invalid token" : "rejected" };
   }
