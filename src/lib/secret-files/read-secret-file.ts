@@ -40,8 +40,12 @@ const SECTION = /^[ \t]*\[\[?[A-Za-z_][^\n[\]]*\]\]?[ \t]*(?:[#;]|$)/m;
 /** Escapes, comments, lists and tables of INI, TOML and HCL, which `.env` rules would misread. */
 const NOT_DOTENV = /\\[bfuU]|\$\$\{|%%\{|\S[ \t]+(?:;|\/\/)|(?:^|[ \t])\/\*|=[ \t]*[[{]/m;
 
-/** Also with a suffix, as in `application.properties.prod`, unless that names another format. */
-const PROPERTIES_NAME = /\.properties(?:[.~_-](?!(?:.*\.)?(?:env|jsonc?|ya?ml|[ct]sv)$)|$)/;
+/** An extension may have a suffix, as in `application.properties.prod`, unless that names another format. */
+const SUFFIX = /(?:[.~_-](?!(?:.*\.)?(?:env|jsonc?|ya?ml|[ct]sv)$)|$)/.source;
+const PROPERTIES_NAME = new RegExp(`\\.properties${SUFFIX}`);
+const SETTINGS_NAME = new RegExp(`\\.(?:ini|cfg|cnf|conf|toml|hcl|tfvars)${SUFFIX}`);
+/** The first line of a YAML mapping or document. */
+const YAML_START = /^(?:[\w.-]+:|---)(?:[ \t]|$)/;
 
 /** Lets callers reject a file before they load it. @throws UnreadableFile */
 export function checkFileSize(bytes: number): void {
@@ -119,6 +123,8 @@ function formatOfLines(name: string, text: string): TextFormat {
   const first = lines.find((line) => !COMMENT_OR_EMPTY.test(line)) ?? "";
   if (/^\s*\[/.test(text) && !SECTION.test(first)) return "json";
   if (/(^|\.)env(\.|$)/.test(name)) return "env";
+  // Other parsers would take parts of its values for keys.
+  if (YAML_START.test(first)) throw new AmbiguousFile("format", ["yaml", "properties", "env", "csv"]);
   // Padded base64 looks like a key without a value, and keys are displayed.
   const settings = lines.filter((line) => !COMMENT_OR_EMPTY.test(line));
   if (first !== "" && settings.every(isShortBase64)) throw new AmbiguousFile("format", ["env"]);
@@ -134,7 +140,7 @@ function formatOfLines(name: string, text: string): TextFormat {
 /** Too short for the `.env` parser to reject it. */
 function isShortBase64(line: string): boolean {
   const word = line.trim();
-  return word.length % 4 === 0 && /^[\w+/-]+=$/.test(word) && /[a-z]/.test(word) && !isBase64("", word);
+  return word.length % 4 === 0 && /^[\w+/-]+==?$/.test(word) && /[a-z]/.test(word) && !isBase64("", word);
 }
 
 /** JSON in a YAML file is read as JSON, which keeps the types of its values. */
@@ -153,7 +159,7 @@ function differsFromEnv(name: string, text: string): boolean {
   // Java has other rules for keys, separators, backslashes, quotes, comments and spaces.
   if (PROPERTIES_NAME.test(name))
     return /\\|=[ \t]*["']|\S[ \t]+#|[^\S \t\n]/.test(text) || text.split("\n").some(isJavaOnly);
-  return /\.(?:ini|cfg|cnf|conf|toml|hcl|tfvars)$/.test(name) && NOT_DOTENV.test(text) && !SECTION.test(text);
+  return SETTINGS_NAME.test(name) && NOT_DOTENV.test(text) && !SECTION.test(text);
 }
 
 /** Such as `users[0].name=a`, `name: a`, or a value with a trailing space. */

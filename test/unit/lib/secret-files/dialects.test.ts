@@ -96,6 +96,17 @@ test("a properties file is recognized with a suffix, unless that names another f
 });
 
 test("padded base64 is not read as a key without a value", async () => {
-  await assert.rejects(dataOf("password.txt", "MTIzNDU2Nzg=\n"), { choices: ["env"] });
+  for (const text of ["MTIzNDU2Nzg=\n", "MTIzNDU2Nw==\n"])
+    await assert.rejects(dataOf("password.txt", text), { choices: ["env"] });
   await assert.doesNotReject(dataOf("settings.txt", "optional_id=\nA=1\n"));
+});
+
+test("a Terraform or INI file is recognized with a suffix", async () => {
+  for (const name of ["terraform.tfvars.prod", "my.cnf.bak"])
+    await assert.rejects(dataOf(name, "p = abc ; note"), { choices: ["env"] });
+});
+
+test("YAML without its extension is not read as .env or CSV", async () => {
+  for (const text of ["p: |\n  MTIzNDU2Nzg=\n", "---\np: a\n", "p: Made4up,rest\nq: Made5up,rest\n"])
+    await assert.rejects(dataOf("63", text), { choices: ["yaml", "properties", "env", "csv"] });
 });
