@@ -94,8 +94,8 @@ function endOfLine(text: string, from: number): number {
 
 /** A padded line of base64 looks like an assignment, with key material as its name. */
 export function isBase64(previous: string, line: string): boolean {
-  // URL-safe keys, such as Fernet's.
-  if (/^[\w-]{22,}==$|^[\w-]{43}=$/.test(line) && /[a-z]/.test(line) && /[A-Z]/.test(line)) return true;
+  // URL-safe keys, such as Fernet's. `{22,}` would overflow the stack on a long line.
+  if (/^[\w-]{22}[\w-]*==$|^[\w-]{43}=$/.test(line) && /[a-z]/.test(line) && /[A-Z]/.test(line)) return true;
   const isPadded = line.length % 4 === 0 && /^[A-Za-z\d+/]+==?$/.test(line) && /[a-z]/.test(line);
   const isToken = line.length >= 24 && (line.endsWith("==") || /\d.*\d/.test(line.slice(0, 100)));
   // A camel-case name rarely has two digits that are each followed by a letter.

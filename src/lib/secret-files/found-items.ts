@@ -199,13 +199,14 @@ function segment(name: string): string {
 }
 
 /** A long username is probably a token. */
-const URL_WITH_PASSWORD = /:\/\/(?:[^/:@]*:[^/@]+|[^/:@]{20,})@/;
+const URL_WITH_PASSWORD = /:\/\/(?:[^/:@]*:[^/@]+|[^/:@]{20}[^/:@]*)@/;
 const PLAIN_ORIGIN = /^[\w.-]*(?::\d+)?\/?:?$/;
 /** Captures the host and port. The slashes around them are not valid in a path segment. */
 const ORIGIN = /\b[a-z][a-z\d+]{0,15}:\/\/([^\s/]*)\/?/gi;
 const CREDENTIAL_SETTING = /[;?& ]?\b\w*(?:password|pwd|secret|token|key)=/i;
-const LONG_WORD = /\w{20,}/g;
-const LONG_ENCODED_WORD = /[\w+/-]{20,}/g;
+/** `{20,}` would overflow the stack on a long word. */
+const LONG_WORD = /\w{20}\w*/g;
+const LONG_ENCODED_WORD = /[\w+/-]{20}[\w+/-]*/g;
 const CARD_NUMBER = /^(\d[ -]?){13,19}$/;
 const HOST_AND_PATH = /^[\w-]+\.[\w.-]+(?::\d+)?([/?].*)/s;
 

@@ -110,3 +110,9 @@ test("YAML without its extension is not read as .env or CSV", async () => {
   for (const text of ["p: |\n  MTIzNDU2Nzg=\n", "---\np: a\n", "p: Made4up,rest\nq: Made5up,rest\n"])
     await assert.rejects(dataOf("63", text), { choices: ["yaml", "properties", "env", "csv"] });
 });
+
+test("a word of several megabytes does not overflow the stack", async () => {
+  const word = "A1a1".repeat(2_000_000);
+  assert.deepEqual(await dataOf("a.env", `A=b\n${word}`), { A: "b" });
+  await assert.doesNotReject(dataOf("a.csv", `name,url,username,password\na,https://${word},${word},b\n`));
+});
