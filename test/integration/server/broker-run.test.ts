@@ -73,7 +73,7 @@ describe("a program uses a secret that it never sees", () => {
       environment,
       input: "k",
     });
-    const wide = [...options, "-policy=agents", "-policy=default"];
+    const wide = [...options, "-policy=agents", "-policy=Default"];
     assert.deepEqual(await ask(...wide, "-service=github"), [7, "hello octo"]);
     const { placeholder } = (await server.root.get("/v1/broker/services/github")).expect(200).json.data;
     const file = join(server.process.folder, "excluded");
@@ -286,7 +286,7 @@ describe("a program uses a secret that it never sees", () => {
     const policy = 'path "broker/use/github" { capabilities = ["update"] }';
     (await server.root.put("/v1/sys/policies/acl/use-only", { policy })).expect(204);
     const before = await tokens();
-    assert.deepEqual(await ask("-policy=use-only", "-policy=default"), [7, "hello octo"]);
+    assert.deepEqual(await ask("-policy=use-only", "-policy=Default"), [7, "hello octo"]);
     assert.equal(await tokens(), before);
   });
 

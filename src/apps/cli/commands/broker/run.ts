@@ -100,7 +100,9 @@ async function prepare(
   { mount, services, furtherCa, named }: Setup,
 ): Promise<Environment> {
   const { environment } = call.terminal;
-  const { policy, service } = call.flags;
+  const { service } = call.flags;
+  // Policy names are case-insensitive, and the server reports them in lowercase.
+  const policy = call.flags.policy.map((name) => name.toLowerCase());
   const shared = call.flags.proxy || setting(environment, "BROKER_PROXY");
   const ownToken = (spec: TokenSpec) => createOwnToken(call, stack, spec);
   const policies = policy.length > 0 ? policy : [...services.keys()].map(usePolicyOf).map(named);
@@ -157,10 +159,7 @@ async function usableServices(call: RunCall, mount: string): Promise<ReadonlyMap
       `No services are available to you: add one, for example with "${call.program} broker add github"`,
     );
   if (wanted.length > 0 && policy.length > 0 && response?.data?.enforces_broker_services !== true)
-    throw new CliError(
-      "The server cannot restrict -policy with -service: upgrade it to 0.2.0, or omit -service to allow every service of the policy",
-      2,
-    );
+    throw new CliError("The server cannot restrict -policy with -service: upgrade it to 0.2.0", 2);
   return wanted.length === 0 ? all : new Map([...all].filter(([name]) => wanted.includes(name)));
 }
 
