@@ -147,3 +147,18 @@ test("a write in the command line refreshes a policy, but keeps edited text", { 
   await shown("# third");
   assert.equal(await editor.inputValue(), "# mine");
 });
+
+test("a form does not create an object that was deleted while it was open", { skip }, async () => {
+  const role = "auth/token/roles/limited";
+  await put(role, { allowed_policies: "narrow" });
+  await visit(`access/${role}`);
+  await press("Change");
+  await runCommand(`delete ${role}`);
+  await agree("Run");
+  await shown("does not exist yet");
+  await press("Save");
+  await shown("Cancel and start again");
+  (await root.get(`/v1/${role}`)).expect(404);
+  await press("Cancel");
+  await gone("narrow");
+});

@@ -2,6 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { type ApiResponse, send } from "../../api/client.ts";
+import type { JsonObject } from "../../api/json.ts";
 import { hasStatus, unless } from "../../api/read.ts";
 import { ActionButton } from "../../parts/action-button.tsx";
 import { Button } from "../../parts/button.tsx";
@@ -142,22 +143,25 @@ function OfferedSettings(props: StoredProps) {
 /** Objects that a second write cannot change. Mounts are changed at their `tune` path. */
 const CREATE_ONLY = /^(system (mounts|auth)\/\{path\}|ssh config\/ca)$/;
 
+function settingsOf({ type, path, values, stored: { value } }: StoredProps): JsonObject | undefined {
+  // The keys of a KV secret are user-defined, so they must not be mistaken for settings and renamed.
+  return isKv({ type }) ? value?.data : value && storedIn(value, knownPart(path.template, values));
+}
+
 /** The stored settings, or the form for creating them. */
 function Stored(props: StoredProps) {
   const { mount, type, path, paths, values, stored } = props;
-  const [isChanging, setChanging] = useState(false);
+  /** The settings when the form was opened. It sends only edits, so it must never create the object. */
+  const [opened, setOpened] = useState<JsonObject | undefined>(undefined);
   const [isSaved, setSaved] = useState(false);
   if (stored.value?.file)
     return <FileResponse name={path.template} file={stored.value.file} text={stored.value.text} />;
-  // The keys of a KV secret are user-defined, so they must not be mistaken for settings and renamed.
-  const data = isKv({ type })
-    ? stored.value?.data
-    : stored.value && storedIn(stored.value, knownPart(path.template, values));
+  const data = settingsOf(props) ?? opened;
   // Some objects are changed at another path: the path that creates keys does not accept their settings.
   const own = paths.find(({ template }) => template === `${path.template}/config`);
   const changing = data && own?.write !== undefined ? own : path;
   const isOperation = runsOperation(path);
-  if (data && !isChanging) {
+  if (data && !opened) {
     return (
       <Panel
         title={isOperation ? t.state : t.settings}
@@ -165,7 +169,7 @@ function Stored(props: StoredProps) {
           hasForm(type, path) &&
           !CREATE_ONLY.test(`${type} ${path.template}`) && (
             <May to={["write"]} at={mount + knownPart(changing.template, values)}>
-              <Button text={isOperation ? `${t.run}…` : t.change} onClick={() => setChanging(true)} />
+              <Button text={isOperation ? `${t.run}…` : t.change} onClick={() => setOpened(data)} />
             </May>
           )
         }
@@ -184,20 +188,21 @@ function Stored(props: StoredProps) {
   if (!hasForm(type, path)) return null;
   return (
     <SendForm
+      key={!data}
       mount={mount}
       type={type}
       path={changing}
       values={values}
       stored={data}
       {...((data || isStored(path)) && !isOperation && { title: t.settings, action: t.save })}
-      {...(data && { onCancel: () => setChanging(false) })}
+      {...(data && { onCancel: () => setOpened(undefined) })}
       onSent={({ status, data: { complete } }) => {
         // Reading the status of a completed rekey fails, and the error would replace this response.
         if (isOperation && complete === true) return;
         announceChange();
         setSaved(true);
         // Keeps the response on the screen.
-        if (status === 204 || data) setChanging(false);
+        if (status === 204 || data) setOpened(undefined);
       }}
     />
   );
