@@ -114,10 +114,10 @@ const policyMapPaths: readonly AnyPath<Github>[] = MAPS.flatMap((map) => [
 const grantedLogins = mappedLogins(
   MAPS,
   mappingRecord,
-  ({ storage, cachedStorage }) => [
-    ...(readConfig(cachedStorage)?.tokens.settings.policies ?? []),
-    ...policiesOf(storage, EVERYBODY, []),
-  ],
+  ({ storage, cachedStorage }) => {
+    const { policies = [], noDefaultPolicy = false } = readConfig(cachedStorage)?.tokens.settings ?? {};
+    return { policies: [...policies, ...policiesOf(storage, EVERYBODY, [])], noDefaultPolicy };
+  },
   ({ storage }, name, teams) => policiesOf(storage, name, teams),
 );
 

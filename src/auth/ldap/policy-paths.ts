@@ -85,7 +85,7 @@ export const policyPaths: readonly AnyPath<Ldap>[] = [
 export const grantedLogins = mappedLogins(
   ["users", "groups"],
   mappingRecord,
-  ({ cachedStorage }) => readConfig(cachedStorage)?.token.policies ?? [],
+  ({ cachedStorage }) => readConfig(cachedStorage)?.token,
   (views, name, groups) => policiesOf(views, name, groups).policies,
 );
 

@@ -125,7 +125,7 @@ const policyPaths: readonly AnyPath<Okta>[] = FOLDERS.flatMap((folder) => [
 const grantedLogins = mappedLogins(
   FOLDERS,
   mappingRecord,
-  ({ cachedStorage }) => readConfig(cachedStorage)?.tokens.settings.policies ?? [],
+  ({ cachedStorage }) => readConfig(cachedStorage)?.tokens.settings,
   ({ storage }, name, groups) => policiesOf(storage, name.toLowerCase(), groups).policies,
 );
 

@@ -123,11 +123,9 @@ const mappedLogins: readonly GrantedLogins[] = [
     folder: "users",
     storedBelow: FOLDER,
     viewOf: ({ storage }) => storage,
-    policiesOf: (view, name) => {
-      const policies = ownPoliciesOf(view, name);
-      return policies && [...policies, "default"];
-    },
+    policiesOf: ownPoliciesOf,
     policiesOfAll,
+    addsDefault: ({ cachedStorage }) => !readConfig(cachedStorage)?.tokens.settings.noDefaultPolicy,
     policiesOfLogin(views, name) {
       const own = ownPoliciesOf(views.storage, name);
       return [...policiesOfAll(views, own !== undefined), ...(own ?? []), "default"];

@@ -1,7 +1,7 @@
 // Lists the policies that an auth method grants: through roles and users, or through name mappings.
 import type { GrantedLogins } from "#sdk/logical/granted-logins.ts";
 import type { RecordKind } from "#sdk/logical/record.ts";
-import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
+import type { MountViews, ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { RoleTokens } from "./token-settings.ts";
 
 const DEFAULT_POLICY = "default";
@@ -23,9 +23,11 @@ export function grantedRoles({ area = "cachedStorage", read, ...declared }: Gran
   };
 }
 
+type SharedSettings = Pick<RoleTokens["settings"], "policies" | "noDefaultPolicy">;
+
 /**
  * @param folders the same in the API and in storage
- * @param policiesOfAll as in `GrantedLogins`
+ * @param sharedOf the token settings of every login
  * @param policiesOfUser maps a user's record and groups to policies, as a login does
  */
 export function mappedLogins<
@@ -33,7 +35,7 @@ export function mappedLogins<
 >(
   folders: readonly string[],
   record: RecordKind<Mapping>,
-  policiesOfAll: NonNullable<GrantedLogins["policiesOfAll"]>,
+  sharedOf: (views: Pick<MountViews, "storage" | "cachedStorage">) => SharedSettings | undefined,
   policiesOfUser: NonNullable<GrantedLogins["policiesOfLogin"]>,
 ): readonly GrantedLogins[] {
   return folders.map((folder): GrantedLogins => {
@@ -49,12 +51,13 @@ export function mappedLogins<
       policiesOf: (view, name) => {
         const mapping = find(view, name);
         const ofGroups = sourcesOf(view, name).flatMap((group) => view.read(record, group)?.policies ?? []);
-        return mapping && [...mapping.policies, ...ofGroups, "default"];
+        return mapping && [...mapping.policies, ...ofGroups];
       },
       sourcesOf,
-      policiesOfAll,
+      policiesOfAll: (views) => sharedOf(views)?.policies ?? [],
+      addsDefault: (views) => !sharedOf(views)?.noDefaultPolicy,
       policiesOfLogin: (views, name, groups) => [
-        ...policiesOfAll(views, true),
+        ...(sharedOf(views)?.policies ?? []),
         ...policiesOfUser(views, name, groups),
         DEFAULT_POLICY,
       ],

@@ -16,6 +16,8 @@ export interface GrantedLogins {
   sourcesOf?(view: ReadStorageView, name: string): readonly string[];
   /** Policies that the settings assign to every login. @param isListed a record has this name */
   policiesOfAll?(views: Views, isListed: boolean): readonly string[];
+  /** Whether the settings add `default` to every login. Absent: `policiesOf` includes it if it applies. */
+  addsDefault?(views: Views): boolean;
   /** What a user in these directory groups gets. Only for methods that also admit users without a record. */
   policiesOfLogin?(views: Views, name: string, groups: readonly string[]): readonly string[];
   /** The entity alias of its logins, if that can change while the record keeps its name. */

@@ -12,6 +12,7 @@ import { policiesGivenBy } from "#core/tokens/token-policies.ts";
 import { tokenRoleKey, tokenRoleRecord } from "#core/tokens/token-roles.ts";
 import type { Tokens } from "#core/tokens/tokens.ts";
 import type { GrantedLogins } from "#sdk/logical/granted-logins.ts";
+import type { MountViews } from "#sdk/logical/storage-view.ts";
 
 const PAGE = 500;
 const DEFAULT_POLICY = "default";
@@ -84,18 +85,17 @@ export class AccessLookup implements SubjectSource {
     const ofLogins = aliases.flatMap(({ mountAccessor, name }) => {
       const mount = mounts.byAccessor(transaction, namespace, mountAccessor);
       const users = mount && this.#grantedAt(mount).find(({ folder }) => USERS.test(folder));
-      if (!users) return [];
+      if (!users) return [DEFAULT_POLICY];
       const views = viewsOfMount(transaction, { namespace, uuid: mount.uuid });
       const own = users.policiesOf(users.viewOf(views), name);
-      const ofAll = users.policiesOfAll?.(views, own !== undefined) ?? [];
+      const shared = sharedBy(mount, users, views, own !== undefined);
       if (own) sources.push(`${mount.path}${users.folder}/${name}`);
       for (const path of users.sourcesOf?.(users.viewOf(views), name) ?? []) sources.push(mount.path + path);
-      if (ofAll.length > 0) sources.push(`${mount.path}config`);
-      return [...(own ?? []), ...ofAll];
+      sources.push(...shared.sources);
+      return [...(own ?? []), ...shared.policies];
     });
-    const holder = tokens.rightsOfEntity({ namespace }, entity.id, [
-      ...new Set([...ofLogins, DEFAULT_POLICY]),
-    ]);
+    const policies = aliases.length > 0 ? [...new Set(ofLogins)] : [DEFAULT_POLICY];
+    const holder = tokens.rightsOfEntity({ namespace }, entity.id, policies);
     const path = `identity/entity/id/${entity.id}`;
     return holder && { kind: "entity", name: shownName(entity), path, sources, holder };
   }
@@ -108,15 +108,13 @@ export class AccessLookup implements SubjectSource {
   ): AsyncIterable<KnownSubject> {
     const views = viewsOfMount(transaction, { namespace, uuid: mount.uuid });
     const granted = this.#grantedAt(mount);
-    const ofAll = granted[0]?.policiesOfAll?.(views, false) ?? [];
-    if (ofAll.length > 0) {
-      const holder = { namespace, policies: [...ofAll, DEFAULT_POLICY] };
+    if (granted[0]?.policiesOfAll?.(views, false).length) {
+      const holder = { namespace, policies: sharedBy(mount, granted[0], views, false).policies };
       yield { kind: "login", name: EVERYBODY, path: `${mount.path}config`, sources: [], holder };
     }
     for (const logins of granted) {
       const view = logins.viewOf(views);
-      const besides = logins.policiesOfAll?.(views, true) ?? [];
-      const sources = besides.length > 0 ? [`${mount.path}config`] : [];
+      const { policies: besides, sources } = sharedBy(mount, logins, views, true);
       // A role or group with an alias's name is not that user's record.
       const isUnlisted = (name: string) => !USERS.test(logins.folder) || !listed.has(`${mount.uuid} ${name}`);
       for (let after = "", size = PAGE; size === PAGE; ) {
@@ -151,6 +149,16 @@ export class AccessLookup implements SubjectSource {
   #grantedAt({ kind, type }: MountEntry): readonly GrantedLogins[] {
     return this.#options.mounts.engineOf(kind, type)?.grantedLogins ?? [];
   }
+}
+
+/** The policies that a login gets in addition to its record's, and the API paths that decide them. */
+function sharedBy(mount: MountEntry, logins: GrantedLogins, views: MountViews, isListed: boolean) {
+  const ofAll = logins.policiesOfAll?.(views, isListed) ?? [];
+  const addsDefault = logins.addsDefault?.(views);
+  return {
+    policies: (addsDefault ?? !isListed) ? [...ofAll, DEFAULT_POLICY] : ofAll,
+    sources: ofAll.length > 0 || addsDefault === false ? [`${mount.path}config`] : [],
+  };
 }
 
 /** A token can have any subset of its role's policies, so one policy's deny rule does not bind the others. */

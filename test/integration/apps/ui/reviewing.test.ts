@@ -176,6 +176,15 @@ for (const [token_policies, policies, hasEntity, result] of [
     await shown(result);
   });
 
+test("the access check honors token_no_default_policy in the auth method's config", { skip }, async () => {
+  await put("sys/auth/radius-bare", { type: "radius" });
+  await put("auth/radius-bare/config", { host: "127.0.0.1", secret: "s", token_no_default_policy: true });
+  await put("auth/radius-bare/users/rita", { policies: "staff" });
+  const sent = page().waitForRequest(/sys\/capabilities$/);
+  await checkRole("auth/radius-bare/users/rita");
+  assert.deepEqual((await sent).postDataJSON().policies, ["staff"]);
+});
+
 test("the access check of a role says that it omits the entity's policies", { skip }, async () => {
   await put("sys/auth/machines", { type: "approle" });
   await put("auth/machines/role/ci", { token_policies: "default" });

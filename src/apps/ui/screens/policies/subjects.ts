@@ -76,7 +76,7 @@ async function policiesOfUser(name: string): Promise<readonly string[]> {
   const user = (await usersWithoutEntity()).find(({ text }) => text === name);
   if (!user) throw new Error(fill(t.nobodyKnown, { name }));
   const { path = "", type = "" } = mountAt(user.path) ?? {};
-  return [...policiesIn(await roleAt(user.path)), ...((await sharedPolicies(path, type)) ?? [])];
+  return policiesIn(await roleAt(user.path), await sharedSettings(path, type));
 }
 
 /** Adds the policies of a login to those of the entity. */
@@ -85,17 +85,17 @@ async function subjectOfEntity({ id, aliases }: Identity): Promise<Subject> {
   const given = await Promise.all(
     aliases.map(async (alias) => {
       const user = userPathOf(alias);
-      const policies = user && (await roleAt(user).then(policiesIn, () => undefined));
-      return { alias, policies, shared: await sharedPolicies(alias.mountPath, alias.mountType) };
+      const own = user ? await roleAt(user).catch(() => undefined) : undefined;
+      return { alias, own, shared: await sharedSettings(alias.mountPath, alias.mountType) };
     }),
   );
   // Groups and teams of the auth method are known only at login.
   const unknown = given
-    .filter((one) => !one.policies || !one.shared || foldersOf(one.alias.mountType).length > 1)
+    .filter((one) => !one.own || !one.shared || foldersOf(one.alias.mountType).length > 1)
     .map(({ alias }) => aliasText(alias));
   const logins = (given.length > 0 ? given : [undefined]).map((one) => ({
     entity_id: id,
-    policies: [...(one?.policies || ["default"]), ...(one?.shared ?? [])],
+    policies: policiesIn(one?.own, one?.shared),
   }));
   return { path: "capabilities", logins, unknown, names: aliases.length > 1 ? aliases.map(aliasText) : [] };
 }
@@ -109,10 +109,10 @@ async function subjectOfRole(path: string): Promise<Subject> {
   }
   await loadMounts();
   const { path: mount = "", type = "" } = mountAt(path) ?? {};
-  const shared = await sharedPolicies(mount, type);
+  const shared = await sharedSettings(mount, type);
   // A login combines the policies of a user and of their groups or teams.
   const unknown = !shared || (usersFolderOf(type) && foldersOf(type).length > 1) ? [path] : [];
-  const policies = [...policiesIn(data), ...(shared ?? [])];
+  const policies = policiesIn(data, shared);
   return { path: "capabilities", logins: [{ policies }], unknown, omitsEntity: true };
 }
 
@@ -120,13 +120,10 @@ function mountAt(path: string) {
   return mounts.value?.find((one) => path.startsWith(one.path));
 }
 
-/** The policies that an auth method's config gives to all its users; `undefined` if it cannot be read. */
-async function sharedPolicies(mount: string, type: string): Promise<readonly string[] | undefined> {
-  if (type === "userpass" || !usersFolderOf(type)) return [];
-  return dataIfAllowed(`${mount}config`).then(
-    ({ token_policies }) => textsOf(token_policies),
-    () => undefined,
-  );
+/** The token settings that an auth method has for all its users; `undefined` if they cannot be read. */
+async function sharedSettings(mount: string, type: string): Promise<JsonObject | undefined> {
+  if (type === "userpass" || !usersFolderOf(type)) return {};
+  return dataIfAllowed(`${mount}config`).catch(() => undefined);
 }
 
 function subjectOfTokenRole(path: string, data: JsonObject): Subject {
@@ -157,10 +154,11 @@ async function roleAt(path: string): Promise<JsonObject> {
 }
 
 /** The token policies of a role or user. */
-function policiesIn(data: JsonObject): readonly string[] {
+function policiesIn(data: JsonObject = {}, shared: JsonObject = {}): readonly string[] {
   const ofGithub = textOf(data.value).split(",").filter(Boolean);
-  const named = [data.token_policies, data.policies, ofGithub].flatMap(textsOf);
-  return [...new Set([...named, ...(data.token_no_default_policy === true ? [] : ["default"])])];
+  const named = [data.token_policies, data.policies, ofGithub, shared.token_policies].flatMap(textsOf);
+  const omitsDefault = data.token_no_default_policy || shared.token_no_default_policy;
+  return [...new Set([...named, ...(omitsDefault ? [] : ["default"])])];
 }
 
 /** Folders of an auth method that assign policies. */

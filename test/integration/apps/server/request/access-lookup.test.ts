@@ -263,3 +263,22 @@ test("a group holds the policies of its parent groups", async () => {
   await put("identity/group", { name: "outer", policies: "nested", member_group_ids: [id] });
   assert.deepEqual((await readersOf("nested/a")).toSorted(), ["group inner", "group outer"]);
 });
+
+test("a login with token_no_default_policy does not have the default policy", async () => {
+  const without = { token_no_default_policy: true };
+  for (const [type, config] of Object.entries(CONFIGS)) {
+    await put(`sys/auth/bare-${type}`, { type });
+    await put(`auth/bare-${type}/config`, { ...config, ...without });
+    const users = `auth/bare-${type}/${type === "github" ? "map/users" : "users"}`;
+    await put(`${users}/ann`, { [type === "github" ? "value" : "policies"]: "bare" });
+    assert.deepEqual(await policiesOf(`bare-${type}`, "ann"), ["bare"], type);
+  }
+  await put("sys/auth/bare", { type: "userpass" });
+  await put("auth/bare/users/ann", { password: "secret", token_policies: "bare", ...without });
+  assert.deepEqual(await policiesOf("bare", "ann"), ["bare"]);
+  assert.deepEqual(await policiesOf("bare", "deleted"), ["default"]);
+  await put("auth/bare-ldap/groups/bare", { policies: "bare" });
+  await put("auth/ldap/groups/usual", { policies: "bare" });
+  const readers = await readersOf("cubbyhole/a");
+  assert.deepEqual([readers.includes("login bare"), readers.includes("login usual")], [false, true]);
+});
