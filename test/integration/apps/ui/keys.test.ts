@@ -44,6 +44,8 @@ test("a key verifies its own HMAC", { skip }, async () => {
   await press("Verify", page().locator("form"));
   const verdict = page().getByText(/^(Not v|V)alid$/);
   assert.equal(await verdict.innerText(), "Valid");
+  await fill(page(), { input: "another contract" });
+  await verdict.waitFor({ state: "detached" });
 });
 
 test("a secret that is returned once outlives the form that created it", { skip }, async () => {

@@ -1,5 +1,5 @@
 // A transit key: its latest version, rotation, and a form to encrypt, decrypt or sign.
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
@@ -93,6 +93,8 @@ function TryKey({ mount, name, operations }: ByHandProps) {
   const [proof, setProof] = useState<Proof>({ field: "signature", value: "" });
   const [isEncoded, setEncoded] = useState(false);
   const [result, setResult] = useState<string | undefined>(undefined);
+  // "Valid" must not stay below a text or signature that was not verified.
+  useLayoutEffect(() => setResult(undefined), [text, proof, isEncoded]);
   const [action, sent, got] = OPERATIONS[operation];
   const takesCipher = sent === "ciphertext";
   const submit = async (): Promise<void> => {
