@@ -249,6 +249,9 @@ test("the first steps are hidden if the token list may omit root tokens", { skip
 });
 
 test("the first steps are ticked one by one, until the root token is revoked", { skip }, async () => {
+  // An empty group is not an administrator.
+  await put("sys/policies/acl/owner", { policy: 'path "*" { capabilities = ["update"] }' });
+  await put("identity/group", { name: "owners", policies: "owner" });
   await open("");
   const steps = page().locator(".first-steps");
   await steps.getByText("First steps").click();

@@ -40,9 +40,10 @@ async function hasAdministrator(methods: readonly Mount[]): Promise<boolean> {
   if (methods.length === 0) return false;
   const query = { path: `sys/policies/acl/${ADMINISTRATOR}`, capability: "update" };
   const data = await dataAt(SUBJECTS, { query });
+  // A group may be empty. Its members are listed as entities.
   return listOf(data.holders)
     .map(objectOf)
-    .some(({ kind, path }) => kind !== "login" || methods.some((one) => textOf(path).startsWith(one.path)));
+    .some(({ kind, path }) => kind === "entity" || methods.some((one) => textOf(path).startsWith(one.path)));
 }
 
 /**
