@@ -51,8 +51,12 @@ export function describeAlias(alias: Alias, ownerId: string, describeMount: Desc
 }
 
 /** An alias in the `key_info` of a list. */
-export function summarizeAlias({ id, name, mountAccessor }: Alias, describeMount: DescribeMount): JsonObject {
-  return { id, name, mount_accessor: mountAccessor, ...describeMount(mountAccessor) };
+export function summarizeAlias(alias: Alias, describeMount: DescribeMount): JsonObject {
+  const { id, name, mountAccessor } = alias;
+  const mount = describeMount(mountAccessor);
+  // The name of an AppRole alias is the role ID, which does not tell users which role it is.
+  const role_name = mount.mount_type === "approle" && alias.metadata?.role_name;
+  return { id, name, mount_accessor: mountAccessor, ...mount, ...(role_name && { metadata: { role_name } }) };
 }
 
 export function times({ createdAtMs, updatedAtMs }: Pick<Alias, "createdAtMs" | "updatedAtMs">): JsonObject {

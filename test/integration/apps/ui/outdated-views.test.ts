@@ -162,3 +162,26 @@ test("a form does not create an object that was deleted while it was open", { sk
   await press("Cancel");
   await gone("narrow");
 });
+
+test("an AppRole's entity goes by the role's name, unless the role has several", { skip }, async () => {
+  await put("sys/auth/jobs", { type: "approle" });
+  await put("auth/jobs/role/nightly", { bind_secret_id: false, secret_id_bound_cidrs: "127.0.0.0/8" });
+  const logInAs = async (role_id: string): Promise<string> => {
+    await put("auth/jobs/role/nightly/role-id", { role_id });
+    return (await put("auth/jobs/login", { role_id })).auth.entity_id;
+  };
+  await logInAs("first-role-id");
+  await visit("access/identity/entity/name/");
+  const link = page().getByRole("link", { name: "nightly @ jobs" });
+  await link.waitFor();
+  assert.doesNotMatch(await page().locator("main").innerText(), /first-role-id/);
+  await link.click();
+  await page().getByRole("heading", { level: 1, name: "nightly @ jobs" }).waitFor();
+  await page().getByRole("link", { name: "auth/jobs/role/nightly" }).waitFor();
+  const { data } = (await root.get(`/v1/identity/entity/id/${await logInAs("second-role-id")}`)).json;
+  await put("identity/group", { name: "batch" });
+  await visit("access/identity/group/name/batch");
+  await panel("Members").getByRole("combobox").fill("nightly @ jobs");
+  await press("Add", panel("Members"));
+  await shown(data.name, page().getByRole("alert"));
+});

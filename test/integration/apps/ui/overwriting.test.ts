@@ -275,7 +275,7 @@ test("a user name without its auth method adds nobody to a group", { skip }, asy
   const members = panel("Members");
   await members.getByLabel("Entity name").fill("kim");
   await press("Add", members);
-  await shown("Include the auth method in the name: kim @ guests, kim @ staff", members);
+  await shown("Enter one of these full names: kim @ guests, kim @ staff", members);
   await members.getByLabel("Entity name").fill("kim @ staff");
   await press("Add", members);
   await members.getByRole("link", { name: "kim @ staff" }).waitFor();
@@ -287,7 +287,7 @@ test("the access check does not choose between users of the same name", { skip }
   await page().getByLabel("Who", { exact: true }).selectOption("entity");
   await fill(page(), { Name: "kim", Path: "old/db" });
   await page().keyboard.press("Enter");
-  await shown("Include the auth method in the name: kim @ guests, kim @ staff");
+  await shown("Enter one of these full names: kim @ guests, kim @ staff");
 });
 
 for (const name of ["/admins", "../name/admins"]) {

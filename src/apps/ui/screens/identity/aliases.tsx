@@ -51,7 +51,7 @@ export function Aliases({ kind, id, aliases, title, empty, most, onChange }: Ali
             <li key={alias.id}>
               <span class="code">{alias.name}</span>
               <span class="muted grow">
-                <Link to={`access/${placeOf(alias)}`}>{alias.mountPath}</Link>
+                <Link to={`access/${placeOf(alias)}`}>{alias.role ? placeOf(alias) : alias.mountPath}</Link>
               </span>
               <May to={["delete"]} at={`identity/${kind}-alias/id/${alias.id}`}>
                 <IconButton
@@ -139,7 +139,8 @@ function NewAlias({ kind, id, onDone, onCancel }: NewAliasProps) {
   );
 }
 
-/** Links to the screens of userpass users, which show their policies. */
-function placeOf({ name, mountPath, mountType }: Alias): string {
+/** Links to the screens of userpass users and AppRoles, which show their policies. */
+function placeOf({ name, mountPath, mountType, role }: Alias): string {
+  if (role) return `${mountPath}role/${role}`;
   return mountType === "userpass" ? `${mountPath}users/${name}` : mountPath;
 }

@@ -14,6 +14,8 @@ export interface Alias {
   /** Path of the auth method, such as `auth/userpass/`. */
   readonly mountPath: string;
   readonly mountType: string;
+  /** Of an AppRole, whose alias name is its role ID; otherwise empty. */
+  readonly role?: string;
 }
 
 export interface Identity {
@@ -25,12 +27,13 @@ export interface Identity {
 }
 
 export function aliasOf(given: unknown): Alias {
-  const { id, name, mount_path, mount_type } = objectOf(given);
+  const { id, name, mount_path, mount_type, metadata } = objectOf(given);
   return {
     id: textOf(id),
     name: textOf(name),
     mountPath: textOf(mount_path),
     mountType: textOf(mount_type),
+    role: mount_type === "approle" ? textOf(objectOf(metadata).role_name) : "",
   };
 }
 
@@ -74,7 +77,8 @@ const GENERATED_NAME = /^entity_[\da-f]+$/;
 /** Names other than the displayed one. */
 export function otherNames(identity: Identity): readonly string[] {
   const { name, aliases } = identity;
-  const names = GENERATED_NAME.test(name) ? [] : [name];
+  // A role gets another entity with each role ID, and only their names differ.
+  const names = GENERATED_NAME.test(name) && !aliases[0]?.role ? [] : [name];
   return [...names, ...aliases.map(aliasText)].filter((text) => text !== displayName(identity));
 }
 
@@ -85,15 +89,17 @@ export function displayName({ name, aliases: [alias] }: Identity): string {
 
 /**
  * @param typed name of the entity or group, or an alias with its auth method
- * @throws Error for an alias without its auth method: the same name at another one is another user
+ * @throws Error for an alias without its auth method: the same name at another one is another user.
+ * Also for the name of an AppRole that has several entities.
  */
 export function findIdentity(all: readonly Identity[], typed: string): Identity | undefined {
-  const found =
-    all.find(({ name }) => name === typed) ??
-    all.find(({ aliases }) => aliases.some((alias) => aliasText(alias) === typed));
-  const meant = found ? [] : all.flatMap(({ aliases }) => aliases).filter(({ name }) => name === typed);
+  const named = all.find(({ name }) => name === typed);
+  if (named) return named;
+  const found = all.filter(({ aliases }) => aliases.some((alias) => aliasText(alias) === typed));
+  if (found.length > 1) throw ambiguousError(found.map(({ name }) => name));
+  const meant = found[0] ? [] : all.flatMap(({ aliases }) => aliases).filter(({ name }) => name === typed);
   if (meant.length > 0) throw ambiguousError(meant.map(aliasText));
-  return found;
+  return found[0];
 }
 
 export function ambiguousError(names: readonly string[]): Error {
@@ -106,6 +112,6 @@ export function fitsInPath(name: string): boolean {
 }
 
 /** For example "ann @ userpass". */
-export function aliasText({ name, mountPath }: Pick<Alias, "name" | "mountPath">): string {
-  return `${name} @ ${mountPath.replace(/^auth\//, "").replace(/\/$/, "")}`;
+export function aliasText({ name, mountPath, role }: Pick<Alias, "name" | "mountPath" | "role">): string {
+  return `${role || name} @ ${mountPath.replace(/^auth\//, "").replace(/\/$/, "")}`;
 }
