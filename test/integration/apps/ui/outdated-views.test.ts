@@ -185,3 +185,24 @@ test("an AppRole's entity goes by the role's name, unless the role has several",
   await press("Add", panel("Members"));
   await shown(data.name, page().getByRole("alert"));
 });
+
+test("the page of an issuer or key follows its new name", { skip }, async () => {
+  await put("sys/mounts/pki", { type: "pki" });
+  await put("sys/mounts/ssh", { type: "ssh" });
+  const names = { issuer_name: "old", key_name: "old" };
+  const { data } = await put("pki/root/generate/internal", { common_name: "Root", key_type: "ec", ...names });
+  await put("ssh/config/ca", { generate_signing_key: true, key_type: "ed25519" });
+  await put("ssh/issuer/default", { issuer_name: "old" });
+  for (const [folder, field, name, ref] of [
+    ["pki/issuer", "issuer_name", "new", "new"],
+    ["pki/key", "key_name", "", data.key_id],
+    ["ssh/issuer", "issuer_name", "new", "new"],
+  ] as const) {
+    await visit(`secrets/${folder}/old`);
+    await press("Change");
+    await fill(page(), { [field]: name });
+    await press("Save");
+    await page().waitForURL(({ pathname }) => pathname.endsWith(`/${folder}/${ref}`));
+    await page().getByRole("button", { name: "Change" }).waitFor();
+  }
+});

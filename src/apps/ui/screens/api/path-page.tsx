@@ -83,7 +83,7 @@ export function PathPage({ mount, type, paths, found, base, children, next }: Pa
       {path.read !== undefined && !readsAtOnce && path.list === undefined && !children && address && (
         <ReadButton path={mount + address} />
       )}
-      <OfferedSettings {...{ mount, type, path, paths, values, stored }} />
+      <OfferedSettings {...{ mount, type, path, paths, values, stored, base }} />
       {(stored.value || path.read === undefined) && next}
       {address !== undefined && <Related paths={paths} found={found} base={base} />}
       {address !== undefined && (stored.value || hasNoForm(path)) && !stored.value?.data?.builtin && (
@@ -123,7 +123,7 @@ function isFoundOrDenied({ value, error }: Loaded<unknown>): boolean {
   return value !== undefined || hasStatus(error, 403);
 }
 
-interface StoredProps extends Pick<PathPageProps, "mount" | "type" | "paths"> {
+interface StoredProps extends Pick<PathPageProps, "mount" | "type" | "paths" | "base"> {
   path: ApiPath;
   values: Readonly<Record<string, string>>;
   stored: Loaded<ApiResponse | undefined>;
@@ -148,12 +148,21 @@ function settingsOf({ type, path, values, stored: { value } }: StoredProps): Jso
   return isKv({ type }) ? value?.data : value && storedIn(value, knownPart(path.template, values));
 }
 
+/** The new path of an issuer or key that was renamed at the path with its old name. */
+function renamedTo(address: string, before: JsonObject | undefined, after: JsonObject): string | undefined {
+  const [, kind, ref] = /^(issuer|key)\/(.+)/.exec(address) ?? [];
+  const name = `${kind}_name`;
+  const isRenamed = ref && before?.[name] === ref && name in after && after[name] !== ref;
+  return isRenamed ? `${kind}/${after[name] || after[`${kind}_id`]}` : undefined;
+}
+
 /** The stored settings, or the form for creating them. */
 function Stored(props: StoredProps) {
   const { mount, type, path, paths, values, stored } = props;
   /** The settings when the form was opened. It sends only edits, so it must never create the object. */
   const [opened, setOpened] = useState<JsonObject | undefined>(undefined);
   const [isSaved, setSaved] = useState(false);
+  const redirect = useRedirect();
   if (stored.value?.file)
     return <FileResponse name={path.template} file={stored.value.file} text={stored.value.text} />;
   const data = settingsOf(props) ?? opened;
@@ -196,9 +205,11 @@ function Stored(props: StoredProps) {
       stored={data}
       {...((data || isStored(path)) && !isOperation && { title: t.settings, action: t.save })}
       {...(data && { onCancel: () => setOpened(undefined) })}
-      onSent={({ status, data: { complete } }) => {
+      onSent={({ status, data: saved }, address) => {
         // Reading the status of a completed rekey fails, and the error would replace this response.
-        if (isOperation && complete === true) return;
+        if (isOperation && saved.complete === true) return;
+        const moved = renamedTo(address, data, saved);
+        if (moved) return redirect(props.base + moved, "replace");
         announceChange();
         setSaved(true);
         // Keeps the response on the screen.
