@@ -39,16 +39,16 @@ export function decidePolicies(given: PolicyRequest): GrantablePolicyNames | Roo
   return ROOT_ONLY;
 }
 
-/** Which of these policies a role can give to a token whose parent lacks them. */
-export function policiesGivenBy(role: TokenRole, all: readonly string[]): readonly string[] {
-  if (!hasLists(role)) return [];
+/** Whether a role can give the policy to a token whose parent lacks it. */
+export function givesPolicy(role: TokenRole, name: string): boolean {
+  if (!hasLists(role)) return false;
   const budget = new MatchBudget(`the policy globs of the token role ${quoted(role.name)}`);
-  const isAllowed = (name: string): boolean =>
+  const isAllowed =
     !hasAllowed(role) ||
     (name === DEFAULT_POLICY && !role.noDefaultPolicy) ||
     role.allowedPolicies.includes(name) ||
     role.allowedPoliciesGlob.some((glob) => budget.matchesAtEnds(glob, name));
-  return all.filter((name) => isAllowed(name) && !isDisallowed(role, name, budget));
+  return isAllowed && !isDisallowed(role, name, budget);
 }
 
 /** `token_no_default_policy` also counts without policy lists. A request can still name `default`. */

@@ -8,9 +8,10 @@ import { storedNames } from "#core/policies/policy-store.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { viewsOfMount } from "#core/state/mount-view.ts";
 import type { Transaction } from "#core/state/transaction.ts";
-import { policiesGivenBy } from "#core/tokens/token-policies.ts";
+import { givesPolicy } from "#core/tokens/token-policies.ts";
 import { tokenRoleKey, tokenRoleRecord } from "#core/tokens/token-roles.ts";
 import type { Tokens } from "#core/tokens/tokens.ts";
+import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import type { GrantedLogins } from "#sdk/logical/granted-logins.ts";
 import type { MountViews } from "#sdk/logical/storage-view.ts";
 
@@ -169,7 +170,7 @@ async function* tokenRoles(transaction: Transaction, namespace: string): AsyncIt
   for (const name of names) {
     const role = transaction.read(tokenRoleRecord, tokenRoleKey(namespace, name));
     const path = `auth/token/roles/${name}`;
-    for (const policy of role ? policiesGivenBy(role, policies) : [])
+    for (const policy of role ? await filterInSlices(policies, (one) => givesPolicy(role, one)) : [])
       yield { kind: "login", name, path, sources: [], holder: { namespace, policies: [policy] } };
   }
 }

@@ -282,3 +282,13 @@ test("a login with token_no_default_policy does not have the default policy", as
   const readers = await readersOf("cubbyhole/a");
   assert.deepEqual([readers.includes("login bare"), readers.includes("login usual")], [false, true]);
 });
+
+test("a token role's globs are limited per policy, not per report", async () => {
+  const globs = Array.from({ length: 400 }, (_, at) => `*unused-${at}*`);
+  await put("auth/token/roles/many", { allowed_policies_glob: [...globs, "bulk-0-*"] });
+  const policy = rule("bulk/*", "read");
+  await Promise.all(
+    Array.from({ length: 200 }, (_, at) => put(`sys/policies/acl/bulk-${at}-${"x".repeat(200)}`, { policy })),
+  );
+  assert.deepEqual(await readersOf("bulk/a"), ["login many"]);
+});
