@@ -72,6 +72,24 @@ export async function importFault(
   }
 }
 
+/**
+ * The strings that a program of OpenBao can put in a message field, such as `policies`.
+ * @returns `undefined` if it computes them; none if the program is invalid, because an import skips it
+ */
+export async function fieldValues(
+  given: JsonObject | undefined,
+  field: string,
+): Promise<readonly string[] | undefined> {
+  try {
+    const program = await checkedProgram(given);
+    const { valuesOfField } = await import("./field-values.ts");
+    return valuesOfField(partsOf(program), field);
+  } catch (error) {
+    if (error instanceof VaultError) return [];
+    throw error;
+  }
+}
+
 /** Loads in two steps: in one, the library blocks a leader long enough to trigger an election. */
 async function loadEvaluator() {
   await import("@bufbuild/protobuf/wkt");
