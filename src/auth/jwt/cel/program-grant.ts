@@ -11,6 +11,7 @@ import { readProgramRole } from "./program-role.ts";
 
 export const GRANT_TYPES: MessageTypes = {
   package: "",
+  result: "pb.Auth",
   messages: {
     "pb.Auth": {
       display_name: "string",

@@ -38,6 +38,7 @@ const EXTENDED_USAGES = [
 
 export const CERTIFICATE_TYPES: MessageTypes = {
   package: "openbao.pki",
+  result: "ValidationOutput",
   messages: {
     ValidationOutput: {
       template: "CertTemplate",

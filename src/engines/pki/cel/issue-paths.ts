@@ -1,12 +1,12 @@
 // cel/issue/:role and cel/sign/:role
-import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { addressText } from "#lib/crypto/x509/ip-address.ts";
 import { valuesOf } from "#lib/crypto/x509/name.ts";
 import type { CertificateRequest } from "#lib/crypto/x509/request.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import { runProgram } from "#sdk/framework/cel/cel-program.ts";
-import { boolean, jsonOf, text } from "#sdk/logical/fields/scalars.ts";
+import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type WriteCall, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { constraintsBelow } from "../authorities/sign-intermediate.ts";
@@ -99,8 +99,10 @@ async function issue(mount: PkiMount, call: IssueCall, isSigning: boolean): Prom
   });
 }
 
-function parametersOf({ request }: IssueCall): JsonObject {
-  return Object.fromEntries([...request.parameters].map(([name, value]) => [name, jsonOf(value)]));
+function parametersOf({ request }: IssueCall): Readonly<Record<string, unknown>> {
+  return Object.fromEntries(
+    [...request.parameters].map(([name, value]) => [name, value instanceof RawJson ? value.toJSON() : value]),
+  );
 }
 
 /** @throws VaultError invalid_request with the program's reason */

@@ -143,6 +143,7 @@ export async function runProgram(program: CelProgram, surroundings: CelEnvironme
   if (result === false) return { rejection: "" };
   return {
     message:
-      evaluator.messageOf(result) ?? throwInvalid("cel_program returned neither a message nor a rejection"),
+      evaluator.messageOf(result) ??
+      throwInvalid(`cel_program returned neither ${surroundings.types.result} nor a rejection`),
   };
 }

@@ -45,7 +45,7 @@ export interface Message {
 
 export interface CelEnvironment {
   readonly types: MessageTypes;
-  /** JSON values, and times as `Date`. */
+  /** JSON values, and times as `Date`. Only numbers from `parseKeepingNumbers` can become ints. */
   readonly variables: Readonly<Record<string, unknown>>;
   /** The value of a template's expression, for the function `identity`. */
   identity?(expression: string): string | undefined;
@@ -104,6 +104,7 @@ const registries = new WeakMap<MessageTypes, Registry>();
 export class Evaluator {
   readonly #environment;
   readonly #budget: Budget;
+  readonly #resultType: string;
   readonly #variables: Record<string, CelInput> = Object.create(null);
 
   constructor({ types, variables, identity }: CelEnvironment) {
@@ -114,7 +115,12 @@ export class Evaluator {
         test: (text: string): boolean => this.#budget.matches(text, pattern),
       }),
     };
-    this.#environment = celEnv({ namespace: types.package, registry, re2, funcs: functionsFor(identity) });
+    const funcs = [
+      ...functionsFor(identity),
+      celFunc("matches", [STRING, STRING], BOOL, (text, pattern) => this.#budget.matches(text, pattern)),
+    ];
+    this.#environment = celEnv({ namespace: types.package, registry, re2, funcs });
+    this.#resultType = types.package === "" ? types.result : `${types.package}.${types.result}`;
     this.#budget = new Budget(this.#environment);
     for (const [name, value] of Object.entries(variables)) this.#variables[name] = inputOf(value);
   }
@@ -126,6 +132,7 @@ export class Evaluator {
   ): Promise<{ readonly value: unknown } | { readonly fault: string }> {
     try {
       const parsed = parse(expression);
+      requireOperandsOfHas(parsed.expr);
       addCheckpoints(parsed.expr);
       const program = plan(this.#environment, parsed);
       await pause();
@@ -143,17 +150,41 @@ export class Evaluator {
     this.#variables[name] = value as CelInput;
   }
 
-  /** `undefined`: the value is not a message. */
+  /** `undefined`: the value is not a message of the result type. */
   messageOf(value: unknown): Message | undefined {
-    return isReflectMessage(value) ? plainMessage(value) : undefined;
+    return isReflectMessage(value) && value.desc.typeName === this.#resultType
+      ? plainMessage(value)
+      : undefined;
   }
 }
+
+/** The library's `has(a.b)` is false if there is no variable `a`. `has([a][0].b)` fails, as in OpenBao. */
+function requireOperandsOfHas(root: ReturnType<typeof childrenOf>[number]): void {
+  const kinds = [root?.exprKind];
+  for (const kind of kinds) {
+    for (const child of childrenOf(kind)) kinds.push(child?.exprKind);
+    if (kind?.case !== "selectExpr" || !kind.value.testOnly || !kind.value.operand) continue;
+    const first = parse("[][0]").expr;
+    const list = childrenOf(first?.exprKind).find((one) => one?.exprKind.case === "listExpr")?.exprKind;
+    if (list?.case === "listExpr") list.value.elements.push(kind.value.operand);
+    if (first) kind.value.operand = first;
+  }
+}
+
+/** As in OpenBao, a number in a request is an int if it is written as one and fits. */
+function numberOf(text: string): bigint | number {
+  const integer = /^-?\d{1,19}$/.test(text) ? BigInt(text) : undefined;
+  return integer !== undefined && BigInt.asIntN(64, integer) === integer ? integer : Number(text);
+}
+
+const { isRawJSON } = JSON as unknown as { isRawJSON(value: object): value is { rawJSON: string } };
 
 /** The library would read an object with a `$typeName` key as a message, such as a wrapped string. */
 function inputOf(value: unknown): CelInput {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value as CelInput;
   if (value instanceof Date) return timestampFromDate(value);
   if (Array.isArray(value)) return value.map(inputOf);
+  if (isRawJSON(value)) return numberOf(value.rawJSON);
   const entries = new Map<string, CelInput>();
   for (const [key, one] of Object.entries(value)) entries.set(key, inputOf(one));
   return entries;

@@ -18,6 +18,8 @@ type MessageFields = Readonly<Record<string, string>>;
 export interface MessageTypes {
   /** Package of the names below, optional in programs; "": none. `Outer.Inner` is a nested type. */
   readonly package: string;
+  /** The message that a program returns to allow the request. */
+  readonly result: string;
   readonly messages: Readonly<Record<string, MessageFields>>;
   readonly enums?: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }

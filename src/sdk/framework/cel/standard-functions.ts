@@ -1,5 +1,5 @@
-// Replaces the library's functions that differ from the CEL specification, which OpenBao follows. Most of
-// them accept invalid input, so a program would allow what it denies on OpenBao.
+// Replaces the library's functions that differ from OpenBao's. Most of them accept invalid input, so a
+// program would allow what it denies on OpenBao.
 import {
   type CelFunc,
   type CelMap,
@@ -13,11 +13,12 @@ import {
   objectType,
 } from "@bufbuild/cel";
 import { strings } from "@bufbuild/cel/ext";
-import { DurationSchema, TimestampSchema } from "@bufbuild/protobuf/wkt";
+import { type Duration, DurationSchema, TimestampSchema } from "@bufbuild/protobuf/wkt";
 import { parseRfc3339 } from "#lib/base/rfc3339.ts";
 
 const { DOUBLE, DYN, INT, STRING, UINT } = CelScalar;
 const TIMESTAMP = objectType(TimestampSchema);
+const DURATION = objectType(DurationSchema);
 const DECIMAL = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
 const library = celEnv({ funcs: strings }).funcs;
 
@@ -52,15 +53,26 @@ function replace(this: string, part: string, replacement: string, limit: bigint)
   return callLibrary("replace", this, limit < 0n ? [part, replacement] : [part, replacement, limit]);
 }
 
+function nanosecondsOf({ seconds, nanos }: Duration): bigint {
+  return seconds * 1_000_000_000n + BigInt(nanos);
+}
+
 export const STANDARD_FUNCTIONS: readonly CelFunc[] = [
   ...strings,
   conversion("int", INT, (text) => /^[+-]?\d+$/.test(text)),
   conversion("uint", UINT, (text) => /^\d+$/.test(text)),
   conversion("double", DOUBLE, (text) => DECIMAL.test(text) && Number.isFinite(Number(text))),
-  conversion("duration", objectType(DurationSchema), (text) => !/^[+-]?$/.test(text)),
+  conversion("duration", DURATION, (text) => !/^[+-]?$/.test(text)),
   conversion("timestamp", TIMESTAMP, (text) => parseRfc3339(text) !== undefined),
   // The library expects milliseconds.
   celFunc("timestamp", [INT], TIMESTAMP, (seconds) => callLibrary("timestamp", undefined, [seconds * 1000n])),
+  // The library returns seconds, and only the fraction of a second.
+  celFunc("int", [DURATION], INT, ({ message }) =>
+    callLibrary("int", undefined, [`${nanosecondsOf(message)}`]),
+  ),
+  celMethod("getMilliseconds", DURATION, [], INT, function () {
+    return nanosecondsOf(this.message) / 1_000_000n;
+  }),
   celMethod("split", STRING, [STRING], listType(DYN), split),
   celMethod("split", STRING, [STRING, INT], listType(DYN), split),
   celMethod("replace", STRING, [STRING, STRING, INT], STRING, replace),

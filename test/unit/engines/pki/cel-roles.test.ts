@@ -120,3 +120,9 @@ test("the host and path of a URI are escaped", async () => {
     "URI:spiffe://prod%2F.test/shop%3Fa",
   );
 });
+
+test("integers in a request are ints", async () => {
+  const core = await withProgram({ expression: "string(request.a.b + 1) + ' ' + string(request.c + 1.0)" });
+  const { errors } = await core.post("pki/cel/issue/shop", { a: { b: 1 }, c: 0.5 });
+  assert.match(errors.join(), /: 2 1\.5$/);
+});

@@ -4,6 +4,7 @@ import { checkedProgram, runProgram } from "#sdk/framework/cel/cel-program.ts";
 
 const types = {
   package: "shop",
+  result: "Order",
   messages: {
     "Parts.Box": { label: "string", weight: "int", tags: "map" },
     Order: {
@@ -70,7 +71,10 @@ const faults: [string, string, [string, string][], RegExp][] = [
   ["a field that the message lacks", "Order{size: 1}", [], /main expression: .*size/],
   ["a variable that fails", "a", [["a", "request.none"]], /variable a: .*none/],
   ["a function's input", "base64.decode('*')", [], /main expression: .*not in base64/],
-  ["a result of another kind", "[1]", [], /neither a message nor a rejection/],
+  ["a result of another kind", "[1]", [], /neither Order nor a rejection/],
+  ["a message of another type", "Parts.Box{}", [], /neither Order/],
+  ["a time as its result", "now", [], /neither Order/],
+  ["a variable in has()", "has(other.a.b)", [], /main expression: unresolved/],
   ["the name of a variable", "a", [["a-b", "1"]], /variables\[0\] must have a name/],
 ];
 for (const [what, expression, variables, reason] of faults) {
@@ -87,6 +91,8 @@ for (const expression of [
   "'aaa'.replace('a', 'b', -1) == 'bbb' && 'aaa'.replace('a', 'b', 1) == 'baa'",
   "has(request.none) && 'none' in request && !has(request.other)",
   "request.wrapped != 'a' && request.wrapped.value == 'a'",
+  "int(duration('1h')) == 3600000000000 && duration('1.5s').getMilliseconds() == 1500",
+  "matches('ab', '^a') && !'ab'.matches('^b')",
   "int('-1') == -1 && uint('1') == 1u && double('1.5e1') == 15.0",
   "check_valid_email('a.b@c.d') && !['a..b@c', '.a@c', 'a.@c', 'a@c.'].exists(a, check_valid_email(a))",
 ])
