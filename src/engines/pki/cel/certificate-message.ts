@@ -1,4 +1,5 @@
 // The messages in which CEL programs describe a certificate (with OpenBao's names), and their conversion.
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { EXTENSIONS } from "#lib/crypto/x509/certificate.ts";
 import { extension, KEY_USAGES, type KeyUsage, type Policy } from "#lib/crypto/x509/extensions.ts";
 import { NO_NAMES, type SubjectNames } from "#lib/crypto/x509/general-names.ts";
@@ -185,13 +186,13 @@ export function subjectOfMessage(name: NameMessage = {}): Uint8Array {
 export function namesOfMessage(template: TemplateMessage): SubjectNames {
   const { DNSNames = [], EmailAddresses = [], IPAddresses = [], URIs = [] } = template;
   requireFewNames([DNSNames, EmailAddresses, IPAddresses, URIs]);
-  return {
-    ...NO_NAMES,
-    dns: DNSNames,
-    emails: EmailAddresses,
-    addresses: IPAddresses.flatMap(({ IP }) => IP ?? []),
-    uris: URIs.map(urlText),
-  };
+  const uris = URIs.map(urlText);
+  if (![...DNSNames, ...EmailAddresses, ...uris].every((name) => /^\p{ASCII}*$/u.test(name)))
+    throwInvalid("the role's program returned an alternative name that is not ASCII");
+  const addresses = IPAddresses.flatMap(({ IP }) => IP ?? []);
+  if (addresses.some(({ length }) => length !== 4 && length !== 16))
+    throwInvalid("the role's program returned an IP address that is not 4 or 16 bytes long");
+  return { ...NO_NAMES, dns: DNSNames, emails: EmailAddresses, addresses, uris };
 }
 
 /** As in Go, a value from the request cannot end its part of the URL and start another. */
@@ -224,10 +225,14 @@ export function usagesOfMessage({
 }
 
 /** `undefined`: not a CA certificate. As in Go, a CA also requires `BasicConstraintsValid`. */
-export function constraintsOfMessage(template: TemplateMessage): CaConstraints | undefined {
+export function constraintsOfMessage(
+  template: TemplateMessage,
+  isSigning: boolean,
+): CaConstraints | undefined {
   const { BasicConstraintsValid, IsCA, MaxPathLen = 0, MaxPathLenZero, PermittedDNSDomains = [] } = template;
   if (!BasicConstraintsValid || !IsCA) return undefined;
-  const isLimited = MaxPathLen > 0 || MaxPathLenZero === true;
+  // As in OpenBao, a CA that is signed from a CSR has a path length of 0 by default.
+  const isLimited = MaxPathLen > 0 || (MaxPathLen === 0 && (isSigning || MaxPathLenZero === true));
   return {
     permitted: { domains: PermittedDNSDomains },
     excluded: {},

@@ -66,7 +66,7 @@ async function issue(mount: PkiMount, call: IssueCall, isSigning: boolean): Prom
   const validity = validityOf(mount, call, template, issuer);
   const key =
     csr?.key ?? (await mount.makeKey(newKeyShape(output.key_type ?? "", output.key_bits ?? 0), request));
-  const ca = constraintsOfMessage(template);
+  const ca = constraintsOfMessage(template, isSigning);
   const choice = signatureChoice(output);
   const { der, serial } = await newCertificate(
     mount,
@@ -183,7 +183,8 @@ function describeRequest(csr: CertificateRequest): Readonly<Record<string, unkno
     DNSNames: names.dns,
     EmailAddresses: names.emails,
     IPAddresses: names.addresses.map((address) => addressText(address) ?? ""),
-    URIs: names.uris,
+    // As in Go, another spelling of the scheme must not pass a check.
+    URIs: names.uris.map((uri) => uri.replace(/^[a-z][a-z\d+.-]*:/i, (scheme) => scheme.toLowerCase())),
     PublicKeyAlgorithm: type ? ALGORITHMS[type] : "",
     RawSubjectPublicKeyInfo: csr.publicKey,
     Extensions: Object.fromEntries(extensions.map(({ oid, value }) => [oid, value])),

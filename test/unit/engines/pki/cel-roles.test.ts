@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { test } from "node:test";
+import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { done, openssl, ROOT, signingRequest, withPki } from "./pki-stage.ts";
@@ -125,4 +126,30 @@ test("integers in a request are ints", async () => {
   const core = await withProgram({ expression: "string(request.a.b + 1) + ' ' + string(request.c + 1.0)" });
   const { errors } = await core.post("pki/cel/issue/shop", { a: { b: 1 }, c: 0.5 });
   assert.match(errors.join(), /: 2 1\.5$/);
+});
+
+test("a CA from a CSR cannot have intermediates unless the program allows them", openssl, async () => {
+  const csr = await signingRequest("/CN=x");
+  for (const [fields, expected] of [
+    ["", 0],
+    ["MaxPathLen: -1, MaxPathLenZero: true", Number.POSITIVE_INFINITY],
+  ] as const) {
+    const template = `Subject: PKIX.Name{CommonName: 'CA'}, BasicConstraintsValid: true, IsCA: true, ${fields}`;
+    const core = await withProgram({ expression: `ValidationOutput{template: CertTemplate{${template}}}` });
+    const { certificate } = await done(core.post("pki/cel/sign/shop", { csr }));
+    assert.equal(readCertificate(String(certificate))?.maxPathLength, expected);
+  }
+});
+
+test("a program sees the scheme of a CSR's URI in lowercase", openssl, async () => {
+  const core = await withProgram({ expression: "parsed_csr.URIs[0]" });
+  const csr = await signingRequest("/CN=x", ["subjectAltName=URI:SPIFFE://shop/Web"]);
+  assert.match((await core.post("pki/cel/sign/shop", { csr })).errors.join(), /: spiffe:..shop.Web$/);
+});
+
+test("alternative names that a certificate cannot hold are rejected", async () => {
+  for (const names of ["DNSNames: ['é.test']", "IPAddresses: [net.IP{IP: b'10.0.0.1'}]"]) {
+    const expression = `ValidationOutput{key_type: 'ec', template: CertTemplate{${names}}}`;
+    assert.match((await issue(await withProgram({ expression }))).errors.join(), /program returned an/);
+  }
 });
