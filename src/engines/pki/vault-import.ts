@@ -12,13 +12,12 @@ import { pemBlocks } from "#lib/base/pem.ts";
 import type { Jwk } from "#lib/crypto/jws.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
-import { importFault } from "#sdk/framework/cel/cel-program.ts";
 import type { MountViews, StorageView } from "#sdk/logical/storage-view.ts";
 import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf, secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
 import { type Account, writeAccount } from "./acme/accounts.ts";
 import { writeBinding } from "./acme/external-binding.ts";
-import { CERTIFICATE_TYPES } from "./cel/certificate-message.ts";
+import { programFault } from "./cel/imported-program.ts";
 import { requesterFor, storeCertificate } from "./certificates/stored-certificates.ts";
 import { hasUrls, NO_URLS, type UrlSettings } from "./issuers/authority-urls.ts";
 import { catalogueOf, type Named, writeCatalogue } from "./issuers/catalog.ts";
@@ -57,9 +56,10 @@ export const vaultImport: VaultImport<RoleRules> = {
   },
   async fill(mount) {
     const { localId, oldNames } = await fillAuthorities(mount);
+    const localNames = await localIssuerNames(mount, oldNames);
     for await (const [name, record] of mount.data.records("role/")) {
       const role = importedRole(mount, name, record);
-      if (!oldNames.has(record.issuer || "default") && (await isLocalName(mount, record.issuer))) {
+      if (localNames.includes(record.issuer)) {
         mount.left(`the role ${name}`, `only this cluster has its issuer ${record.issuer}`);
         continue;
       }
@@ -68,7 +68,7 @@ export const vaultImport: VaultImport<RoleRules> = {
       mount.came("certificate roles");
     }
     for await (const [name, record] of mount.data.records("cel/role/")) {
-      const fault = await importFault(record.validation_program, CERTIFICATE_TYPES);
+      const fault = await programFault(record.validation_program, { localNames, localId });
       if (fault) {
         mount.left(`the CEL role ${name}`, fault);
         continue;
@@ -138,8 +138,9 @@ async function fillAuthorities(
 }
 
 /** A role that cannot issue on the old server must not start to issue from this cluster's CA. */
-function isLocalName({ change }: ImportedMount, name: string): Promise<boolean> {
-  return change(({ cachedStorage }) => catalogueOf(cachedStorage).issuers.some((one) => one.name === name));
+async function localIssuerNames({ change }: ImportedMount, oldNames: ReadonlySet<string>): Promise<string[]> {
+  const { issuers } = await change(({ cachedStorage }) => catalogueOf(cachedStorage));
+  return issuers.map(({ name }) => name).filter((name) => name !== "" && !oldNames.has(name));
 }
 
 /** This cluster has added the same certificate under another ID, and roles and policies use the old name. */

@@ -63,7 +63,7 @@ export async function importFault(
     for (const { expression } of partsOf(program)) {
       await pause();
       const unknown = unknownName(expression, types);
-      if (unknown) return `its program uses ${unknown}: write the role again without it`;
+      if (unknown) return `its program uses ${unknown}, which Coffer lacks or evaluates differently`;
     }
     return undefined;
   } catch (error) {

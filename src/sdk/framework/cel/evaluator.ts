@@ -64,13 +64,13 @@ export function faultInSyntax(expression: string): string | undefined {
 /** OpenBao's extensions. `sets.contains` is not the method `contains` of a variable. */
 const EXTENSION = /^(?:lists|math|optional|regex|sets)\.$/;
 
-/** Names a function or message field that would fail at run time. */
+/** Names a function that would fail at run time, or a field or constant that `types` lacks. */
 export function unknownName(expression: string, types: MessageTypes): string | undefined {
   const { funcs } = celEnv({ funcs: functionsFor(() => undefined) });
   const pending: ReturnType<typeof childrenOf>[number][] = [parse(expression).expr];
   while (pending.length > 0) {
     const kind = pending.pop()?.exprKind;
-    const unknown = unknownFunction(kind, funcs) ?? unknownField(kind, types);
+    const unknown = unknownFunction(kind, funcs) ?? unknownField(kind, types) ?? unknownConstant(kind, types);
     if (unknown) return unknown;
     pending.push(...childrenOf(kind));
   }
@@ -96,6 +96,16 @@ function unknownField(kind: ExpressionKind, types: MessageTypes): string | undef
     if (fields && keyKind.case === "fieldKey" && !Object.hasOwn(fields, keyKind.value))
       return `the field ${keyKind.value} of ${message}`;
   return undefined;
+}
+
+function unknownConstant(kind: ExpressionKind, { enums = {} }: MessageTypes): string | undefined {
+  if (kind?.case !== "selectExpr") return undefined;
+  const { field, operand } = kind.value;
+  const owner = operand?.exprKind;
+  const qualified = owner?.case === "selectExpr" ? owner.value.field : "";
+  const name = (owner?.case === "identExpr" ? owner.value.name : qualified).replace(/^\./, "");
+  const isUnknown = Object.hasOwn(enums, name) && !Object.hasOwn(enums[name] ?? {}, field);
+  return isUnknown ? `the constant ${name}.${field}` : undefined;
 }
 
 /** Cached by message table. */

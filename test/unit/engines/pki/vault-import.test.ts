@@ -241,3 +241,22 @@ test("usages that only Vault 2 knows are dropped from a role of Vault 1 or OpenB
     assert.deepEqual([data.key_usage, data.ext_key_usage], expected);
   }
 });
+
+test("CEL roles that would use a local CA or other key usages are skipped", async () => {
+  const { core, left, again } = await imported(pkiEngine, {});
+  await done(core.post("old/root/generate/internal", { ...ROOT, issuer_name: "own" }));
+  const outputs = {
+    kept: "issuer_ref: 'default', template: CertTemplate{KeyUsage: KeyUsage.KeyUsageDigitalSignature}",
+    named: "issuer_ref: request.a ? 'default' : 'own'",
+    computed: "issuer_ref: request.issuer",
+    usage: "template: CertTemplate{KeyUsage: openbao.pki.KeyUsage.KeyUsageCertSign}",
+    policy: "template: CertTemplate{PolicyIdentifiers: []}",
+  };
+  const records = Object.entries(outputs).map(([name, fields]) => [
+    `cel/role/${name}`,
+    { validation_program: { expression: `ValidationOutput{${fields}}` } },
+  ]);
+  await again(Object.fromEntries(records));
+  assert.equal(left.length, 4);
+  assert.deepEqual((await core.list("old/cel/roles")).data.keys, ["kept"]);
+});
