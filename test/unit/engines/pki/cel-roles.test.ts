@@ -153,3 +153,11 @@ test("alternative names that a certificate cannot hold are rejected", async () =
     assert.match((await issue(await withProgram({ expression }))).errors.join(), /program returned an/);
   }
 });
+
+test("programs of version 0.1.0 can still combine a request's integers with doubles", async () => {
+  const core = await withProgram({
+    expression: "string(request.n / 2.0) + ' ' + string(0.5 + request.n * 2.0)",
+  });
+  const { errors } = await core.post("pki/cel/issue/shop", { n: 3 });
+  assert.match(errors.join(), /: 1\.5 6\.5$/);
+});
