@@ -1,6 +1,6 @@
 // Replaces files atomically through a temporary file in the same directory.
-import fs from "node:fs";
-import { chmod, chown, copyFile, open, readFile, rename, rm, stat } from "node:fs/promises";
+import fs, { type Stats } from "node:fs";
+import { type FileHandle, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { sameBytes } from "#lib/base/bytes.ts";
 import { ownerIds } from "#lib/base/id-table.ts";
@@ -11,15 +11,20 @@ export interface FileSettings {
   readonly permissions: number | undefined;
   /** Default: 0644. */
   readonly newPermissions?: number;
-  /** Names or numbers; empty to keep them. */
+  /** Names or numbers; empty to keep them, except for a credential. */
   readonly user: string;
   readonly group: string;
+  /** Ignores an existing file's content and owner: another user may have created it to get the token. */
+  readonly isCredential?: boolean;
   /** Copies the old file to `.bak` before it is replaced. */
   readonly keepsBackup: boolean;
   readonly makesFolders: boolean;
 }
 
+type Warn = (message: string) => void;
+
 const NEW_FILE_MODE = 0o644;
+const NEW_DIRECTORY_MODE = 0o755;
 const PERMISSION_BITS = 0o777;
 
 /** The last write to each path. Writes to one path share a temporary file, so they take turns. */
@@ -30,9 +35,10 @@ export async function replaceFile(
   path: string,
   content: Uint8Array,
   settings: FileSettings,
+  warn: Warn = () => undefined,
 ): Promise<boolean> {
   const key = resolve(path);
-  const run = (): Promise<boolean> => replaceNow(path, content, settings);
+  const run = (): Promise<boolean> => replaceNow(path, content, settings, warn);
   const write = writes.get(key)?.then(run, run) ?? run();
   writes.set(key, write);
   try {
@@ -42,51 +48,95 @@ export async function replaceFile(
   }
 }
 
-async function replaceNow(path: string, content: Uint8Array, settings: FileSettings): Promise<boolean> {
+async function replaceNow(
+  path: string,
+  content: Uint8Array,
+  settings: FileSettings,
+  warn: Warn,
+): Promise<boolean> {
   const before = await stat(path).catch(() => undefined);
   const { newPermissions = NEW_FILE_MODE } = settings;
   const mode =
     settings.permissions ?? (before === undefined ? newPermissions : before.mode & PERMISSION_BITS);
   const owner = ownerIds(settings, (table) => fs.readFileSync(table, "utf8"));
-  const { uid = before?.uid, gid = before?.gid } = owner;
-  if (before !== undefined && sameBytes(await readFile(path), content)) {
-    if ((before.mode & PERMISSION_BITS) !== mode) await chmod(path, mode);
-    if (uid !== before.uid || gid !== before.gid) await chown(path, uid ?? before.uid, gid ?? before.gid);
-    return false;
-  }
-  const folder = dirname(path);
-  if (settings.makesFolders) makeDirectories(fs, folder);
-  if (settings.keepsBackup && before !== undefined) await copyFile(path, `${path}.bak`);
-  const beside = join(folder, `.${basename(path)}.${process.pid}.new`);
-  try {
-    await writeDurably(beside, content, { mode, uid, gid });
-    await rename(beside, path);
-  } catch (error) {
-    await rm(beside, { force: true });
-    throw error;
-  }
-  return true;
+  const previous = settings.isCredential ? undefined : before;
+  const access = { mode, owner, previous };
+  const isSame = previous !== undefined && sameBytes(await readFile(path), content);
+  // Other permissions need a new file too: `chmod` would follow a link, and fail for another user's file.
+  if (isSame && hasAccess(previous, access)) return false;
+  if (settings.makesFolders) makeDirectories(fs, dirname(path), NEW_DIRECTORY_MODE);
+  if (settings.keepsBackup && previous !== undefined && !isSame) await backUp(path);
+  if (!(await writeAtomically(path, content, access)))
+    warn(`${path} has a new owner or group, because the agent may not assign the previous one`);
+  return !isSame;
 }
 
 interface Access {
   readonly mode: number;
-  readonly uid: number | undefined;
-  readonly gid: number | undefined;
+  /** As configured. */
+  readonly owner?: { readonly uid: number | undefined; readonly gid: number | undefined };
+  /** The file whose owner and group apply otherwise, if the agent may assign them. */
+  readonly previous: Stats | undefined;
 }
 
-async function writeDurably(path: string, content: Uint8Array, { mode, uid, gid }: Access): Promise<void> {
-  await rm(path, { force: true });
-  // Other users must not be able to open it before it has its owner and permissions.
-  const file = await open(path, "wx", 0o600);
+function hasAccess({ mode, uid, gid }: Stats, { owner, ...wanted }: Access): boolean {
+  return (
+    (mode & PERMISSION_BITS) === wanted.mode && (owner?.uid ?? uid) === uid && (owner?.gid ?? gid) === gid
+  );
+}
+
+/** Follows no links, because the directory may belong to a user with fewer privileges than the agent. */
+async function backUp(path: string): Promise<void> {
+  await using file = await open(path, fs.constants.O_RDONLY | fs.constants.O_NOFOLLOW).catch(
+    (error: NodeJS.ErrnoException) => {
+      // Replacing a link leaves its target unchanged.
+      if (error.code !== "ELOOP") throw error;
+      return undefined;
+    },
+  );
+  if (file === undefined) return;
+  const previous = await file.stat();
+  const mode = previous.mode & PERMISSION_BITS;
+  await writeAtomically(`${path}.bak`, await file.readFile(), { mode, previous });
+}
+
+/** @returns false if the previous owner or group could not be kept */
+async function writeAtomically(path: string, content: Uint8Array, access: Access): Promise<boolean> {
+  const beside = join(dirname(path), `.${basename(path)}.${process.pid}.new`);
   try {
-    await file.writeFile(content);
-    const own = await file.stat();
-    if ((uid ?? own.uid) !== own.uid || (gid ?? own.gid) !== own.gid) {
-      await file.chown(uid ?? own.uid, gid ?? own.gid);
-    }
-    await file.chmod(mode);
-    await file.sync();
-  } finally {
-    await file.close();
+    const isKept = await writeDurably(beside, content, access);
+    await rename(beside, path);
+    return isKept;
+  } catch (error) {
+    await rm(beside, { force: true });
+    throw error;
+  }
+}
+
+async function writeDurably(path: string, content: Uint8Array, access: Access): Promise<boolean> {
+  await rm(path, { force: true });
+  // Other users must not be able to open it before it has its group and permissions.
+  await using file = await open(path, "wx", 0o600);
+  await file.writeFile(content);
+  const hasGroup = await assign(file, "gid", access);
+  await file.chmod(access.mode);
+  // Last, because CAP_CHOWN does not allow changing the mode of another user's file.
+  const hasOwner = await assign(file, "uid", access);
+  await file.sync();
+  return hasGroup && hasOwner;
+}
+
+/** @returns false if the previous file's ID cannot be assigned. @throws if a configured one cannot */
+async function assign(file: FileHandle, kind: "uid" | "gid", { owner, previous }: Access): Promise<boolean> {
+  const id = owner?.[kind] ?? previous?.[kind];
+  if (id === undefined || id === (await file.stat())[kind]) return true;
+  try {
+    await (kind === "uid" ? file.chown(id, -1) : file.chown(-1, id));
+    return true;
+  } catch (error) {
+    // EINVAL: the ID is not mapped into the container's user namespace.
+    const isDenied = ["EPERM", "EINVAL"].includes((error as NodeJS.ErrnoException).code ?? "");
+    if (!isDenied || owner?.[kind] !== undefined) throw error;
+    return false;
   }
 }

@@ -53,7 +53,8 @@ export class TemplateFile {
       throw new Error(`${destination}: the new content ${fault}; the previous file is kept`);
     }
     if (fault !== undefined) this.#logger.warn(`${destination} ${fault}`);
-    const hasChanged = await replaceFile(destination, output, this.#settings).catch((error) => {
+    const warn = (message: string): void => this.#logger.warn(message);
+    const hasChanged = await replaceFile(destination, output, this.#settings, warn).catch((error) => {
       throw new Error(`${destination} cannot be written: ${(error as Error).message}`, { cause: error });
     });
     if (!hasChanged) return false;

@@ -15,7 +15,7 @@ import { jsonLine, wrappingHeaders, wrappingText } from "./wrapping.ts";
 
 const FIRST_RETRY_MS = 1000;
 const MAX_RETRY_MS = 60_000;
-const FILE = { newPermissions: NEW_TOKEN_MODE, keepsBackup: false, makesFolders: false };
+const FILE = { newPermissions: NEW_TOKEN_MODE, isCredential: true, keepsBackup: false, makesFolders: false };
 
 export class TokenSinks {
   readonly #client: VaultClient;

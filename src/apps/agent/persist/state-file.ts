@@ -21,7 +21,14 @@ export interface StateFileOptions {
 const NAME = "coffer-agent-cache";
 /** Collects several changes into one write. */
 const QUIET_MS = 1000;
-const FILE = { permissions: 0o600, user: "", group: "", keepsBackup: false, makesFolders: true };
+const FILE = {
+  permissions: 0o600,
+  user: "",
+  group: "",
+  isCredential: true,
+  keepsBackup: false,
+  makesFolders: true,
+};
 
 export class StateFile {
   readonly #options: StateFileOptions;

@@ -39,7 +39,7 @@ export interface FileSinkSettings {
   readonly path: string;
   /** `undefined` keeps those of the existing file; a new one gets 0640. */
   readonly mode: number | undefined;
-  /** Numbers; empty to keep them. */
+  /** Numbers; empty for the agent's own. */
   readonly user: string;
   readonly group: string;
   /** If set, the sink gets a wrapping token with this TTL. */

@@ -121,7 +121,8 @@ function readTemplate(stanza: TemplateStanza): TemplateSettings | undefined {
   const gid = stanza.integer("gid", { min: 0 });
   const rest = {
     ...readText(stanza),
-    permissions: stanza.value("perms", toFileMode),
+    // As in Vault Agent, 0 means the default.
+    permissions: stanza.value("perms", toFileMode) || undefined,
     user: stanza.word("user") ?? String(uid ?? ""),
     group: stanza.word("group") ?? String(gid ?? ""),
     keepsBackup: stanza.flag("backup") ?? false,
