@@ -1,5 +1,6 @@
 // Tokens of SoftHSM (Debian's package softhsm2) in a folder of their own.
 import { execFileSync } from "node:child_process";
+import { generateKeyPairSync } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -43,6 +44,18 @@ export class SoftHsm implements Disposable {
     execFileSync("softhsm2-util", ["--import", file, "--aes", ...names, "--pin", PIN], {
       env: { ...process.env, ...this.environment },
     });
+  }
+
+  /** Also if another pair has the ID. @returns the public key's x coordinate, as in a JWK */
+  importKeyPair(token: string, { label, id }: { readonly label: string; readonly id: string }): string {
+    const file = join(this.folder, "key");
+    const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+    writeFileSync(file, privateKey.export({ type: "pkcs8", format: "pem" }));
+    const names = ["--token", token, "--label", label, "--id", id];
+    execFileSync("softhsm2-util", ["--import", file, "--force", ...names, "--pin", PIN], {
+      env: { ...process.env, ...this.environment },
+    });
+    return privateKey.export({ format: "jwk" }).x ?? "";
   }
 
   modules(options: Partial<TokenModuleOptions> = {}): TokenModules {

@@ -220,12 +220,23 @@ function makeKey(token: OpenToken, label: string, key: NewKey): void {
   cryptoki.call("C_GenerateKeyPair", session, mechanism, ...halves, ulongs(0), ulongs(0));
 }
 
-/** Some tokens label the halves of a pair differently, but give them one id. */
-function publicKeyOf(token: OpenToken, key: KeyAddress): PublicJwk {
+/** Several pairs may share an ID, and some tokens label the halves of a pair differently. */
+function publicHalfOf(token: OpenToken, key: KeyAddress): bigint {
   const { cryptoki, session } = token;
   const secretHalf = objectOf(token, "private", key);
   const id = encodeHex(readAttribute(cryptoki, [session, secretHalf], "id"));
-  const object = objectOf(token, "public", id === "" ? key : { id });
+  if (id === "") return objectOf(token, "public", key);
+  try {
+    return objectOf(token, "public", { ...key, id });
+  } catch (error) {
+    if (!(error instanceof TokenError && error.failure === "no such key")) throw error;
+    return objectOf(token, "public", { id });
+  }
+}
+
+function publicKeyOf(token: OpenToken, key: KeyAddress): PublicJwk {
+  const { cryptoki, session } = token;
+  const object = publicHalfOf(token, key);
   const read = (name: "keyType" | "modulus" | "publicExponent" | "curve" | "point") =>
     readAttribute(cryptoki, [session, object], name);
   if (ulongAt(read("keyType")) === KEY_TYPES.rsa)

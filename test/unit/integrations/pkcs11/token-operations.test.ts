@@ -101,3 +101,14 @@ test("keys of a token sign, encrypt and decrypt, and stay in it", { skip: withou
     await assert.rejects(modules.ask("/no/library.so", other), /\/no\/library.so/);
   });
 });
+
+test("key pairs that share an ID are told apart by their labels", { skip: withoutSoftHsm }, async (t) => {
+  using hsm = new SoftHsm("one");
+  const pairs = ["a", "b"].map((label) => ({ label, x: hsm.importKeyPair("one", { label, id: "01" }) }));
+  const modules = hsm.modules();
+  t.after(() => modules.close());
+  const access = { token: { label: "one" }, pin: utf8(PIN) };
+  for (const { label, x } of pairs)
+    for (const argument of [{ label }, { label, id: "01" }])
+      assert.equal((await modules.ask(hsm.library, { access, operation: "publicKey", argument })).x, x);
+});
