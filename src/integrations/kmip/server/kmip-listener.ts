@@ -68,7 +68,7 @@ export class KmipListener {
       else socket.destroy();
     });
     this.#server.on("tlsClientError", (error, socket) => {
-      if (this.#server.listening) options.rejected(reasonOf(error), peerOf(socket));
+      if (this.#server.listening) options.rejected(reasonOf(error, socket), peerOf(socket));
       // Node only reports a handshake timeout, and leaves the connection open.
       socket.destroy();
     });
@@ -135,6 +135,7 @@ export class KmipListener {
   }
 }
 
-function reasonOf(error: Error & { readonly code?: string }): string {
-  return error.code ?? error.message;
+/** For a certificate that fails verification, Node reports only ECONNRESET as the error. */
+function reasonOf(error: Error & { readonly code?: string }, socket: TLSSocket): string {
+  return String(socket.authorizationError ?? error.code ?? error.message);
 }

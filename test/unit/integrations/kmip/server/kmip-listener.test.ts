@@ -74,7 +74,7 @@ test("a client without a certificate of its CA is refused, and the reason is tol
     const reached = KmipConnection.open({ ...rest, ...identity, maxVersion: "TLSv1.2" });
     await assert.rejects(reached);
   }
-  assert.equal(rejections.length, 2);
+  assert.deepEqual(rejections, ["ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE", "DEPTH_ZERO_SELF_SIGNED_CERT"]);
 });
 
 test("a message that is too long is refused in words, and ends the connection", async (t) => {
