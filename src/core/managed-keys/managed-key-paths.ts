@@ -43,7 +43,6 @@ const { type, name } = MANAGED_KEY;
 const TYPE = { type };
 const NAME = { type, name };
 type NameCall = SystemReadCall<typeof NAME>;
-const MAX_KEYS = 10_000;
 
 export function managedKeyPaths(keys: ManagedKeys, mounts: Mounts): AnyPath<unknown>[] {
   return [
@@ -87,7 +86,9 @@ async function listKeys({
 }: SystemReadCall<{ type: typeof type }>): Promise<Response | undefined> {
   requireType(fields.type);
   const prefix = managedKeyKey(request.namespace, "");
-  const names = (await transaction.keys(prefix, MAX_KEYS)).map((key) => key.slice(prefix.length));
+  const names = (await Array.fromAsync(transaction.allKeys(prefix)))
+    .flat()
+    .map((key) => key.slice(prefix.length));
   return names.length > 0 ? { data: { keys: names } } : undefined;
 }
 

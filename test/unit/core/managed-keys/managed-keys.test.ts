@@ -1,8 +1,11 @@
 // What a managed key asks of its token; the answers come from keys in this process.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { managedKeyPaths } from "#core/managed-keys/managed-key-paths.ts";
 import {
   MANAGED_KEY,
+  managedKeyKey,
+  managedKeyRecord,
   managedKeySettings,
   requireUsages,
   withoutRedactedPin,
@@ -175,4 +178,26 @@ test("writing back the PIN that a read shows keeps the stored PIN", () => {
   const stored = after(first, { pin: "1234" });
   const written = (pin: string) => after(stored, withoutRedactedPin({ pin })).pin;
   assert.deepEqual([String(describe(stored).pin), "5678"].map(written), ["1234", "5678"]);
+});
+
+test("the list has every managed key", async () => {
+  const names = Array.from({ length: 10_010 }, (_, at) => `k${String(at).padStart(5, "0")}`);
+  for (let at = 0; at < names.length; at += 500)
+    await thread.transactor.run((transaction) => {
+      for (const name of names.slice(at, at + 500))
+        transaction.write(managedKeyRecord, managedKeyKey("root", name), {
+          ...managedKeySettings.first,
+          id: name,
+          name,
+        });
+    });
+  const list = managedKeyPaths(undefined as never, undefined as never)[0]?.operations.list;
+  const { result } = await thread.transactor.run((transaction) =>
+    list?.run(undefined, {
+      transaction,
+      request: { namespace: "root" },
+      fields: { type: "pkcs11" },
+    } as never),
+  );
+  assert.deepEqual(result, { data: { keys: names } });
 });
