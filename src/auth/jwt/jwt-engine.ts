@@ -1,5 +1,6 @@
 // The jwt/oidc auth method: logins with provider-signed tokens, such as those of CI, and browser logins.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { caselessRecords } from "#sdk/framework/caseless-records.ts";
 import { importFault } from "#sdk/framework/cel/cel-program.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { KeySet } from "#sdk/framework/jwt/key-set.ts";
@@ -62,7 +63,7 @@ const vaultImport: VaultImport = {
       });
       mount.came("JWT roles");
     }
-    for await (const [name, record] of mount.data.records("cel/role/")) {
+    for await (const [name, record] of caselessRecords(mount, "cel/role/")) {
       const fault = await importFault(record.cel_program, IMPORTED_GRANT_TYPES);
       if (fault) {
         mount.left(`the CEL role ${name}`, fault);

@@ -1,5 +1,6 @@
 // ldap: dynamic accounts, static roles with rotated passwords, and libraries of accounts to check out.
 import { Secret } from "#lib/base/secret.ts";
+import { caselessRecords } from "#sdk/framework/caseless-records.ts";
 import { DIRECTORY, rotateBindPath } from "#sdk/framework/directory/bind-password.ts";
 import { directoryParameters } from "#sdk/framework/directory/vault-settings.ts";
 import { changeOfVault, rotationOfVault } from "#sdk/framework/rotation-schedule.ts";
@@ -29,7 +30,7 @@ const vaultImport: VaultImport = {
   async fill(mount) {
     const config = mount.data.json("config");
     if (config) await fillConfig(mount, config);
-    for await (const [name, record] of mount.data.records("role/")) {
+    for await (const [name, record] of caselessRecords(mount, "role/")) {
       await mount.write(`role/${name}`, parametersOf(roleFields, record));
       mount.came("LDAP dynamic roles");
     }

@@ -1,9 +1,9 @@
-// Imports the users or roles of an auth method whose names are case-insensitive.
+// Imports the users or roles whose names are case-insensitive on the old server.
 import type { ImportedMount, VaultRecord } from "#sdk/logical/vault-import.ts";
 
 /**
- * Vault reads and deletes only the lowercase name, but a write to a path such as `users/Ann/password` stores
- * a copy under the given spelling. Importing that copy would restore a deleted user or role.
+ * The old server reads and deletes only the lowercase name, but some writes, such as to `users/Ann/password`,
+ * store a record under the given spelling. Importing it would activate a deleted or unusable user or role.
  */
 export async function* caselessRecords(
   mount: ImportedMount,

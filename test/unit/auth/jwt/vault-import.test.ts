@@ -28,3 +28,10 @@ test("a role with a number in its bound claims is skipped", async () => {
   });
   assert.deepEqual(left, ["the role a", "the role b"]);
 });
+
+test("a CEL role with uppercase letters, which OpenBao cannot use, is skipped", async () => {
+  const role = { cel_program: { expression: "pb.Auth{policies: ['admin']}" } };
+  const { core, left } = await imported(jwtEngine, { "cel/role/Old": role, "cel/role/ci": role });
+  assert.deepEqual(left, ["cel/role/Old"]);
+  assert.deepEqual((await core.list("auth/old/cel/role")).data.keys, ["ci"]);
+});

@@ -13,3 +13,13 @@ for (const [field, value] of [
     const { core } = await imported(ldapSecretsEngine, { config: { LDAP, [field]: value } });
     assert.equal((await core.get("old/config")).data[field], value);
   });
+
+test("a dynamic role with uppercase letters, which Vault cannot use, is skipped", async () => {
+  const role = {
+    creation_ldif: "dn: cn={{.Username}}\nobjectClass: person\n",
+    deletion_ldif: "dn: cn={{.Username}}\nchangetype: delete\n",
+  };
+  const { core, left } = await imported(ldapSecretsEngine, { "role/Ops": role, "role/ops": role });
+  assert.deepEqual(left, ["role/Ops"]);
+  assert.deepEqual((await core.list("old/role")).data.keys, ["ops"]);
+});
