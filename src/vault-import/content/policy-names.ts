@@ -1,5 +1,6 @@
 // Deleting a policy cuts off its holders, who keep its name. The import stops if this cluster has a policy of
 // such a name, because they would get its access, or has deleted a policy that restricts them.
+import { isDeepStrictEqual } from "node:util";
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
 import { storedNames } from "#core/policies/policy-store.ts";
@@ -40,6 +41,8 @@ export async function checkPolicyNames(options: Options, copied: readonly Copied
   const known = vault.before
     ? await namedAmong(named, { ...options, vault: vault.before }, copied)
     : new Set();
+  if (known.has(COMPUTED_POLICIES) && (await hasNewComputedPolicies(vault, copied)))
+    known.delete(COMPUTED_POLICIES);
   for (const name of named.difference(known))
     report.obstacle(
       name === COMPUTED_POLICIES
@@ -48,6 +51,20 @@ export async function checkPolicyNames(options: Options, copied: readonly Copied
     );
   await checkRoleGlobs(options, own);
   await checkDeletedPolicies(options, copied);
+}
+
+/** The last import's programs say nothing about which policies a new or changed one can grant. */
+async function hasNewComputedPolicies(vault: StoredVault, copied: readonly CopiedMount[]): Promise<boolean> {
+  for (const { old } of copied.filter((one) => one.old.entry.kind === "auth")) {
+    const folder = `${old.prefix}cel/role/`;
+    for await (const { name, value, isGone } of vault.changedEntries(folder)) {
+      const { cel_program: program } = recordIn(value) as StoredJson;
+      if (isGone || !program || isDeepStrictEqual(program, vault.before?.json(folder + name)?.cel_program))
+        continue;
+      if ((await fieldValues(program, "policies")) === undefined) return true;
+    }
+  }
+  return false;
 }
 
 async function checkRoleGlobs({ core, vault, report }: Options, own: ReadonlySet<string>): Promise<void> {

@@ -66,3 +66,19 @@ for (const [expression, obstacle] of [
     await checkPolicyNames({ core, vault, report, mounts: new Map() }, [JWT]);
     assert.match(String(report.describe().obstacles), obstacle);
   });
+
+test("-since stops at a new program that computes its policies, even if the last import had one", async () => {
+  const role = (policies: string) => ({ cel_program: { expression: `pb.Auth{policies: ${policies}}` } });
+  const first = { "auth/jwt/cel/role/ci": role("['ci-' + claims.team]") };
+  for (const [changes, obstacle] of [
+    [{ "auth/jwt/cel/role/new": role("claims.groups") }, /computes its policies/],
+    [{ "auth/jwt/cel/role/ci": role("claims.groups") }, /computes its policies/],
+    [{ "auth/jwt/cel/role/ci": { ...first["auth/jwt/cel/role/ci"], message: "no" } }, /^$/],
+  ] as const) {
+    const core = await aStagedCore({ admin: READER });
+    const report = new ImportReport();
+    const vault = aVault({ ...first, ...changes }, first);
+    await checkPolicyNames({ core, vault, report, mounts: new Map() }, [JWT]);
+    assert.match(String(report.describe().obstacles), obstacle);
+  }
+});
