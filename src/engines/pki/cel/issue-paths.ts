@@ -122,6 +122,8 @@ async function outputOf(
       entity_id: caller?.entityId ?? "",
       ...(csr && { parsed_csr: describeRequest(csr) }),
     },
+    // Version 0.1.0 read every number of a request as a double, so its programs mix the two types.
+    mixesNumbers: true,
     identity: (expression) => caller?.identityValue(expression),
   });
   if ("message" in verdict) return verdict.message as OutputMessage;

@@ -26,7 +26,7 @@ import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import type { Pause } from "../time-slices.ts";
 import { addCheckpoints, Budget, childrenOf } from "./budget.ts";
 import { type MessageTypes, registryOf } from "./message-types.ts";
-import { STANDARD_FUNCTIONS } from "./standard-functions.ts";
+import { MIXED_ARITHMETIC, STANDARD_FUNCTIONS } from "./standard-functions.ts";
 
 /** A value without the library's classes: numbers are plain, times are `Date`. */
 export type PlainValue =
@@ -47,6 +47,8 @@ export interface CelEnvironment {
   readonly types: MessageTypes;
   /** JSON values, and times as `Date`. Only numbers from `parseKeepingNumbers` can become ints. */
   readonly variables: Readonly<Record<string, unknown>>;
+  /** Allows arithmetic between an int and a double. */
+  readonly mixesNumbers?: boolean;
   /** The value of a template's expression, for the function `identity`. */
   identity?(expression: string): string | undefined;
 }
@@ -117,7 +119,7 @@ export class Evaluator {
   readonly #resultType: string;
   readonly #variables: Record<string, CelInput> = Object.create(null);
 
-  constructor({ types, variables, identity }: CelEnvironment) {
+  constructor({ types, variables, mixesNumbers, identity }: CelEnvironment) {
     const registry = registries.get(types) ?? registryOf(types);
     registries.set(types, registry);
     const re2 = {
@@ -127,6 +129,7 @@ export class Evaluator {
     };
     const funcs = [
       ...functionsFor(identity),
+      ...(mixesNumbers ? MIXED_ARITHMETIC : []),
       celFunc("matches", [STRING, STRING], BOOL, (text, pattern) => this.#budget.matches(text, pattern)),
     ];
     this.#environment = celEnv({ namespace: types.package, registry, re2, funcs });

@@ -57,8 +57,8 @@ function nanosecondsOf({ seconds, nanos }: Duration): bigint {
   return seconds * 1_000_000_000n + BigInt(nanos);
 }
 
-/** Version 0.1.0 read every number of a request as a double, so its programs mix the two types. */
-const MIXED_ARITHMETIC = Object.entries<(a: number, b: number) => number>({
+/** Arithmetic between an int and a double, which fails in standard CEL. */
+export const MIXED_ARITHMETIC = Object.entries<(a: number, b: number) => number>({
   "_+_": (a, b) => a + b,
   "_-_": (a, b) => a - b,
   "_*_": (a, b) => a * b,
@@ -70,7 +70,6 @@ const MIXED_ARITHMETIC = Object.entries<(a: number, b: number) => number>({
 
 export const STANDARD_FUNCTIONS: readonly CelFunc[] = [
   ...strings,
-  ...MIXED_ARITHMETIC,
   conversion("int", INT, (text) => /^[+-]?\d+$/.test(text)),
   conversion("uint", UINT, (text) => /^\d+$/.test(text)),
   conversion("double", DOUBLE, (text) => DECIMAL.test(text) && Number.isFinite(Number(text))),

@@ -59,6 +59,13 @@ const rejections: [string, object, object, JWTPayload, RegExp][] = [
   ["the role's message", { expression: "claims.sub == 'x'" }, { message: "ask Ann" }, {}, /ask Ann/],
   ["the claim that is missing", PROGRAM, {}, { ref: "main" }, /variable is_shop: .*project/],
   ["the audience", PROGRAM, { bound_audiences: "vault" }, { project: "shop/a" }, /invalid audience/],
+  [
+    "an int subtracted from a double",
+    { expression: "claims.exp - 1 > 0 ? pb.Auth{} : false" },
+    {},
+    {},
+    /overload/,
+  ],
   ["an empty alias", { expression: "pb.Auth{alias: logical.Alias{name: ''}}" }, {}, {}, /missing name/],
   ["the policy root", { expression: "pb.Auth{policies: ['root']}" }, {}, {}, /root/],
   ["a field that a program must not set", { expression: "pb.Auth{entity_id: 'x'}" }, {}, {}, /entity_id/],
