@@ -111,7 +111,7 @@ async function fillAuthorities(
       await mount.change(({ cachedStorage }) => writeImportedIssuer(cachedStorage, id, record, keyId)),
     );
     const { name = "" } = record;
-    oldNames.add(name);
+    oldNames.add(name).add(localId(id));
     if (localId(id) !== id) duplicates.set(id, name);
     mount.came("issuers");
   }
@@ -140,7 +140,7 @@ async function fillAuthorities(
 /** A role that cannot issue on the old server must not start to issue from this cluster's CA. */
 async function localIssuerNames({ change }: ImportedMount, oldNames: ReadonlySet<string>): Promise<string[]> {
   const { issuers } = await change(({ cachedStorage }) => catalogueOf(cachedStorage));
-  return issuers.map(({ name }) => name).filter((name) => name !== "" && !oldNames.has(name));
+  return issuers.map(({ id, name }) => name || id).filter((name) => !oldNames.has(name));
 }
 
 /** This cluster has added the same certificate under another ID, and roles and policies use the old name. */

@@ -17,7 +17,7 @@ const IMPORTED_TYPES: MessageTypes = {
 };
 
 interface Issuers {
-  /** Names of the issuers that only this cluster has. */
+  /** Names of the issuers that only this cluster has, or their IDs if they have no name. */
   readonly localNames: readonly string[];
   /** Replaces an issuer ID of the old server with this cluster's. */
   localId(reference: string): string;

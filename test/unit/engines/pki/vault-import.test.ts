@@ -260,3 +260,11 @@ test("CEL roles that would use a local CA or other key usages are skipped", asyn
   assert.equal(left.length, 4);
   assert.deepEqual((await core.list("old/cel/roles")).data.keys, ["kept"]);
 });
+
+test("a CEL role that computes its issuer is skipped if a local issuer has no name", async () => {
+  const { core, left, again } = await imported(pkiEngine, {});
+  await done(core.post("old/root/generate/internal", ROOT));
+  const validation_program = { expression: "ValidationOutput{issuer_ref: request.issuer}" };
+  await again({ "cel/role/any": { validation_program } });
+  assert.deepEqual(left, ["the CEL role any"]);
+});
