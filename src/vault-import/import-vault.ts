@@ -35,6 +35,7 @@ import { checkMovedMounts } from "./content/moved-mounts.ts";
 import { type OldServer, oldServerOf } from "./content/old-server.ts";
 import { checkPolicyNames, ownPolicies } from "./content/policy-names.ts";
 import { checkPolicyPaths, type ImportedNamespace } from "./content/policy-paths.ts";
+import { checkPolicySpellings } from "./content/policy-spellings.ts";
 import { checkPolicyTemplates } from "./content/policy-templates.ts";
 import { checkPolicyVersions } from "./content/policy-versions.ts";
 import { checkSharedCredentials } from "./content/shared-credentials.ts";
@@ -139,6 +140,7 @@ async function importCallers(
   await importTokenRoles(part);
   await importLockouts(part, copied);
   await checkPolicyNames(common, copied);
+  await checkPolicySpellings(part);
   await checkSystemData(part, identity?.prefix);
 }
 

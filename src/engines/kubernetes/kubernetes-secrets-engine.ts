@@ -107,6 +107,7 @@ const credsPath = definePath<KubernetesMount>()(fields, {
 });
 
 const vaultImport: VaultImport = {
+  lowercasedFolders: ["roles/"],
   async fill(mount) {
     const config = mount.data.json("config");
     if (config) await mount.write("config", config);

@@ -27,6 +27,7 @@ const OLD_LOAN = "of-vault";
 const PHRASE = 2;
 
 const vaultImport: VaultImport = {
+  lowercasedFolders: ["role/", "static-role/", "library/"],
   async fill(mount) {
     const config = mount.data.json("config");
     if (config) await fillConfig(mount, config);

@@ -124,6 +124,8 @@ export interface VaultImport<Rules = unknown> {
    * catalog. A repeated import keeps this cluster's version of them, and `fill` brings it up to date.
    */
   readonly sharedRecords?: RegExp;
+  /** Folders whose names are case-insensitive only on the old server. The plan warns if they hold records. */
+  readonly lowercasedFolders?: readonly string[];
   /** Names of bookkeeping records. Rewriting one loses nothing, so the plan does not list it. */
   readonly derivedRecords?: RegExp;
   /**

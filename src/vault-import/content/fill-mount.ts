@@ -125,6 +125,7 @@ export async function fillMount(part: MountPart, copied: CopiedMount, former: Fo
     report.warning(
       `the old server has upgraded ${core.namespacePath}${entry.path}, so this import replaces all changes to it in this cluster`,
     );
+  await warnAboutCase(part, copied, importer);
   const known = knownDataOf(entry);
   const unread = known && new UnreadFields(report, entry.path, known.fields);
   const mount = importedMount(part, copied, source.data, { local, unread });
@@ -136,6 +137,19 @@ export async function fillMount(part: MountPart, copied: CopiedMount, former: Fo
       report.obstacle(`in ${core.namespacePath}${entry.path}, ${loss}, then import again`);
     unread?.finish();
   });
+}
+
+async function warnAboutCase(
+  { core, vault, report }: ImportPart,
+  { old, entry }: CopiedMount,
+  { lowercasedFolders = [] }: VaultImport,
+): Promise<void> {
+  for (const folder of lowercasedFolders) {
+    if ((await vault.names(old.prefix + folder).next()).done) continue;
+    report.warning(
+      `the names in ${core.namespacePath}${entry.path}${folder} are case-sensitive in Coffer, unlike on the old server: clients and policies must use the lowercase names`,
+    );
+  }
 }
 
 async function checkMount(part: ImportPart, copied: CopiedMount, former: FormerMounts): Promise<void> {

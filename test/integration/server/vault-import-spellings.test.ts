@@ -1,0 +1,21 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { archivesMissing, bringEntries, OldVault } from "#test/old-vault.ts";
+import { UnsealedServer } from "#test/server/unsealed-server.ts";
+
+test("the plan warns about names that need their lowercase spelling", { skip: archivesMissing }, async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  const vault = await OldVault.open();
+  const role = { allowed_kubernetes_namespaces: ["shop"], service_account_name: "deployer" };
+  vault.mount("core/mounts", "kubernetes", { "roles/deployer": role }, "cluster");
+  vault.mount("core/auth", "approle", {}, "apps");
+  const paths = ["Web/secret-id", "Batch/*", "Both/*", "both/*"].map((path) => `auth/apps/role/${path}`);
+  const rules = [...paths, "kv/Web"].map((path) => `path "${path}" { capabilities = ["update"] }`);
+  vault.put("sys/policy/spelled", { Raw: rules.join("\n") });
+  const warnings = String((await bringEntries(server, vault.entries)).warnings);
+  assert.match(warnings, /names in cluster\/roles\/ are case-sensitive/);
+  assert.deepEqual(warnings.match(/(?<=also allows )[^:]+/g), [
+    "auth/apps/role/web/secret-id",
+    "auth/apps/role/batch",
+  ]);
+});
