@@ -154,6 +154,14 @@ const vaultImport: VaultImport = {
         );
         continue;
       }
+      // The old server limits `web:` to no datacenter, where Coffer would allow all of them.
+      if ((record.service_identities ?? []).some((identity: string) => /:(?:$|.*:)/.test(identity))) {
+        mount.left(
+          `the Consul role ${name}`,
+          'a service identity is not of the form "web" or "web:dc1,dc2": write the role again',
+        );
+        continue;
+      }
       await mount.write(`roles/${name}`, parametersOf(roleFields, record));
       mount.came("Consul roles");
     }

@@ -40,3 +40,13 @@ test("access and roles of a Vault work as before, but for tokens of old kinds", 
   assert.equal((await core.get("old/config/access")).data.address, "127.0.0.1:1");
   assert.deepEqual(left, ["the Consul role old"]);
 });
+
+test("a role with a malformed service identity is skipped", async () => {
+  const identities = { all: "web", some: "web:dc1,dc2", none: "web:", joined: "web:dc1;db:dc2" };
+  const records = Object.entries(identities).map(([name, one]) => [
+    `policy/${name}`,
+    { service_identities: [one] },
+  ]);
+  const { core } = await imported(consulEngine, Object.fromEntries(records));
+  assert.deepEqual((await core.list("old/roles")).data.keys, ["all", "some"]);
+});
