@@ -13,6 +13,7 @@ import { maintenancePaths, rootCredential } from "./config/maintenance-paths.ts"
 import { DatabaseMount } from "./database-mount.ts";
 import { PLUGIN_NAMES } from "./plugins/all.ts";
 import { rolePaths } from "./roles/role.ts";
+import { statementsOf } from "./statements/statement-list.ts";
 import { STATIC, staticCredential, staticCredsPath, staticRoles } from "./static/static-credential.ts";
 import { staticRolePaths } from "./static/static-role-paths.ts";
 
@@ -66,9 +67,16 @@ async function fillRole(mount: ImportedMount, name: string, record: VaultRecord)
   const { creation, revocation, rollback, renewal, ...legacy } = record.statements ?? {};
   // Early versions stored each kind as one string.
   const listOr = (list: readonly string[] | undefined, text = "") => (list?.length ? list : [text]);
+  const statements = listOr(creation, legacy.creation_statements);
+  const key = miscasedKey(statements);
+  if (key !== undefined)
+    return mount.left(
+      `the role ${name}`,
+      `Coffer would ignore the key "${key}" in creation_statements: correct its case, then write the role again`,
+    );
   await mount.write(`roles/${name}`, {
     db_name: record.db_name,
-    creation_statements: listOr(creation, legacy.creation_statements),
+    creation_statements: statements,
     revocation_statements: listOr(revocation, legacy.revocation_statements),
     rollback_statements: listOr(rollback, legacy.rollback_statements),
     renew_statements: listOr(renewal, legacy.renew_statements),
@@ -77,6 +85,25 @@ async function fillRole(mount: ImportedMount, name: string, record: VaultRecord)
     ...credentialOf(record),
   });
   mount.came("database roles");
+}
+
+/** Keys of JSON statements that limit an account. Vault ignores their case, but Coffer does not. */
+const LIMITING_KEYS = [
+  "db",
+  "database_name",
+  "collectionName",
+  "scopes",
+  "bucket_name",
+  "scope_name",
+  "collection_name",
+];
+
+function miscasedKey(statements: readonly string[]): string | undefined {
+  const objects = statementsOf(statements).filter((text) => text.trimStart().startsWith("{"));
+  const keys = objects.flatMap((text) => [...text.matchAll(/"(\w+)"\s*:/g)].map(([, key = ""]) => key));
+  return keys.find((key) =>
+    LIMITING_KEYS.some((one) => one !== key && one.toLowerCase() === key.toLowerCase()),
+  );
 }
 
 const CREDENTIAL_TYPES = ["password", "rsa_private_key", "client_certificate"];

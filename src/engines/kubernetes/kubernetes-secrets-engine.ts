@@ -21,6 +21,7 @@ import {
   roleFields,
   rolePaths,
   storedRoles,
+  unknownRuleKey,
 } from "./role-paths.ts";
 
 const fields = {
@@ -113,6 +114,14 @@ const vaultImport: VaultImport = {
     if (config) await mount.write("config", config);
     for await (const [name, record] of mount.data.records("roles/")) {
       const { name: _, ...parameters } = parametersOf(roleFields, record);
+      const key = await unknownRuleKey(record.generated_role_rules ?? "");
+      if (key !== undefined) {
+        mount.left(
+          `the role ${name}`,
+          `Kubernetes would ignore the key ${JSON.stringify(key)} in generated_role_rules: correct it, then write the role again`,
+        );
+        continue;
+      }
       await mount.write(`roles/${name}`, parameters);
       mount.came("Kubernetes roles");
     }

@@ -114,6 +114,18 @@ export async function rulesIn(text: string): Promise<readonly unknown[]> {
   return throwInvalid("failed to parse 'generated_role_rules' as k8s.io/api/rbac/v1/Policy object");
 }
 
+const RULE_KEYS = new Set(["apiGroups", "nonResourceURLs", "resourceNames", "resources", "verbs"]);
+
+/**
+ * Vault ignores the case of keys and resolves YAML merge keys. Coffer sends rules as written, and Kubernetes
+ * drops such a key with its restriction.
+ */
+export async function unknownRuleKey(text: string): Promise<string | undefined> {
+  const { rules } = membersOf(await parseManifest(text)) ?? {};
+  const keys = [rules].flat().flatMap((rule) => Object.keys(membersOf(rule) ?? {}));
+  return keys.find((key) => !RULE_KEYS.has(key));
+}
+
 /** An RFC 1123 name. */
 export const NAME = /^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/;
 

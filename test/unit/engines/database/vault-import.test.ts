@@ -55,3 +55,16 @@ test("a role keeps the statements of its legacy fields", async () => {
     [["A"], ["B"], []],
   );
 });
+
+test("a role is skipped if a key that limits its accounts has another case", async () => {
+  const role = (statement: object) => ({
+    db_name: "shop",
+    statements: { creation: [JSON.stringify(statement)] },
+  });
+  const { left } = await imported(databaseEngine, {
+    "role/exact": role({ db: "app", roles: [{ role: "read", db: "app" }] }),
+    "role/inner": role({ roles: [{ role: "read", DB: "app" }] }),
+    "role/outer": role({ roles: [{ roleName: "read" }], Scopes: [{ name: "app" }] }),
+  });
+  assert.deepEqual(left, ["the role inner", "the role outer"]);
+});

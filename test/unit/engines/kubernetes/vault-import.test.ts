@@ -54,3 +54,17 @@ test("an account that a Vault has made ends with its lease", () => {
     ownRole: "ClusterRole",
   });
 });
+
+test("a role is skipped if Kubernetes would ignore a key of its rules", async () => {
+  const role = (limit: string) => ({
+    ...ROLE,
+    service_account_name: "",
+    generated_role_rules: `rules:\n- resources: [secrets]\n  verbs: [get]\n  ${limit}`,
+  });
+  const { core } = await imported(kubernetesSecretsEngine, {
+    "roles/exact": role("resourceNames: [one]"),
+    "roles/capital": role("ResourceNames: [one]"),
+    "roles/merged": role("<<: {resourceNames: [one]}"),
+  });
+  assert.deepEqual((await core.list("old/roles")).data.keys, ["exact"]);
+});
