@@ -68,6 +68,9 @@ async function fillRole(mount: ImportedMount, name: string, record: VaultRecord)
   // Early versions stored each kind as one string.
   const listOr = (list: readonly string[] | undefined, text = "") => (list?.length ? list : [text]);
   const statements = listOr(creation, legacy.creation_statements);
+  // For Redis, `[]` grants nothing on the old server, but Coffer would apply the default rules.
+  if (statements.some((text) => text.trim() !== "") && statementsOf(statements).length === 0)
+    return mount.left(`the role ${name}`, "its creation_statements are an empty JSON array");
   const key = miscasedKey(statements);
   if (key !== undefined)
     return mount.left(

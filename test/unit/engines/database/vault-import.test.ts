@@ -68,3 +68,11 @@ test("a role is skipped if a key that limits its accounts has another case", asy
   });
   assert.deepEqual(left, ["the role inner", "the role outer"]);
 });
+
+test("a role with an empty JSON array as its statement is skipped", async () => {
+  const { left } = await imported(databaseEngine, {
+    "role/none": { db_name: "cache", statements: { creation: ["[]"] } },
+    "role/default": { db_name: "cache", statements: { creation: [] } },
+  });
+  assert.deepEqual(left, ["the role none"]);
+});
