@@ -110,8 +110,14 @@ async function requireConsistent(role: RoleRecord): Promise<void> {
 
 export async function rulesIn(text: string): Promise<readonly unknown[]> {
   const { rules } = membersOf(await parseManifest(text)) ?? {};
-  if (Array.isArray(rules) && rules.length > 0 && rules.every((rule) => membersOf(rule))) return rules;
-  return throwInvalid("failed to parse 'generated_role_rules' as k8s.io/api/rbac/v1/Policy object");
+  if (!Array.isArray(rules) || rules.length === 0 || !rules.every((rule) => membersOf(rule)))
+    throwInvalid("failed to parse 'generated_role_rules' as k8s.io/api/rbac/v1/Policy object");
+  const lost = unknownKeysOf(rules).find((key) => /^(?:<<|resourcenames)$/i.test(key));
+  if (lost)
+    throwInvalid(
+      `generated_role_rules: Kubernetes would ignore "${lost}": write resourceNames and the other keys in each rule`,
+    );
+  return rules;
 }
 
 const RULE_KEYS = new Set(["apiGroups", "nonResourceURLs", "resourceNames", "resources", "verbs"]);
@@ -122,8 +128,11 @@ const RULE_KEYS = new Set(["apiGroups", "nonResourceURLs", "resourceNames", "res
  */
 export async function unknownRuleKey(text: string): Promise<string | undefined> {
   const { rules } = membersOf(await parseManifest(text)) ?? {};
-  const keys = [rules].flat().flatMap((rule) => Object.keys(membersOf(rule) ?? {}));
-  return keys.find((key) => !RULE_KEYS.has(key));
+  return unknownKeysOf([rules].flat())[0];
+}
+
+function unknownKeysOf(rules: readonly unknown[]): string[] {
+  return rules.flatMap((rule) => Object.keys(membersOf(rule) ?? {})).filter((key) => !RULE_KEYS.has(key));
 }
 
 /** An RFC 1123 name. */
