@@ -112,8 +112,7 @@ const policyMapPaths: readonly AnyPath<Github>[] = MAPS.flatMap((map) => [
 ]);
 
 const grantedLogins = mappedLogins(
-  MAPS,
-  mappingRecord,
+  { folders: MAPS, record: mappingRecord },
   ({ storage, cachedStorage }) => {
     const { policies = [], noDefaultPolicy = false } = readConfig(cachedStorage)?.tokens.settings ?? {};
     return { policies: [...policies, ...policiesOf(storage, EVERYBODY, [])], noDefaultPolicy };

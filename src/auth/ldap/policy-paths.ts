@@ -83,8 +83,7 @@ export const policyPaths: readonly AnyPath<Ldap>[] = [
 ];
 
 export const grantedLogins = mappedLogins(
-  ["users", "groups"],
-  mappingRecord,
+  { folders: ["users", "groups"], record: mappingRecord },
   ({ cachedStorage }) => readConfig(cachedStorage)?.token,
   (views, name, groups) => policiesOf(views, name, groups).policies,
 );

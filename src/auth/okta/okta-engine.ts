@@ -123,8 +123,7 @@ const policyPaths: readonly AnyPath<Okta>[] = FOLDERS.flatMap((folder) => [
 ]);
 
 const grantedLogins = mappedLogins(
-  FOLDERS,
-  mappingRecord,
+  { folders: FOLDERS, record: mappingRecord, groupOf: (name) => name.toLowerCase() },
   ({ cachedStorage }) => readConfig(cachedStorage)?.tokens.settings,
   ({ storage }, name, groups) => policiesOf(storage, name.toLowerCase(), groups).policies,
 );

@@ -155,7 +155,8 @@ export const userpassEngine = defineEngine<Userpass>({
       folder: "users",
       storedBelow: "user/",
       area: "storage",
-      read: readUser,
+      // An alias may contain uppercase letters.
+      read: (view, name) => readUser(view, name.toLowerCase()),
       storesAccounts: true,
     }),
   ],

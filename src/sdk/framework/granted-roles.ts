@@ -25,16 +25,22 @@ export function grantedRoles({ area = "cachedStorage", read, ...declared }: Gran
 
 type SharedSettings = Pick<RoleTokens["settings"], "policies" | "noDefaultPolicy">;
 
+interface Mappings<Mapping> {
+  /** The same in the API and in storage. */
+  readonly folders: readonly string[];
+  readonly record: RecordKind<Mapping>;
+  /** The stored name of a group that a user's record names. */
+  readonly groupOf?: (name: string) => string;
+}
+
 /**
- * @param folders the same in the API and in storage
  * @param sharedOf the token settings of every login
  * @param policiesOfUser maps a user's record and groups to policies, as a login does
  */
 export function mappedLogins<
   Mapping extends { readonly policies: readonly string[]; readonly groups?: readonly string[] },
 >(
-  folders: readonly string[],
-  record: RecordKind<Mapping>,
+  { folders, record, groupOf = (name) => name }: Mappings<Mapping>,
   sharedOf: (views: Pick<MountViews, "storage" | "cachedStorage">) => SharedSettings | undefined,
   policiesOfUser: NonNullable<GrantedLogins["policiesOfLogin"]>,
 ): readonly GrantedLogins[] {
@@ -43,7 +49,7 @@ export function mappedLogins<
     const find = (view: ReadStorageView, name: string): Mapping | undefined =>
       view.read(record, `${folder}/${name}`) ?? view.read(record, `${folder}/${name.toLowerCase()}`);
     const sourcesOf = (view: ReadStorageView, name: string): readonly string[] =>
-      (find(view, name)?.groups ?? []).map((group) => `groups/${group}`);
+      (find(view, name)?.groups ?? []).map((group) => `groups/${groupOf(group)}`);
     return {
       folder,
       storedBelow: `${folder}/`,

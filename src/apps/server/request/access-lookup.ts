@@ -22,6 +22,8 @@ const USERS = /(^|\/)users$/;
 /** Stands for all users who log in at a mount. */
 const EVERYBODY = "*";
 
+type Login = Pick<Entity["aliases"][number], "mountAccessor" | "name">;
+
 interface AccessLookupOptions {
   readonly mounts: Mounts;
   readonly identity: Identity;
@@ -37,8 +39,6 @@ export class AccessLookup implements SubjectSource {
 
   async *all(transaction: Transaction, namespace: string): AsyncIterable<KnownSubject> {
     const records = this.#options.identity.records(transaction, namespace);
-    /** Users whose entity decides their access: it is already listed, or disabled. */
-    const listed = new Set<string>();
     for await (const entity of records.entities.all()) {
       // A token has the policies of one login, so another login's rules cannot take its access away.
       const logins = entity.aliases.length > 0 ? entity.aliases.map((alias) => [alias]) : [[]];
@@ -46,7 +46,6 @@ export class AccessLookup implements SubjectSource {
         const holder = this.#holderOf(transaction, namespace, entity, aliases);
         if (holder) yield holder;
       }
-      for (const { mountUuid, name } of entity.aliases) listed.add(`${mountUuid} ${name}`);
     }
     for await (const group of records.groups.all()) {
       const parents = groupsHolding([group], (id) => records.groups.byId(id));
@@ -62,7 +61,7 @@ export class AccessLookup implements SubjectSource {
       };
     }
     for (const mount of await this.#options.mounts.list(transaction, namespace, "auth"))
-      yield* this.#loginsAt(transaction, namespace, mount, listed);
+      yield* this.#loginsAt(transaction, namespace, mount);
     yield* this.#clients(transaction, namespace);
     // Last, because a role counts toward the caller's limit once for each policy.
     yield* tokenRoles(transaction, namespace);
@@ -78,7 +77,7 @@ export class AccessLookup implements SubjectSource {
     transaction: Transaction,
     namespace: string,
     entity: Entity,
-    aliases = entity.aliases,
+    aliases: readonly Login[] = entity.aliases,
   ): KnownSubject | undefined {
     const { mounts, tokens, identity } = this.#options;
     const { direct, inherited } = identity.records(transaction, namespace).groupsOf(entity);
@@ -105,9 +104,9 @@ export class AccessLookup implements SubjectSource {
     transaction: Transaction,
     namespace: string,
     mount: MountEntry,
-    listed: ReadonlySet<string>,
   ): AsyncIterable<KnownSubject> {
     const views = viewsOfMount(transaction, { namespace, uuid: mount.uuid });
+    const records = this.#options.identity.records(transaction, namespace);
     const granted = this.#grantedAt(mount);
     if (granted[0]?.policiesOfAll?.(views, false).length) {
       const holder = { namespace, policies: sharedBy(mount, granted[0], views, false).policies };
@@ -117,11 +116,17 @@ export class AccessLookup implements SubjectSource {
       const view = logins.viewOf(views);
       const { policies: besides, sources } = sharedBy(mount, logins, views, true);
       // A role or group with an alias's name is not that user's record.
-      const isUnlisted = (name: string) => !USERS.test(logins.folder) || !listed.has(`${mount.uuid} ${name}`);
+      const entityOf = (name: string) => USERS.test(logins.folder) && records.entityByAlias(mount.uuid, name);
       for (let after = "", size = PAGE; size === PAGE; ) {
         const names = await view.scan(logins.storedBelow, { after, limit: PAGE });
-        for (const name of names.filter(isUnlisted)) {
-          const policies = logins.policiesOf(view, name);
+        for (const name of names) {
+          const entity = entityOf(name);
+          if (entity)
+            yield* this.#otherSpelling(transaction, namespace, entity, {
+              mountAccessor: mount.accessor,
+              name,
+            });
+          const policies = !entity && logins.policiesOf(view, name);
           const path = `${mount.path}${logins.folder}/${name}`;
           if (policies)
             yield {
@@ -136,6 +141,15 @@ export class AccessLookup implements SubjectSource {
         after = names.at(-1) ?? "";
       }
     }
+  }
+
+  /** Aliases are case-insensitive, so a user whose record differs from the alias in case has its entity. */
+  #otherSpelling(transaction: Transaction, namespace: string, entity: Entity, user: Login): KnownSubject[] {
+    const isListed = entity.aliases.some(
+      (one) => one.mountAccessor === user.mountAccessor && one.name === user.name,
+    );
+    const holder = !isListed && this.#holderOf(transaction, namespace, entity, [user]);
+    return holder ? [holder] : [];
   }
 
   async *#clients(transaction: Transaction, namespace: string): AsyncIterable<KnownSubject> {

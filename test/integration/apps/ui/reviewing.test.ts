@@ -145,6 +145,15 @@ for (const [name, own, ofGroup, result] of [
     await shown(result);
   });
 
+test("the access check of a user includes an entity whose alias differs in case", { skip }, async () => {
+  await put("auth/staff/users/Jo.Lee", { password: "correct-horse", token_policies: "staff" });
+  const { id: canonical_id } = (await put("identity/entity", { name: "jo", policies: "guests" })).json.data;
+  const { accessor: mount_accessor } = await read("sys/auth/staff");
+  await put("identity/entity-alias", { name: "Jo.Lee", mount_accessor, canonical_id });
+  await checkRole("auth/staff/users/jo.lee");
+  await shown("No: read is not allowed");
+});
+
 test("the access check of a disabled entity's user says that it is disabled", { skip }, async () => {
   const { entity_id } = (await put("auth/staff/login/ada", { password: "correct-horse" })).json.auth;
   await put(`identity/entity/id/${entity_id}`, { disabled: true });

@@ -95,11 +95,16 @@ export function displayName({ name, aliases: [alias] }: Identity): string {
 export function findIdentity(all: readonly Identity[], typed: string): Identity | undefined {
   const named = all.find(({ name }) => name === typed);
   if (named) return named;
-  const found = all.filter(({ aliases }) => aliases.some((alias) => aliasText(alias) === typed));
+  const found = all.filter(({ aliases }) => aliases.some((alias) => isSameAlias(aliasText(alias), typed)));
   if (found.length > 1) throw ambiguousError(found.map(({ name }) => name));
   const meant = found[0] ? [] : all.flatMap(({ aliases }) => aliases).filter(({ name }) => name === typed);
   if (meant.length > 0) throw ambiguousError(meant.map(aliasText));
   return found[0];
+}
+
+/** Aliases are case-insensitive, and auth methods list their users in lowercase. */
+export function isSameAlias(one: string | undefined, other: string): boolean {
+  return one?.toLowerCase() === other.toLowerCase();
 }
 
 export function ambiguousError(names: readonly string[]): Error {

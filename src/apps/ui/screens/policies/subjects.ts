@@ -13,6 +13,7 @@ import {
   findIdentity,
   type Identity,
   identityOf,
+  isSameAlias,
   listIdentities,
 } from "../identity/names.ts";
 
@@ -104,7 +105,7 @@ async function subjectOfRole(path: string): Promise<Subject> {
   const data = await roleAt(path);
   if (data.allowed_policies) return subjectOfTokenRole(path, data);
   for (const entity of await listIdentities("entity", true).catch(() => [])) {
-    const alias = entity.aliases.find((one) => userPathOf(one) === path);
+    const alias = entity.aliases.find((one) => isSameAlias(userPathOf(one), path));
     if (alias) return subjectOfEntity({ ...entity, aliases: [alias] });
   }
   await loadMounts();

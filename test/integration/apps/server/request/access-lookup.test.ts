@@ -292,3 +292,25 @@ test("a token role's globs are limited per policy, not per report", async () => 
   );
   assert.deepEqual(await readersOf("bulk/a"), ["login many"]);
 });
+
+test("an alias in another case than its user's record has that user's policies", async () => {
+  await put("sys/policies/acl/cased", { policy: 'path "cased/*" { capabilities = ["read"] }' });
+  for (const mount of ["staff", "ldap", "okta", "radius"]) {
+    const user = { token_policies: "cased", password: "correct-horse" };
+    await put(`auth/${mount}/users/Jo.Lee`, mount === "staff" ? user : { policies: "cased" });
+    const { accessor: mount_accessor } = (await root.get(`/v1/sys/auth/${mount}`)).expect(200).json.data;
+    const { id } = (await put("identity/entity", { name: `jo-${mount}` })).json.data;
+    await put("identity/entity-alias", { name: "Jo.Lee", mount_accessor, canonical_id: id });
+    const { data } = (await root.get(`/v1/sys/internal/ui/rules?entity_id=${id}`)).expect(200).json;
+    assert.ok(data.policies.includes("cased"), mount);
+    assert.deepEqual(await readersOf("cased/a"), [`entity jo-${mount}`]);
+    await put(`identity/entity/id/${id}`, { disabled: true });
+    assert.deepEqual(await readersOf("cased/a"), [], mount);
+  }
+});
+
+test("an Okta user has the policies of groups that their record names in another case", async () => {
+  await put("auth/okta/groups/Payments", { policies: "payments" });
+  await put("auth/okta/users/pat", { groups: "Payments" });
+  assert.deepEqual(await policiesOf("okta", "pat"), ["all-of-okta", "default", "payments"]);
+});
