@@ -68,6 +68,17 @@ test("replacing a TOTP key asks first, and shows the new key", { skip }, async (
   assert.match(await unstored("totp/keys/bank (url)"), /^otpauth:.*secret=/);
 });
 
+test("a namespace's unlock key outlives the page that locked it", { skip }, async () => {
+  await put("sys/namespaces/frozen", {});
+  await open("tools/api/sys/namespaces/api-lock/lock/frozen");
+  await press("Send");
+  await agree("Run");
+  await panel("Response").waitFor();
+  await open("tools/");
+  const key = await unstored("sys/namespaces/api-lock/lock/frozen (unlock_key)");
+  await put("sys/namespaces/api-lock/unlock/frozen", { unlock_key: key.trim() });
+});
+
 test("an exported CA key outlives the page that generated it", { skip }, async () => {
   await open("tools/api/pki/keys/generate/exported");
   await labelled(page(), "key_name").fill("spare");

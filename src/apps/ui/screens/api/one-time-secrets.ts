@@ -9,8 +9,9 @@ export function keepOneTimeSecrets(path: string, { data }: ApiResponse, isSettin
   const owner = session.value?.identity ?? "";
   for (const [field, given] of Object.entries(data)) {
     const value = textsOf([given].flat()).join("\n");
-    // Unlike other credentials, new key shares and exported CA keys cannot simply be requested again.
-    const isKey = field === "keys_base64" || (field === "private_key" && path.endsWith("/exported"));
+    // Unlike other credentials, key shares, unlock keys and exported CA keys cannot be requested again.
+    const isKey =
+      /^(keys_base64|unlock_key)$/.test(field) || (field === "private_key" && path.endsWith("/exported"));
     if (value && (isKey || (isSettings && (/^(secret|otp)$/.test(field) || value.startsWith("otpauth:")))))
       addShownOnce({ name: `${path} (${field})`, value, file: `${field}.txt`, owner });
   }
