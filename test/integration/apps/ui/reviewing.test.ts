@@ -194,6 +194,13 @@ test("the access check honors token_no_default_policy in the auth method's confi
   assert.deepEqual((await sent).postDataJSON().policies, ["staff"]);
 });
 
+test("the access check of a CEL role says that a login may add policies", { skip }, async () => {
+  await put("sys/auth/jwt-cel", { type: "jwt" });
+  await put("auth/jwt-cel/cel/role/ci", { cel_program: { expression: "pb.Auth{policies: ['staff']}" } });
+  await checkRole("auth/jwt-cel/cel/role/ci");
+  await shown("A login as auth/jwt-cel/cel/role/ci may add policies");
+});
+
 test("the access check of a role says that it omits the entity's policies", { skip }, async () => {
   await put("sys/auth/machines", { type: "approle" });
   await put("auth/machines/role/ci", { token_policies: "default" });

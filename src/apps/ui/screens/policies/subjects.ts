@@ -111,8 +111,9 @@ async function subjectOfRole(path: string): Promise<Subject> {
   await loadMounts();
   const { path: mount = "", type = "" } = mountAt(path) ?? {};
   const shared = await sharedSettings(mount, type);
-  // A login combines the policies of a user and of their groups or teams.
-  const unknown = !shared || (usersFolderOf(type) && foldersOf(type).length > 1) ? [path] : [];
+  // A CEL role computes its policies, and a login combines those of a user and of their groups or teams.
+  const isComputed = !(data.token_policies || data.policies);
+  const unknown = !shared || isComputed || (usersFolderOf(type) && foldersOf(type).length > 1) ? [path] : [];
   const policies = policiesIn(data, shared);
   return { path: "capabilities", logins: [{ policies }], unknown, omitsEntity: true };
 }
