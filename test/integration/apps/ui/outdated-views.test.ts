@@ -170,7 +170,7 @@ test("an AppRole's entity goes by the role's name, unless the role has several",
     await put("auth/jobs/role/nightly/role-id", { role_id });
     return (await put("auth/jobs/login", { role_id })).auth.entity_id;
   };
-  await logInAs("first-role-id");
+  const first = await logInAs("first-role-id");
   await visit("access/identity/entity/name/");
   const link = page().getByRole("link", { name: "nightly @ jobs" });
   await link.waitFor();
@@ -184,6 +184,16 @@ test("an AppRole's entity goes by the role's name, unless the role has several",
   await panel("Members").getByRole("combobox").fill("nightly @ jobs");
   await press("Add", panel("Members"));
   await shown(data.name, page().getByRole("alert"));
+  await visit(`access/identity/entity/id/${first}`);
+  await page().getByLabel("More actions").click();
+  await page()
+    .locator(".actions-menu")
+    .getByRole("button", { name: /^Merge/ })
+    .click();
+  await page().locator("main input[list]").first().fill("nightly @ jobs");
+  await page().getByRole("button", { name: "Merge", exact: true, disabled: false }).click();
+  await shown(`Merge ${data.name} into nightly @ jobs?`);
+  await page().keyboard.press("Escape");
 });
 
 test("the page of an issuer or key follows its new name", { skip }, async () => {
