@@ -109,12 +109,15 @@ async function queryOf(
   const { namespacePath = "" } = request;
   const unknown = kind.find((one) => !Object.hasOwn(ACTIVITY_KINDS, one));
   if (unknown !== undefined) throwInvalid(`kind must be one of ${KINDS.join(", ")}`);
-  const entities = person === "" ? [] : await entitiesNamed(transaction, namespacePath, person);
+  // Events name an AppRole "ci (approle)", and the web UI names an entity "ann @ userpass".
+  const user = person.replace(/(?<=.) (\(approle\)|@ [^ ]+)$/, "");
+  const people = [user];
+  for (const name of new Set([person, user]))
+    if (name !== "") people.push(...(await entitiesNamed(transaction, namespacePath, name)));
   return {
     namespacePath,
     place: path === "" ? undefined : placeOf(request, path),
-    // Events name an AppRole "ci (approle)".
-    people: [person.replace(/ \(approle\)$/, ""), ...entities].filter((one) => one !== ""),
+    people: people.filter((one) => one !== ""),
     kinds: kind as readonly ActivityKind[],
     rightsPaths: kind.includes("rights") ? rightsPaths() : undefined,
     sinceMs: since === "" ? 0 : timeOf("since", since, wallMs()),

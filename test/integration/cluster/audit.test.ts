@@ -49,8 +49,10 @@ test("a user is found by the alias name that the events show", async () => {
     policies: ["default"],
   });
   await root.with({ token: created.expect(200).json.auth.client_token }).get("/v1/cubbyhole/a");
-  const { events } = (await root.get("/v1/sys/internal/ui/activity?person=carla")).expect(200).json.data;
-  assert.equal(events[0]?.name, "carla");
+  for (const name of ["carla", "carla @ token"]) {
+    const found = await root.get(`/v1/sys/internal/ui/activity?person=${encodeURIComponent(name)}`);
+    assert.equal(found.expect(200).json.data.events[0]?.name, "carla", name);
+  }
 });
 
 test("one question finds what happened on all nodes, and names those that could not answer it", async () => {
