@@ -10,6 +10,7 @@ import { Clients } from "./screens/cluster/clients.tsx";
 import { Leases } from "./screens/cluster/leases.tsx";
 import { Recover } from "./screens/cluster/recover.tsx";
 import { IdentityScreen } from "./screens/identity/identity.tsx";
+import { ImportPanel } from "./screens/secrets/import-panel.tsx";
 import { Settings } from "./screens/settings/settings.tsx";
 
 export const SCREENS: Screens = {
@@ -18,6 +19,7 @@ export const SCREENS: Screens = {
   Clients,
   HeldCard,
   IdentityScreen,
+  ImportPanel,
   Leases,
   Namespaces,
   Recover,

@@ -1,6 +1,7 @@
 // Stands in for a screen of more-screens.ts until that script is loaded.
 import type { FunctionComponent } from "preact";
 import type { Screen } from "../state/destination.ts";
+import type { Mount } from "../state/mounts.ts";
 import { Store, useStore } from "../state/store.ts";
 import { t } from "../texts/texts.ts";
 import { Notice, Waiting } from "./notice.tsx";
@@ -12,6 +13,12 @@ export interface Screens
     Screen
   > {
   readonly HeldCard: FunctionComponent<{ accessor: string }>;
+  readonly ImportPanel: FunctionComponent<{
+    mount: Mount;
+    folder: string;
+    onImported(): void;
+    onClose(): void;
+  }>;
   readonly Settings: FunctionComponent<{ mount: string; base: string }>;
 }
 

@@ -6,6 +6,7 @@ import { confirmed } from "../../parts/confirm.tsx";
 import { crumbsOf, Head } from "../../parts/crumbs.tsx";
 import { download } from "../../parts/download.ts";
 import { Icon } from "../../parts/icon.tsx";
+import { laterScreen } from "../../parts/later-screen.tsx";
 import { Link } from "../../parts/link.tsx";
 import { LongList } from "../../parts/long-list.tsx";
 import { AddButton, May } from "../../parts/may.tsx";
@@ -26,12 +27,13 @@ import { LookInSnapshot } from "../cluster/look-in-snapshot.tsx";
 import { MountSettings } from "../mount-settings.tsx";
 import { EnvironmentsPanel, stagesIn } from "./environments-panel.tsx";
 import { Facts, factsLoader } from "./folder-facts.tsx";
-import { ImportPanel } from "./import-panel.tsx";
 import { valuesPath } from "./kv.ts";
 import { listAll, listPage } from "./names.ts";
 import { NewSecret } from "./new-secret.tsx";
 import { exportFolder, removeAll } from "./transfer.ts";
 import { TransferPanel } from "./transfer-panel.tsx";
+
+const ImportPanel = laterScreen("ImportPanel");
 
 export function Folder({ mount, folder }: { mount: Mount; folder: string }) {
   const [open, setOpen] = useState<"new" | "transfer" | "import" | "settings" | "compare" | undefined>(
