@@ -47,16 +47,23 @@ export function inFormat(body: Item, wanted: number | undefined): Item {
   const block = find(body, "keyBlock");
   const format = numberOf(block, "keyFormatType");
   if (wanted === undefined || !block || format === wanted) return body;
-  const { structure } = itemMaker({ body: body.tag });
+  // Secret Data, Split Key and PGP Key have required fields beside the block.
+  const withBlock = (converted: Item): Item =>
+    itemMaker({ body: body.tag }).structure("body", ...replaced(body, converted));
   const isPlain = (one: number | undefined) => one === KEY_FORMAT.raw || one === KEY_FORMAT.opaque;
   if (isPlain(format) && isPlain(wanted)) {
     // Both formats are the raw bytes.
-    const [, ...rest] = block.items;
-    return structure("body", item.structure("keyBlock", item.enumeration("keyFormatType", wanted), ...rest));
+    return withBlock(
+      item.structure("keyBlock", ...replaced(block, item.enumeration("keyFormatType", wanted))),
+    );
   }
   const half = body.tag === TAG.privateKey ? "private" : "public";
   const form = RSA_FORMS[format ?? 0];
   const material = find(find(block, "keyValue"), "keyMaterial");
   const key = form && material && readRsa(material.value, half, form);
-  return key ? structure("body", rsaBlock(key, half, wanted)) : rejectFormat();
+  return key ? withBlock(rsaBlock(key, half, wanted)) : rejectFormat();
+}
+
+function replaced({ items }: Item, field: Item): Item[] {
+  return items.map((one) => (one.tag === field.tag ? field : one));
 }

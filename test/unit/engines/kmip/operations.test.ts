@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { attributeItem } from "#engines/kmip/objects/attributes.ts";
 import { keyBlock } from "#engines/kmip/operations/key-blocks.ts";
 import { versionItem } from "#integrations/kmip/message/messages.ts";
-import { decodeItem, encodeItem, type Item, textIn } from "#integrations/kmip/message/ttlv.ts";
+import { decodeItem, encodeItem, type Item, itemMaker, textIn } from "#integrations/kmip/message/ttlv.ts";
 import {
   ALGORITHM,
   find,
@@ -227,4 +227,22 @@ test("Register and Import reject an AES key whose Cryptographic Length does not 
   const key = item.structure("symmetricKey", block);
   await assert.rejects(ask(client, "register", [key]), /has 128 bits/);
   await assert.rejects(ask(client, "import", [id("new"), key]), /has 128 bits/);
+});
+
+test("Get keeps the Secret Data Type when it converts the format", async () => {
+  const client = await aClient();
+  const secretIn = (format: number) =>
+    item.structure(
+      "secretData",
+      itemMaker({ secretDataType: 0x420086 }).enumeration("secretDataType", 1),
+      item.structure(
+        "keyBlock",
+        item.enumeration("keyFormatType", format),
+        item.structure("keyValue", item.bytes("keyMaterial", utf8("password"))),
+      ),
+    );
+  const secret = idIn(await ask(client, "register", [secretIn(KEY_FORMAT.opaque)]));
+  const found = await ask(client, "get", [id(secret), item.enumeration("keyFormatType", KEY_FORMAT.raw)]);
+  const hexOf = (body: Item | undefined) => body && encodeItem(body).toHex();
+  assert.equal(hexOf(find(found, "secretData")), hexOf(secretIn(KEY_FORMAT.raw)));
 });
