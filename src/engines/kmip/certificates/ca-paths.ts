@@ -13,6 +13,7 @@ import { type AnyPath, definePath, type ReadCall, reads, type WriteCall, writes 
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { KmipMount } from "../kmip-mount.ts";
+import { requireCaNamesFit } from "../listeners/client-ca-names.ts";
 import { readListeners } from "../listeners/listener-records.ts";
 import {
   type Authority,
@@ -125,7 +126,7 @@ async function generate(
 
 async function importAuthority(
   _mount: KmipMount,
-  { cachedStorage, fields: sent }: WriteCall<typeof importFields>,
+  { cachedStorage, fields: sent, warn }: WriteCall<typeof importFields>,
 ): Promise<undefined> {
   const { name = "", ca_pem: pem = "" } = sent;
   const before = readAuthority(cachedStorage, name);
@@ -138,6 +139,8 @@ async function importAuthority(
   // Existing copies of a CA can only be updated one at a time.
   if (!isSameCa(before, parsed)) await requireOneMapping(cachedStorage, parsed, clients);
   writeAuthority(cachedStorage, name, { certificate: withoutKeys(pem), key: "", clients });
+  for (const listener of await readListeners(cachedStorage))
+    if (listener.otherCas.includes(name)) await requireCaNamesFit(cachedStorage, listener, warn);
 }
 
 /** Devices often keep their certificate and private key in one file. */

@@ -6,6 +6,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import { requireAuthority } from "../certificates/authorities.ts";
 import { newServerIdentity } from "../certificates/issue.ts";
 import type { KmipMount } from "../kmip-mount.ts";
+import { requireCaNamesFit } from "./client-ca-names.ts";
 import { readConfig } from "./config-path.ts";
 import {
   FOLDER,
@@ -53,7 +54,7 @@ function showListener(
 
 async function saveListener(
   mount: KmipMount,
-  { cachedStorage, fields: { name = "", ...sent } }: WriteCall<ListenerFields>,
+  { cachedStorage, fields: { name = "", ...sent }, warn }: WriteCall<ListenerFields>,
 ): Promise<undefined> {
   const before = cachedStorage.read(listenerRecord, FOLDER + name);
   const listener = listenerSettings.after(before ?? listenerSettings.first, sent);
@@ -72,6 +73,7 @@ async function saveListener(
   for (const ca of listener.otherCas) requireAuthority(cachedStorage, ca);
   const authority = requireAuthority(cachedStorage, listener.ca);
   if (authority.key === "") throwInvalid("ca must be a generated CA: an imported CA has no private key");
+  await requireCaNamesFit(cachedStorage, listener, warn);
   const identity = await newServerIdentity(mount, authority, {
     names: listener.names,
     addresses: listener.ips,

@@ -4,6 +4,7 @@ import { nameList } from "#sdk/logical/fields/collections.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
+import { OWN } from "../certificates/authorities.ts";
 import type { Identity } from "../certificates/issue.ts";
 import { requireHostPort, serverNameFields, tlsLimitFields } from "./listener-fields.ts";
 
@@ -20,6 +21,13 @@ export type ListenerFields = typeof fields;
 
 export interface Listener extends SettingsOf<ListenerFields> {
   readonly identity: Identity;
+}
+
+export type ListenerCas = Pick<Listener, "ca" | "otherCas" | "letsOwnClientsIn">;
+
+/** Names of the CAs whose clients the listener accepts. */
+export function clientCasOf({ ca, otherCas, letsOwnClientsIn }: ListenerCas): string[] {
+  return [...new Set([ca, ...otherCas, ...(letsOwnClientsIn ? [OWN] : [])])];
 }
 
 export const listenerSettings = settingsOf(fields);

@@ -5,7 +5,7 @@ import { OWN, readAuthority } from "../certificates/authorities.ts";
 import type { Identity } from "../certificates/issue.ts";
 import { readConfig } from "./config-path.ts";
 import type { TlsVersion } from "./listener-fields.ts";
-import { readListeners } from "./listener-records.ts";
+import { clientCasOf, readListeners } from "./listener-records.ts";
 
 export interface ListenerSpec {
   /** `host:port`. */
@@ -22,7 +22,7 @@ export interface ListenerSpec {
 export async function listenerSpecs(cachedStorage: ReadStorageView): Promise<ListenerSpec[]> {
   const config = readConfig(cachedStorage);
   const trusted = (names: readonly string[]) =>
-    [...new Set(names)].map((name) => readAuthority(cachedStorage, name)?.certificate ?? "").join("\n");
+    names.map((name) => readAuthority(cachedStorage, name)?.certificate ?? "").join("\n");
   const others = await readListeners(cachedStorage);
   const ofConfig = config?.addresses.map((address) => ({
     address,
@@ -34,10 +34,10 @@ export async function listenerSpecs(cachedStorage: ReadStorageView): Promise<Lis
   }));
   return [
     ...(ofConfig ?? []),
-    ...others.map(({ address, identity, ca, otherCas, letsOwnClientsIn, ...tls }) => ({
+    ...others.map(({ address, identity, ...tls }) => ({
       address,
       identity,
-      clientAuthorities: trusted([ca, ...otherCas, ...(letsOwnClientsIn ? [OWN] : [])]),
+      clientAuthorities: trusted(clientCasOf(tls)),
       minVersion: tls.minVersion,
       maxVersion: tls.maxVersion,
       ciphers: opensslCipherNames(tls.suites),
