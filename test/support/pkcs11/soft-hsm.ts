@@ -58,6 +58,17 @@ export class SoftHsm implements Disposable {
     return privateKey.export({ format: "jwk" }).x ?? "";
   }
 
+  /** With the ID 01, also if another key has it. */
+  importRsaKey(token: string, label: string, ...flags: readonly string[]): void {
+    const file = join(this.folder, "key");
+    const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
+    writeFileSync(file, privateKey.export({ type: "pkcs8", format: "pem" }));
+    const names = ["--token", token, "--label", label, "--id", "01"];
+    execFileSync("softhsm2-util", ["--import", file, "--force", ...flags, ...names, "--pin", PIN], {
+      env: { ...process.env, ...this.environment },
+    });
+  }
+
   modules(options: Partial<TokenModuleOptions> = {}): TokenModules {
     return new TokenModules({
       program: new URL("../../../src/apps/server/threads/token-process.ts", import.meta.url),

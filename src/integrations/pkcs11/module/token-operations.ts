@@ -230,8 +230,22 @@ function publicHalfOf(token: OpenToken, key: KeyAddress): bigint {
     return objectOf(token, "public", { ...key, id });
   } catch (error) {
     if (!(error instanceof TokenError && error.failure === "no such key")) throw error;
-    return objectOf(token, "public", { id });
+    const publicHalf = objectOf(token, "public", { id });
+    if (isOfOtherPair(token, id, [secretHalf, publicHalf])) throw error;
+    return publicHalf;
   }
+}
+
+/** RSA only: an EC private key lacks its point, but its signatures are verified and it encrypts nothing. */
+function isOfOtherPair({ cryptoki, session }: OpenToken, id: string, halves: readonly bigint[]): boolean {
+  if (findObjects(cryptoki, session, { class: CLASSES.private, ...attributesOf({ id }) }).length < 2)
+    return false;
+  const moduli = halves.map((half) =>
+    ulongAt(readAttribute(cryptoki, [session, half], "keyType")) === KEY_TYPES.rsa
+      ? encodeHex(readAttribute(cryptoki, [session, half], "modulus")).replace(/^0+/, "")
+      : "",
+  );
+  return new Set(moduli).size > 1;
 }
 
 function publicKeyOf(token: OpenToken, key: KeyAddress): PublicJwk {

@@ -112,3 +112,14 @@ test("key pairs that share an ID are told apart by their labels", { skip: withou
     for (const argument of [{ label }, { label, id: "01" }])
       assert.equal((await modules.ask(hsm.library, { access, operation: "publicKey", argument })).x, x);
 });
+
+test("a private key does not get another pair's public key", { skip: withoutSoftHsm }, async (t) => {
+  using hsm = new SoftHsm("one");
+  hsm.importRsaKey("one", "pair");
+  hsm.importRsaKey("one", "bare", "--no-public-key");
+  const modules = hsm.modules();
+  t.after(() => modules.close());
+  const access = { token: { label: "one" }, pin: utf8(PIN) };
+  const asked = modules.ask(hsm.library, { access, operation: "publicKey", argument: { label: "bare" } });
+  await assert.rejects(asked, /has no public key "bare"/);
+});
