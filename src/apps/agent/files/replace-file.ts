@@ -1,6 +1,6 @@
 // Replaces files atomically through a temporary file in the same directory.
 import fs, { type Stats } from "node:fs";
-import { type FileHandle, open, readFile, rename, rm, stat } from "node:fs/promises";
+import { type FileHandle, lstat, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { sameBytes } from "#lib/base/bytes.ts";
 import { ownerIds } from "#lib/base/id-table.ts";
@@ -54,11 +54,13 @@ async function replaceNow(
   settings: FileSettings,
   warn: Warn,
 ): Promise<boolean> {
-  const before = await stat(path).catch(() => undefined);
+  const owner = ownerIds(settings, (table) => fs.readFileSync(table, "utf8"));
+  const before = await (settings.isCredential ? trustedFile(path, owner.uid) : stat(path)).catch(
+    () => undefined,
+  );
   const { newPermissions = NEW_FILE_MODE } = settings;
   const mode =
     settings.permissions ?? (before === undefined ? newPermissions : before.mode & PERMISSION_BITS);
-  const owner = ownerIds(settings, (table) => fs.readFileSync(table, "utf8"));
   const previous = settings.isCredential ? undefined : before;
   const access = { mode, owner, previous };
   const isSame = previous !== undefined && sameBytes(await readFile(path), content);
@@ -69,6 +71,12 @@ async function replaceNow(
   if (!(await writeAtomically(path, content, access)))
     warn(`${path} has a new owner or group, because the agent may not assign the previous one`);
   return !isSame;
+}
+
+/** Another user's file or link must not decide who can read a credential. */
+async function trustedFile(path: string, owner: number | undefined): Promise<Stats | undefined> {
+  const found = await lstat(path);
+  return found.isFile() && [owner, process.geteuid?.()].includes(found.uid) ? found : undefined;
 }
 
 interface Access {

@@ -129,3 +129,19 @@ test("other users cannot write to new directories, whatever the umask", async (t
   await replaceFile(join(folder, "file"), utf8("one"), DEFAULTS).finally(() => process.umask(umask));
   assert.equal(fs.statSync(folder).mode & 0o777, 0o755);
 });
+
+test("a credential keeps only the mode of a file that the agent or its owner has", asRoot, async (t) => {
+  const path = destination(t);
+  const settings = { ...DEFAULTS, isCredential: true, newPermissions: 0o640 };
+  for (const [uid, user, expected] of [
+    [OTHER, "", "0:0 640"],
+    [OTHER, String(OTHER), `${OTHER}:0 644`],
+    [0, "", "0:0 644"],
+  ] as const) {
+    fs.writeFileSync(path, "");
+    fs.chownSync(path, uid, uid);
+    fs.chmodSync(path, 0o644);
+    await replaceFile(path, utf8("token"), { ...settings, user });
+    assert.equal(describe(path), `${expected} token`);
+  }
+});
