@@ -61,7 +61,8 @@ export class KmipListeners {
   #settings: readonly string[] = [];
   #hasChanged = true;
   #wasSealed = true;
-  #complainedAtMs = Number.NEGATIVE_INFINITY;
+  /** By reason, so that a load balancer's health checks do not hide a rejected certificate. */
+  readonly #complainedAtMs = new Map<string, number>();
   /** The last error of each address, which is logged once. */
   readonly #troubles = new Map<string, string>();
 
@@ -196,8 +197,10 @@ export class KmipListeners {
 
   #complain(address: string, reason: string, client: string): void {
     const nowMs = this.#options.thread.monotonicMs();
-    if (nowMs - this.#complainedAtMs < COMPLAINT_MS) return;
-    this.#complainedAtMs = nowMs;
+    for (const [known, atMs] of this.#complainedAtMs)
+      if (nowMs - atMs >= COMPLAINT_MS) this.#complainedAtMs.delete(known);
+    if (this.#complainedAtMs.has(reason)) return;
+    this.#complainedAtMs.set(reason, nowMs);
     this.#options.thread.logger.warn("rejected a KMIP client", { address, client, reason });
   }
 }
