@@ -67,7 +67,9 @@ const flags = {
     "Whether the first row of a CSV file names the columns. By default it is detected.",
   ),
   plan: switchFlag("Show what would be imported, without writing anything."),
-  replace: switchFlag("Write a new version of secrets that already exist. By default they are skipped."),
+  replace: switchFlag(
+    "Replace secrets that already exist. Only KV version 2 keeps their previous values. By default they are skipped.",
+  ),
   "short-rows": switchFlag(
     "Read CSV rows with missing cells as separate rows, not as the rest of a multiline value.",
   ),
@@ -194,7 +196,8 @@ async function write(
   return await call.request(`Error writing ${path}`, async (client) => {
     try {
       // Version 1 has no check-and-set, so this reads first.
-      if (!target.isVersioned && !replace && (await client.read(path)) !== undefined) return THERE;
+      if (!target.isVersioned && !replace && (await client.read(path)) !== undefined)
+        return "it already exists; -replace overwrites it permanently";
       if (!target.isVersioned) await client.write(path, data);
       else if (replace) await writeNewVersion(client, target, secret);
       else await client.write(path, { data, options: { cas: 0 } });
