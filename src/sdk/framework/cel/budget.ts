@@ -8,13 +8,12 @@ import {
   celList,
   isCelList,
   isCelMap,
-  type parse,
 } from "@bufbuild/cel";
 import { isReflectList, isReflectMap, isReflectMessage } from "@bufbuild/protobuf/reflect";
 import { RE2JS } from "re2js";
 import { compileRegex, RegexBudget, RegexLimitError } from "#lib/base/regex-limits.ts";
+import { type Expression, kindsBelow } from "./syntax-tree.ts";
 
-type Expression = NonNullable<ReturnType<typeof parse>["expr"]>;
 type Overloads = NonNullable<ReturnType<CelEnv["funcs"]["find"]>>;
 
 /** Leaves room for one more call below the 250 ms that a request may block its thread. */
@@ -175,35 +174,11 @@ function worstCaseOf(name: string, operands: readonly CelValue[]): { steps?: num
 
 /** Loops and message fields can do work without calling a function. */
 export function addCheckpoints(root: Expression | undefined): void {
-  const pending = [root];
-  while (pending.length > 0) {
-    const kind = pending.pop()?.exprKind;
-    pending.push(...childrenOf(kind));
+  for (const kind of kindsBelow(root)) {
     if (kind?.case === "comprehensionExpr" && kind.value.loopCondition)
       kind.value.loopCondition = checkpoint(kind.value.loopCondition);
     if (kind?.case !== "structExpr") continue;
     for (const entry of kind.value.entries) entry.value &&= checkpoint(entry.value);
-  }
-}
-
-export function childrenOf(kind: Expression["exprKind"] | undefined): readonly (Expression | undefined)[] {
-  switch (kind?.case) {
-    case "selectExpr":
-      return [kind.value.operand];
-    case "callExpr":
-      return [kind.value.target, ...kind.value.args];
-    case "listExpr":
-      return kind.value.elements;
-    case "comprehensionExpr": {
-      const { iterRange, accuInit, loopCondition, loopStep, result } = kind.value;
-      return [iterRange, accuInit, loopCondition, loopStep, result];
-    }
-    case "structExpr":
-      return kind.value.entries.flatMap(({ keyKind, value }) =>
-        keyKind.case === "mapKey" ? [keyKind.value, value] : [value],
-      );
-    default:
-      return [];
   }
 }
 

@@ -24,9 +24,10 @@ import {
 import { timestampDate, timestampFromDate } from "@bufbuild/protobuf/wkt";
 import { decodeBase64, encodeBase64 } from "#lib/base/bytes.ts";
 import type { Pause } from "../time-slices.ts";
-import { addCheckpoints, Budget, childrenOf } from "./budget.ts";
+import { addCheckpoints, Budget } from "./budget.ts";
 import { type MessageTypes, registryOf } from "./message-types.ts";
 import { MIXED_ARITHMETIC, STANDARD_FUNCTIONS } from "./standard-functions.ts";
+import { childrenOf, type Expression, type ExpressionKind, kindsBelow } from "./syntax-tree.ts";
 
 /** A value without the library's classes: numbers are plain, times are `Date`. */
 export type PlainValue =
@@ -69,17 +70,12 @@ const EXTENSION = /^(?:lists|math|optional|regex|sets)\.$/;
 /** Names a function that would fail at run time, or a field or constant that `types` lacks. */
 export function unknownName(expression: string, types: MessageTypes): string | undefined {
   const { funcs } = celEnv({ funcs: functionsFor(() => undefined) });
-  const pending: ReturnType<typeof childrenOf>[number][] = [parse(expression).expr];
-  while (pending.length > 0) {
-    const kind = pending.pop()?.exprKind;
+  for (const kind of kindsBelow(parse(expression).expr)) {
     const unknown = unknownFunction(kind, funcs) ?? unknownField(kind, types) ?? unknownConstant(kind, types);
     if (unknown) return unknown;
-    pending.push(...childrenOf(kind));
   }
   return undefined;
 }
-
-type ExpressionKind = Parameters<typeof childrenOf>[0];
 
 function unknownFunction(kind: ExpressionKind, funcs: CelEnv["funcs"]): string | undefined {
   // The names of operators start with a symbol.
@@ -172,10 +168,8 @@ export class Evaluator {
 }
 
 /** The library's `has(a.b)` is false if there is no variable `a`. `has([a][0].b)` fails, as in OpenBao. */
-function requireOperandsOfHas(root: ReturnType<typeof childrenOf>[number]): void {
-  const kinds = [root?.exprKind];
-  for (const kind of kinds) {
-    for (const child of childrenOf(kind)) kinds.push(child?.exprKind);
+function requireOperandsOfHas(root: Expression | undefined): void {
+  for (const kind of kindsBelow(root)) {
     if (kind?.case !== "selectExpr" || !kind.value.testOnly || !kind.value.operand) continue;
     const first = parse("[][0]").expr;
     const list = childrenOf(first?.exprKind).find((one) => one?.exprKind.case === "listExpr")?.exprKind;

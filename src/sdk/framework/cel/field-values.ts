@@ -1,8 +1,6 @@
 // Finds the strings that a CEL program can put in a message field, without running it.
 import { parse } from "@bufbuild/cel";
-import { childrenOf } from "./budget.ts";
-
-type Expression = ReturnType<typeof childrenOf>[number];
+import { type Expression, kindsBelow } from "./syntax-tree.ts";
 
 /** The strings that an expression can yield, or that its list can hold. `undefined`: any. */
 type Values = { readonly isList: boolean; readonly texts: ReadonlySet<string> } | undefined;
@@ -32,13 +30,7 @@ export function valuesOfField(
   return all && [...all.texts];
 }
 
-function kindsBelow(root: Expression): Parameters<typeof childrenOf>[0][] {
-  const kinds = [root?.exprKind];
-  for (const kind of kinds) for (const child of childrenOf(kind)) kinds.push(child?.exprKind);
-  return kinds;
-}
-
-function valuesOf(expression: Expression, variables: Variables, depth: number): Values {
+function valuesOf(expression: Expression | undefined, variables: Variables, depth: number): Values {
   const kind = depth < MAX_DEPTH ? expression?.exprKind : undefined;
   const each = (all: readonly Expression[]): Values[] =>
     all.map((one) => valuesOf(one, variables, depth + 1));
