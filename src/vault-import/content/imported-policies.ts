@@ -1,14 +1,13 @@
 // Imports ACL and password policies, with the settings that keep their meaning.
 import { listsAllowedValues } from "#core/policies/document/rule.ts";
 import { type PolicyRecord, policyKey } from "#core/policies/policy-record.ts";
-import { readForChange } from "#core/policies/policy-store.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import type { ServerVersion } from "#sdk/logical/server-version.ts";
 import { timeMsOf } from "#sdk/vault-format/values.ts";
 import type { StoredJson } from "#vault-import/reader/stored-vault.ts";
 import { needsExactMatching } from "./exact-matching.ts";
 import { attemptRestriction, type ImportPart } from "./import-part.ts";
-import { importKind, POLICIES, type SettingKind } from "./imported-settings.ts";
+import { importKind, POLICIES, presentPolicy, type SettingKind } from "./imported-settings.ts";
 import { rulesOf } from "./policy-paths.ts";
 import { isVaultPolicy } from "./vault-policies.ts";
 
@@ -64,9 +63,7 @@ async function checkSameNames(part: ImportPart, version: ServerVersion): Promise
     const key = POLICIES.folder + name;
     const former = vault.before?.json(key);
     if (isGone || isVaultPolicy(name, vault.json(key)) || (former && !isVaultPolicy(name, former))) continue;
-    const { result: present } = await core.run((transaction) =>
-      readForChange(transaction, core.namespace, name),
-    );
+    const present = await presentPolicy(core, name);
     if (!present) continue;
     if (present.text.trim() === String(vault.json(key)?.Raw).trim()) {
       const conflict = expirationConflict(core.namespacePath + name, present, vault.json(key));
@@ -106,9 +103,7 @@ async function updateMatching({ core, vault, report }: ImportPart, version: Serv
   for await (const name of vault.names(POLICIES.folder)) {
     const key = POLICIES.folder + name;
     if (core.isChangedHere(policyKey(core.namespace, name))) continue;
-    const { result: present } = await core.run((transaction) =>
-      readForChange(transaction, core.namespace, name),
-    );
+    const present = await presentPolicy(core, name);
     const isExact = matchesExactly(vault.json(key), version);
     if (!present || Boolean(present.matchesExactly) === isExact) continue;
     await attemptRestriction(report, `the policy ${name}`, async () => {

@@ -1,4 +1,5 @@
 // Settings that the old server stores as one record per item, written here through the API.
+import type { PolicyRecord } from "#core/policies/policy-record.ts";
 import { readForChange } from "#core/policies/policy-store.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { tokenType } from "#sdk/framework/token-settings.ts";
@@ -59,6 +60,14 @@ export async function importKind(part: ImportPart, kind: SettingKind): Promise<v
   }
 }
 
+/** This cluster's policy, unless it has expired. */
+export async function presentPolicy(
+  core: ImportPart["core"],
+  name: string,
+): Promise<PolicyRecord | undefined> {
+  return (await core.run((transaction) => readForChange(transaction, core.namespace, name))).result;
+}
+
 export const POLICIES: Omit<SettingKind, "parametersOf"> = {
   folder: "sys/policy/",
   path: "sys/policies/acl/",
@@ -69,8 +78,8 @@ export const POLICIES: Omit<SettingKind, "parametersOf"> = {
   restricts: true,
   // Either server may have set `cas_required`.
   async presentParameters({ core }, name) {
-    const { result } = await core.run((transaction) => readForChange(transaction, core.namespace, name));
-    return { cas: result?.version ?? -1 };
+    const present = await presentPolicy(core, name);
+    return { cas: present?.version ?? -1 };
   },
 };
 

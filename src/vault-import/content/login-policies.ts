@@ -5,13 +5,12 @@ import { grantsSomething } from "#core/policies/capability-set.ts";
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
 import { policyKey } from "#core/policies/policy-record.ts";
-import { readForChange } from "#core/policies/policy-store.ts";
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
 import type { ServerVersion } from "#sdk/logical/server-version.ts";
 import { needsExactMatching } from "./exact-matching.ts";
 import { failureOf, type ImportPart } from "./import-part.ts";
 import { expirationConflict } from "./imported-policies.ts";
-import { POLICIES } from "./imported-settings.ts";
+import { POLICIES, presentPolicy } from "./imported-settings.ts";
 import { isCoveredBy, isExplicitRestriction, isSameRule, mayOverride } from "./policy-reach.ts";
 
 export interface LoginPolicies {
@@ -85,9 +84,7 @@ async function checkSettings(
   version: ServerVersion,
 ): Promise<void> {
   for (const [name, rules] of present) {
-    const { result: here } = await core.run((transaction) =>
-      readForChange(transaction, core.namespace, name),
-    );
+    const here = await presentPolicy(core, name);
     const there = vault.json(POLICIES.folder + name);
     if (!here || !there) continue;
     const conflict = expirationConflict(name, here, there);
@@ -124,8 +121,8 @@ export async function presentRules({ core }: ImportPart, names: Iterable<string>
   const found = new Map<string, readonly Rule[]>();
   for (const name of names) {
     core.dependOn(policyKey(core.namespace, name));
-    const { result } = await core.run((transaction) => readForChange(transaction, core.namespace, name));
-    if (result) found.set(name, parsePolicy(result.text).rules);
+    const present = await presentPolicy(core, name);
+    if (present) found.set(name, parsePolicy(present.text).rules);
   }
   return found;
 }
