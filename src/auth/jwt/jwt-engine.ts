@@ -1,7 +1,6 @@
 // The jwt/oidc auth method: logins with provider-signed tokens, such as those of CI, and browser logins.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { caselessRecords } from "#sdk/framework/caseless-records.ts";
-import { importFault } from "#sdk/framework/cel/cel-program.ts";
+import { skipCelRoles } from "#sdk/framework/cel/skipped-roles.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { KeySet } from "#sdk/framework/jwt/key-set.ts";
 import { KeySets } from "#sdk/framework/jwt/key-sets.ts";
@@ -13,7 +12,7 @@ import { secondsOf } from "#sdk/vault-format/values.ts";
 import { authUrlPath } from "./browser/auth-url-path.ts";
 import { callbackPath, pollPath } from "./browser/callback-path.ts";
 import { tidyLogins } from "./browser/login-progress.ts";
-import { IMPORTED_GRANT_TYPES, importedProgramLogin } from "./cel/program-grant.ts";
+import { importedProgramLogin } from "./cel/program-grant.ts";
 import { PROGRAM_ROLES, readProgramRole } from "./cel/program-role.ts";
 import { celLoginPath, celRolePaths } from "./cel/role-paths.ts";
 import { configPath } from "./jwt-config-path.ts";
@@ -63,15 +62,7 @@ const vaultImport: VaultImport = {
       });
       mount.came("JWT roles");
     }
-    for await (const [name, record] of caselessRecords(mount, "cel/role/")) {
-      const fault = await importFault(record.cel_program, IMPORTED_GRANT_TYPES);
-      if (fault) {
-        mount.left(`the CEL role ${name}`, fault);
-        continue;
-      }
-      await mount.write(`cel/role/${name}`, settingsOf(record));
-      mount.came("JWT roles");
-    }
+    await skipCelRoles(mount);
   },
   login(login) {
     if (login.path === "cel/login") return importedProgramLogin(login);

@@ -12,12 +12,12 @@ import { pemBlocks } from "#lib/base/pem.ts";
 import type { Jwk } from "#lib/crypto/jws.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
+import { skipCelRoles } from "#sdk/framework/cel/skipped-roles.ts";
 import type { MountViews, StorageView } from "#sdk/logical/storage-view.ts";
 import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf, secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
 import { type Account, writeAccount } from "./acme/accounts.ts";
 import { writeBinding } from "./acme/external-binding.ts";
-import { programFault } from "./cel/imported-program.ts";
 import { requesterFor, storeCertificate } from "./certificates/stored-certificates.ts";
 import { hasUrls, NO_URLS, type UrlSettings } from "./issuers/authority-urls.ts";
 import { catalogueOf, type Named, writeCatalogue } from "./issuers/catalog.ts";
@@ -67,15 +67,7 @@ export const vaultImport: VaultImport<RoleRules> = {
       await mount.write(`roles/${name}`, { ...role, ...issuer });
       mount.came("certificate roles");
     }
-    for await (const [name, record] of mount.data.records("cel/role/")) {
-      const fault = await programFault(record.validation_program, { localNames, localId });
-      if (fault) {
-        mount.left(`the CEL role ${name}`, fault);
-        continue;
-      }
-      await mount.write(`cel/roles/${name}`, { cel_program: record.validation_program });
-      mount.came("certificate roles");
-    }
+    await skipCelRoles(mount);
     // After the roles, which the settings of ACME may name.
     await fillSettings(mount, localId);
     await fillCertificates(mount);

@@ -2,7 +2,7 @@
 import type { MountEntry } from "#core/state/mount-entry.ts";
 
 /** Roles only grant access, so skipping one is safe. */
-const ROLES = /^(?:static-|cel\/)?roles?\//;
+const ROLES = /^(?:static-)?roles?\//;
 
 /** Further paths whose absence denies more, by kind and type of mount. Any other failure stops the import. */
 const ONLY_GRANTING: Readonly<Record<string, RegExp>> = {

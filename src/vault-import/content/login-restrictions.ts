@@ -9,9 +9,8 @@ import type { ImportPart } from "./import-part.ts";
 import { storedGroups, storedIdentities } from "./imported-identity.ts";
 import { storedEnforcements } from "./imported-mfa.ts";
 import { vaultMounts } from "./imported-mounts.ts";
-import { POLICIES } from "./imported-settings.ts";
 import { checkLoginPolicies } from "./login-policies.ts";
-import { COMPUTED_POLICIES, listsBelow } from "./policy-names.ts";
+import { listsBelow } from "./policy-names.ts";
 import { checkLoginData } from "./unknown-data.ts";
 
 export async function checkLoginRestrictions(
@@ -48,11 +47,7 @@ export async function checkLoginRestrictions(
   const groups = prefix ? await storedGroups({ ...part, mounts, prefix }) : [];
   addNames(ofIdentities, groupPolicies(groups, entityIds));
   const direct = await policiesOfMethods(vault, copied);
-  if (direct.has(COMPUTED_POLICIES))
-    report.obstacle(
-      "a CEL role of a chosen auth method computes its policies, so -only cannot compare them: run a full import",
-    );
-  else await checkLoginPolicies(part, { direct, ofIdentities }, version);
+  await checkLoginPolicies(part, { direct, ofIdentities }, version);
 }
 
 /** The policies that the roles and users of the auth methods among `mounts` name. */
@@ -63,8 +58,6 @@ export async function policiesOfMethods(
   const found = new Set<string>();
   for (const { old } of mounts.filter(({ entry }) => entry.kind === "auth"))
     for await (const names of listsBelow(vault.whole, old.prefix)) addNames(found, names);
-  if (found.has(COMPUTED_POLICIES))
-    for await (const name of vault.whole.names(POLICIES.folder)) found.add(name);
   return found;
 }
 

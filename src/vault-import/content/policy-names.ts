@@ -1,11 +1,9 @@
 // Deleting a policy cuts off its holders, who keep its name. The import stops if this cluster has a policy of
 // such a name, because they would get its access, or has deleted a policy that restricts them.
-import { isDeepStrictEqual } from "node:util";
 import { parsePolicy } from "#core/policies/document/parse-policy.ts";
 import type { Rule } from "#core/policies/document/rule.ts";
 import { storedNames } from "#core/policies/policy-store.ts";
 import { MatchBudget } from "#lib/base/match-budget.ts";
-import { fieldValues } from "#sdk/framework/cel/cel-program.ts";
 import { resolvePolicyName } from "#sdk/logical/policy-names.ts";
 import { listOf, timeMsOf } from "#sdk/vault-format/values.ts";
 import { jsonOf, type StoredJson, type StoredVault } from "#vault-import/reader/stored-vault.ts";
@@ -23,9 +21,6 @@ const TOKEN_ROLES = "sys/token/roles/";
 /** Any list of policies but a token role's denylist. GitHub's mappings store theirs as `value`. */
 const GRANTING = /^(?!disallowed).*policies$|^value$/i;
 
-/** Stands for the policies of a CEL role that computes their names, and so can grant any. */
-export const COMPUTED_POLICIES = "(computed by a program)";
-
 /** Names of the policies that this cluster has and the old server does not. */
 export async function ownPolicies({ core, vault }: ImportPart): Promise<string[]> {
   const { result: present } = await core.run((transaction) => storedNames(transaction, core.namespace, ""));
@@ -41,30 +36,12 @@ export async function checkPolicyNames(options: Options, copied: readonly Copied
   const known = vault.before
     ? await namedAmong(named, { ...options, vault: vault.before }, copied)
     : new Set();
-  if (known.has(COMPUTED_POLICIES) && (await hasNewComputedPolicies(vault, copied)))
-    known.delete(COMPUTED_POLICIES);
   for (const name of named.difference(known))
     report.obstacle(
-      name === COMPUTED_POLICIES
-        ? `a CEL role of the old server computes its policies, and could grant those that only this cluster has (${[...own].map((one) => core.namespacePath + one).join(", ")}): delete them or the role, import, and then write them again`
-        : `tokens, roles, users, entities or groups of the old server name the policy ${core.namespacePath}${name}, which only this cluster has, and would get its access: rename it in this cluster, then import again`,
+      `tokens, roles, users, entities or groups of the old server name the policy ${core.namespacePath}${name}, which only this cluster has, and would get its access: rename it in this cluster, then import again`,
     );
   await checkRoleGlobs(options, own);
   await checkDeletedPolicies(options, copied);
-}
-
-/** The last import's programs say nothing about which policies a new or changed one can grant. */
-async function hasNewComputedPolicies(vault: StoredVault, copied: readonly CopiedMount[]): Promise<boolean> {
-  for (const { old } of copied.filter((one) => one.old.entry.kind === "auth")) {
-    const folder = `${old.prefix}cel/role/`;
-    for await (const { name, value, isGone } of vault.changedEntries(folder)) {
-      const { cel_program: program } = recordIn(value) as StoredJson;
-      if (isGone || !program || isDeepStrictEqual(program, vault.before?.json(folder + name)?.cel_program))
-        continue;
-      if ((await fieldValues(program, "policies")) === undefined) return true;
-    }
-  }
-  return false;
 }
 
 async function checkRoleGlobs({ core, vault, report }: Options, own: ReadonlySet<string>): Promise<void> {
@@ -101,7 +78,7 @@ async function checkDeletedPolicies(options: Options, copied: readonly CopiedMou
     ...identity.map(({ old }) => `${old.prefix}packer/`),
   );
   const named = await namedAmong(deleted, { ...options, vault: mayGrant ? vault.whole : vault }, copied);
-  for (const name of named.has(COMPUTED_POLICIES) ? deleted : named)
+  for (const name of named)
     report.obstacle(
       `the policy ${core.namespacePath}${name} was deleted in this cluster, but may restrict tokens, roles, users, entities or groups of the old server: write it again in this cluster, import, and then delete it`,
     );
@@ -128,7 +105,6 @@ async function deletedRestrictions({ core, vault }: ImportPart): Promise<Set<str
   return new Set([...missing].filter((name) => rulesOf.get(name)?.some(restricts)));
 }
 
-/** Includes `COMPUTED_POLICIES` if a CEL role can grant any of the wanted policies. */
 async function namedAmong(
   wanted: ReadonlySet<string>,
   options: Options,
@@ -137,8 +113,7 @@ async function namedAmong(
   const found = new Set<string>();
   if (wanted.size === 0) return found;
   for await (const policies of policyLists(options, copied))
-    for (const name of policies.map(resolvePolicyName))
-      if (wanted.has(name) || name === COMPUTED_POLICIES) found.add(name);
+    for (const name of policies.map(resolvePolicyName)) if (wanted.has(name)) found.add(name);
   return found;
 }
 
@@ -162,10 +137,8 @@ async function* policyLists(
 export async function* listsBelow(vault: StoredVault, prefix: string): AsyncGenerator<readonly string[]> {
   for await (const { value, isGone } of vault.changedEntries(prefix)) {
     if (isGone) continue;
-    for (const [field, list] of Object.entries(recordIn(value))) {
+    for (const [field, list] of Object.entries(recordIn(value)))
       if (GRANTING.test(field)) yield [list ?? []].flat().flatMap((names) => String(names).split(","));
-      if (field === "cel_program" && list) yield (await fieldValues(list, "policies")) ?? [COMPUTED_POLICIES];
-    }
   }
 }
 

@@ -359,7 +359,7 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
       "cel/role/c": { validation_program: cel_program },
     };
     vault.mount("core/mounts", "pki", pkiRoles, "ca");
-    vault.mount("core/auth", "jwt", { "cel/role/c": { cel_program, expiration_leeway: 1e10 } }, "ci");
+    vault.mount("core/auth", "jwt", { "cel/role/c": { cel_program } }, "ci");
     const identity = vault.json("core/mounts").entries.find(({ type = "" }) => type === "identity");
     const client = { client_id: "id", key: "default", authorization_code: false, client_credentials: true };
     vault.put(`logical/${identity.uuid}/oidc_provider/client/machine`, client);
@@ -383,10 +383,7 @@ describe("restrictions of the old server", { skip: archivesMissing }, () => {
     await t.test("a PKI role keeps its networks", async () => {
       assert.deepEqual((await get("ca/roles/net")).data.allowed_ip_sans_cidr, ["10.16.0.0/12"]);
     });
-    await t.test("CEL roles are imported", async () => {
-      assert.equal((await get("ca/cel/roles/c")).data.cel_program.expression, "false");
-      assert.equal((await get("auth/ci/cel/role/c")).data.expiration_leeway, 10);
-    });
+    await t.test("CEL roles are listed", () => assert.equal(skipped.match(/the CEL role c in/g)?.length, 2));
     await t.test("a wrapping token with a namespace suffix is not taken for a JWT", async () => {
       (await server.root.put("/v1/sys/wrapping/lookup", { token: "s.wrapped.Suffix" })).expect(200);
     });

@@ -34,13 +34,6 @@ export const GRANT_TYPES: MessageTypes = {
   },
 };
 
-const { token_policies: _ignored, ...IMPORTED_FIELDS } = GRANT_TYPES.messages["pb.Auth"] ?? {};
-/** OpenBao ignores `token_policies`, so an imported program that sets them would grant more. */
-export const IMPORTED_GRANT_TYPES: MessageTypes = {
-  ...GRANT_TYPES,
-  messages: { ...GRANT_TYPES.messages, "pb.Auth": IMPORTED_FIELDS },
-};
-
 /** As the table above says; a field that the program has not set is absent. */
 interface GrantMessage {
   readonly display_name?: string;

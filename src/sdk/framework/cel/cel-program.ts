@@ -2,11 +2,10 @@
 // order, then a final one that yields a message, a rejection string or false.
 import { setImmediate } from "node:timers/promises";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import { timeSlices } from "../time-slices.ts";
 import type { CelEnvironment, Message } from "./evaluator.ts";
-import type { MessageTypes } from "./message-types.ts";
 
 export interface CelProgram {
   readonly variables: readonly { readonly name: string; readonly expression: string }[];
@@ -49,45 +48,6 @@ export async function checkedProgram(given: JsonObject | undefined): Promise<Cel
     if (fault !== undefined) throwInvalid(`invalid CEL syntax in ${place}: ${fault}`);
   }
   return program;
-}
-
-/** Why a program of OpenBao cannot be imported; `undefined`: it can. */
-export async function importFault(
-  given: JsonObject | undefined,
-  types: MessageTypes,
-): Promise<string | undefined> {
-  try {
-    const program = await checkedProgram(given);
-    const { unknownName } = await loadEvaluator();
-    const pause = timeSlices();
-    for (const { expression } of partsOf(program)) {
-      await pause();
-      const unknown = unknownName(expression, types);
-      if (unknown) return `its program uses ${unknown}, which Coffer lacks or evaluates differently`;
-    }
-    return undefined;
-  } catch (error) {
-    if (error instanceof VaultError) return error.message;
-    throw error;
-  }
-}
-
-/**
- * The strings that a program of OpenBao can put in a message field, such as `policies`.
- * @returns `undefined` if it computes them; none if the program is invalid, because an import skips it
- */
-export async function fieldValues(
-  given: JsonObject | undefined,
-  field: string,
-): Promise<readonly string[] | undefined> {
-  try {
-    const program = await checkedProgram(given);
-    const { valuesOfField } = await import("./field-values.ts");
-    return valuesOfField(partsOf(program), field);
-  } catch (error) {
-    if (error instanceof VaultError) return [];
-    throw error;
-  }
 }
 
 /** Loads in two steps: in one, the library blocks a leader long enough to trigger an election. */

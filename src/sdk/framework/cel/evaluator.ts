@@ -1,6 +1,5 @@
 // Evaluates expressions of CEL. Loaded with the first program, since the library is large.
 import {
-  type CelEnv,
   type CelFunc,
   type CelInput,
   CelScalar,
@@ -27,7 +26,7 @@ import type { Pause } from "../time-slices.ts";
 import { addCheckpoints, Budget } from "./budget.ts";
 import { type MessageTypes, registryOf } from "./message-types.ts";
 import { MIXED_ARITHMETIC, STANDARD_FUNCTIONS } from "./standard-functions.ts";
-import { childrenOf, type Expression, type ExpressionKind, kindsBelow } from "./syntax-tree.ts";
+import { childrenOf, type Expression, kindsBelow } from "./syntax-tree.ts";
 
 /** A value without the library's classes: numbers are plain, times are `Date`. */
 export type PlainValue =
@@ -62,48 +61,6 @@ export function faultInSyntax(expression: string): string | undefined {
   } catch (error) {
     return (error as Error).message.replace(/^<input>:/, "");
   }
-}
-
-/** OpenBao's extensions. `sets.contains` is not the method `contains` of a variable. */
-const EXTENSION = /^(?:lists|math|optional|regex|sets)\.$/;
-
-/** Names a function that would fail at run time, or a field or constant that `types` lacks. */
-export function unknownName(expression: string, types: MessageTypes): string | undefined {
-  const { funcs } = celEnv({ funcs: functionsFor(() => undefined) });
-  for (const kind of kindsBelow(parse(expression).expr)) {
-    const unknown = unknownFunction(kind, funcs) ?? unknownField(kind, types) ?? unknownConstant(kind, types);
-    if (unknown) return unknown;
-  }
-  return undefined;
-}
-
-function unknownFunction(kind: ExpressionKind, funcs: CelEnv["funcs"]): string | undefined {
-  // The names of operators start with a symbol.
-  if (kind?.case !== "callExpr" || !/^[a-z]/i.test(kind.value.function)) return undefined;
-  const { function: name, target } = kind.value;
-  const qualifier = target?.exprKind.case === "identExpr" ? `${target.exprKind.value.name}.` : "";
-  if (funcs.find(qualifier + name) || (!EXTENSION.test(qualifier) && funcs.find(name))) return undefined;
-  return `the function ${qualifier}${name}`;
-}
-
-function unknownField(kind: ExpressionKind, types: MessageTypes): string | undefined {
-  if (kind?.case !== "structExpr") return undefined;
-  const message = kind.value.messageName.replace(/^\./, "").replace(types.package && `${types.package}.`, "");
-  const fields = types.messages[message];
-  for (const { keyKind } of kind.value.entries)
-    if (fields && keyKind.case === "fieldKey" && !Object.hasOwn(fields, keyKind.value))
-      return `the field ${keyKind.value} of ${message}`;
-  return undefined;
-}
-
-function unknownConstant(kind: ExpressionKind, { enums = {} }: MessageTypes): string | undefined {
-  if (kind?.case !== "selectExpr") return undefined;
-  const { field, operand } = kind.value;
-  const owner = operand?.exprKind;
-  const qualified = owner?.case === "selectExpr" ? owner.value.field : "";
-  const name = (owner?.case === "identExpr" ? owner.value.name : qualified).replace(/^\./, "");
-  const isUnknown = Object.hasOwn(enums, name) && !Object.hasOwn(enums[name] ?? {}, field);
-  return isUnknown ? `the constant ${name}.${field}` : undefined;
 }
 
 /** Cached by message table. */

@@ -2,7 +2,7 @@
 import type { parse } from "@bufbuild/cel";
 
 export type Expression = NonNullable<ReturnType<typeof parse>["expr"]>;
-export type ExpressionKind = Expression["exprKind"] | undefined;
+type ExpressionKind = Expression["exprKind"] | undefined;
 
 /** All nodes, outermost first. Nodes that the caller adds afterward are not included. */
 export function kindsBelow(root: Expression | undefined): ExpressionKind[] {

@@ -5,7 +5,6 @@ import { jwtEngine } from "#auth/jwt/jwt-engine.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import type { TestResponse } from "#test/core-harness/test-response.ts";
-import { imported } from "#test/imported-mount.ts";
 
 const { publicKey, privateKey } = await generateKeyPair("ES256");
 const publicPem = await exportSPKI(publicKey);
@@ -92,19 +91,6 @@ test("a limit below one second still limits the token", async () => {
   const { auth } = await logIn(await withProgram({ expression: "pb.Auth{explicit_max_ttl: 3600}" }), {});
   assert.equal(auth.lease_duration, 1);
 });
-
-for (const [expression, isSkipped] of [
-  [PROGRAM.variables[1]?.expression, false],
-  ["claims.groups.exists(g, g.matches('a') && base64.encode(b'a') in ['b']) ? pb.Auth{} : false", false],
-  ["pb.Auth{token_policies: ['admin']}", true],
-  ["true ? pb.Auth{alias: logical.Alias{name: 'a', custom_metadata: {}}} : false", true],
-  ["sets.contains(claims.groups, ['a']) ? pb.Auth{} : false", true],
-] as const)
-  test(`an import ${isSkipped ? "skips" : "keeps"} ${expression?.replaceAll(/\s+/g, " ").slice(0, 60)}`, async () => {
-    const { core, left } = await imported(jwtEngine, { "cel/role/ci": { cel_program: { expression } } });
-    assert.deepEqual(left, isSkipped ? ["the CEL role ci"] : []);
-    assert.equal((await core.get("auth/old/cel/role/ci")).status, isSkipped ? 404 : 200);
-  });
 
 test("an imported token renews with its CEL role, TTL and groups", () => {
   const internal = jwtEngine.vaultImport?.login?.({

@@ -29,9 +29,17 @@ test("a role with a number in its bound claims is skipped", async () => {
   assert.deepEqual(left, ["the role a", "the role b"]);
 });
 
-test("a CEL role with uppercase letters, which OpenBao cannot use, is skipped", async () => {
+test("CEL roles are skipped", async () => {
   const role = { cel_program: { expression: "pb.Auth{policies: ['admin']}" } };
-  const { core, left } = await imported(jwtEngine, { "cel/role/Old": role, "cel/role/ci": role });
-  assert.deepEqual(left, ["cel/role/Old"]);
-  assert.deepEqual((await core.list("auth/old/cel/role")).data.keys, ["ci"]);
+  const { core, left } = await imported(jwtEngine, { "cel/role/ci": role });
+  assert.deepEqual(left, ["the CEL role ci"]);
+  assert.equal((await core.get("auth/old/cel/role/ci")).status, 404);
+});
+
+test("a later import keeps a skipped CEL role that was written again", async () => {
+  const records = { "cel/role/ci": { cel_program: { expression: "false" } } };
+  const { core, again } = await imported(jwtEngine, records);
+  await core.post("auth/old/cel/role/ci", { cel_program: { expression: "'closed'" } });
+  await again(records);
+  assert.equal((await core.get("auth/old/cel/role/ci")).data.cel_program.expression, "'closed'");
 });

@@ -242,29 +242,9 @@ test("usages that only Vault 2 knows are dropped from a role of Vault 1 or OpenB
   }
 });
 
-test("CEL roles that would use a local CA or other key usages are skipped", async () => {
-  const { core, left, again } = await imported(pkiEngine, {});
-  await done(core.post("old/root/generate/internal", { ...ROOT, issuer_name: "own" }));
-  const outputs = {
-    kept: "issuer_ref: 'default', template: CertTemplate{KeyUsage: KeyUsage.KeyUsageDigitalSignature}",
-    named: "issuer_ref: request.a ? 'default' : 'own'",
-    computed: "issuer_ref: request.issuer",
-    usage: "template: CertTemplate{KeyUsage: openbao.pki.KeyUsage.KeyUsageCertSign}",
-    policy: "template: CertTemplate{PolicyIdentifiers: []}",
-  };
-  const records = Object.entries(outputs).map(([name, fields]) => [
-    `cel/role/${name}`,
-    { validation_program: { expression: `ValidationOutput{${fields}}` } },
-  ]);
-  await again(Object.fromEntries(records));
-  assert.equal(left.length, 4);
-  assert.deepEqual((await core.list("old/cel/roles")).data.keys, ["kept"]);
-});
-
-test("a CEL role that computes its issuer is skipped if a local issuer has no name", async () => {
-  const { core, left, again } = await imported(pkiEngine, {});
-  await done(core.post("old/root/generate/internal", ROOT));
-  const validation_program = { expression: "ValidationOutput{issuer_ref: request.issuer}" };
-  await again({ "cel/role/any": { validation_program } });
-  assert.deepEqual(left, ["the CEL role any"]);
+test("CEL roles are skipped", async () => {
+  const validation_program = { expression: "ValidationOutput{}" };
+  const { core, left } = await imported(pkiEngine, { "cel/role/web": { validation_program } });
+  assert.deepEqual(left, ["the CEL role web"]);
+  assert.equal((await core.get("old/cel/roles/web")).status, 404);
 });

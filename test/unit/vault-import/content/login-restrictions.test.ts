@@ -127,18 +127,3 @@ test("-only stops if a user's policy expires only on the old server", async () =
   const entries = { "sys/policy/writer": { Raw: WRITER, Expiration: "2099-01-01T00:00:00Z" } };
   assert.match(await obstaclesOf("", {}, entries), /policy writer has a different expiration/);
 });
-
-test("-only checks the policies that a CEL role grants", async () => {
-  const withPolicies = (policies: string) =>
-    obstaclesOf(
-      "",
-      {},
-      {
-        "auth/up/cel/role/ci": { cel_program: { expression: `pb.Auth{policies: ${policies}}` } },
-        "sys/policy/outside": { Raw: DENY },
-      },
-    );
-  assert.equal(await withPolicies("['writer']"), "");
-  assert.match(await withPolicies("['writer', 'outside']"), /line 1 of the policy outside/);
-  assert.match(await withPolicies("claims.groups"), /CEL role .* computes its policies/);
-});

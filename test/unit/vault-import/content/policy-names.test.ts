@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { aStagedCore, aVault } from "#test/in-process-import.ts";
-import type { CopiedMount } from "#vault-import/content/copy-mounts.ts";
 import { checkPolicyNames } from "#vault-import/content/policy-names.ts";
 import { ImportReport } from "#vault-import/import-report.ts";
 
@@ -48,37 +47,4 @@ test("an import stops if a token role's glob allows a policy that only this clus
     [],
   );
   assert.deepEqual(String(report.describe().obstacles).match(/team-\w+/g), ["team-admin"]);
-});
-
-const JWT = { old: { prefix: "auth/jwt/", entry: { kind: "auth", type: "jwt" } } } as CopiedMount;
-
-for (const [expression, obstacle] of [
-  ["claims.team == 'admin' ? pb.Auth{policies: ['ci'] + (true ? ['a'] : [])} : false", /^$/],
-  ["pb.Auth{policies: ['ci'] + (claims.ref == 'main' ? [own] : [])}", /name the policy admin/],
-  ["pb.Auth{policies: ['ad' + 'min']}", /computes its policies.*\(admin\)/],
-  ["claims.groups.map(own, pb.Auth{policies: [own]})[0]", /computes its policies/],
-] as const)
-  test(`this cluster's own policies are compared with those of ${expression}`, async () => {
-    const core = await aStagedCore({ admin: READER });
-    const report = new ImportReport();
-    const program = { variables: [{ name: "own", expression: "'Admin'" }], expression };
-    const vault = aVault({ "auth/jwt/cel/role/ci": { cel_program: program } });
-    await checkPolicyNames({ core, vault, report, mounts: new Map() }, [JWT]);
-    assert.match(String(report.describe().obstacles), obstacle);
-  });
-
-test("-since stops at a new program that computes its policies, even if the last import had one", async () => {
-  const role = (policies: string) => ({ cel_program: { expression: `pb.Auth{policies: ${policies}}` } });
-  const first = { "auth/jwt/cel/role/ci": role("['ci-' + claims.team]") };
-  for (const [changes, obstacle] of [
-    [{ "auth/jwt/cel/role/new": role("claims.groups") }, /computes its policies/],
-    [{ "auth/jwt/cel/role/ci": role("claims.groups") }, /computes its policies/],
-    [{ "auth/jwt/cel/role/ci": { ...first["auth/jwt/cel/role/ci"], message: "no" } }, /^$/],
-  ] as const) {
-    const core = await aStagedCore({ admin: READER });
-    const report = new ImportReport();
-    const vault = aVault({ ...first, ...changes }, first);
-    await checkPolicyNames({ core, vault, report, mounts: new Map() }, [JWT]);
-    assert.match(String(report.describe().obstacles), obstacle);
-  }
 });
