@@ -3,6 +3,7 @@ import { decodeBase64, EMPTY_BYTES, utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { changeOfVault, rotationOfVault } from "#sdk/framework/rotation-schedule.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
+import { hasChange } from "#sdk/logical/server-version.ts";
 import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import { account } from "./accounts/account.ts";
@@ -12,6 +13,8 @@ import { readConnection, storeConnection, widthOf } from "./config/connection-re
 import { maintenancePaths, rootCredential } from "./config/maintenance-paths.ts";
 import { DatabaseMount } from "./database-mount.ts";
 import { PLUGIN_NAMES } from "./plugins/all.ts";
+import { withVerification } from "./plugins/mssql/server-address.ts";
+import { type StatementRules, statementFault } from "./roles/imported-statements.ts";
 import { rolePaths } from "./roles/role.ts";
 import { statementsOf } from "./statements/statement-list.ts";
 import { STATIC, staticCredential, staticCredsPath, staticRoles } from "./static/static-credential.ts";
@@ -19,11 +22,16 @@ import { staticRolePaths } from "./static/static-role-paths.ts";
 
 // Imports Vault's connections, roles and accounts. Passwords are not rotated: the cluster makes no external
 // calls while the source may still change them.
-const vaultImport: VaultImport = {
+const vaultImport: VaultImport<StatementRules> = {
+  serverRules: (server) => ({ takesPlainRules: hasChange(server, { vault: "never", openbao: ["2.5.0"] }) }),
   async fill(mount) {
-    for await (const [name, record] of mount.data.records("config/"))
+    const databases = new Map<string, string>();
+    for await (const [name, record] of mount.data.records("config/")) {
+      databases.set(name, String(record.plugin_name).replace(/-database-plugin$/, ""));
       await fillConnection(mount, name, record);
-    for await (const [name, record] of mount.data.records("role/")) await fillRole(mount, name, record);
+    }
+    for await (const [name, record] of mount.data.records("role/"))
+      await fillRole(mount, name, record, databases);
     for await (const [name, record] of mount.data.records("static-role/"))
       await fillStaticRole(mount, name, record);
   },
@@ -42,8 +50,16 @@ async function fillConnection(mount: ImportedMount, name: string, record: VaultR
   const plugin = String(record.plugin_name);
   const isProgram = !PLUGIN_NAMES.includes(plugin);
   const details = Object.entries(record.connection_details ?? {}).filter(([, value]) => value !== null);
+  const url =
+    plugin === "mssql-database-plugin" ? String(record.connection_details?.connection_url ?? "") : "";
+  if (/[?&;]\s*servercertificate\s*=/i.test(url))
+    return mount.left(
+      `the connection ${name}`,
+      "Coffer would ignore serverCertificate in connection_url: write the connection again with tls_ca and encrypt=true",
+    );
   await mount.write(`config/${name}`, {
     ...Object.fromEntries(details),
+    ...(url !== "" && { connection_url: withVerification(url) }),
     plugin_name: plugin,
     ...(isProgram && { plugin_version: record.plugin_version ?? "" }),
     allowed_roles: listOf(record.allowed_roles),
@@ -63,50 +79,39 @@ async function fillConnection(mount: ImportedMount, name: string, record: VaultR
   if (isWritten) mount.came("database connections");
 }
 
-async function fillRole(mount: ImportedMount, name: string, record: VaultRecord): Promise<void> {
+/** The plugins of these databases ignore `renew_statements` on the old server, but Coffer would run them. */
+const WITHOUT_RENEWAL = /^(?:cassandra|influxdb|mssql)$/;
+
+async function fillRole(
+  mount: ImportedMount<StatementRules>,
+  name: string,
+  record: VaultRecord,
+  databases: ReadonlyMap<string, string>,
+): Promise<void> {
   const { creation, revocation, rollback, renewal, ...legacy } = record.statements ?? {};
   // Early versions stored each kind as one string.
   const listOr = (list: readonly string[] | undefined, text = "") => (list?.length ? list : [text]);
-  const statements = listOr(creation, legacy.creation_statements);
-  // For Redis, `[]` grants nothing on the old server, but Coffer would apply the default rules.
-  if (statements.some((text) => text.trim() !== "") && statementsOf(statements).length === 0)
-    return mount.left(`the role ${name}`, "its creation_statements are an empty JSON array");
-  const key = miscasedKey(statements);
-  if (key !== undefined)
-    return mount.left(
-      `the role ${name}`,
-      `Coffer would ignore the key "${key}" in creation_statements: correct its case, then write the role again`,
-    );
+  const statements = {
+    creation: listOr(creation, legacy.creation_statements),
+    revocation: listOr(revocation, legacy.revocation_statements),
+  };
+  const database = databases.get(record.db_name) ?? "";
+  const fault = statementFault(database, statements, mount.serverRules);
+  if (fault) return mount.left(`the role ${name}`, fault);
+  const renewals = listOr(renewal, legacy.renew_statements);
+  const skipsRenewals = WITHOUT_RENEWAL.test(database) && statementsOf(renewals).length > 0;
+  if (skipsRenewals) mount.left(`renew_statements of the role ${name}`, "the old server ignores them");
   await mount.write(`roles/${name}`, {
     db_name: record.db_name,
-    creation_statements: statements,
-    revocation_statements: listOr(revocation, legacy.revocation_statements),
+    creation_statements: statements.creation,
+    revocation_statements: statements.revocation,
     rollback_statements: listOr(rollback, legacy.rollback_statements),
-    renew_statements: listOr(renewal, legacy.renew_statements),
+    renew_statements: skipsRenewals ? [] : renewals,
     default_ttl: secondsOf(record.default_ttl),
     max_ttl: secondsOf(record.max_ttl),
     ...credentialOf(record),
   });
   mount.came("database roles");
-}
-
-/** Keys of JSON statements that limit an account. Vault ignores their case, but Coffer does not. */
-const LIMITING_KEYS = [
-  "db",
-  "database_name",
-  "collectionName",
-  "scopes",
-  "bucket_name",
-  "scope_name",
-  "collection_name",
-];
-
-function miscasedKey(statements: readonly string[]): string | undefined {
-  const objects = statementsOf(statements).filter((text) => text.trimStart().startsWith("{"));
-  const keys = objects.flatMap((text) => [...text.matchAll(/"(\w+)"\s*:/g)].map(([, key = ""]) => key));
-  return keys.find((key) =>
-    LIMITING_KEYS.some((one) => one !== key && one.toLowerCase() === key.toLowerCase()),
-  );
 }
 
 const CREDENTIAL_TYPES = ["password", "rsa_private_key", "client_certificate"];

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { databaseEngine } from "#engines/database/database-engine.ts";
+import { readAddress } from "#engines/database/plugins/mssql/server-address.ts";
 import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { imported } from "#test/imported-mount.ts";
 
@@ -75,4 +76,103 @@ test("a role with an empty JSON array as its statement is skipped", async () => 
     "role/default": { db_name: "cache", statements: { creation: [] } },
   });
   assert.deepEqual(left, ["the role none"]);
+});
+
+/** @returns the skipped items of a mount with one connection, and a role for each list of statements */
+async function skipped(database: string, roles: Record<string, string[]>, serverVersion = "vault-2.0.1") {
+  const records = Object.entries(roles).map(([name, creation]) => [
+    `role/${name}`,
+    { db_name: "db", statements: { creation } },
+  ]);
+  const config = connection(database);
+  const { left } = await imported(
+    databaseEngine,
+    { "config/db": config, ...Object.fromEntries(records) },
+    { serverVersion },
+  );
+  return left.map((what) => what.replace("the role ", ""));
+}
+
+function connection(database: string, connection_url = "sqlserver://127.0.0.1:1"): object {
+  const host = "127.0.0.1";
+  const place = {
+    mssql: { connection_url },
+    couchbase: { hosts: host, port: 1 },
+    cassandra: { hosts: host, port: 1 },
+  }[database] ?? { host, port: 1 };
+  return { plugin_name: `${database}-database-plugin`, connection_details: { username: "root", ...place } };
+}
+
+test("a Redis role is skipped unless the old server applies the same rules", async () => {
+  const roles = {
+    array: ['["~app:*", "+@read", "(~log:* +set)"]', " "],
+    none: [],
+    two: ['["~app:*"]', '["+@all"]'],
+    joined: ['["~app:* +@all"]'],
+    text: ["~* +@all"],
+    base64: [encodeBase64(utf8('["~*", "+@all"]'))],
+    plain: ["~app:*", "+@read"],
+  };
+  const always = ["two", "joined", "text", "base64"];
+  assert.deepEqual(await skipped("redis", roles), [...always, "plain"]);
+  assert.deepEqual(await skipped("valkey", roles, "openbao-2.4.4"), [...always, "plain"]);
+  assert.deepEqual(await skipped("valkey", roles, "openbao-2.5.0"), always);
+});
+
+test("a Couchbase role is skipped if the old server rejects its statement", async () => {
+  const role = (bucket_name: string, scope_name = "", collection_name = "") =>
+    JSON.stringify({ Roles: [{ role: "data_reader", bucket_name, scope_name, collection_name }] });
+  const roles = {
+    none: [],
+    all: [role("*", "*", "*")],
+    collection: [role("a", "b", "c")],
+    "any-bucket": [role("*", "b")],
+    "any-scope": [role("a", "*", "c")],
+    base64: [encodeBase64(utf8(role("a")))],
+    wrapped: [JSON.stringify([role("a")])],
+  };
+  assert.deepEqual(await skipped("couchbase", roles), ["any-bucket", "any-scope", "base64", "wrapped"]);
+});
+
+test("a role is skipped if only the old server splits its statements at a semicolon", async () => {
+  const array = JSON.stringify(["EXEC('A; B')"]);
+  const roles = {
+    usual: ["CREATE LOGIN [{{name}}] WITH PASSWORD = '{{password}}'; -- it's new\n-- GRANT A;\nGRANT B;"],
+    array: [array],
+    encoded: [encodeBase64(utf8(array))],
+    comment: ["GRANT A -- except; DENY B"],
+    quoted: ["EXEC('A; B')"],
+  };
+  assert.deepEqual(await skipped("mssql", roles), ["comment", "quoted"]);
+});
+
+test("a Cassandra role is skipped if the old server does not replace its placeholder", async () => {
+  const roles = { username: ["CREATE USER '{{username}}'"], name: ["CREATE USER '{{name}}'"] };
+  assert.deepEqual(await skipped("cassandra", roles), ["name"]);
+});
+
+test("renew statements that the old server ignores are skipped", async () => {
+  const { core, left } = await imported(databaseEngine, {
+    "config/db": connection("mssql"),
+    "role/web": { db_name: "db", statements: { creation: ["A"], renewal: ["B"] } },
+  });
+  assert.deepEqual(left, ["renew_statements of the role web"]);
+  assert.deepEqual((await core.get("old/roles/web")).data.renew_statements, []);
+});
+
+test("a SQL Server connection verifies the certificate if the old server does", async () => {
+  const url = "sqlserver://127.0.0.1:1";
+  for (const [written, isUnverified] of [
+    [url, true],
+    [`${url}?encrypt=false&TrustServerCertificate=true`, true],
+    [`${url}?encrypt=false`, false],
+    [`${url}?encrypt=strict&TrustServerCertificate=true`, false],
+    ["server=127.0.0.1,1;Encrypt=Optional;", false],
+  ] as const) {
+    const { core } = await imported(databaseEngine, { "config/db": connection("mssql", written) });
+    const { connection_details } = (await core.get("old/config/db")).data;
+    assert.equal(readAddress(connection_details).isUnverified, isUnverified, written);
+  }
+  const pinned = connection("mssql", `${url}?serverCertificate=db.pem`);
+  assert.deepEqual((await imported(databaseEngine, { "config/db": pinned })).left, ["the connection db"]);
 });

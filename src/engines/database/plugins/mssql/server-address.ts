@@ -33,6 +33,7 @@ const ENCRYPTION: Readonly<Record<string, ServerAddress["encryption"] | undefine
   strict: "strict",
 };
 const TRUE = ["true", "yes", "1", "t", "mandatory"];
+const FALSE = ["false", "no", "0", "f", "optional"];
 
 export function readAddress(details: ConnectionDetails): ServerAddress {
   const written = textIn(details, "connection_url");
@@ -59,6 +60,23 @@ export function readAddress(details: ConnectionDetails): ServerAddress {
       trust === undefined ? !TRUE.includes(encrypt) && encrypt !== "strict" : TRUE.includes(trust),
     certifiedName: words.get("hostnameincertificate") ?? "",
   };
+}
+
+/** For imports: Vault also verifies the certificate with `encrypt=false`, and always with `strict`. */
+export function withVerification(written: string): string {
+  const isUrl = written.includes("://");
+  let words: Words;
+  try {
+    words = isUrl ? wordsOfUrl(written) : wordsOfList(written);
+  } catch {
+    // Coffer cannot connect to this address.
+    return written;
+  }
+  const encrypt = words.get("encrypt")?.toLowerCase() ?? "";
+  const trust = words.get("trustservercertificate")?.toLowerCase();
+  const isWeaker =
+    trust === undefined ? FALSE.includes(encrypt) : encrypt === "strict" && TRUE.includes(trust);
+  return isWeaker ? `${written}${isUrl ? "&" : ";"}TrustServerCertificate=false` : written;
 }
 
 type Words = ReadonlyMap<string, string>;
