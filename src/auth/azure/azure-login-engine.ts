@@ -16,7 +16,7 @@ import { definePath, type ReadCall, type WriteCall, writes } from "#sdk/logical/
 import type { Response } from "#sdk/logical/response.ts";
 import { hasChange } from "#sdk/logical/server-version.ts";
 import type { VaultImport } from "#sdk/logical/vault-import.ts";
-import { listOf } from "#sdk/vault-format/values.ts";
+import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import {
   AZURE,
   type AzureLogin,
@@ -69,6 +69,7 @@ const vaultImport: VaultImport<{ readonly needsIds: boolean }> = {
         environment: config.environment ?? "",
         client_id: config.client_id ?? "",
         client_secret: config.client_secret ?? "",
+        root_password_ttl: secondsOf(config.root_password_ttl),
         ...identityOfVault(config),
       });
     const { needsIds } = mount.serverRules;
@@ -82,7 +83,15 @@ const vaultImport: VaultImport<{ readonly needsIds: boolean }> = {
       }
       const bounds = Object.keys(record)
         .filter((member) => member.startsWith("bound_") && member !== "bound_cidrs")
-        .map((member) => [member, listOf(record[member])]);
+        .map((member) => [member, listOf(record[member])] as const);
+      const [blank] = bounds.find(([, ids]) => losesConstraint(ids)) ?? [];
+      if (blank) {
+        mount.left(
+          `the role ${name}`,
+          `${blank} has an empty item, without which it would allow every login`,
+        );
+        continue;
+      }
       await mount.write(`role/${name}`, { ...Object.fromEntries(bounds), ...tokenParameters(record) });
       mount.came("Azure roles");
     }
@@ -94,6 +103,12 @@ const vaultImport: VaultImport<{ readonly needsIds: boolean }> = {
     return { role, identity: { objectId: name, groups, metadata } };
   },
 };
+
+/** Coffer drops empty items. On the old server they match nothing, and `*` is a wildcard only on its own. */
+function losesConstraint(ids: readonly string[]): boolean {
+  const kept = ids.filter((id) => id.trim() !== "");
+  return kept.length < ids.length && (kept.length === 0 || isForAll(kept));
+}
 
 export const azureLoginEngine = defineEngine<AzureLogin>({
   type: "azure",

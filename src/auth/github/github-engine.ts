@@ -44,7 +44,12 @@ const vaultImport: VaultImport = {
     }
     for (const map of ["map/teams", "map/users"]) {
       for await (const [name, record] of mount.data.records(`struct/${map}/`)) {
-        await mount.write(`${map}/${name}`, { value: record.value ?? "" });
+        const value = record.value ?? "";
+        if (typeof value !== "string") {
+          mount.left(`${map}/${name}`, "the old server ignores its value, which is not a string");
+          continue;
+        }
+        await mount.write(`${map}/${name}`, { value });
         mount.came(map === "map/teams" ? "GitHub teams" : "users of GitHub");
       }
     }

@@ -25,3 +25,18 @@ test("such a role is imported from a server that allows its logins", async () =>
     assert.equal((await core.get("auth/old/role/web")).status, status);
   }
 });
+
+test("a role is skipped if it would lose a constraint with its empty items", async () => {
+  const { left } = await imported(azureLoginEngine, {
+    "role/blank": { bound_service_principal_ids: ["*"], bound_resource_groups: [""] },
+    "role/star": { bound_service_principal_ids: ["*", ""] },
+    "role/named": { bound_service_principal_ids: ["a", ""] },
+  });
+  assert.deepEqual(left, ["the role blank", "the role star"]);
+});
+
+test("rotated client secrets keep their lifetime", async () => {
+  const config = { tenant_id: "t", resource: "r", root_password_ttl: 86_400e9 };
+  const { core } = await imported(azureLoginEngine, { config });
+  assert.equal((await core.get("auth/old/config")).data.root_password_ttl, 86_400);
+});
