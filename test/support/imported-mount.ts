@@ -5,7 +5,13 @@ import { utf8 } from "#lib/base/bytes.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { definePath, writes } from "#sdk/logical/path.ts";
 import { parseServerVersion } from "#sdk/logical/server-version.ts";
-import type { ImportedMount, ImportViews, VaultMountData, VaultRecord } from "#sdk/logical/vault-import.ts";
+import type {
+  ImportedMount,
+  ImportViews,
+  VaultLease,
+  VaultMountData,
+  VaultRecord,
+} from "#sdk/logical/vault-import.ts";
 import { aCore } from "./core-harness/a-core.ts";
 import { connectOnlyTo } from "./core-harness/connect-only-to.ts";
 import type { TestCore } from "./core-harness/test-core.ts";
@@ -72,6 +78,27 @@ export async function imported(
     last = now;
   };
   return { core, left, stopped, mount, again };
+}
+
+/** Whether the engine would renew a lease of the old server. @param internal the lease's internal data */
+export function isRenewable(
+  engine: AnyEngine,
+  mount: ImportedMount,
+  type: string,
+  internal: VaultRecord,
+): Promise<boolean> {
+  const lease = engine.vaultImport?.lease?.(type, internal, {} as VaultLease) ?? assert.fail();
+  const secret = engine.secrets?.find(({ name }) => name === lease.secret);
+  assert.ok(secret?.isExternal);
+  return mount.change(({ cachedStorage }) => {
+    try {
+      secret.terms?.(undefined as never, lease.internal, cachedStorage);
+      return true;
+    } catch (error) {
+      assert.match(String(error), /not renewing/);
+      return false;
+    }
+  });
 }
 
 function dataOf(records: Records, former: Records = {}): VaultMountData {

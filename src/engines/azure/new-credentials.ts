@@ -6,9 +6,11 @@ import { eventually } from "#integrations/clouds/eventually.ts";
 import { explained, explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import { unlessAbsent } from "#integrations/clouds/service-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { defineExternalSecret, type LeaseTerms } from "#sdk/logical/effects/leased-secret.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { AZURE, type AzureMount } from "./azure-mount.ts";
 import { type RoleRecord, storedRoles } from "./role-paths.ts";
 
@@ -39,8 +41,7 @@ const AUTHORIZATION_VERSION = "api-version=2022-04-01";
 export const servicePrincipal = defineExternalSecret<AzureMount>()({
   name: "service_principal",
   terms(_mount, facts: PrincipalFacts, cachedStorage) {
-    const role = storedRoles.find(cachedStorage, facts.role);
-    return role && leaseTerms(role, facts);
+    return renewalTerms(facts, cachedStorage);
   },
   async create(mount, { internal, plan }: { internal: PrincipalFacts; plan: PrincipalPlan }, externalCall) {
     const { graph, manager, config } = mount.clients(externalCall);
@@ -186,8 +187,7 @@ interface PasswordPlan {
 export const applicationPassword = defineExternalSecret<AzureMount>()({
   name: "static_service_principal",
   terms(_mount, facts: PasswordFacts, cachedStorage) {
-    const role = storedRoles.find(cachedStorage, facts.role);
-    return role && leaseTerms(role, facts);
+    return renewalTerms(facts, cachedStorage);
   },
   async create(mount, { internal, plan }: { internal: PasswordFacts; plan: PasswordPlan }, externalCall) {
     const { application, displayName } = internal;
@@ -229,6 +229,16 @@ export function lifetimeOf({ context }: AzureMount, role: RoleRecord): Lifetime 
   const madeAtMs = context.wallMs();
   const lifeMs = (maxTtlSeconds || context.limits.maxTtlSeconds) * 1000 + DAY_MS;
   return { madeAtMs, endsAtMs: madeAtMs + (explicitMaxTtlSeconds * 1000 || lifeMs) };
+}
+
+function renewalTerms(
+  facts: PrincipalFacts | PasswordFacts,
+  cachedStorage: ReadStorageView,
+): LeaseTerms | undefined {
+  const role = storedRoles.find(cachedStorage, facts.role);
+  // Only imported leases lack a name. The old server does not renew them without their role.
+  if (!role && facts.displayName === "") throwInvalid("the role of the lease no longer exists, not renewing");
+  return role && leaseTerms(role, facts);
 }
 
 /** The role may have changed since the password was created. */

@@ -12,8 +12,10 @@ import {
 } from "#integrations/clouds/gcp/service-accounts.ts";
 import { explained, explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import { ServiceRejection } from "#integrations/clouds/service-call.ts";
+import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { sha256 } from "#lib/crypto/sha256.ts";
 import { rotationOfVault } from "#sdk/framework/rotation-schedule.ts";
 import { delegates } from "#sdk/logical/effects/delegated.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
@@ -40,6 +42,7 @@ import {
 } from "./accounts/account-state.ts";
 import type { Bindings } from "./bindings.ts";
 import { configPath, GCP, GcpMount, readConfig, rootCredential } from "./gcp-mount.ts";
+import { callsOf } from "./iam-resource.ts";
 import { IMPERSONATED, impersonatedPaths, impersonatedRecord } from "./impersonated-paths.ts";
 import { tokenPaths } from "./token-paths.ts";
 
@@ -49,6 +52,8 @@ interface KeyFacts extends JsonObject {
   readonly owner: string;
   readonly account: string;
   readonly id: string;
+  /** For imported leases: the old server's hash of the owner's bindings when it created the key. */
+  readonly importedBindings?: string;
 }
 
 const fields = {
@@ -62,7 +67,14 @@ type KeyFields = typeof fields;
 /** Google assigns key IDs, so the lease is recorded with the response. */
 const accountKey = defineExternalSecret<GcpMount>()({
   name: KEY,
-  terms: (_mount, _facts: KeyFacts, cachedStorage) => readConfig(cachedStorage),
+  terms(_mount, { owner, importedBindings }: KeyFacts, cachedStorage) {
+    if (importedBindings !== undefined) {
+      const record = readAccount(cachedStorage, owner);
+      if (!record || (record.importedBindings ?? importedBindings) !== importedBindings)
+        throwInvalid(`${owner} was deleted or its bindings have changed, not renewing`);
+    }
+    return readConfig(cachedStorage);
+  },
   create: () => Promise.reject(new TypeError("a key is made with an answer")),
   exists: (mount, key, externalCall) =>
     explained("finding the key", hasKey(mount.google(externalCall), key, externalCall.signal)),
@@ -106,13 +118,14 @@ const vaultImport: VaultImport = {
       mount.came("Google Cloud accounts");
     }
   },
-  lease(type, { key_name: name, role_set: roleset, static_account: account }) {
+  lease(type, { key_name: name, role_set: roleset, static_account: account, ...hashes }) {
     const [, email, id] = /serviceAccounts\/([^/]+)\/keys\/([^/]+)$/.exec(name ?? "") ?? [];
     if (type !== "service_account_key" || email === undefined || id === undefined) return undefined;
     const owner = roleset ? ROLESETS + roleset : STATIC_ACCOUNTS + (account ?? "");
+    const importedBindings = hashes.role_set_bindings ?? hashes.static_account_bindings ?? "";
     return {
       secret: type,
-      internal: { owner, account: email, id },
+      internal: { owner, account: email, id, importedBindings },
       server: { connection: GCP, account: id },
     };
   },
@@ -234,6 +247,13 @@ async function fillAccount(
   { record, place, isOwn }: StoredAccount,
 ): Promise<void> {
   const { SecretType: secretType = TOKEN, TokenGen: token, Bindings: bindings } = record;
+  const unsupported = Object.keys(bindings ?? {}).find((resource) => !isSupported(resource));
+  if (unsupported !== undefined)
+    return mount.left(
+      path,
+      `Coffer cannot remove roles from ${unsupported}, so it could not delete the account or revoke its permissions`,
+    );
+  const importedBindings = encodeBase64(sha256(record.RawBindings ?? ""));
   const account: Account = {
     email: place.EmailOrId ?? "",
     project: place.Project ?? "",
@@ -247,10 +267,19 @@ async function fillAccount(
     }),
   };
   await mount.change(({ cachedStorage, credentials }) => {
-    cachedStorage.write(accountRecord, path, { secretType, scopes: listOf(token?.Scopes) });
+    cachedStorage.write(accountRecord, path, { secretType, scopes: listOf(token?.Scopes), importedBindings });
     credentials.put(ACCOUNT, path, { connection: GCP, value: secretOf({ account, remainders: [] }) });
   }, path);
   mount.came("Google Cloud accounts");
+}
+
+function isSupported(resource: string): boolean {
+  try {
+    callsOf(resource);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** A set is stored as an object whose members have no content. */

@@ -106,6 +106,8 @@ interface AccountRecord {
   secretType: string;
   /** OAuth scopes. */
   scopes: readonly string[];
+  /** The old server's hash of the bindings, until the account is written in Coffer. */
+  importedBindings?: string;
 }
 
 export const accountRecord = jsonRecord<AccountRecord>("gcp-account", 1);
