@@ -56,7 +56,7 @@ export function readFields(given: GivenFields): ReadFields {
   const unknown = keepsOthers?.(values) ? [] : [...others.keys()];
   limitNames(unknown);
   if (takesBounds) rejectBounds(unknown, fields);
-  rejectSplitItems(values, given);
+  rejectChangedItems(values, given);
   normalizeNames(values, given.printable);
   for (const [name, text] of captured) values[name] = parse(fields, name, text);
   limitPemFields(fields, values);
@@ -64,8 +64,11 @@ export function readFields(given: GivenFields): ReadFields {
   return { values, hasUnknown: unknown.length + shortened.length > 0, warnings };
 }
 
-/** Vault reads `["a,b"]` as one name that matches nothing, so splitting it would allow more. */
-function rejectSplitItems(values: Record<string, unknown>, { parameters, keepsItems }: GivenFields): void {
+/** Lists that may restrict nothing when they are empty. */
+const CONSTRAINT = /^(?:allowed|bound|required)_/;
+
+/** Vault reads `["a,b"]` and `[""]` as names that match nothing, so splitting or dropping them allows more. */
+function rejectChangedItems(values: Record<string, unknown>, { parameters, keepsItems }: GivenFields): void {
   if (!keepsItems) return;
   for (const [name, parameter] of parameters) {
     const items = values[name];
@@ -77,6 +80,8 @@ function rejectSplitItems(values: Record<string, unknown>, { parameters, keepsIt
       (item) => typeof item === "string" && /^,|,$/.test(item.trim()) && !items.some(hasComma),
     );
     const count = given.filter((item) => typeof item !== "string" || item.trim() !== "").length;
+    if (items.length === 0 && given.length > 0 && CONSTRAINT.test(name))
+      throwInvalid(`${name} has only empty items, which Coffer would drop: remove them`);
     if (lostComma || items.length > count)
       throwInvalid(
         `${name} has an item with a comma or line break, which Coffer would read as a separator: split it`,

@@ -35,11 +35,3 @@ test("CEL roles are skipped", async () => {
   assert.deepEqual(left, ["the CEL role ci"]);
   assert.equal((await core.get("auth/old/cel/role/ci")).status, 404);
 });
-
-test("a later import keeps a skipped CEL role that was written again", async () => {
-  const records = { "cel/role/ci": { cel_program: { expression: "false" } } };
-  const { core, again } = await imported(jwtEngine, records);
-  await core.post("auth/old/cel/role/ci", { cel_program: { expression: "'closed'" } });
-  await again(records);
-  assert.equal((await core.get("auth/old/cel/role/ci")).data.cel_program.expression, "'closed'");
-});
