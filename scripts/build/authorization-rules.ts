@@ -99,6 +99,7 @@ export const AUTHORIZATION_RULES: readonly AuthorizationRule[] = [
       "core/mounts/folder-summary-path.ts": "folder summary; each row passes `requests.check`",
       [`${REQUEST}rotated-secrets.ts`]: "rotation overview; each row passes `requests.check`",
       [`${REQUEST}access-lookup.ts`]: "holders; each row passes `requests.check`",
+      [`${REQUEST}login-policies.ts`]: "holders; each record passes `requests.check`",
       [`${REQUEST}assemble.ts`]: "the cubbyhole prefix of a revoked token",
       [`${REQUEST}identity-tokens.ts`]: "signs workload identity tokens for a mount",
       [`${REQUEST}local-mount-data.ts`]: "the node's own listener settings",

@@ -61,7 +61,16 @@ const loginPath = definePath<AwsLogin>()(fields, {
 export const awsLoginEngine = defineEngine<AwsLogin>({
   type: "aws",
   kind: "auth",
-  grantedLogins: [grantedRoles({ folder: "role", storedBelow: "role/", area: "storage", read: readRole })],
+  grantedLogins: [
+    grantedRoles({
+      folder: "role",
+      storedBelow: "role/",
+      area: "storage",
+      read: readRole,
+      // An instance's role tag can leave out policies, including those with deny rules.
+      isDecidedAtLogin: (view, name) => Boolean(readRole(view, name)?.ec2?.roleTag),
+    }),
+  ],
   paths: [
     loginPath,
     clientPath,

@@ -88,6 +88,7 @@ export const jwtEngine = defineEngine<Jwt>({
       viewOf: ({ storage }) => storage,
       // The program computes the policies at each login.
       policiesOf: (view, name) => readProgramRole(view, name) && [],
+      isDecidedAtLogin: () => true,
     },
   ],
   paths: [

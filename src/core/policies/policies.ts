@@ -1,4 +1,5 @@
 // The policy service of one thread: compiles a caller's ACL, and supplies the preconditions of its writes.
+
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { LogFields } from "#lib/base/logger.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
@@ -12,11 +13,14 @@ import type { PolicySubject } from "../model/policy-subject.ts";
 import type { StateCache } from "../state/state-cache.ts";
 import { AclCache, type CachedAcl } from "./acl-cache.ts";
 import { fixedPolicy } from "./built-in-policies.ts";
+import { bitOfWord, NOTHING } from "./capability-set.ts";
 import { CompileBudget } from "./compile-budget.ts";
+import type { Rule } from "./document/rule.ts";
 import { bytesOfRules } from "./matching/acl-size.ts";
 import { AclWithGrants } from "./matching/acl-with-grants.ts";
 import { compileAcl, compiledRules, mergeRules, rulesOfGrant } from "./matching/compile-acl.ts";
 import { type AclRules, CLOSED_ACL, CompiledAcl, ROOT_ACL } from "./matching/compiled-acl.ts";
+import { mayMatch } from "./matching/may-match.ts";
 import { type LibraryOptions, PolicyLibrary } from "./policy-library.ts";
 import { type PolicyRecord, policyKey, policyRecord } from "./policy-record.ts";
 import { PolicySet } from "./policy-set.ts";
@@ -182,6 +186,22 @@ export class Policies {
           : rulesOfGrant(grant, grant.gives),
       ),
     ];
+  }
+
+  /** Whether templated rules can decide if a subject whose entity is unknown has the capability. */
+  dependsOnEntity({ namespace, policies }: PolicySubject, path: string, capability: string): boolean {
+    const parsed = policies.flatMap((policy) => {
+      const entry = this.#library.find(namespace, policy);
+      return entry?.parsed && this.#options.logTimeMs() < entry.expiresAtMs ? [entry.parsed] : [];
+    });
+    const hasRule = (isWanted: (rule: Rule) => boolean, among = parsed): boolean =>
+      among.some(({ rules }) => rules.some((rule) => isWanted(rule) && mayMatch(rule.pattern, path)));
+    const templated = parsed.filter(({ isTemplated }) => isTemplated);
+    const bit = bitOfWord(capability) ?? NOTHING;
+    return (
+      hasRule(({ pattern }) => pattern.isTemplate, templated) &&
+      hasRule(({ capabilities }) => (capabilities & bit) !== NOTHING)
+    );
   }
 
   #reasonsIn({ namespace, policies, templates }: PolicySubject, deciding: Deciding["deciding"]): Reason[] {

@@ -6,7 +6,8 @@ import type { RoleTokens } from "./token-settings.ts";
 
 const DEFAULT_POLICY = "default";
 
-interface GrantedRoles extends Pick<GrantedLogins, "folder" | "storedBelow" | "storesAccounts" | "aliasOf"> {
+interface GrantedRoles
+  extends Pick<GrantedLogins, "folder" | "storedBelow" | "storesAccounts" | "aliasOf" | "isDecidedAtLogin"> {
   /** As in `defineRoles`. Default: `cachedStorage`. */
   readonly area?: "cachedStorage" | "storage";
   read(view: ReadStorageView, name: string): RoleTokens | undefined;

@@ -12,6 +12,8 @@ export interface GrantedLogins {
   viewOf(views: Views): ReadStorageView;
   /** The policies of such a login's tokens. `undefined`: no record has this name. */
   policiesOf(view: ReadStorageView, name: string): readonly string[] | undefined;
+  /** A login can get other policies than those of `policiesOf`, so access reports name the record instead. */
+  isDecidedAtLogin?(view: ReadStorageView, name: string): boolean;
   /** Other records that `policiesOf` reads, as API paths in the mount. Absent: none. */
   sourcesOf?(view: ReadStorageView, name: string): readonly string[];
   /** Policies that the settings assign to every login. @param isListed a record has this name */

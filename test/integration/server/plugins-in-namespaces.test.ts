@@ -143,3 +143,15 @@ test("a deleted namespace takes the accounts of its plugins along, and its name 
   const next = await aTeam("teal");
   (await next.get("/v1/teal/books/notes/a")).expect(404);
 });
+
+test("the list of holders names an auth plugin to callers who can list auth methods", async () => {
+  const admin = await aTeam("audited");
+  (await admin.put("/v1/audited/sys/auth/partners", { type: "ledger" })).expect(204);
+  const path = "/v1/audited/sys/internal/ui/holders?path=books/a";
+  const row = { kind: "login", name: "*", path: "auth/partners/" };
+  const { data } = (await admin.get(path)).expect(200).json;
+  assert.deepEqual([data.decided_at_login, data.is_complete], [[row], false]);
+  const policy = `${ALL}\npath "sys/auth" { capabilities = ["deny"] }`;
+  (await admin.put("/v1/audited/sys/policies/acl/admin", { policy })).expect(204);
+  assert.equal((await admin.get(path)).expect(200).json.data.decided_at_login, undefined);
+});

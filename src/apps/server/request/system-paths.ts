@@ -198,7 +198,7 @@ function namespacePathsOf(options: AssembleOptions, parts: SystemPathServices): 
     secretNamesPath(mounts, thread.barrier),
     folderSummaryPath(mounts),
     bookmarksPath,
-    ...holderPaths(policies, new AccessLookup(parts)),
+    ...holderPaths(policies, new AccessLookup(parts), routeOf(options, parts)),
     activityPath(activitySources(options, parts)),
   ];
 }

@@ -14,6 +14,8 @@ export interface Mount {
   readonly accessor: string;
   /** Whether the login screen has a tab for it. */
   readonly isListed: boolean;
+  /** An external plugin, which may have the name of a built-in type. */
+  readonly isPlugin?: boolean;
 }
 
 export const mounts = new Store<readonly Mount[] | undefined>(undefined);
@@ -50,7 +52,7 @@ async function load(manner: Pick<Call, "isQuiet" | "isBackground">): Promise<voi
 }
 
 export function mountOf(kind: Mount["kind"], path: string, info: unknown): Mount {
-  const { type, description, options, accessor, config } = info as JsonObject;
+  const { type, description, options, accessor, config, running_sha256 } = info as JsonObject;
   return {
     kind,
     path,
@@ -59,5 +61,6 @@ export function mountOf(kind: Mount["kind"], path: string, info: unknown): Mount
     version: objectOf(options).version === "2" ? 2 : 1,
     accessor: textOf(accessor),
     isListed: kind === "auth" && objectOf(config).listing_visibility === "unauth",
+    ...(textOf(running_sha256) !== "" && { isPlugin: true }),
   };
 }

@@ -53,6 +53,14 @@ interface RequestedPaths {
 /** @param path relative to the request's namespace; it may start with a namespace below that one */
 export type RouteOf = (request: Request, path: string) => Route | undefined;
 
+/** The spelling under which the path's object is stored, if it differs. Policies must allow both. */
+export function storedPathOf(route: Route | undefined, path: string): string | undefined {
+  const stored = route?.match?.normalizedPath;
+  return route && stored !== undefined
+    ? path.slice(0, path.length - route.relative.length) + stored
+    : undefined;
+}
+
 export function capabilityPaths(
   policies: Policies,
   tokens: TokenLookup,
@@ -162,7 +170,14 @@ async function responseFor(
   const acl = await loadAcl(policies, holder);
   const response = await respond(aclIn(acl, own, requested), { fields, request }, routeOf);
   if (!fields.explain) return response;
-  return withReasons(response, { fields, request }, (path) => {
+  const spellings = await byPath({ fields, request }, (path) => {
+    // Only for a path that policies allow, because the spelling reveals a mount.
+    const isDenied = (response.data as Record<string, string[]>)[path]?.includes("deny");
+    return (!isDenied && storedPathOf(routeOf?.(request, path), path)) || null;
+  });
+  const stored = Object.entries(spellings).filter(([, other]) => other !== null);
+  const data = { ...response.data, ...(stored.length > 0 && { stored_paths: Object.fromEntries(stored) }) };
+  return withReasons({ data }, { fields, request }, (path) => {
     const full = requested + path;
     return full.startsWith(own) ? policies.reasonsFor(holder, full.slice(own.length)) : [];
   });

@@ -7,7 +7,6 @@ import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { requireAwaited } from "#sdk/logical/awaited-request.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
-import type { Capability } from "#sdk/logical/operation.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { Requests } from "../../model/dispatcher.ts";
@@ -17,6 +16,7 @@ import { type SystemReadCall, systemPath, systemReads } from "../../model/system
 import { namespacesDownTo } from "../../state/namespace-record.ts";
 import type { Transaction } from "../../state/transaction.ts";
 import type { Policies } from "../policies.ts";
+import { type RouteOf, storedPathOf } from "./capability-paths.ts";
 import { policySourcesOf } from "./policy-sources.ts";
 
 export interface KnownSubject {
@@ -28,14 +28,41 @@ export interface KnownSubject {
   /** API paths of the other records that give it policies: its groups and users. */
   readonly sources: readonly string[];
   readonly holder: PolicySubject;
+  /** The API path that reveals it, if that is not `path`. */
+  readonly listedAt?: string;
+  /** Its tokens can have other policies than `holder`. */
+  readonly isDecidedAtLogin?: boolean;
+  /** Its tokens can have an entity, whose values for templated rules `holder` lacks. */
+  readonly lacksEntity?: boolean;
+  /** The logins of an entity whose policies `holder` includes. */
+  readonly logins?: readonly KnownLogin[];
+}
+
+/** A new login through an alias. */
+export interface KnownLogin {
+  readonly name: string;
+  readonly mountPath: string;
+  /** Token policies, without those of the entity. */
+  readonly policies: readonly string[];
+  /** API paths of the records that assign them. */
+  readonly sources: readonly string[];
+  /** False: the login can get other policies. */
+  readonly isComplete: boolean;
+}
+
+export interface ReportScope {
+  readonly transaction: Transaction;
+  readonly namespace: string;
+  /** Whether the caller may read an API path of that namespace. */
+  mayRead(path: string): boolean;
 }
 
 /** Everything that can have policies: entities, groups, users, roles and the clients of engines. */
 export interface SubjectSource {
   /** An entity appears once for each of its logins, and a token role once for each policy. */
-  all(transaction: Transaction, namespace: string): AsyncIterable<KnownSubject>;
+  all(scope: ReportScope): AsyncIterable<KnownSubject>;
   /** Includes the policies from the entity's logins. `undefined`: the entity was deleted or disabled */
-  entity(transaction: Transaction, namespace: string, id: string): KnownSubject | undefined;
+  entity(scope: ReportScope, id: string): Promise<KnownSubject | undefined>;
 }
 
 const MAX_HOLDERS = 1000;
@@ -47,13 +74,17 @@ const whoFields = {
 };
 const entityFields = { entity_id: text("Entity ID.") };
 
-export function holderPaths(policies: Policies, source: SubjectSource): AnyPath<unknown>[] {
+export function holderPaths(
+  policies: Policies,
+  source: SubjectSource,
+  routeOf?: RouteOf,
+): AnyPath<unknown>[] {
   return [
     systemPath(whoFields, {
       pattern: "internal/ui/holders",
       summary: "List who has a capability on a path, and which rules grant it.",
       operations: {
-        read: systemReads((call) => findHolders(policies, source, call)),
+        read: systemReads((call) => findHolders(policies, source, call, routeOf)),
       },
     }),
     systemPath(entityFields, {
@@ -66,50 +97,60 @@ export function holderPaths(policies: Policies, source: SubjectSource): AnyPath<
   ];
 }
 
-function rulesOfEntity(
+async function rulesOfEntity(
   policies: Policies,
   source: SubjectSource,
   { fields, transaction, request, requests }: SystemReadCall<typeof entityFields>,
-): Response {
+): Promise<Response> {
   const { entity_id: id = "" } = fields;
   const { namespace, namespacePath = "" } = request;
   // Checked first, so that the error does not reveal whether the entity exists.
   if (!requests.check({ operation: "read", path: `identity/entity/id/${id}` }))
     throw permissionDenied("no read on the entity");
-  const known = source.entity(transaction, namespace, id) ?? throwInvalid("invalid entity_id");
-  if (!visibility(requests, { namespace, namespacePath })(known))
+  const { mayRead, isVisible } = visibility(requests, { namespace, namespacePath });
+  const known =
+    (await source.entity({ transaction, namespace, mayRead }, id)) ?? throwInvalid("invalid entity_id");
+  if (!isVisible(known))
     throw new VaultError(
       "permission_denied",
       "permission denied: this requires read on the entity's groups, users, policies and access requests",
     );
   const rules = policies.rulesOf(known.holder).map((rule) => ({ ...rule }));
-  return { data: { policies: known.holder.policies, rules } as unknown as JsonObject };
+  const logins = (known.logins ?? []).map(({ name, mountPath, policies, isComplete }) => ({
+    name,
+    mount_path: mountPath,
+    policies,
+    is_complete: isComplete,
+  }));
+  return { data: { policies: known.holder.policies, rules, logins } as unknown as JsonObject };
 }
 
 /** Whether the caller may read every record that a holder's permissions come from. */
-function visibility(requests: Requests, namespace: Required<NamespaceRef>): (known: KnownSubject) => boolean {
+function visibility(requests: Requests, namespace: Required<NamespaceRef>) {
   const verdicts = new Map<string, boolean>();
   const check = (path: string): boolean => requests.check({ operation: "read", path, namespace });
   const mayRead = (path: string): boolean => {
     if (!verdicts.has(path)) verdicts.set(path, check(path));
     return verdicts.get(path) === true;
   };
-  return ({ path, sources, holder }) =>
-    check(path) && sources.every(mayRead) && policySourcesOf(holder).every(mayRead);
+  const isVisible = ({ path, listedAt = path, sources, holder }: KnownSubject): boolean =>
+    check(listedAt) && sources.every(mayRead) && policySourcesOf(holder).every(mayRead);
+  return { mayRead, isVisible };
 }
 
 async function findHolders(
   policies: Policies,
   source: SubjectSource,
   { fields, transaction, request, requests }: SystemReadCall<typeof whoFields>,
+  routeOf: RouteOf | undefined,
 ): Promise<Response> {
   const { path = "", capability = "read" } = fields;
   if (path === "") throwInvalid("path must be supplied");
-  const holders: JsonObject[] = [];
-  const found = new Set<string>();
+  const found = new FoundHolders(policies, capability, request.namespace);
   let checked = 0;
   const pause = timeSlices(() => requireAwaited(request));
   const fromRoot = (request.namespacePath ?? "") + path;
+  const stored = (request.namespacePath ?? "") + (storedPathOf(routeOf?.(request, path), path) ?? path);
   // This flag does not depend on the path, so it reveals nothing about hidden holders' permissions.
   let isComplete = true;
   for await (const { isVisible, place, ...known } of holdersOver(
@@ -117,24 +158,84 @@ async function findHolders(
     { transaction, requests },
     fromRoot,
   )) {
-    const { kind, name, path: at, holder } = known;
     await pause();
-    if (++checked > MAX_CHECKED || holders.length === MAX_HOLDERS)
-      return { data: { holders, is_complete: false } };
+    if (++checked > MAX_CHECKED || found.size === MAX_HOLDERS) return found.response(false);
     isComplete &&= isVisible;
-    if (!isVisible || found.has(place.namespacePath + at)) continue;
-    const own = fromRoot.slice(place.namespacePath.length);
-    await policies.load(holder);
-    const allowed = policies.aclOf(holder).capabilities(own);
-    if (allowed.includes("root" as Capability) || allowed.includes(capability as Capability)) {
-      found.add(place.namespacePath + at);
-      const rules = policies.reasonsFor(holder, own).map((rule) => ({ ...rule }));
-      const isElsewhere = place.namespace !== request.namespace;
-      const elsewhere = isElsewhere && { namespace_path: place.namespacePath };
-      holders.push({ kind, name, path: at, ...elsewhere, rules } as unknown as JsonObject);
-    }
+    if (isVisible) await found.check(known, place, { given: fromRoot, stored });
   }
-  return { data: { holders, is_complete: isComplete } };
+  return found.response(isComplete);
+}
+
+/** One row for each subject, keyed by its path from the root namespace. */
+class FoundHolders {
+  readonly #holders = new Map<string, JsonObject>();
+  readonly #undecided = new Map<string, JsonObject>();
+  readonly #policies: Policies;
+  readonly #capability: string;
+  readonly #namespace: string;
+
+  constructor(policies: Policies, capability: string, namespace: string) {
+    this.#policies = policies;
+    this.#capability = capability;
+    this.#namespace = namespace;
+  }
+
+  get size(): number {
+    return this.#holders.size + this.#undecided.size;
+  }
+
+  /** @param paths the spellings that policies must allow, relative to the root */
+  async check(
+    known: KnownSubject,
+    { namespace, namespacePath }: Required<NamespaceRef>,
+    paths: { readonly given: string; readonly stored: string },
+  ): Promise<void> {
+    const { kind, name, path, holder, logins } = known;
+    const key = namespacePath + path;
+    const earlier = this.#holders.get(key);
+    if (earlier && !logins) return;
+    const own = paths.given.slice(namespacePath.length);
+    const row = { kind, name, path, ...(namespace !== this.#namespace && { namespace_path: namespacePath }) };
+    await this.#policies.load(holder);
+    if (!this.#allows(holder, own) || !this.#allows(holder, paths.stored.slice(namespacePath.length))) {
+      if (this.#isUndecided(known, own)) this.#undecided.set(key, row);
+      return;
+    }
+    const rules = earlier?.rules ?? this.#policies.reasonsFor(holder, own).map((rule) => ({ ...rule }));
+    const mounts = logins && [
+      ...((earlier?.auth_paths ?? []) as string[]),
+      ...logins.map((one) => one.mountPath),
+    ];
+    this.#holders.set(key, {
+      ...row,
+      ...(mounts && { auth_paths: [...new Set(mounts)] }),
+      rules,
+    } as JsonObject);
+    this.#undecided.delete(key);
+  }
+
+  response(isComplete: boolean): Response {
+    const undecided = [...this.#undecided.values()];
+    return {
+      data: {
+        holders: [...this.#holders.values()],
+        ...(undecided.length > 0 && { decided_at_login: undecided }),
+        is_complete: isComplete && undecided.length === 0,
+      },
+    };
+  }
+
+  #allows(holder: PolicySubject, path: string): boolean {
+    return this.#policies
+      .aclOf(holder)
+      .capabilities(path)
+      .some((word) => word === "root" || word === this.#capability);
+  }
+
+  #isUndecided({ isDecidedAtLogin, lacksEntity, holder }: KnownSubject, path: string): boolean {
+    if (isDecidedAtLogin) return true;
+    return lacksEntity === true && this.#policies.dependsOnEntity(holder, path, this.#capability);
+  }
 }
 
 /** Policies of the path's namespace and its ancestors can allow it. @param path relative to the root */
@@ -144,8 +245,8 @@ async function* holdersOver(
   path: string,
 ) {
   for (const place of namespacesDownTo(transaction, path)) {
-    const isVisible = visibility(requests, place);
-    for await (const known of source.all(transaction, place.namespace))
+    const { mayRead, isVisible } = visibility(requests, place);
+    for await (const known of source.all({ transaction, namespace: place.namespace, mayRead }))
       yield { ...known, place, isVisible: isVisible(known) };
   }
 }

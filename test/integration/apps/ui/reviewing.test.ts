@@ -122,13 +122,13 @@ test("a denial for a user without an entity says that a login may add access", {
   await shown("A login as lee @ staff may add policies");
 });
 
-async function checkRole(path: string): Promise<void> {
+async function checkRole(path: string, checked = "prod/db"): Promise<void> {
   await open("tools/");
   await page().getByLabel("Who", { exact: true }).waitFor({ state: "detached" });
   await open("policies/default");
   await page().getByLabel("Who", { exact: true }).selectOption("role");
   await page().locator("section[aria-label='Check access'] input").first().fill(path);
-  await fill(page(), { Path: "prod/db" });
+  await fill(page(), { Path: checked });
   await press("Check");
 }
 
@@ -199,6 +199,22 @@ test("the access check of a CEL role says that a login may add policies", { skip
   await put("auth/jwt-cel/cel/role/ci", { cel_program: { expression: "pb.Auth{policies: ['staff']}" } });
   await checkRole("auth/jwt-cel/cel/role/ci");
   await shown("A login as auth/jwt-cel/cel/role/ci may add policies");
+  await shown("This describes a new login.");
+  await page().getByText("Who can read this?").click();
+  await shown("which can allow or deny access: auth/jwt-cel/cel/role/ci");
+});
+
+test("the access check reads paths as a request does", { skip }, async () => {
+  await put("sys/namespaces/child", {});
+  await put("child/sys/mounts/kv", { type: "kv", options: { version: "2" } });
+  const rules = { "child/kv/data/*": "read", "auth/staff/users/*": "read", "auth/staff/users/op": "deny" };
+  const policy = Object.entries(rules).map(([path, word]) => `path "${path}" { capabilities = ["${word}"] }`);
+  await put("sys/policies/acl/spellings", { policy: policy.join("\n") });
+  await put("auth/staff/users/sam", { password: "correct-horse", token_policies: "spellings" });
+  await checkRole("auth/staff/users/sam", "child/kv/a/b");
+  await shown("Yes: read is allowed at child/kv/data/a/b.");
+  await checkRole("auth/staff/users/sam", "auth/staff/users/OP");
+  await shown("No: read is not allowed at auth/staff/users/OP.");
 });
 
 test("the access check of a role says that it omits the entity's policies", { skip }, async () => {

@@ -48,7 +48,7 @@ interface ListedToken extends PickItem {
 const COLUMNS: readonly Column<ListedToken>[] = [
   NAME_COLUMN,
   { title: t.columnOrigin, value: ({ more }) => more },
-  { title: t.policies, value: ({ policies }) => policies, isLong: true },
+  { title: t.columnTokenPolicies, value: ({ policies }) => policies, isLong: true },
   { title: t.columnLastUsed, value: ({ used }) => Date.parse(used) || 0, cell: usedText },
   ...TIME_COLUMNS,
 ];

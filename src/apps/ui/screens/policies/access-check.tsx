@@ -2,13 +2,15 @@
 // request.
 import { useEffect, useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
-import { objectOf, textsOf } from "../../api/json.ts";
+import { type JsonObject, objectOf, textOf, textsOf } from "../../api/json.ts";
+import { dataAt } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { Choice, Field, Form, optionsOf } from "../../parts/field.tsx";
 import { Link } from "../../parts/link.tsx";
 import { Failure, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { allMounts } from "../../state/all-mounts.ts";
+import { type Mount, mountOf } from "../../state/mounts.ts";
 import { useAction, useLoaded, useResult } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { CAPABILITIES } from "./completion.ts";
@@ -27,6 +29,8 @@ interface AccessResult {
   /** Logins that may add policies. */
   readonly unknown: readonly string[];
   readonly omitsEntity: boolean;
+  /** The result does not apply to existing tokens. */
+  readonly isNewLogin: boolean;
 }
 
 const WHO = [
@@ -130,22 +134,41 @@ interface Question {
 
 async function checkAccess({ who, whose, capability, path: typed }: Question): Promise<AccessResult> {
   const { path: target, logins, names, unknown = [], omitsEntity = false } = await subjectOf(who, whose);
-  const path = apiPathOf(typed, capability, await allMounts("secret"));
+  const path = apiPathOf(typed, capability, await mountsFor(typed));
+  const allows = ({ capabilities }: Pick<AccessResult, "capabilities">): boolean =>
+    capabilities.some((word) => [capability, "root"].includes(word));
+  const check = async (at: string, fields: JsonObject) => {
+    const body = { paths: [at], explain: true, ...fields };
+    const { data } = await send({ method: "POST", path: `sys/${target}`, body });
+    const stored = textOf(objectOf(data.stored_paths)[at]);
+    return { capabilities: textsOf(data.capabilities), rules: rulesOf(objectOf(data.rules)[at]), stored };
+  };
   const results = await Promise.all(
     logins.map(async (fields, at) => {
-      const body = { paths: [path], explain: true, ...fields };
-      const { data } = await send({ method: "POST", path: `sys/${target}`, body });
-      const rules = rulesOf(objectOf(data.rules)[path]);
-      return { capabilities: textsOf(data.capabilities), rules, login: names?.[at] };
+      const result = await check(path, fields);
+      // A request for `users/OP` also needs access to `users/op`.
+      const other = result.stored && allows(result) ? await check(result.stored, fields) : result;
+      return { ...(allows(other) ? result : other), login: names?.[at] };
     }),
   );
-  const allowed = results.find((one) => one.capabilities.some((word) => [capability, "root"].includes(word)));
   const denied = { capabilities: [], rules: results.find(({ rules }) => rules.length > 0)?.rules ?? [] };
-  return { path, capability, unknown, omitsEntity, ...(allowed ?? denied) };
+  const isNewLogin = who === "entity" || who === "role";
+  return { path, capability, unknown, omitsEntity, isNewLogin, ...(results.find(allows) ?? denied) };
+}
+
+/** This namespace's mounts, or the mount of a path in a child namespace. */
+async function mountsFor(typed: string): Promise<readonly Mount[]> {
+  const own = await allMounts("secret");
+  const path = typed.replace(/^\/(v1\/)?/, "");
+  // The browser would resolve dot segments, and request another path.
+  if (/^auth\/|(^|\/)\.\.?(\/|$)/.test(path)) return own;
+  if (own.some((mount) => `${path}/`.startsWith(mount.path))) return own;
+  const found = await dataAt(`sys/internal/ui/mounts/${path}`, { isQuiet: true }).catch(() => undefined);
+  return found ? [mountOf("secret", textOf(found.path), found)] : own;
 }
 
 function AccessResultView({
-  result: { path, capability, capabilities, rules, login, unknown, omitsEntity },
+  result: { path, capability, capabilities, rules, login, unknown, omitsEntity, isNewLogin },
 }: {
   result: AccessResult;
 }) {
@@ -164,6 +187,7 @@ function AccessResultView({
       {!may && unknown.length > 0 && <p>{fill(t.mayGiveMore, { logins: unknown.join(", ") })}</p>}
       {may && unknown.some((one) => !login || one === login) && <p>{t.mayDenyMore}</p>}
       {omitsEntity && <p>{t.entityNotChecked}</p>}
+      {isNewLogin && <p class="hint">{t.describesNewLogin}</p>}
       <ul class="rows">
         {reason.map((rule) => (
           <li key={`${rule.policy} ${rule.line}`}>

@@ -1,8 +1,9 @@
 // The entities and logins whose permissions can be checked, with the corresponding parameters of
 // `sys/capabilities`.
-import { type JsonObject, textOf, textsOf } from "../../api/json.ts";
+import { HELD } from "../../api/client.ts";
+import { type JsonObject, listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { dataAt, namesAt, unless } from "../../api/read.ts";
-import { dataIfAllowed } from "../../state/capabilities.ts";
+import { dataIfAllowed, sendIfAllowed } from "../../state/capabilities.ts";
 import { knownMounts, loadMounts, mounts } from "../../state/mounts.ts";
 import { descriptionOf } from "../../texts/catalog.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -16,6 +17,7 @@ import {
   isSameAlias,
   listIdentities,
 } from "../identity/names.ts";
+import { RULES } from "./who-may.tsx";
 
 export type SubjectKind = "self" | "policies" | "entity" | "role" | "token" | "accessor";
 
@@ -83,6 +85,8 @@ async function policiesOfUser(name: string): Promise<readonly string[]> {
 /** Adds the policies of a login to those of the entity. */
 async function subjectOfEntity({ id, aliases }: Identity): Promise<Subject> {
   if ((await dataAt(`identity/entity/id/${id}`)).disabled) throw new Error(t.entityIsDisabled);
+  const known = await loginsOf(id, aliases);
+  if (known) return known;
   const given = await Promise.all(
     aliases.map(async (alias) => {
       const user = userPathOf(alias);
@@ -92,13 +96,43 @@ async function subjectOfEntity({ id, aliases }: Identity): Promise<Subject> {
   );
   // Groups and teams of the auth method are known only at login.
   const unknown = given
-    .filter((one) => !one.own || !one.shared || foldersOf(one.alias.mountType).length > 1)
+    .filter(
+      (one) =>
+        !one.own ||
+        !one.shared ||
+        mountAt(one.alias.mountPath)?.isPlugin ||
+        foldersOf(one.alias.mountType).length > 1,
+    )
     .map(({ alias }) => aliasText(alias));
   const logins = (given.length > 0 ? given : [undefined]).map((one) => ({
     entity_id: id,
     policies: policiesIn(one?.own, one?.shared),
   }));
   return { path: "capabilities", logins, unknown, names: aliases.length > 1 ? aliases.map(aliasText) : [] };
+}
+
+/** The server's account of these logins. `undefined`: it needs permissions that the check itself does not. */
+async function loginsOf(id: string, aliases: readonly Alias[]): Promise<Subject | undefined> {
+  const call = { method: "GET", path: RULES, query: { entity_id: id }, isQuiet: true } as const;
+  const response = await unless([403, 404, HELD], sendIfAllowed(call));
+  const logins = listOf(response?.data.logins)
+    .map(objectOf)
+    .flatMap((login) => {
+      const alias = aliases.find(
+        ({ mountPath, name }) => mountPath === login.mount_path && name === login.name,
+      );
+      return alias
+        ? [{ name: aliasText(alias), policies: textsOf(login.policies), isComplete: login.is_complete }]
+        : [];
+    });
+  if (!response || aliases.length === 0) return undefined;
+  if (!aliases.every((alias) => logins.some(({ name }) => name === aliasText(alias)))) return undefined;
+  return {
+    path: "capabilities",
+    logins: logins.map(({ policies }) => ({ entity_id: id, policies })),
+    unknown: [...new Set(logins.filter(({ isComplete }) => !isComplete).map(({ name }) => name))],
+    names: aliases.length > 1 ? logins.map(({ name }) => name) : [],
+  };
 }
 
 async function subjectOfRole(path: string): Promise<Subject> {
@@ -109,13 +143,18 @@ async function subjectOfRole(path: string): Promise<Subject> {
     if (alias) return subjectOfEntity({ ...entity, aliases: [alias] });
   }
   await loadMounts();
-  const { path: mount = "", type = "" } = mountAt(path) ?? {};
+  const { path: mount = "", type = "", isPlugin } = mountAt(path) ?? {};
   const shared = await sharedSettings(mount, type);
-  // A CEL role computes its policies, and a login combines those of a user and of their groups or teams.
-  const isComputed = !(data.token_policies || data.policies);
+  // CEL roles, role tags and plugins decide policies at login, and a user's combine with those of groups.
+  const isComputed = !(data.token_policies || data.policies) || data.role_tag || isPlugin || !type;
   const unknown = !shared || isComputed || (usersFolderOf(type) && foldersOf(type).length > 1) ? [path] : [];
   const policies = policiesIn(data, shared);
-  return { path: "capabilities", logins: [{ policies }], unknown, omitsEntity: true };
+  return {
+    path: "capabilities",
+    logins: policies.length > 0 ? [{ policies }] : [],
+    unknown,
+    omitsEntity: true,
+  };
 }
 
 function mountAt(path: string) {

@@ -26,7 +26,7 @@ export function rulesOf(given: unknown): readonly Rule[] {
 }
 
 export const SUBJECTS = "sys/internal/ui/holders";
-const RULES = "sys/internal/ui/rules";
+export const RULES = "sys/internal/ui/rules";
 
 export function WhoCanRead({ path }: { path: string }) {
   return (
@@ -50,18 +50,28 @@ function Subjects({ path }: { path: string }) {
   const all = listOf(value.holders)
     .map(objectOf)
     .sort((a, b) => byName(textOf(a.name), textOf(b.name)));
+  const undecided = listOf(value.decided_at_login).map(objectOf);
   const shown = isWhole ? all : all.slice(0, MAX_SHOWN);
   return (
     <>
-      {all.length === 0 && <p class="muted">{t.nobodyCanRead}</p>}
+      {all.length + undecided.length === 0 && <p class="muted">{t.nobodyCanRead}</p>}
       <ul class="rows">
         {shown.map((one) => (
           <Subject key={`${one.namespace_path} ${one.path}`} one={one} />
         ))}
       </ul>
       {shown.length < all.length && <ShowAll count={all.length} onShow={() => setWhole(true)} />}
+      {undecided.length > 0 && (
+        <p>
+          {fill(t.decidedAtLogin, {
+            paths: undecided
+              .map((one) => (one.namespace_path === undefined ? "" : `/${one.namespace_path}`) + one.path)
+              .join(", "),
+          })}
+        </p>
+      )}
       {value.is_complete === false && <p class="muted">{t.holdersCut}</p>}
-      <p class="hint">{t.holdersHint}</p>
+      <p class="hint">{`${t.holdersHint} ${t.describesNewLogin}`}</p>
     </>
   );
 }
@@ -122,9 +132,13 @@ function EntityAccess({ id }: { id: string }) {
   const rules = [...rulesOf(value.rules)].sort((a, b) => a.path.localeCompare(b.path));
   // The default policy applies to all users and is omitted.
   const own = rules.filter(({ policy }) => policy !== "default");
+  const incomplete = listOf(value.logins)
+    .map(objectOf)
+    .filter((login) => !login.is_complete);
+  const paths = [...new Set(incomplete.map((login) => textOf(login.mount_path)))].join(", ");
   return (
     <>
-      {own.length === 0 && <p class="muted">{t.reachesNothing}</p>}
+      {own.length === 0 && !paths && <p class="muted">{t.reachesNothing}</p>}
       <ul class="rows">
         {own.map((rule) => (
           <li key={`${rule.policy} ${rule.line}`}>
@@ -134,7 +148,8 @@ function EntityAccess({ id }: { id: string }) {
           </li>
         ))}
       </ul>
-      <p class="hint">{t.reachHint}</p>
+      {paths && <p>{fill(t.decidedAtLogin, { paths })}</p>}
+      <p class="hint">{`${t.reachHint} ${t.describesNewLogin}`}</p>
     </>
   );
 }

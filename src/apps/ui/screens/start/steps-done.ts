@@ -43,7 +43,8 @@ async function hasAdministrator(methods: readonly Mount[]): Promise<boolean> {
   // A group may be empty. Its members are listed as entities.
   return listOf(data.holders)
     .map(objectOf)
-    .some(({ kind, path }) => kind === "entity" || methods.some((one) => textOf(path).startsWith(one.path)));
+    .flatMap(({ path, auth_paths }) => [textOf(path), ...textsOf(auth_paths)])
+    .some((path) => methods.some((one) => path.startsWith(one.path)));
 }
 
 /**

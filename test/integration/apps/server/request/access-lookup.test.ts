@@ -314,3 +314,89 @@ test("an Okta user has the policies of groups that their record names in another
   await put("auth/okta/users/pat", { groups: "Payments" });
   assert.deepEqual(await policiesOf("okta", "pat"), ["all-of-okta", "default", "payments"]);
 });
+
+const reportOf = async (path: string, client = root) =>
+  (await client.get(`/v1/sys/internal/ui/holders?path=${path}`)).expect(200).json.data;
+const pathsOf = (rows: readonly { path: string }[] = []) => rows.map(({ path }) => path);
+
+async function entityAt(mount: string, name: string): Promise<string> {
+  const { accessor: mount_accessor } = (await root.get(`/v1/sys/auth/${mount}`)).expect(200).json.data;
+  return (await put("identity/entity-alias", { name, mount_accessor })).json.data.canonical_id;
+}
+const rulesOf = async (id: string, client = root) =>
+  (await client.get(`/v1/sys/internal/ui/rules?entity_id=${id}`)).expect(200).json.data;
+
+test("all users of a directory hold a rule of the default policy", async () => {
+  await put("sys/auth/plain-ldap", { type: "ldap" });
+  await put("auth/plain-ldap/config", CONFIGS.ldap);
+  const paths = pathsOf((await reportOf("cubbyhole/a")).holders);
+  assert.ok(paths.includes("auth/plain-ldap/config"));
+  assert.ok(!paths.includes("auth/bare-ldap/config"));
+});
+
+test("case-sensitive LDAP names do not get the policies of a lowercase record", async () => {
+  await put("sys/auth/exact", { type: "ldap" });
+  await put("auth/exact/config", { ...CONFIGS.ldap, case_sensitive_names: true });
+  await put("auth/exact/users/ann", { policies: "dev" });
+  assert.deepEqual(await policiesOf("exact", "Ann"), ["default"]);
+});
+
+test("an AppRole's entity has the policies of its role, if the caller can read that", async () => {
+  await put("sys/auth/apps", { type: "approle" });
+  await put("auth/apps/role/ci", { role_id: "Ci-1", token_policies: "wiki", token_no_default_policy: true });
+  const id = await entityAt("apps", "Ci-1");
+  const login = { name: "Ci-1", mount_path: "auth/apps/" };
+  assert.deepEqual((await rulesOf(id)).logins, [{ ...login, policies: ["wiki"], is_complete: true }]);
+  const { holders } = await reportOf("wiki/a");
+  assert.deepEqual(holders.find(({ path }: { path: string }) => path.endsWith(id)).auth_paths, [
+    "auth/apps/",
+  ]);
+  const client = await clientWith({ "no-roles": rule("*", "read") + rule("auth/apps/*", "deny") });
+  assert.deepEqual((await rulesOf(id, client)).logins, [
+    { ...login, policies: ["default"], is_complete: false },
+  ]);
+});
+
+test("an entity has the default policy only if a role of its auth method adds it", async () => {
+  await put("sys/auth/jobs", { type: "jwt" });
+  const role = { role_type: "jwt", user_claim: "sub", bound_subject: "job" };
+  await put("auth/jobs/role/bare", { ...role, token_no_default_policy: true });
+  const id = await entityAt("jobs", "job");
+  const { policies, logins } = await rulesOf(id);
+  assert.deepEqual([policies, logins[0].is_complete], [[], false]);
+  await put("auth/jobs/role/usual", role);
+  assert.deepEqual((await rulesOf(id)).policies, ["default"]);
+});
+
+test("a role or user whose templated rule could match is decided at login", async () => {
+  await put("sys/policies/acl/home", { policy: rule("home/{{identity.entity.name}}/*", "read") });
+  await put("auth/staff/users/new", { password: "correct-horse", token_policies: "home" });
+  const report = await reportOf("home/new/a");
+  assert.deepEqual([pathsOf(report.decided_at_login), report.is_complete], [["auth/staff/users/new"], false]);
+  for (const path of ["home/new", "homes/new/a"])
+    assert.deepEqual(await reportOf(path), { holders: [], is_complete: true });
+});
+
+test("a deny rule on a stored name also applies to its other spellings", async () => {
+  const policy = rule("auth/staff/users/*", "read") + rule("auth/staff/users/op", "deny");
+  await put("sys/policies/acl/but-op", { policy });
+  await put("auth/apps/role/but-op", { token_policies: "but-op" });
+  const path = "auth/staff/users/OP";
+  assert.ok(pathsOf((await reportOf("auth/staff/users/KIM")).holders).includes("auth/apps/role/but-op"));
+  assert.ok(!pathsOf((await reportOf(path)).holders).includes("auth/apps/role/but-op"));
+  const explain = async (policies: string) =>
+    (await put("sys/capabilities", { paths: [path], policies, explain: true })).json.data.stored_paths;
+  assert.deepEqual(await explain("but-op"), { [path]: "auth/staff/users/op" });
+  assert.equal(await explain("default"), undefined);
+});
+
+test("a CEL role is named as decided at login, but only to callers who can read it", async () => {
+  await put("auth/jobs/cel/role/ci", { cel_program: { expression: "pb.Auth{policies: ['wiki']}" } });
+  const report = await reportOf("unused/a");
+  assert.deepEqual(
+    [pathsOf(report.decided_at_login), report.is_complete],
+    [["auth/jobs/cel/role/ci"], false],
+  );
+  const client = await clientWith({ "no-cel": rule("*", "read") + rule("auth/jobs/cel/*", "deny") });
+  assert.deepEqual(await reportOf("unused/a", client), { holders: [], is_complete: false });
+});
