@@ -11,7 +11,7 @@ const place = await openNamespace("saving");
 const { at, complaints, page, root } = place;
 after(() => place[Symbol.asyncDispose]());
 
-const { choose, fill, logIn, open, panel, press, shown } = handsOn(page);
+const { agree, choose, fill, logIn, open, panel, press, shown } = handsOn(page);
 
 const put = async (path: string, body: object) => (await root.put(`/v1/${path}`, body)).expect(200, 204);
 const read = async (path: string) => (await root.get(`/v1/${path}`)).expect(200).data;
@@ -251,6 +251,21 @@ test("a partly saved mount form lists only the unsaved change", { skip }, async 
   await shown(/do not allow/, form);
   await form.getByText(/partly/).waitFor({ state: "detached" });
   await shown(/→ 30/, form);
+});
+
+test("emptying the LDAP group filter asks first", { skip }, async () => {
+  await put("sys/auth/ldap", { type: "ldap" });
+  await put("auth/ldap/config", { url: "ldap://127.0.0.1:1", groupdn: "ou=groups" });
+  await page().reload();
+  await visit("access/auth/ldap/config");
+  await press("Change");
+  await fill(page(), { groupfilter: "" });
+  await press("Save");
+  await shown("This disables the group search", page().getByRole("dialog"));
+  assert.notEqual((await read("auth/ldap/config")).groupfilter, "");
+  await agree("Save");
+  await page().getByRole("button", { name: "Change" }).waitFor();
+  assert.equal((await read("auth/ldap/config")).groupfilter, "");
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -4,6 +4,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import {
+  disablesGroupSearch,
   isDestructive,
   isStored,
   lossOf,
@@ -220,4 +221,20 @@ test("starting a root token generation or a rekey is not presented as saving set
 test("applying an import asks first, but planning one or importing an issuer does not", () => {
   const paths = ["import/{id}", "sys/import/4711", "sys/import", "issuers/import/{issuer_name}"];
   assert.deepEqual(paths.map(namesDestruction), [true, true, false, false]);
+});
+
+test("a form asks whenever an empty LDAP group filter starts to matter", () => {
+  const on = { groupdn: "ou=groups", groupfilter: "(member={{.UserDN}})", use_token_groups: "false" };
+  const off = { ...on, groupfilter: "" };
+  const tokenGroups = { ...off, use_token_groups: "true" };
+  for (const [before, typed, stored, asks] of [
+    [on, off, {}, true],
+    [tokenGroups, off, {}, true],
+    [{ ...off, groupdn: "" }, off, {}, true],
+    [{ ...off, groupdn: "" }, off, undefined, false],
+    [on, tokenGroups, {}, false],
+    [off, off, {}, false],
+    [off, on, {}, false],
+  ] as const)
+    assert.equal(disablesGroupSearch({ fields: [], before, typed, stored }), asks);
 });

@@ -1,5 +1,5 @@
 // Recognizes writes that destroy something and reads that create something: their methods do not say so.
-import { changedFields, linesOf, type Sent } from "./field-values.ts";
+import { changedFields, linesOf, type Sent, type Typed } from "./field-values.ts";
 import type { ApiPath } from "./open-api.ts";
 
 const VERBS =
@@ -87,6 +87,13 @@ export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQu
     return "forgetAccountsQuestion";
   const [from = 0, to = 0] = [before, typed].map(({ max_versions }) => Number(max_versions ?? 0));
   return lowersVersionLimit(from, to) ? "fewerVersionsQuestion" : undefined;
+}
+
+/** Whether saving turns off the LDAP group search with an empty filter, which Vault reads as its default. */
+export function disablesGroupSearch({ typed, before, stored }: Sent): boolean {
+  const isOff = (one: Typed): boolean => one.groupfilter === "" && one.use_token_groups !== "true";
+  // A new configuration gets the default filter unless one is sent.
+  return isOff(typed) && (!isOff(before) || (!!stored && !before.groupdn && !!typed.groupdn));
 }
 
 /** Matches templates, not paths: a role may be named "backup". */

@@ -19,6 +19,7 @@ import { fill, t } from "../../texts/texts.ts";
 import { fitsInPath } from "../identity/names.ts";
 import { withApiSource } from "../mounts/broker-source.tsx";
 import {
+  disablesGroupSearch,
   isDestructive,
   isStored,
   lossOf,
@@ -135,7 +136,7 @@ export function SendForm(props: SendFormProps) {
       if (address === undefined) throw new Error(t.nameMissing);
       if (props.makesNew && !fitsInPath(address)) throw new Error(t.nameNotInPath);
       if (!(await mayWrite(props, input, address))) return;
-      if (!(await confirmLoss(props, input, address))) return;
+      if (!(await confirmGroupSearch(mount, input)) || !(await confirmLoss(props, input, address))) return;
       // Writing settings is idempotent. Other actions may create something each time.
       const isRepeatable = wrapTtl === undefined && (stored !== undefined || props.makesNew === true);
       const given = await write(props, input, { ...request(), isRepeatable });
@@ -206,6 +207,13 @@ function changesOf(type: string, input: Input): readonly Change[] {
     const to = input.typed[field.name] || String(emptiedNumber(field) ?? unset);
     return isOpen(field) ? { label, from, to } : { label, to: to === "" ? t.removed : t.changed };
   });
+}
+
+/** Users who lose a group can gain access, since they also lose its deny rules. */
+async function confirmGroupSearch(mount: string, input: Input): Promise<boolean> {
+  return (
+    !mount.startsWith("auth/") || !disablesGroupSearch(input) || confirmed(t.groupFilterQuestion, t.save)
+  );
 }
 
 /** Asks before a write that deletes a stored secret, or an action that destroys something. */
