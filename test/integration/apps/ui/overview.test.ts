@@ -252,6 +252,11 @@ test("the first steps are ticked one by one, until the root token is revoked", {
   // An empty group is not an administrator.
   await put("sys/policies/acl/owner", { policy: 'path "*" { capabilities = ["update"] }' });
   await put("identity/group", { name: "owners", policies: "owner" });
+  // Neither is an entity that cannot log in.
+  await put("identity/entity", { name: "no-alias", policies: "owner" });
+  const { id } = (await root.put("/v1/identity/entity", { name: "no-user", policies: "owner" })).data;
+  const { accessor } = (await root.get("/v1/sys/auth/staff")).data;
+  await put("identity/entity-alias", { name: "gone", canonical_id: id, mount_accessor: accessor });
   await open("");
   const steps = page().locator(".first-steps");
   await steps.getByText("First steps").click();

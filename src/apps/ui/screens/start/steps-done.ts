@@ -2,7 +2,7 @@
 
 import { send } from "../../api/client.ts";
 import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
-import { dataAt, fetchList, namesAt } from "../../api/read.ts";
+import { dataAt, fetchList, namesAt, unless } from "../../api/read.ts";
 import { session } from "../../api/session.ts";
 import { mayCreate } from "../../parts/safe-write.ts";
 import { sendIfAllowed } from "../../state/capabilities.ts";
@@ -40,11 +40,25 @@ async function hasAdministrator(methods: readonly Mount[]): Promise<boolean> {
   if (methods.length === 0) return false;
   const query = { path: `sys/policies/acl/${ADMINISTRATOR}`, capability: "update" };
   const data = await dataAt(SUBJECTS, { query });
+  const holders = listOf(data.holders).map(objectOf);
+  if (holders.some(({ path }) => methods.some((one) => textOf(path).startsWith(one.path)))) return true;
   // A group may be empty. Its members are listed as entities.
-  return listOf(data.holders)
-    .map(objectOf)
-    .flatMap(({ path, auth_paths }) => [textOf(path), ...textsOf(auth_paths)])
-    .some((path) => methods.some((one) => path.startsWith(one.path)));
+  for (const { path, auth_paths } of holders) {
+    const granting = methods.filter((one) => textsOf(auth_paths).includes(one.path));
+    if (granting.length > 0 && (await canLogIn(textOf(path), granting))) return true;
+  }
+  return false;
+}
+
+/** An alias outlives its userpass user. */
+async function canLogIn(entityPath: string, methods: readonly Mount[]): Promise<boolean> {
+  const read = (path: string) => unless([404], sendIfAllowed({ method: "GET", path, isQuiet: true }));
+  for (const { mount_path, name } of listOf((await read(entityPath))?.data.aliases).map(objectOf)) {
+    const method = methods.find(({ path }) => path === mount_path);
+    if (method && (method.type !== "userpass" || (await read(`${method.path}users/${textOf(name)}`))))
+      return true;
+  }
+  return false;
 }
 
 /**
