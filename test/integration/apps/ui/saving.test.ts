@@ -268,4 +268,21 @@ test("emptying the LDAP group filter asks first", { skip }, async () => {
   assert.equal((await read("auth/ldap/config")).groupfilter, "");
 });
 
+test("the entities of one AppRole have different names, by which they can be added", { skip }, async () => {
+  await put("sys/auth/approle", { type: "approle" });
+  let id = "";
+  for (const role_id of ["first", "second"]) {
+    await put("auth/approle/role/ci", { role_id, bind_secret_id: false, token_bound_cidrs: "127.0.0.0/8" });
+    id = (await put("auth/approle/login", { role_id })).json.auth.entity_id;
+  }
+  const name = `ci @ approle (${(await read(`identity/entity/id/${id}`)).name})`;
+  await put("identity/group", { name: "builders" });
+  await visit("access/identity/group/name/builders");
+  const members = page().getByRole("region", { name: "Members", exact: true });
+  await members.getByRole("combobox").fill(name);
+  await press("Add", members);
+  await members.getByRole("link", { name }).waitFor();
+  assert.deepEqual((await read("identity/group/name/builders")).member_entity_ids, [id]);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

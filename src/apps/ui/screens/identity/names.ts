@@ -24,6 +24,8 @@ export interface Identity {
   readonly aliases: readonly Alias[];
   /** To the day; empty if none was recorded. */
   readonly lastLogin: string;
+  /** Another entity has the same alias text, as those of an AppRole with a new role ID do. */
+  readonly hasNamesake?: boolean;
 }
 
 export function aliasOf(given: unknown): Alias {
@@ -58,7 +60,11 @@ export async function listIdentities(kind: Kind, isQuiet: boolean): Promise<read
   );
   const info = objectOf(key_info);
   const all = textsOf(keys).map((id) => identityOf(id, objectOf(info[id])));
-  return all.sort((a, b) => byName(displayName(a), displayName(b)));
+  const counts = new Map<string, number>();
+  for (const name of all.map(displayName)) counts.set(name, (counts.get(name) ?? 0) + 1);
+  return all
+    .map((one) => ({ ...one, hasNamesake: counts.get(displayName(one)) !== 1 }))
+    .sort((a, b) => byName(displayName(a), displayName(b)));
 }
 
 /** @param isQuiet for requests that only provide names */
@@ -79,12 +85,14 @@ export function otherNames(identity: Identity): readonly string[] {
   const { name, aliases } = identity;
   // A role gets another entity with each role ID, and only their names differ.
   const names = GENERATED_NAME.test(name) && !aliases[0]?.role ? [] : [name];
-  return [...names, ...aliases.map(aliasText)].filter((text) => text !== displayName(identity));
+  const shown = [displayName({ ...identity, hasNamesake: false }), identity.hasNamesake && name];
+  return [...names, ...aliases.map(aliasText)].filter((text) => !shown.includes(text));
 }
 
 /** Entities are shown with the user names of their logins. */
-export function displayName({ name, aliases: [alias] }: Identity): string {
-  return GENERATED_NAME.test(name) && alias ? aliasText(alias) : name;
+export function displayName({ name, aliases: [alias], hasNamesake }: Identity): string {
+  if (!GENERATED_NAME.test(name) || !alias) return name;
+  return hasNamesake ? `${aliasText(alias)} (${name})` : aliasText(alias);
 }
 
 /**
@@ -93,7 +101,7 @@ export function displayName({ name, aliases: [alias] }: Identity): string {
  * Also for the name of an AppRole that has several entities.
  */
 export function findIdentity(all: readonly Identity[], typed: string): Identity | undefined {
-  const named = all.find(({ name }) => name === typed);
+  const named = all.find((one) => one.name === typed || (one.hasNamesake && displayName(one) === typed));
   if (named) return named;
   const found = all.filter(({ aliases }) => aliases.some((alias) => isSameAlias(aliasText(alias), typed)));
   if (found.length > 1) throw ambiguousError(found.map(({ name }) => name));
