@@ -48,6 +48,23 @@ test("a key verifies its own HMAC", { skip }, async () => {
   await verdict.waitFor({ state: "detached" });
 });
 
+test("a verdict is not shown for text that changed during the request", { skip }, async () => {
+  await fill(page(), { input: "a contract" });
+  await page().route(
+    /transit\/verify/,
+    async (route) => {
+      await fill(page(), { input: "a forgery" });
+      await route.continue();
+    },
+    { times: 1 },
+  );
+  const verified = page().waitForResponse(/transit\/verify/);
+  await press("Verify", page().locator("form"));
+  await (await verified).finished();
+  await page().locator("form").getByRole("button", { name: "Verify" }).click({ trial: true });
+  assert.equal(await page().getByText("Valid", { exact: true }).count(), 0);
+});
+
 test("a secret that is returned once outlives the form that created it", { skip }, async () => {
   await put("config/apps/shop", {});
   await open("secrets/config/access-keys/shop/web");

@@ -1,5 +1,5 @@
 // A transit key: its latest version, rotation, and a form to encrypt, decrypt or sign.
-import { useLayoutEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { send } from "../../api/client.ts";
 import { type JsonObject, numberOf, objectOf, textOf } from "../../api/json.ts";
 import { dataAt } from "../../api/read.ts";
@@ -93,8 +93,12 @@ function TryKey({ mount, name, operations }: ByHandProps) {
   const [proof, setProof] = useState<Proof>({ field: "signature", value: "" });
   const [isEncoded, setEncoded] = useState(false);
   const [result, setResult] = useState<string | undefined>(undefined);
+  const edits = useRef(0);
   // "Valid" must not stay below a text or signature that was not verified.
-  useLayoutEffect(() => setResult(undefined), [text, proof, isEncoded]);
+  useLayoutEffect(() => {
+    edits.current++;
+    setResult(undefined);
+  }, [operation, text, proof, isEncoded]);
   const [action, sent, got] = OPERATIONS[operation];
   const takesCipher = sent === "ciphertext";
   const submit = async (): Promise<void> => {
@@ -102,7 +106,9 @@ function TryKey({ mount, name, operations }: ByHandProps) {
     const value = takesCipher ? text.trim() : isEncoded ? text.trim() : toBase64(text);
     const extra = operation === "verify" ? { [proof.field]: proof.value.trim() } : {};
     const path = `${mount}${operation}/${name}`;
+    const editsBefore = edits.current;
     const { data } = await send({ method: "POST", path, body: { [sent]: value, ...extra } });
+    if (edits.current !== editsBefore) return;
     const response = textOf(data[got]);
     setResult(got === "plaintext" && !isEncoded ? (fromBase64(response) ?? response) : response);
   };
