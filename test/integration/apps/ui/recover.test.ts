@@ -51,6 +51,17 @@ test("replacing a current value needs confirmation", { skip }, async () => {
   assert.equal(await read("kept"), "first");
 });
 
+test("replacing the metadata of a secret without versions needs confirmation", { skip }, async () => {
+  (await root.delete("/v1/secret/metadata/kept")).expect(204);
+  (await root.put("/v1/secret/metadata/kept", { custom_metadata: { owner: "ann" } })).expect(204);
+  await press("Compare");
+  await press("Recover");
+  await shown("have metadata but no versions", page().getByRole("dialog"));
+  await agree("Replace");
+  await shown("secret/data/kept was recovered.");
+  assert.equal(await read("kept"), "first");
+});
+
 test("a disabled secrets engine is recovered with its secrets", { skip }, async () => {
   (await root.delete("/v1/sys/mounts/secret")).expect(204);
   await page().getByLabel("Path").fill("sys/mounts/secret");

@@ -2,16 +2,18 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
-import { send } from "../../api/client.ts";
+import { HELD, send } from "../../api/client.ts";
 import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { hasStatus, unless } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
-import { confirmed } from "../../parts/confirm.tsx";
+import { confirmed, withNames } from "../../parts/confirm.tsx";
 import { Field, Form } from "../../parts/field.tsx";
 import { Failure, messageOf, Notice } from "../../parts/notice.tsx";
 import { ProgressBar } from "../../parts/progress-bar.tsx";
 import { type Column, Table } from "../../parts/table.tsx";
-import { isAllowedNow } from "../../state/capabilities.ts";
+import { isAllowedNow, sendIfAllowed } from "../../state/capabilities.ts";
+import { findMount } from "../../state/find-mount.ts";
+import { knownMounts } from "../../state/mounts.ts";
 import { namespace } from "../../state/namespace.ts";
 import { place } from "../../state/place.ts";
 import { useAction } from "../../state/use-loaded.ts";
@@ -95,6 +97,20 @@ async function outdated(id: string, path: string, rows: readonly Difference[]): 
   return unconfirmed;
 }
 
+/** A KV secret without versions is compared as deleted, but recovering it replaces its metadata. */
+async function confirmMetadata(rows: readonly Difference[]): Promise<boolean> {
+  const mounts = await knownMounts();
+  const replaced: string[] = [];
+  for (const { path, way } of rows) {
+    const [mount, rest = ""] = findMount(mounts, path) ?? [];
+    if (way !== "recover" || mount?.version !== 2) continue;
+    const at = mount.path + rest.replace(/^data\//, "metadata/");
+    const found = await unless([403, 404, HELD], sendIfAllowed({ method: "GET", path: at, isQuiet: true }));
+    if (found?.data.current_version === 0) replaced.push(path);
+  }
+  return replaced.length === 0 || confirmed(withNames(t.replaceMetadataQuestion, replaced), t.replaceValue);
+}
+
 const COLUMNS: readonly Column<Difference>[] = [
   {
     title: t.path,
@@ -106,6 +122,12 @@ const COLUMNS: readonly Column<Difference>[] = [
 ];
 
 const MOUNT = /(^|\/)sys\/(mounts|auth)\//;
+
+function recoveredText(done: readonly string[]): string {
+  const warning = done.some((path) => MOUNT.test(path)) ? ` ${t.mountReverted}` : "";
+  const text = (done.length === 1 ? t.wasRecovered : t.recoveredCount) + warning;
+  return fill(text, { name: done.join(), count: numberText(done.length) });
+}
 
 function useRecovery(id: string) {
   const [found, setFound] = useState<Compared | undefined>(undefined);
@@ -120,9 +142,11 @@ function useRecovery(id: string) {
   const recover = (rows: readonly Difference[]): Promise<void> =>
     transfer(async ({ signal, progress }) => {
       const skipped = await outdated(id, found?.path ?? "", rows);
+      const wanted = rows.filter((one) => !skipped.has(one.path));
+      if (!(await confirmMetadata(wanted))) return;
       const done: string[] = [];
       const failures = [...skipped].map((path) => `${path}: ${t.existsAlready}`);
-      for (const { path } of rows.filter((one) => !skipped.has(one.path))) {
+      for (const { path } of wanted) {
         if (signal.aborted) break;
         const command = `vault recover ${shellWord(path)}`;
         const query = { recover_snapshot_id: id };
@@ -132,9 +156,7 @@ function useRecovery(id: string) {
         );
         progress(done.length + failures.length, rows.length);
       }
-      const warning = done.some((path) => MOUNT.test(path)) ? ` ${t.mountReverted}` : "";
-      const text = (done.length === 1 ? t.wasRecovered : t.recoveredCount) + warning;
-      setOutcome({ done: fill(text, { name: done.join(), count: numberText(done.length) }), failures });
+      setOutcome({ done: recoveredText(done), failures });
       // Comparing again would discard the later pages.
       const gone = new Set([...done, ...skipped]);
       if (found?.hasPages)
