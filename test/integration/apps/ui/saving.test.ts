@@ -285,4 +285,15 @@ test("the entities of one AppRole have different names, by which they can be add
   assert.deepEqual((await read("identity/group/name/builders")).member_entity_ids, [id]);
 });
 
+test("the API explorer saves a policy that requires check-and-set", { skip }, async () => {
+  await put("sys/policies/acl/checked", { policy: RULE, cas_required: true, cas: 0 });
+  await visit("tools/api/sys/policies/acl/checked");
+  await press("Change");
+  await fill(page(), { policy: `${RULE} # changed` });
+  await press("Save");
+  await page().getByRole("button", { name: "Change" }).waitFor();
+  const { version, cas_required } = await read("sys/policies/acl/checked");
+  assert.deepEqual([version, cas_required], [2, true]);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -129,7 +129,15 @@ export function bodyOf({ fields, typed, before, stored }: Sent): JsonObject {
     const isSet = value !== "" || kept === 0 || typedValue(field, field.byDefault) !== "";
     return kept !== undefined && isSet && !field.isKept ? [[key, kept]] : [];
   });
-  return Object.fromEntries(given);
+  return { ...policyCas({ fields, typed, before, stored }), ...Object.fromEntries(given) };
+}
+
+/** A policy with `cas_required` needs its current version. `rebased` detects conflicting changes. */
+function policyCas({ typed, before, stored }: Sent): JsonObject {
+  const isRequired =
+    "policy" in typed && "cas" in typed && [typed, before].some((one) => one.cas_required === "true");
+  const cas = stored ? stored.version : -1;
+  return isRequired && cas !== undefined ? { cas } : {};
 }
 
 export function changedFields({ fields, typed, before }: Sent): readonly ApiField[] {
