@@ -42,6 +42,10 @@ const DELETE_FIELDS = {
 };
 const LOCK_FIELDS = {
   path: FIELDS.path,
+  unlock_key: secretText("Not used: locking generates the unlock key."),
+};
+const UNLOCK_FIELDS = {
+  path: FIELDS.path,
   unlock_key: secretText("Unlock key returned when the namespace was locked."),
 };
 type ReadCall = SystemReadCall<typeof FIELDS>;
@@ -95,7 +99,7 @@ export function namespacePaths(options: NamespacePathOptions): AnyPath<unknown>[
         summary: "Lock the API of a namespace and its descendants.",
         operations: { update: systemWrites(lock) },
       }),
-      systemPath(LOCK_FIELDS, {
+      systemPath(UNLOCK_FIELDS, {
         pattern: `namespaces/api-lock/unlock${path}`,
         changesAccess: true,
         access: "sudo",

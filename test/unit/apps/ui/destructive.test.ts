@@ -10,6 +10,7 @@ import {
   lossOf,
   namesDestruction,
   overwritesUnread,
+  questionFor,
   rotatedAccounts,
   runsOperation,
 } from "#apps/ui/screens/api/destructive.ts";
@@ -237,4 +238,14 @@ test("a form asks whenever an empty LDAP group filter starts to matter", () => {
     [off, on, {}, false],
   ] as const)
     assert.equal(disablesGroupSearch({ fields: [], before, typed, stored }), asks);
+});
+
+test("locking a namespace takes no unlock key, and is not called irreversible", () => {
+  const offering = FORMS.filter(({ fields }) => fields.some(({ name }) => name === "unlock_key"));
+  assert.deepEqual(
+    offering.map(({ template }) => template),
+    ["namespaces/api-lock/unlock", "namespaces/api-lock/unlock/{path}"],
+  );
+  const paths = ["sys/namespaces/api-lock/lock/team", "sys/namespaces/lock", "sys/seal"];
+  assert.deepEqual(paths.map(questionFor), ["lockQuestion", "runQuestion", "runQuestion"]);
 });

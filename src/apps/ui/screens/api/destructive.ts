@@ -14,6 +14,11 @@ export function namesDestruction(text: string): boolean {
   return VERBS.test(text) || OTHERS.test(text);
 }
 
+/** The question for a destructive action. A namespace lock can be undone, but only with its key. */
+export function questionFor(path: string): "lockQuestion" | "runQuestion" {
+  return /(^|\/)sys\/namespaces\/api-lock\/lock(\/|$)/.test(path) ? "lockQuestion" : "runQuestion";
+}
+
 /** Other paths that can be read store settings, and their forms list the changes instead. */
 export function isDestructive({ template, write = "", read }: ApiPath): boolean {
   return OTHERS.test(template) || (read === undefined && namesDestruction(`${template} ${write}`));

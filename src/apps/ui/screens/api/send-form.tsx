@@ -24,6 +24,7 @@ import {
   isStored,
   lossOf,
   overwritesUnread,
+  questionFor,
   rotatedAccounts,
   runsOperation,
   WITH_ACCESS_KEYS,
@@ -245,7 +246,7 @@ async function confirmLoss(
     from === undefined ? label : `${label}: ${to}`,
   );
   const target = mount + address + (targets.length > 0 ? ` (${targets.join("; ")})` : "");
-  return confirmed(`${path.write} ${fill(t.runQuestion, { path: target })}`, t.run);
+  return confirmed(`${path.write} ${fill(t[questionFor(mount + address)], { path: target })}`, t.run);
 }
 
 /** Secrets can be nested in the response. */

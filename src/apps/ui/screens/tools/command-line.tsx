@@ -12,7 +12,7 @@ import { knownMounts, type Mount } from "../../state/mounts.ts";
 import { Store, useStore } from "../../state/store.ts";
 import { refreshScreen, useAction } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
-import { namesDestruction } from "../api/destructive.ts";
+import { namesDestruction, questionFor } from "../api/destructive.ts";
 import { keepOneTimeSecrets } from "../api/one-time-secrets.ts";
 import { ValuesView } from "../api/values-view.tsx";
 import { isKv } from "../secrets/kv.ts";
@@ -62,7 +62,7 @@ function returnsSecrets(mounts: readonly Mount[], { method, path }: RepeatableRe
 async function confirmLoss({ request, shown }: TypedCommand, mounts: readonly Mount[]): Promise<boolean> {
   const isWrite = request?.method === "POST" && !isSecret(mounts, request.path);
   if (request?.method !== "DELETE" && !(isWrite && namesDestruction(request.path))) return true;
-  return await confirmed(fill(t.runQuestion, { path: shown }), t.run);
+  return await confirmed(fill(t[questionFor(request?.path ?? "")], { path: shown }), t.run);
 }
 
 export function CommandLine() {
