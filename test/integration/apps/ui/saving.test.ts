@@ -296,4 +296,12 @@ test("the API explorer saves a policy that requires check-and-set", { skip }, as
   assert.deepEqual([version, cas_required], [2, true]);
 });
 
+test("deleting a group mentions its MFA enforcements", { skip }, async () => {
+  await put("identity/group", { name: "leavers" });
+  await visit("access/identity/group/name/leavers");
+  await choose("Delete");
+  await shown("MFA enforcements for this group no longer apply", page().getByRole("dialog"));
+  await agree("Delete");
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
