@@ -156,13 +156,19 @@ function unservedCodeOf(request: Members, response: Members): string {
   // A login that awaits MFA has a placeholder for its token. A real service token has an accessor.
   const { token_type, accessor } = membersOf(response.auth);
   if (token_type === "service" && accessor === "") return "mfa_required";
-  return foundNoSecret(request, response) ? "not_found" : "";
+  return foundNothing(request, response) ? "not_found" : "";
 }
 
+/** Vault's entries for these downloads and streams have an empty response. */
+const STREAMED = /^sys\/(?:storage\/raft\/snapshot$|monitor$|pprof\/|events\/)/;
+
 /** A 404 is not an error in the audit log. KV version 2 returns only metadata for a deleted version. */
-function foundNoSecret({ operation, mount_type }: Members, { data, wrap_info }: Members): boolean {
+function foundNothing({ operation, mount_type, path }: Members, response: Members): boolean {
+  const { data, wrap_info, auth, secret, warnings, headers } = response;
   if (membersOf(data).http_status_code === 404) return true;
-  if (operation !== "read" || !isKvType(textOf(mount_type)) || wrap_info !== undefined) return false;
+  if (operation !== "read" || wrap_info !== undefined) return false;
+  if (!isKvType(textOf(mount_type)))
+    return (data ?? auth ?? secret ?? warnings ?? headers) === undefined && !STREAMED.test(textOf(path));
   const { data: value, metadata } = membersOf(data);
   return data === undefined || (value === null && "deletion_time" in membersOf(metadata));
 }
