@@ -10,6 +10,7 @@ import {
   lossOf,
   namesDestruction,
   overwritesUnread,
+  permanentChanges,
   questionFor,
   rotatedAccounts,
   runsOperation,
@@ -248,4 +249,19 @@ test("locking a namespace takes no unlock key, and is not called irreversible", 
   );
   const paths = ["sys/namespaces/api-lock/lock/team", "sys/namespaces/lock", "sys/seal"];
   assert.deepEqual(paths.map(questionFor), ["lockQuestion", "runQuestion", "runQuestion"]);
+});
+
+test("a change that cannot be reverted asks first", () => {
+  for (const [template, name, from, to, count] of [
+    ["keys/{name}/config", "exportable", "false", "true", 1],
+    ["keys/{name}/config", "allow_plaintext_backup", "false", "true", 1],
+    ["keys/{name}/config", "deletion_allowed", "false", "true", 0],
+    ["mounts/{path}/tune", "options", "", "version=2", 1],
+    ["mounts/{path}/tune", "options", '{ "version": "2" }', "version=2", 0],
+  ] as const) {
+    const fields = FORMS.filter((one) => one.template === template).flatMap((one) => one.fields);
+    const input = { fields, typed: { [name]: to }, before: { [name]: from } };
+    assert.equal(permanentChanges({ ...input, stored: {} }).length, count, `${name} ${from}`);
+    assert.deepEqual(permanentChanges(input), []);
+  }
 });

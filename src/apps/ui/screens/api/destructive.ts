@@ -1,6 +1,6 @@
 // Recognizes writes that destroy something and reads that create something: their methods do not say so.
 import { changedFields, linesOf, type Sent, type Typed } from "./field-values.ts";
-import type { ApiPath } from "./open-api.ts";
+import type { ApiField, ApiPath } from "./open-api.ts";
 
 const VERBS =
   /\b(delete|destroy|revoke|remove|rotate|tidy|trim|seal|restore|merge|remount|replace|rollback|rekey|promote|demote|take-over|step-down|lock)\b(?!-)|\b(revoke|rotate|remove)-/i;
@@ -92,6 +92,17 @@ export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQu
     return "forgetAccountsQuestion";
   const [from = 0, to = 0] = [before, typed].map(({ max_versions }) => Number(max_versions ?? 0));
   return lowersVersionLimit(from, to) ? "fewerVersionsQuestion" : undefined;
+}
+
+/** Changes of stored settings that cannot be reverted: an exportable key, or an upgrade to KV version 2. */
+export function permanentChanges(input: Sent): readonly ApiField[] {
+  const { typed, before, stored } = input;
+  const isVersioned = ({ options = "" }: Typed): boolean => /\bversion\W+2/.test(options);
+  return changedFields(input).filter(({ name, description }) =>
+    name === "options"
+      ? stored && isVersioned(typed) && !isVersioned(before)
+      : stored && typed[name] === "true" && description.includes("Cannot be disabled again"),
+  );
 }
 
 /** Whether saving turns off the LDAP group search with an empty filter, which Vault reads as its default. */

@@ -24,6 +24,7 @@ import {
   isStored,
   lossOf,
   overwritesUnread,
+  permanentChanges,
   questionFor,
   rotatedAccounts,
   runsOperation,
@@ -224,12 +225,13 @@ async function confirmLoss(
   address: string,
 ): Promise<boolean> {
   if (input.stored && path.isOutdated && !(await confirmed(t.oldLeaderQuestion, t.save))) return false;
-  for (const [secrets, question, action] of [
+  for (const [fields, question, action] of [
     [droppedSecrets(input), t.dropSecretQuestion, t.remove],
     [secretsAtRisk(input), t.movedSecretQuestion, t.save],
     [omittedSecrets(input), t.omittedSecretQuestion, t.save],
+    [permanentChanges(input), t.permanentChangeQuestion, t.save],
   ] as const) {
-    const names = secrets.map(({ name }) => labelOf({ name, type })).join(", ");
+    const names = fields.map(({ name }) => labelOf({ name, type })).join(", ");
     if (names !== "" && !(await confirmed(fill(question, { names }), action))) return false;
   }
   // A TOTP key cannot be edited: every write replaces its secret.
