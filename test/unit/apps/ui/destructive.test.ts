@@ -17,6 +17,7 @@ import {
 } from "#apps/ui/screens/api/destructive.ts";
 import { pathsIn } from "#apps/ui/screens/api/open-api.ts";
 import { openApiOf } from "#core/help/open-api.ts";
+import { configPath } from "#engines/kv/v2/mount-settings.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { ENGINES } from "#test/all-engines.ts";
 import { ownPaths } from "#test/security/written-fields.ts";
@@ -264,4 +265,15 @@ test("a change that cannot be reverted asks first", () => {
     assert.equal(permanentChanges({ ...input, stored: {} }).length, count, `${name} ${from}`);
     assert.deepEqual(permanentChanges(input), []);
   }
+});
+
+test("an emptied version limit is compared as the default that it saves", () => {
+  const paths = [configPath] as AnyPath<unknown>[];
+  const [form] = pathsIn(openApiOf([{ base: "/", parameters: [], paths }]));
+  assert.ok(form);
+  const input = { fields: form.fields, typed: { max_versions: "" }, stored: {} };
+  const losses = ["5", "20"].map((max_versions) =>
+    lossOf("kv", form, { ...input, before: { max_versions } }),
+  );
+  assert.deepEqual(losses, [undefined, "fewerVersionsQuestion"]);
 });

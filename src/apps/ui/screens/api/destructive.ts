@@ -1,5 +1,5 @@
 // Recognizes writes that destroy something and reads that create something: their methods do not say so.
-import { changedFields, linesOf, type Sent, type Typed } from "./field-values.ts";
+import { changedFields, emptiedNumber, linesOf, type Sent, type Typed } from "./field-values.ts";
 import type { ApiField, ApiPath } from "./open-api.ts";
 
 const VERBS =
@@ -90,7 +90,10 @@ export function lossOf(type: string, { template }: ApiPath, input: Sent): LossQu
     linesOf(before.service_account_names ?? "").some((one) => !kept.includes(one))
   )
     return "forgetAccountsQuestion";
-  const [from = 0, to = 0] = [before, typed].map(({ max_versions }) => Number(max_versions ?? 0));
+  const limit = input.fields.find(({ name }) => name === "max_versions");
+  const from = Number(before.max_versions ?? 0);
+  const isEmptied = limit && typed.max_versions === "" && before.max_versions !== "";
+  const to = Number(isEmptied ? emptiedNumber(limit) : (typed.max_versions ?? 0));
   return lowersVersionLimit(from, to) ? "fewerVersionsQuestion" : undefined;
 }
 
