@@ -304,4 +304,17 @@ test("deleting a group mentions its MFA enforcements", { skip }, async () => {
   await agree("Delete");
 });
 
+test("the lookup panel drops a token that is revoked in the command line", { skip }, async () => {
+  const { accessor } = (await put("auth/token/create", { policies: "default" })).json.auth;
+  await visit(`access/tokens/${accessor}`);
+  const revoke = panel("Look up a token").getByRole("button", { name: "Revoke" });
+  await revoke.waitFor();
+  await page().getByText("Command line", { exact: true }).click();
+  const command = page().getByRole("textbox", { name: "Command" });
+  await command.fill(`vault write auth/token/revoke-accessor accessor=${accessor}`);
+  await command.press("Enter");
+  await agree("Run");
+  await revoke.waitFor({ state: "detached" });
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

@@ -39,7 +39,7 @@ const WRITES: Readonly<Record<string, readonly (keyof typeof CHECKS | Stated)[]>
   "api/transfer-file.ts": ["caller", "caller"],
   "parts/new-mount.tsx": ["rejected"],
   "screens/access/access-requests.tsx": ["adds"],
-  "screens/access/found-token.tsx": ["adds", "adds", "named", "asks"],
+  "screens/access/found-token.tsx": ["adds", "adds", "adds", "named", "asks"],
   "screens/access/held-card.tsx": ["adds", "named"],
   "screens/access/namespaces.tsx": ["asks", "absent"],
   "screens/access/rejection-dialog.tsx": ["adds"],

@@ -9,7 +9,7 @@ import { Link } from "../../parts/link.tsx";
 import { Failure, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { sendIfAllowed } from "../../state/capabilities.ts";
-import { announceChange, useAction, useLoaded } from "../../state/use-loaded.ts";
+import { announceChange, useAction, useChanges, useLoaded } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { ValuesView } from "../api/values-view.tsx";
 
@@ -42,6 +42,13 @@ export function FoundToken({ accessor: first }: { accessor: string }) {
   useEffect(() => {
     if (first !== "") void look();
   }, []);
+  // The token may have been revoked in the table or the command line.
+  useChanges(() => {
+    if (accessor === "") return;
+    const forget = (): void => setFound((now) => (now === found ? undefined : now));
+    const body = { accessor };
+    sendIfAllowed({ method: "POST", path: "auth/token/lookup-accessor", body, isQuiet: true }).catch(forget);
+  });
   const renew = (): Promise<void> =>
     run(async () => {
       await send({ method: "POST", path: "auth/token/renew-accessor", body: { accessor } });
