@@ -65,6 +65,19 @@ test("a verdict is not shown for text that changed during the request", { skip }
   assert.equal(await page().getByText("Valid", { exact: true }).count(), 0);
 });
 
+test("a derived key encrypts with its context", { skip }, async () => {
+  await put("transit/keys/tenants", { derived: true });
+  await open("secrets/transit/keys/tenants");
+  const context = btoa("tenant");
+  await fill(page(), { context, plaintext: "a contract" });
+  await press("Encrypt", page().locator("form"));
+  const ciphertext = await page()
+    .getByText(/^vault:v1:/)
+    .innerText();
+  const { data } = await put("transit/decrypt/tenants", { ciphertext, context });
+  assert.equal(atob(data.plaintext), "a contract");
+});
+
 test("a secret that is returned once outlives the form that created it", { skip }, async () => {
   await put("config/apps/shop", {});
   await open("secrets/config/access-keys/shop/web");

@@ -46,7 +46,12 @@ export function KeyPart({ mount, name }: PartProps) {
         </div>
         <Failure error={error} />
       </section>
-      <TryKey mount={mount} name={name} operations={operationsOf(key.value)} />
+      <TryKey
+        mount={mount}
+        name={name}
+        operations={operationsOf(key.value)}
+        isDerived={key.value.derived === true}
+      />
     </>
   );
 }
@@ -85,11 +90,13 @@ interface ByHandProps {
   name: string;
   /** The operations that this type of key supports. */
   operations: readonly KeyOperation[];
+  isDerived?: boolean;
 }
 
-function TryKey({ mount, name, operations }: ByHandProps) {
+function TryKey({ mount, name, operations, isDerived }: ByHandProps) {
   const [operation, setOperation] = useState<KeyOperation>(operations[0] ?? "hmac");
   const [text, setText] = useState("");
+  const [context, setContext] = useState("");
   const [proof, setProof] = useState<Proof>({ field: "signature", value: "" });
   const [isEncoded, setEncoded] = useState(false);
   const [result, setResult] = useState<string | undefined>(undefined);
@@ -98,13 +105,17 @@ function TryKey({ mount, name, operations }: ByHandProps) {
   useLayoutEffect(() => {
     edits.current++;
     setResult(undefined);
-  }, [operation, text, proof, isEncoded]);
+  }, [operation, text, context, proof, isEncoded]);
   const [action, sent, got] = OPERATIONS[operation];
   const takesCipher = sent === "ciphertext";
+  const needsContext = isDerived && operation !== "hmac";
   const submit = async (): Promise<void> => {
     setResult(undefined);
     const value = takesCipher ? text.trim() : isEncoded ? text.trim() : toBase64(text);
-    const extra = operation === "verify" ? { [proof.field]: proof.value.trim() } : {};
+    const extra = {
+      ...(operation === "verify" && { [proof.field]: proof.value.trim() }),
+      ...(needsContext && { context: context.trim() }),
+    };
     const path = `${mount}${operation}/${name}`;
     const editsBefore = edits.current;
     const { data } = await send({ method: "POST", path, body: { [sent]: value, ...extra } });
@@ -138,6 +149,9 @@ function TryKey({ mount, name, operations }: ByHandProps) {
           required
           isCode
         />
+        {needsContext && (
+          <Field label={t.keyContext} apiName="context" value={context} onValue={setContext} isCode />
+        )}
         {operation === "verify" && <ProofFields proof={proof} onProof={setProof} />}
         {operation !== "rewrap" && <Check label={t.isBase64} isOn={isEncoded} onChange={setEncoded} />}
       </SubmitForm>
