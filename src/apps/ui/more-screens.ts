@@ -12,6 +12,7 @@ import { Recover } from "./screens/cluster/recover.tsx";
 import { IdentityScreen } from "./screens/identity/identity.tsx";
 import { ImportPanel } from "./screens/secrets/import-panel.tsx";
 import { Settings } from "./screens/settings/settings.tsx";
+import { KeyPart } from "./screens/transit/key-part.tsx";
 
 export const SCREENS: Screens = {
   ActivityScreen,
@@ -20,6 +21,7 @@ export const SCREENS: Screens = {
   HeldCard,
   IdentityScreen,
   ImportPanel,
+  KeyPart,
   Leases,
   Namespaces,
   Recover,

@@ -19,6 +19,7 @@ export interface Screens
     onImported(): void;
     onClose(): void;
   }>;
+  readonly KeyPart: FunctionComponent<{ mount: string; name: string }>;
   readonly Settings: FunctionComponent<{ mount: string; base: string }>;
 }
 

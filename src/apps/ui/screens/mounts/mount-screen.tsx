@@ -6,6 +6,7 @@ import { hasStatus } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { Head } from "../../parts/crumbs.tsx";
 import { Icon } from "../../parts/icon.tsx";
+import { laterScreen } from "../../parts/later-screen.tsx";
 import { Link } from "../../parts/link.tsx";
 import { Menu } from "../../parts/menu.tsx";
 import { LoadingOrFailure, Notice } from "../../parts/notice.tsx";
@@ -18,7 +19,6 @@ import { Collection } from "../api/collection.tsx";
 import { pathsOf } from "../api/description.ts";
 import { itemOf } from "../api/match.ts";
 import { MountSettings } from "../mount-settings.tsx";
-import { KeyPart } from "../transit/key-part.tsx";
 import { aboutMount } from "./about.ts";
 import { Decision } from "./broker.tsx";
 import { ServiceUse } from "./broker-use.tsx";
@@ -141,7 +141,7 @@ async function isThere(path: string, needs: readonly string[] | undefined): Prom
 
 /** By type of mount and folder. */
 const PARTS: Readonly<Record<string, FunctionComponent<PartProps>>> = {
-  "transit keys": KeyPart,
+  "transit keys": laterScreen("KeyPart"),
   "broker approvals": Decision,
   "approle role": ProgramLogin,
   "pki roles": IssueCertificate,
