@@ -257,6 +257,12 @@ test("the first steps are ticked one by one, until the root token is revoked", {
   const { id } = (await root.put("/v1/identity/entity", { name: "no-user", policies: "owner" })).data;
   const { accessor } = (await root.get("/v1/sys/auth/staff")).data;
   await put("identity/entity-alias", { name: "gone", canonical_id: id, mount_accessor: accessor });
+  const fresh = await place.anotherPage();
+  await fresh.goto(`${address}/ui/`);
+  await logIn(fresh, "root");
+  await fresh.getByText("First steps").waitFor();
+  assert.equal(await fresh.locator("li.done", { hasText: "Create an administrator" }).count(), 0);
+  await fresh.close();
   await open("");
   const steps = page().locator(".first-steps");
   await steps.getByText("First steps").click();
