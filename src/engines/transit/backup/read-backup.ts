@@ -5,6 +5,7 @@ import { parseRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { chainOfDer } from "#lib/crypto/certificate-chain.ts";
 import { DerBudget } from "#lib/crypto/x509/der-budget.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { KeyType } from "../key-types/key-type.ts";
 import { keyTypes } from "../key-types/key-types.ts";
 import type { KeyMaterial, KeySettings, KeyVersion } from "../keys/key-settings.ts";
@@ -28,13 +29,13 @@ export interface BackedUpKey {
 }
 
 /** @throws VaultError invalid_request when the text is not a valid backup */
-export function readBackup(bytes: Uint8Array): BackedUpKey {
+export async function readBackup(bytes: Uint8Array): Promise<BackedUpKey> {
   const root = parseBackup(bytes);
   const policy = root.at("policy");
   const type = typeOf(policy);
   const settings = settingsOf(policy);
   const latest = policy.at("latest_version").integer();
-  const versions = versionsOf(root, { type, settings, latest });
+  const versions = await versionsOf(root, { type, settings, latest });
   const first = versions[0]?.number ?? 1;
   const minAvailable = first > 1 ? first : settings.minAvailable;
   return {
@@ -101,7 +102,7 @@ function timeOf(node: BackupNode): number {
 type Frame = Pick<BackedUpKey, "type" | "settings" | "latest">;
 
 /** Old versions are in the archive, current ones in the policy. Read from the newest to the first gap. */
-function versionsOf(root: BackupNode, frame: Frame): KeyVersion[] {
+async function versionsOf(root: BackupNode, frame: Frame): Promise<KeyVersion[]> {
   const { settings, latest } = frame;
   const entries = new Map<number, BackupNode>();
   const oldest = root.at("policy").at("archive_min_version").integer();
@@ -109,9 +110,12 @@ function versionsOf(root: BackupNode, frame: Frame): KeyVersion[] {
   for (const [at, entry] of archived.entries()) entries.set(oldest + at, entry);
   for (const [number, entry] of root.at("policy").at("keys").members()) entries.set(Number(number), entry);
   const versions: KeyVersion[] = [];
+  // Checking one key pair can take milliseconds.
+  const pause = timeSlices();
   for (let number = latest; number >= Math.max(1, settings.minAvailable); number--) {
     const entry = entries.get(number);
     if (!entry) break;
+    await pause();
     versions.unshift(versionOf(frame, number, entry));
   }
   const first = versions[0]?.number;

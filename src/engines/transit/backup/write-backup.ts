@@ -5,6 +5,7 @@ import { encodeJson } from "#lib/base/json/json-text.ts";
 import { type JsonValue, RawJson } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339, ZERO_TIME } from "#lib/base/rfc3339.ts";
 import { chainToDer } from "#lib/crypto/certificate-chain.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { KeyVersion } from "../keys/key-settings.ts";
 import { findVersion } from "../keys/stored-keys.ts";
@@ -19,14 +20,14 @@ const CONVERGENT_VERSION = 3;
 const CONVERGENT_PER_VERSION = -1;
 
 /** JSON as bytes. */
-export function writeBackup(cachedStorage: ReadStorageView, key: TransitKey): Uint8Array {
+export async function writeBackup(cachedStorage: ReadStorageView, key: TransitKey): Promise<Uint8Array> {
   const { minAvailable, minDecryption } = key.settings;
   const all: KeyVersion[] = [];
   for (let number = Math.max(1, minAvailable); number <= key.latest; number++) {
     const version = findVersion(cachedStorage, key, number);
     if (version) all.push(version);
   }
-  const entries = all.map((version) => [version.number, entryOf(key, version)] as const);
+  const entries = await mapInSlices(all, (version) => [version.number, entryOf(key, version)] as const);
   const usable = entries.filter(([number]) => number >= minDecryption);
   // The archive begins at the oldest version, or with an empty entry for version 0.
   const archived = entries.map(([, entry]) => entry);

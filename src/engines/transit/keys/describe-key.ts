@@ -1,5 +1,6 @@
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { KeyVersion } from "./key-settings.ts";
 import { usableVersions } from "./stored-keys.ts";
@@ -8,11 +9,11 @@ import type { KeyMoment, TransitKey } from "./transit-key.ts";
 /** Returns the public key of a version. A derived key has one for each context and none without a context. */
 type PublicKeyOf = (version: KeyVersion) => string;
 
-export function describeKey(
+export async function describeKey(
   cachedStorage: ReadStorageView,
   key: TransitKey,
   publicKeyOf?: PublicKeyOf,
-): JsonObject {
+): Promise<JsonObject> {
   const { type } = key;
   return {
     name: key.name,
@@ -22,7 +23,7 @@ export function describeKey(
     latest_version: key.latest,
     ...(type.sizes
       ? { key_size: key.settings.keySize }
-      : { keys: versionsOf(cachedStorage, key, publicKeyOf) }),
+      : { keys: await versionsOf(cachedStorage, key, publicKeyOf) }),
     supports_encryption: type.cipher !== undefined,
     supports_decryption: type.cipher !== undefined,
     supports_signing: type.signer !== undefined,
@@ -56,11 +57,17 @@ function describeMoment({ timeMs, version }: KeyMoment): JsonObject {
   return { time: formatRfc3339(timeMs), version };
 }
 
-function versionsOf(cachedStorage: ReadStorageView, key: TransitKey, publicKeyOf?: PublicKeyOf): JsonObject {
-  const described: Record<string, JsonValue> = {};
-  for (const version of usableVersions(cachedStorage, key))
-    described[version.number] = describeVersion(key, version, publicKeyOf);
-  return described;
+async function versionsOf(
+  cachedStorage: ReadStorageView,
+  key: TransitKey,
+  publicKeyOf?: PublicKeyOf,
+): Promise<JsonObject> {
+  return Object.fromEntries(
+    await mapInSlices(
+      usableVersions(cachedStorage, key),
+      (version) => [version.number, describeVersion(key, version, publicKeyOf)] as const,
+    ),
+  );
 }
 
 function describeVersion(

@@ -40,22 +40,22 @@ const restorePaths = ["restore", "restore/:name"].map((pattern) =>
 
 export const backupPaths = [backupPath, ...restorePaths];
 
-function backUp(_mount: TransitMount, call: WriteCall<typeof backupFields>): Response {
+async function backUp(_mount: TransitMount, call: WriteCall<typeof backupFields>): Promise<Response> {
   const key = requireUsable(requireKey(call, `key "${nameOf(call)}" not found`));
   if (!key.settings.exportable) throwInvalid("exporting is disallowed on the policy");
   if (!key.settings.allowPlaintextBackup) throwInvalid("plaintext backup is disallowed on the policy");
   const backedUp: TransitKey = { ...key, backedUp: { timeMs: call.nowMs, version: key.latest } };
   writeKey(call.cachedStorage, backedUp);
-  const json = writeBackup(call.cachedStorage, backedUp);
+  const json = await writeBackup(call.cachedStorage, backedUp);
   const backup = new JsonBytes(json.length * 2).base64(json).finish();
   json.fill(0);
   return { data: { backup } };
 }
 
-function restore(mount: TransitMount, call: RestoreCall): undefined {
+async function restore(mount: TransitMount, call: RestoreCall): Promise<undefined> {
   const { fields, cachedStorage } = call;
   if (!fields.backup || fields.backup.length === 0) return throwInvalid("'backup' must be supplied");
-  const backup = readBackup(fields.backup);
+  const backup = await readBackup(fields.backup);
   mount.requireSupported(backup.type);
   const name = fields.name || backup.name;
   if (!/^\w(?:[\w.-]*\w)?$/.test(name))

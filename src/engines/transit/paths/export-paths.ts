@@ -2,6 +2,7 @@
 import { encodeBase64 } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -69,7 +70,10 @@ export const exportPaths = ["export/:type/:name", "export/:type/:name/:version"]
   }),
 );
 
-function exportKey(_mount: TransitMount, call: ReadCall<typeof exportFields>): Response | undefined {
+async function exportKey(
+  _mount: TransitMount,
+  call: ReadCall<typeof exportFields>,
+): Promise<Response | undefined> {
   const { type: kindName = "", version: asked } = call.fields;
   const kind = Object.hasOwn(KINDS, kindName) ? KINDS[kindName] : undefined;
   if (!kind) return throwInvalid(`invalid export type: expected one of ${Object.keys(KINDS).join(", ")}`);
@@ -77,10 +81,10 @@ function exportKey(_mount: TransitMount, call: ReadCall<typeof exportFields>): R
   if (!key) return undefined;
   requireExportable(key, kind);
   const keys: JsonObject = Object.fromEntries(
-    selectVersions(call.cachedStorage, key, asked).map((version) => [
-      version.number,
-      kind.show(key.type, version),
-    ]),
+    await mapInSlices(
+      selectVersions(call.cachedStorage, key, asked),
+      (version) => [version.number, kind.show(key.type, version)] as const,
+    ),
   );
   return { data: { name: key.name, type: key.type.name, keys } };
 }
@@ -137,7 +141,7 @@ export const byokExportPaths = [
   }),
 );
 
-function exportWrapped(_mount: TransitMount, { cachedStorage, fields }: ByokCall): Response {
+async function exportWrapped(_mount: TransitMount, { cachedStorage, fields }: ByokCall): Promise<Response> {
   const wrapping = readKey(cachedStorage, fields.destination ?? "");
   if (!wrapping) return throwInvalid("no such destination key to export to");
   const source = readKey(cachedStorage, fields.source ?? "");
@@ -147,10 +151,13 @@ function exportWrapped(_mount: TransitMount, { cachedStorage, fields }: ByokCall
   requireUsable(source);
   const hash = hashOf(fields.hash);
   const keys: JsonObject = Object.fromEntries(
-    selectVersions(cachedStorage, source, fields.version).map((version) => {
+    await mapInSlices(selectVersions(cachedStorage, source, fields.version), (version) => {
       if (version.secret.length === 0) throwInvalid("a version has no private part to export");
       const material = source.type.material.toImport(version);
-      return [version.number, encodeBase64(wrapForExport(keyOf(newestOf(wrapping)), material, hash))];
+      return [
+        version.number,
+        encodeBase64(wrapForExport(keyOf(newestOf(wrapping)), material, hash)),
+      ] as const;
     }),
   );
   return { data: { name: source.name, type: source.type.name, keys } };

@@ -1,6 +1,5 @@
 // <mount>/keys and <mount>/keys/:name: creates, reads, lists and deletes keys.
 import { EMPTY_BYTES } from "#lib/base/bytes.ts";
-import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { base64 } from "#sdk/framework/json/base64-field.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
@@ -62,9 +61,9 @@ export const keysPath = namesPath<TransitMount>({
 
 type KeyCall = ReadCall<typeof keyFields>;
 
-function showKey(mount: TransitMount, call: KeyCall): Response | undefined {
+async function showKey(mount: TransitMount, call: KeyCall): Promise<Response | undefined> {
   const key = findKey(call);
-  return key && { data: describeKey(call.cachedStorage, key, publicKeysOf(mount, call, key)) };
+  return key && { data: await describeKey(call.cachedStorage, key, publicKeysOf(mount, call, key)) };
 }
 
 function publicKeysOf({ work }: TransitMount, { fields }: KeyCall, key: TransitKey) {
@@ -137,8 +136,8 @@ export function requireKeyToUse(call: NamesKey, rejection = "encryption key not 
   return requireUsable(requireKey(call, rejection));
 }
 
-export function described(call: NamesKey, key: TransitKey): Response & { data: JsonObject } {
-  return { data: describeKey(call.cachedStorage, key) };
+export async function described(call: NamesKey, key: TransitKey): Promise<Response> {
+  return { data: await describeKey(call.cachedStorage, key) };
 }
 
 // <mount>/keys/:name/config: which versions may be used, and whether the key may be exported or deleted.
@@ -165,7 +164,7 @@ export const keyConfigPath = definePath<TransitMount>()(configFields, {
   operations: { update: writes(configure, { summary: "Change the given settings and keep the others." }) },
 });
 
-function configure(_mount: TransitMount, call: ConfigCall): Response {
+function configure(_mount: TransitMount, call: ConfigCall): Promise<Response> {
   const key = requireKey(call, `no existing key named ${nameOf(call)} could be found`);
   const settings = changed(call, key);
   const problem = versionsProblem(key.latest, settings);

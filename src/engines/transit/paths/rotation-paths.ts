@@ -57,7 +57,7 @@ async function rotateKey(mount: TransitMount, call: WriteCall<typeof rotateField
   return described(call, await rotate(mount, call, key, managedKeyIn(call.fields)));
 }
 
-function trimKey(_mount: TransitMount, call: WriteCall<typeof trimFields>): Response {
+function trimKey(_mount: TransitMount, call: WriteCall<typeof trimFields>): Promise<Response> {
   const key = requireKey(call, "invalid key name");
   const wanted = call.fields.min_available_version;
   if (wanted === undefined) throwInvalid("missing min_available_version");
@@ -79,7 +79,7 @@ function trimProblem({ settings }: TransitKey, wanted: number): string | undefin
   return undefined;
 }
 
-function softDelete(_mount: TransitMount, call: NameCall): Response | undefined {
+function softDelete(_mount: TransitMount, call: NameCall): Promise<Response> | undefined {
   const key = findKey(call);
   if (!key) return undefined;
   if (key.settings.softDeleted) {
@@ -89,7 +89,7 @@ function softDelete(_mount: TransitMount, call: NameCall): Response | undefined 
   return described(call, markDeleted(call, key, true));
 }
 
-function restore(_mount: TransitMount, call: NameCall): Response | undefined {
+function restore(_mount: TransitMount, call: NameCall): Promise<Response> | undefined {
   const key = findKey(call);
   if (key && !key.settings.softDeleted) call.warn("key was already restored");
   return key && described(call, markDeleted(call, key, false));
