@@ -13,7 +13,12 @@ import { StoredVault } from "#vault-import/reader/stored-vault.ts";
 export async function aStagedCore(policyTexts: Record<string, string> = {}): Promise<ImportPart["core"]> {
   const { node, thread } = await aCore({ policyTexts });
   const records = (transaction: Transaction, namespace: string) =>
-    new IdentityRecords({ transaction, namespace, hashName: (name) => name });
+    new IdentityRecords({
+      transaction,
+      namespace,
+      maxWriteBytes: Number.POSITIVE_INFINITY,
+      hashName: (name) => name,
+    });
   return {
     namespace: ROOT_NAMESPACE,
     namespacePath: "",

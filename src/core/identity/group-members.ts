@@ -1,6 +1,5 @@
 // The members of a group. An entity's record lists its groups, and an index lists the members of a group. So
 // a login that joins an external group writes no record that other logins also write.
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import type { JobEntry, JobKind } from "../state/job-record.ts";
@@ -13,7 +12,6 @@ import type { IdentityRecords } from "./identity-records.ts";
 const BATCH = 100;
 /** Clients send the whole member list, and each change rewrites an entity and an index key. */
 const BYTES_PER_MEMBER = 2048;
-const MEMBERS_PER_TURN = 250;
 
 /** Sets the direct members to `wanted`. @throws VaultError invalid_request for an unknown entity */
 export async function setMembers(
@@ -26,11 +24,7 @@ export async function setMembers(
   const changed = [...before.symmetricDifference(after)];
   records.transaction.extraBytes = changed.length * BYTES_PER_MEMBER;
   records.transaction.sizeAdvice = `this request adds or removes ${changed.length} members, whose entities do not fit in one write; change them in several requests`;
-  for (const [index, id] of changed.entries()) {
-    if (after.has(id)) join(records, groupId, id);
-    else leave(records, groupId, id);
-    if ((index + 1) % MEMBERS_PER_TURN === 0) await nextTurn();
-  }
+  await records.changeEach(changed, (id) => (after.has(id) ? join : leave)(records, groupId, id));
 }
 
 function join(records: IdentityRecords, groupId: string, entityId: string): void {
@@ -47,19 +41,23 @@ function leave(records: IdentityRecords, groupId: string, entityId: string): voi
 }
 
 /** Sets the member groups to `wanted`. @returns the updated group @throws VaultError */
-export function withMemberGroups(records: IdentityRecords, group: Group, wanted: readonly string[]): Group {
+export async function withMemberGroups(
+  records: IdentityRecords,
+  group: Group,
+  wanted: readonly string[],
+): Promise<Group> {
   const [before, after] = [new Set(group.memberGroupIds), new Set(wanted)];
-  for (const id of before.difference(after)) {
+  await records.changeEach(before.difference(after), (id) => {
     const member = records.groups.byId(id);
-    if (!member) continue;
+    if (!member) return;
     const parentGroupIds = member.parentGroupIds.filter((parent) => parent !== group.id);
     records.groups.save(member, { ...member, parentGroupIds });
-  }
+  });
   const added = after.difference(before);
   // A group usually has far fewer ancestors than descendants, and a new group has none.
   const ancestors = added.size > 0 ? groupsHolding([group], (id) => records.groups.byId(id)) : [];
   const ancestorIds = new Set(ancestors.map(({ id }) => id));
-  for (const id of added) {
+  await records.changeEach(added, (id) => {
     const member = records.groups.byId(id);
     if (!member) throwInvalid(`invalid member group ID ${JSON.stringify(id)}`);
     if (id === group.id) throwInvalid(`member group ID ${JSON.stringify(id)} is same as the ID of the group`);
@@ -67,7 +65,7 @@ export function withMemberGroups(records: IdentityRecords, group: Group, wanted:
       throwInvalid(`cyclic relationship detected for member group ID ${JSON.stringify(id)}`);
     }
     records.groups.save(member, { ...member, parentGroupIds: [...member.parentGroupIds, group.id] });
-  }
+  });
   return { ...group, memberGroupIds: [...after] };
 }
 

@@ -1,4 +1,6 @@
 // Entities and groups as one transaction sees them, found by id, name, alias or membership.
+import { VaultError } from "#lib/base/vault-error.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { jobRecord } from "../state/job-record.ts";
 import { mountRemovalKey } from "../state/mount-removal-job.ts";
@@ -12,6 +14,7 @@ export interface RecordsOptions {
   namespace: string;
   /** Storage keys are not encrypted, so they contain keyed hashes instead of user names. */
   hashName(name: string): string;
+  maxWriteBytes: number;
 }
 
 export class IdentityRecords {
@@ -20,11 +23,13 @@ export class IdentityRecords {
   readonly transaction: Transaction;
   readonly namespace: string;
   readonly #hashName: RecordsOptions["hashName"];
+  readonly #maxWriteBytes: number;
 
-  constructor({ transaction, namespace, hashName }: RecordsOptions) {
+  constructor({ transaction, namespace, hashName, maxWriteBytes }: RecordsOptions) {
     this.transaction = transaction;
     this.namespace = namespace;
     this.#hashName = hashName;
+    this.#maxWriteBytes = maxWriteBytes;
     this.entities = new IndexedRecords(transaction, {
       record: entityRecord,
       keyOf: (id) => entityKey(namespace, id),
@@ -39,6 +44,24 @@ export class IdentityRecords {
 
   get nowMs(): number {
     return this.transaction.nowMs;
+  }
+
+  /**
+   * Changes many records without blocking the thread.
+   * @throws VaultError too_large once the changes cannot fit, because encrypting them all would block it
+   */
+  async changeEach<T>(items: Iterable<T>, change: (item: T) => void): Promise<void> {
+    const pause = timeSlices();
+    for (const item of items) {
+      await pause();
+      change(item);
+      if (this.transaction.writtenBytes <= this.#maxWriteBytes) continue;
+      const advice = this.transaction.sizeAdvice ?? "change fewer entities or groups in one request";
+      throw new VaultError(
+        "too_large",
+        `the write is too large: its log entry would exceed ${this.#maxWriteBytes} bytes, which max_entry_size does not allow: ${advice}`,
+      );
+    }
   }
 
   entityByName(name: string): Entity | undefined {

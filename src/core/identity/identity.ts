@@ -130,6 +130,8 @@ export interface IdentityOptions extends Pick<CoreThread, "cache" | "pause"> {
   wallMs(): number;
   /** For external MFA services. */
   readonly egress: EgressExchange;
+  /** No log entry can be larger. */
+  readonly maxWriteBytes: number;
 }
 
 export class Identity implements IdentityService {
@@ -154,7 +156,12 @@ export class Identity implements IdentityService {
   records(transaction: Transaction, namespace: string): IdentityRecords {
     // The prefix separates these hashes from those of tokens.
     const hashName = (name: string): string => this.#options.hashText(utf8(`identity\n${name}`));
-    return new IdentityRecords({ transaction, namespace, hashName });
+    return new IdentityRecords({
+      transaction,
+      namespace,
+      hashName,
+      maxWriteBytes: this.#options.maxWriteBytes,
+    });
   }
 
   mountOf(transaction: Transaction, namespace: string, accessor: string): MountEntry | undefined {

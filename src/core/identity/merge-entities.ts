@@ -1,5 +1,6 @@
 // Merges entities into one, which receives their aliases, groups and tokens.
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import type { Alias, Entity } from "./entity.ts";
 import type { IdentityRecords } from "./identity-records.ts";
 
@@ -10,7 +11,7 @@ export interface Merge {
   aliasesToKeep: readonly string[];
 }
 
-export function mergeEntities(records: IdentityRecords, merge: Merge): void {
+export async function mergeEntities(records: IdentityRecords, merge: Merge): Promise<void> {
   const { entities } = records;
   const before = entities.byId(merge.into);
   if (!before) throwInvalid("entity id to merge to is invalid");
@@ -21,15 +22,21 @@ export function mergeEntities(records: IdentityRecords, merge: Merge): void {
       "aliases conflicts cannot be resolved with multiple from entity ids - merge one entity at a time",
     );
   }
-  const sources = ids.map((id) => entities.byId(id) ?? throwInvalid("entity id to merge from is invalid"));
+  const sources = await mapInSlices(ids, (id) => ({
+    ...(entities.byId(id) ?? throwInvalid("entity id to merge from is invalid")),
+    // Not merged, and up to 40 KiB each.
+    metadata: null,
+  }));
   // Merging would let a disabled entity's aliases log in again.
   const disabled = before.isDisabled ? undefined : sources.find(({ isDisabled }) => isDisabled);
   if (disabled)
     throwInvalid(`entity ${disabled.id} is disabled: enable it first, or disable the target entity`);
   let merged = before;
-  for (const source of sources) merged = withEntity(merged, source, merge.aliasesToKeep);
-  // The index keys of the other entities are deleted first, since the merged entity takes over most of them.
-  for (const source of sources) entities.save(source, undefined);
+  await records.changeEach(sources, (source) => {
+    merged = withEntity(merged, source, merge.aliasesToKeep);
+    entities.save(source, undefined);
+  });
+  // Saved last, because it takes over most of the index keys that were deleted with the others.
   entities.save(before, { ...merged, updatedAtMs: records.nowMs });
 }
 

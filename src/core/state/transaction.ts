@@ -97,6 +97,11 @@ export class Transaction {
     return this.#writes !== undefined || this.#sealed !== undefined;
   }
 
+  /** The size of the buffered keys and values. Their log entry is larger. */
+  get writtenBytes(): number {
+    return this.#writtenBytes;
+  }
+
   /** Whether a step that rewrites records of any size should leave the rest to the next one. */
   get isStepFull(): boolean {
     return this.#writtenBytes >= STEP_BYTES;

@@ -148,6 +148,7 @@ export class TestThread {
       wallMs: () => clock.wallMs(),
       egress: options.egress(),
       pause: clock.pause,
+      maxWriteBytes: 4 * 1024 * 1024,
     });
     this.effectServices = this.#makeEgress();
     this.egressTask = new LeaderTask((signal) => this.effectServices.queues.run(signal));

@@ -38,6 +38,10 @@ const PROPOSALS_AT_ONCE = 8;
 /** The largest entry that `extraBytes` permits: it is encrypted without yielding, and must fit the log. */
 const MAX_EXTENDED_BYTES = 4 * 1024 * 1024;
 
+export function allowedEntryBytes(maxEntryBytes: number, extraBytes: number): number {
+  return Math.max(maxEntryBytes, Math.min(maxEntryBytes + extraBytes, MAX_EXTENDED_BYTES));
+}
+
 export interface RequestProposalsOptions {
   port: MessagePort;
   status: NodeStatus;
@@ -67,8 +71,7 @@ export class RequestProposals implements Consensus {
     }
     const call = this.#nextCall();
     const { maxEntryBytes } = this.#options;
-    const extended = Math.min(maxEntryBytes + (proposal.extraBytes ?? 0), MAX_EXTENDED_BYTES);
-    const allowed = Math.max(maxEntryBytes, extended);
+    const allowed = allowedEntryBytes(maxEntryBytes, proposal.extraBytes ?? 0);
     const bytes = this.#batch.add(call, proposal, allowed);
     if (bytes > allowed) {
       const limit = `the write is too large: its log entry would have ${bytes} bytes; max_entry_size is ${maxEntryBytes}`;

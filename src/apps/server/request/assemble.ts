@@ -57,9 +57,11 @@ import type { PluginPort } from "#plugins/mount/plugin-port.ts";
 import type { DatabasePrograms } from "#sdk/logical/database-programs.ts";
 import type { MountContext } from "#sdk/logical/mount-context.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
+import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { timeForExpiry } from "#storage/shared/log-time.ts";
 import { ENGINES } from "../engines/engine-list.ts";
+import { allowedEntryBytes } from "../links/proposal-channel.ts";
 import { createControlGroups } from "./control-group-wiring.ts";
 import { createEffectServices } from "./effect-services.ts";
 import { hasIdentityKey, type IdentityTokens, identityTokens } from "./identity-tokens.ts";
@@ -88,7 +90,7 @@ export function assemble(options: AssembleOptions): ServerServices {
   });
   const jobs = new Jobs(thread);
   const idHasher = new TokenIdHasher(cache);
-  const identity = createIdentity(thread, mounts, idHasher);
+  const identity = createIdentity(options, mounts, idHasher);
   const tokensOf = identityTokens(thread, oidcOptions(options, identity));
   const routing = { mounts, router, jobs };
   const measuring = (externalCalls: ExternalCallRunner) =>
@@ -132,7 +134,7 @@ function createMounts(thread: CoreResources, catalog: EngineCatalog): Mounts {
 }
 
 function createIdentity(
-  { cache, clock, pause }: CoreResources,
+  { thread: { cache, clock, pause }, data }: AssembleOptions,
   mounts: Mounts,
   idHasher: TokenIdHasher,
 ): Identity {
@@ -144,6 +146,7 @@ function createIdentity(
     wallMs: () => clock.wallMs(),
     egress: new MountEgress({ proxy: PROXY }),
     pause,
+    maxWriteBytes: allowedEntryBytes(data.maxEntryBytes, MAX_EXTRA_BYTES),
   });
 }
 

@@ -77,13 +77,14 @@ function changePaths(identity: Identity): AnyPath<unknown>[] {
       summary: "Delete several entities.",
       operations: {
         update: systemWrites(
-          (call) => {
-            const { entities } = recordsOf(identity, call);
+          async (call) => {
+            const records = recordsOf(identity, call);
+            const { entities } = records;
             const { entity_ids: ids = [] } = call.fields;
             if (ids.length === 0) throwInvalid("missing entity ids to delete");
             if (ids.length > MAX_BATCH)
               throwInvalid(`entity_ids exceeds the limit of ${MAX_BATCH} entities per request`);
-            for (const id of new Set(ids)) remove(entities, entities.byId(id));
+            await records.changeEach(new Set(ids), (id) => remove(entities, entities.byId(id)));
           },
           { freesSpace: true },
         ),
@@ -94,12 +95,12 @@ function changePaths(identity: Identity): AnyPath<unknown>[] {
       changesAccess: true,
       summary: "Merge entities into one, which takes over their aliases, groups and tokens.",
       operations: {
-        update: systemWrites((call) => {
+        update: systemWrites(async (call) => {
           const { to_entity_id: into, from_entity_ids: from = [] } = call.fields;
           if (!into) throwInvalid("missing entity id to merge to");
           if (from.length === 0) throwInvalid("missing entity ids to merge from");
           const aliasesToKeep = call.fields.conflicting_alias_ids_to_keep ?? [];
-          mergeEntities(recordsOf(identity, call), { into, from, aliasesToKeep });
+          await mergeEntities(recordsOf(identity, call), { into, from, aliasesToKeep });
         }),
       },
     }),

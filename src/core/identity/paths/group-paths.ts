@@ -132,7 +132,7 @@ async function write(identity: Identity, call: WriteGroup): Promise<Response | u
     if (groups) throwInvalid("member groups can't be set for external groups");
   }
   if (entities) await setMembers(records, after.id, entities);
-  records.groups.save(before, groups ? withMemberGroups(records, after, groups) : after);
+  records.groups.save(before, groups ? await withMemberGroups(records, after, groups) : after);
   return before ? undefined : { data: { id: after.id, name: after.name } };
 }
 
@@ -164,15 +164,15 @@ function changed(group: Group, fields: FieldValues<typeof FIELDS>, nowMs: number
 /** The group has no effect from now on. If it has many members, a job updates their records. */
 async function remove(records: IdentityRecords, group: Group, jobs: JobService): Promise<void> {
   const { groups, transaction, namespace } = records;
-  withMemberGroups(records, group, []);
-  for (const id of group.parentGroupIds) {
+  await withMemberGroups(records, group, []);
+  await records.changeEach(group.parentGroupIds, (id) => {
     const parent = groups.byId(id);
-    if (!parent) continue;
+    if (!parent) return;
     groups.save(parent, {
       ...parent,
       memberGroupIds: parent.memberGroupIds.filter((member) => member !== group.id),
     });
-  }
+  });
   groups.save(group, undefined);
   if (await removeSomeMembers(records, group.id)) return;
   jobs.begin(transaction, {

@@ -19,7 +19,7 @@ const FIRST = { ...anEntity("ada", "a"), ...anEntity("bob", "b"), ...aGroup("tea
 const UNRELATED = anEntity("carol", "a");
 
 /** Imports `FIRST`, changes this cluster, and runs `-since` for each state of the old server. */
-async function importAgain(changeHere: (records: IdentityRecords) => void, ...changesThere: object[]) {
+async function importAgain(changeHere: (records: IdentityRecords) => unknown, ...changesThere: object[]) {
   const core = await aStagedCore();
   const mounts = new Map(["a", "b"].map((id) => [id, { accessor: id, uuid: id } as MountEntry]));
   const common = { core, mounts, prefix: "logical/id/", report: new ImportReport() };
@@ -37,7 +37,7 @@ async function importAgain(changeHere: (records: IdentityRecords) => void, ...ch
 }
 
 /** @returns the groups of bob's login after `-since`; `undefined`: it has no entity */
-async function groupsAfter(changeHere: (records: IdentityRecords) => void, changesThere: object) {
+async function groupsAfter(changeHere: (records: IdentityRecords) => unknown, changesThere: object) {
   const read = await importAgain(changeHere, changesThere);
   return read((records) => records.entityByAlias("b", "bob")?.groupIds);
 }
@@ -90,7 +90,7 @@ function logIn({ entities }: IdentityRecords, mount: string, name: string): void
 
 const mergeLocal = (records: IdentityRecords) => {
   logIn(records, "a", "robert");
-  mergeEntities(records, { into: "bob", from: ["local"], aliasesToKeep: [] });
+  return mergeEntities(records, { into: "bob", from: ["local"], aliasesToKeep: [] });
 };
 
 test("each -since keeps an alias of this cluster that was merged into an imported entity", async () => {
