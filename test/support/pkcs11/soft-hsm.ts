@@ -47,12 +47,16 @@ export class SoftHsm implements Disposable {
   }
 
   /** Also if another pair has the ID. @returns the public key's x coordinate, as in a JWK */
-  importKeyPair(token: string, { label, id }: { readonly label: string; readonly id: string }): string {
+  importKeyPair(
+    token: string,
+    { label, id }: { readonly label: string; readonly id: string },
+    ...flags: readonly string[]
+  ): string {
     const file = join(this.folder, "key");
     const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
     writeFileSync(file, privateKey.export({ type: "pkcs8", format: "pem" }));
     const names = ["--token", token, "--label", label, "--id", id];
-    execFileSync("softhsm2-util", ["--import", file, "--force", ...names, "--pin", PIN], {
+    execFileSync("softhsm2-util", ["--import", file, "--force", ...flags, ...names, "--pin", PIN], {
       env: { ...process.env, ...this.environment },
     });
     return privateKey.export({ format: "jwk" }).x ?? "";

@@ -236,16 +236,24 @@ function publicHalfOf(token: OpenToken, key: KeyAddress): bigint {
   }
 }
 
-/** RSA only: an EC private key lacks its point, but its signatures are verified and it encrypts nothing. */
-function isOfOtherPair({ cryptoki, session }: OpenToken, id: string, halves: readonly bigint[]): boolean {
-  if (findObjects(cryptoki, session, { class: CLASSES.private, ...attributesOf({ id }) }).length < 2)
-    return false;
+/** An EC private key lacks its point, so only the label shows that a public key belongs to another one. */
+function isOfOtherPair(
+  { cryptoki, session }: OpenToken,
+  id: string,
+  halves: readonly [bigint, bigint],
+): boolean {
+  const sharing = findObjects(cryptoki, session, { class: CLASSES.private, ...attributesOf({ id }) });
+  if (sharing.length < 2) return false;
   const moduli = halves.map((half) =>
     ulongAt(readAttribute(cryptoki, [session, half], "keyType")) === KEY_TYPES.rsa
       ? encodeHex(readAttribute(cryptoki, [session, half], "modulus")).replace(/^0+/, "")
       : "",
   );
-  return new Set(moduli).size > 1;
+  if (moduli.some(Boolean)) return new Set(moduli).size > 1;
+  const [secretHalf, publicHalf] = halves;
+  const labelOf = (object: bigint): Buffer => readAttribute(cryptoki, [session, object], "label");
+  const label = labelOf(publicHalf);
+  return !label.equals(labelOf(secretHalf)) && sharing.some((other) => label.equals(labelOf(other)));
 }
 
 function publicKeyOf(token: OpenToken, key: KeyAddress): PublicJwk {

@@ -123,3 +123,14 @@ test("a private key does not get another pair's public key", { skip: withoutSoft
   const asked = modules.ask(hsm.library, { access, operation: "publicKey", argument: { label: "bare" } });
   await assert.rejects(asked, /has no public key "bare"/);
 });
+
+test("an EC private key does not get another pair's public key", { skip: withoutSoftHsm }, async (t) => {
+  using hsm = new SoftHsm("one");
+  hsm.importKeyPair("one", { label: "pair", id: "01" });
+  hsm.importKeyPair("one", { label: "bare", id: "01" }, "--no-public-key");
+  const modules = hsm.modules();
+  t.after(() => modules.close());
+  const access = { token: { label: "one" }, pin: utf8(PIN) };
+  const asked = modules.ask(hsm.library, { access, operation: "publicKey", argument: { label: "bare" } });
+  await assert.rejects(asked, /has no public key "bare"/);
+});
