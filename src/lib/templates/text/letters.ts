@@ -21,7 +21,8 @@ const TITLE_CASE: Readonly<Record<string, string>> = {
 };
 /** Go's `unicode.IsSpace`, for use in a class of a regular expression. */
 export const SPACES = "\t\n\v\f\r \u0085\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000";
-const OUTER_SPACES = new RegExp(`^[${SPACES}]+|[${SPACES}]+$`, "g");
+/** Without the lookbehind, a run of inner spaces takes quadratic time. */
+const OUTER_SPACES = new RegExp(`^[${SPACES}]+|(?<![${SPACES}])[${SPACES}]+$`, "g");
 const SPACE = new RegExp(`^[${SPACES}]$`);
 
 export const isPrintable = (code: number): boolean =>
