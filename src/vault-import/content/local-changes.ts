@@ -7,7 +7,7 @@ import type { ServerVersion } from "#sdk/logical/server-version.ts";
 import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
 import type { StoredVault } from "#vault-import/reader/stored-vault.ts";
 import type { CopiedMount } from "./copy-mounts.ts";
-import { attemptRestriction, failureOf, type ImportPart } from "./import-part.ts";
+import { attemptRestriction, exists, failureOf, type ImportPart } from "./import-part.ts";
 import {
   changeStorage,
   isDerivedRecord,
@@ -24,6 +24,22 @@ interface LocalChange {
 
 const UUID = /^\/[\da-f-]{36}$/;
 
+/** The possible API folders of roles and users, by their folder in the old server's storage. */
+const ROLE_FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  "cel/role/": ["cel/role/", "cel/roles/"],
+  "cert/": ["certs/"],
+  "policy/": ["roles/"],
+  "role/": ["role/", "roles/"],
+  "roles/": ["roles/"],
+  "user/": ["users/"],
+};
+
+function rolePaths(record: string): string[] {
+  return Object.entries(ROLE_FOLDERS).flatMap(([stored, folders]) =>
+    record.startsWith(stored) ? folders.map((folder) => folder + record.slice(stored.length)) : [],
+  );
+}
+
 export class LocalChanges {
   readonly #part: ImportPart;
   readonly #copied: CopiedMount;
@@ -34,6 +50,8 @@ export class LocalChanges {
   readonly #changedKeys = new Set<string>();
   /** Paths of deleted records whose write changes nothing, as for a user whose login has renewed the hash. */
   readonly #untraced: string[] = [];
+  /** Role and user records that the old server has changed or deleted: whether the last import had them. */
+  readonly #changedRoles = new Map<string, boolean>();
   #importer: VaultImport | undefined;
   #decided: string | undefined;
 
@@ -55,11 +73,22 @@ export class LocalChanges {
         `cannot determine what this cluster has deleted in ${core.namespacePath}${entry.path} (${failure}): run a full import`,
       );
     core.discard(this.#changedKeys);
-    for (const path of this.#untraced)
+    for (const path of [...this.#untraced, ...(await this.#outdatedCopies())])
       await attemptRestriction(report, `the deletion of ${entry.path}${path}`, async () => {
         await core.request("delete", entry.path + path, {});
         if (core.takeOverwritten()) report.overwritten(entry.path + path);
       });
+  }
+
+  /** Paths of skipped roles that were written again in this cluster, and have changed on the old server. */
+  async #outdatedCopies(): Promise<string[]> {
+    const paths = [...this.#changedRoles].flatMap(([name, wasImported]) =>
+      wasImported ? [] : rolePaths(name),
+    );
+    const found: string[] = [];
+    for (const path of paths)
+      if (await exists(this.#part.core, this.#copied.entry.path + path)) found.push(path);
+    return found;
   }
 
   /** Whether to import the record. Lists it if that undoes a change in this cluster. */
@@ -67,9 +96,8 @@ export class LocalChanges {
     const found = this.#records.get(name);
     if (!found) return true;
     const { vault, report } = this.#part;
-    const { old, entry } = this.#copied;
-    const read = (from?: StoredVault): Uint8Array => from?.bytes(old.prefix + name) ?? EMPTY_BYTES;
-    const staysDeleted = found.isDeleted && vault.isIncremental && sameBytes(read(vault), read(vault.before));
+    const { entry } = this.#copied;
+    const staysDeleted = found.isDeleted && vault.isIncremental && this.#isUnchanged(name);
     if (staysDeleted) report.left(entry.path + found.path, "it was deleted in this cluster");
     else report.overwritten(entry.path + found.path);
     return !staysDeleted;
@@ -88,7 +116,12 @@ export class LocalChanges {
     const { core } = this.#part;
     const { old, entry } = this.#copied;
     const open: string[] = [];
-    const visitor: RecordVisitor = { enter: (name) => open.push(name) > 0, leave: () => void open.pop() };
+    const enter = (name: string): boolean => {
+      if (rolePaths(name).length > 0 && !this.#changedRoles.has(name) && !this.#isUnchanged(name))
+        this.#changedRoles.set(name, false);
+      return open.push(name) > 0;
+    };
+    const visitor: RecordVisitor = { enter, leave: () => void open.pop() };
     const ignore = (): void => {};
     return {
       data: mountData(before, old.prefix, visitor),
@@ -101,11 +134,12 @@ export class LocalChanges {
           async () => void (await core.request("update", entry.path + path, parameters)),
         );
         const hasWritten = this.#note(run, open.at(-1), path);
+        if (failure === undefined) this.#noteImported(open.at(-1));
         if (failure === undefined && !hasWritten && this.#isGone(open.at(-1))) this.#untraced.push(path);
       },
       change: async (work, path) => {
         const result = await changeStorage(core, entry, work);
-        this.#note(run, open.at(-1), path);
+        if (this.#note(run, open.at(-1), path)) this.#noteImported(open.at(-1));
         return result;
       },
       canName: () => true,
@@ -140,6 +174,17 @@ export class LocalChanges {
       if (isDeleted || isChanged) this.#records.set(record, { path: path ?? record, isDeleted });
     }
     return true;
+  }
+
+  #noteImported(record = ""): void {
+    if (this.#changedRoles.has(record)) this.#changedRoles.set(record, true);
+  }
+
+  #isUnchanged(record: string): boolean {
+    const { vault } = this.#part;
+    const read = (from?: StoredVault): Uint8Array =>
+      from?.bytes(this.#copied.old.prefix + record) ?? EMPTY_BYTES;
+    return sameBytes(read(vault), read(vault.before));
   }
 
   #isGone(record: string | undefined): boolean {

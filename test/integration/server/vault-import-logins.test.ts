@@ -21,6 +21,23 @@ describe("logins after an import", { skip: archivesMissing }, () => {
     assert.match((await server.root.get(config)).data.login_compatibility, /^vault-/);
   });
 
+  test("a skipped role that was written again is deleted once the old server changes it", async () => {
+    await using server = await UnsealedServer.start({ tls: false });
+    const vault = await OldVault.open();
+    const role = (expression: string) => ({ cel_program: { expression } });
+    const names = ["same", "changed", "deleted"];
+    const records = Object.fromEntries(names.map((name) => [`cel/role/${name}`, role("false")]));
+    vault.mount("core/auth", "jwt", records, "ci");
+    await bringEntries(server, vault.entries);
+    for (const name of names)
+      (await server.root.put(`/v1/auth/ci/cel/role/${name}`, role("false"))).expect(200, 204);
+    vault.put("auth/made-auth-jwt/cel/role/changed", role("'closed'"));
+    vault.delete("auth/made-auth-jwt/cel/role/deleted");
+    const { overwritten } = await bringEntries(server, vault.entries, { since: true });
+    assert.deepEqual(overwritten, ["auth/ci/cel/role/changed", "auth/ci/cel/role/deleted"]);
+    assert.deepEqual((await server.root.get("/v1/auth/ci/cel/role?list=true")).data.keys, ["same"]);
+  });
+
   test("a rejected LDAP configuration stops the import", async () => {
     const vault = await OldVault.open();
     vault.mount("core/auth", "ldap", { config: { url: "ldap://127.0.0.1:1/dc=example" } }, "staff");
