@@ -186,7 +186,7 @@ function entryOf(options: TokenImportOptions, token: StoredJson, { name, lease }
     lastRenewalAtMs: timeMsOf(lease?.last_renewal_time),
     explicitMaxTtlSeconds: secondsOf(token.explicit_max_ttl || token.ExplicitMaxTTL),
     periodSeconds: secondsOf(token.period ?? token.Period),
-    renewable: lease?.auth?.renewable === true && (login !== undefined || !lease.auth.alias),
+    renewable: lease?.auth?.renewable === true && (login !== undefined || isOfTokenStore(lease)),
     boundCidrs: listOf(token.bound_cidrs).map(String),
     entityId: token.entity_id ?? "",
     cubbyholeId: token.cubbyhole_id || sha1Hex((cubbyholes?.uuid ?? "") + name),
@@ -200,6 +200,17 @@ function entryOf(options: TokenImportOptions, token: StoredJson, { name, lease }
   };
 }
 
+function isOfTokenStore({ path }: StoredJson): boolean {
+  return String(path).startsWith("auth/token/");
+}
+
+/** Logins of CEL roles and plugins may have no alias. */
+function mountOf({ mounts, renamed }: TokenImportOptions, lease: StoredJson): MountEntry | undefined {
+  if (lease.auth.alias) return mounts.get(lease.auth.alias.mount_accessor);
+  const path = renamed(String(lease.path));
+  return mounts.values().find((entry) => path?.startsWith(entry.path));
+}
+
 /** A renamed mount rarely has a different number of segments. */
 function belowMount(path: string, mount: string): string {
   if (path.startsWith(mount)) return path.slice(mount.length);
@@ -210,17 +221,14 @@ function belowMount(path: string, mount: string): string {
 }
 
 /** `undefined`: the token is not from a login, or its auth method cannot renew it. */
-function loginOf(
-  { mounts, engineOf }: TokenImportOptions,
-  lease: StoredJson | undefined,
-): TokenEntry["login"] {
+function loginOf(options: TokenImportOptions, lease: StoredJson | undefined): TokenEntry["login"] {
   const auth = lease?.auth;
-  const mount = mounts.get(auth?.alias?.mount_accessor ?? "");
-  const convert = mount && engineOf(mount)?.vaultImport?.login;
+  const mount = auth && !isOfTokenStore(lease) ? mountOf(options, lease) : undefined;
+  const convert = mount && options.engineOf(mount)?.vaultImport?.login;
   const internal = convert?.({
-    name: auth.alias.name,
+    name: auth.alias?.name ?? "",
     policies: listOf(auth.token_policies ?? auth.policies),
-    metadata: auth.metadata ?? auth.alias.metadata ?? {},
+    metadata: auth.metadata ?? auth.alias?.metadata ?? {},
     internal: auth.internal_data ?? {},
     path: belowMount(String(lease?.path), mount?.path ?? ""),
     issuedAtMs: timeMsOf(lease?.issue_time),

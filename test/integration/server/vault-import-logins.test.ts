@@ -38,6 +38,39 @@ describe("logins after an import", { skip: archivesMissing }, () => {
     assert.deepEqual((await server.root.get("/v1/auth/ci/cel/role?list=true")).data.keys, ["same"]);
   });
 
+  test("a token of a login without an alias is renewed by its auth method", async () => {
+    await using server = await UnsealedServer.start({ tls: false });
+    const vault = await OldVault.open();
+    vault.mount("core/auth", "jwt", {}, "ci");
+    const [id, path, hour] = ["s.withoutAlias", "auth/ci/cel/login", 3_600_000_000_000];
+    const creation_time = Math.floor(Date.now() / 1000);
+    vault.put("sys/token/id/h1", {
+      id,
+      accessor: "a1",
+      policies: ["default"],
+      path,
+      creation_time,
+      ttl: hour,
+    });
+    vault.put(`sys/expire/id/${path}/h1`, {
+      path,
+      auth: {
+        renewable: true,
+        lease: hour,
+        max_ttl: 2 * hour,
+        policies: ["default"],
+        internal_data: { role: "job" },
+      },
+      issue_time: new Date().toISOString(),
+      expire_time: new Date(Date.now() + 3_600_000).toISOString(),
+    });
+    await bringEntries(server, vault.entries);
+    const renew = () => server.root.put("/v1/auth/token/renew", { token: id, increment: "90h" });
+    (await renew()).expect(400);
+    await server.root.put("/v1/auth/ci/cel/role/job", { cel_program: { expression: "false" } });
+    assert.ok((await renew()).expect(200).json.auth.lease_duration <= 7200);
+  });
+
   test("a rejected LDAP configuration stops the import", async () => {
     const vault = await OldVault.open();
     vault.mount("core/auth", "ldap", { config: { url: "ldap://127.0.0.1:1/dc=example" } }, "staff");
