@@ -167,7 +167,7 @@ export class LeaseRenewal {
     const mount = this.#options.findMount(transaction, lease.namespace, entry.mountAccessor);
     if (!mount || !entry.renewable || sinceMs >= this.#options.restoredAtMs(nowMs)) return false;
     const incrementSeconds = Math.ceil((entry.expiresAtMs - sinceMs) / 1000);
-    const renewed = this.#granted(transaction, { lease, mount, incrementSeconds });
+    const renewed = unlessRejected(() => this.#granted(transaction, { lease, mount, incrementSeconds }));
     if (!renewed || renewed.after.expiresAtMs <= nowMs) return false;
     // Queues the new expiry for the external system too.
     changeLease(transaction, lease, { ...renewed.after, ...(entry.server && { dueAtMs: nowMs }) });
@@ -266,4 +266,13 @@ interface Renewed {
   /** Log time. */
   atMs: number;
   warnings: string[];
+}
+
+function unlessRejected<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch (error) {
+    if (error instanceof VaultError && error.code === "invalid_request") return undefined;
+    throw error;
+  }
 }

@@ -40,12 +40,15 @@ export interface AccountsSubject {
   periodMs?: number;
   /** Whether notes cannot be revoked. */
   keepsNotes?: () => boolean;
+  /** Throws to deny the renewal of accounts. */
+  terms?: () => undefined;
 }
 
 export function accountsEngine(subject: AccountsSubject): AnyEngine {
   const { random = () => randomBase62(12), periodMs, keepsNotes = () => false } = subject;
   const account = defineExternalSecret<AccountsPort>()({
     name: "account",
+    terms: () => subject.terms?.(),
     async create(server, { internal, plan, untilWallMs }: Wanted, { signal }) {
       await server.create(internal.account, plan.password, untilWallMs, signal);
       return { username: internal.account, password: plan.password };

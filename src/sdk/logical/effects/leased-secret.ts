@@ -58,7 +58,10 @@ interface AccountListing<E> {
 export interface ExternalSecret<E, I extends JsonObject = JsonObject, P = unknown, M = unknown> {
   readonly name: string;
   readonly isExternal: true;
-  /** The terms for a renewal, such as the role's current ones. Absent: the original terms. */
+  /**
+   * The terms for a renewal, such as the role's current ones. Absent: the original terms.
+   * @throws VaultError invalid_request to deny the renewal
+   */
   terms?(engine: E, internal: I, cachedStorage: ReadStorageView): LeaseTerms | undefined;
   /** Called once for each lease. @throws RejectedCallError */
   create(engine: E, wanted: { internal: I; plan: P } & Validity, externalCall: ExternalCall): Promise<M>;

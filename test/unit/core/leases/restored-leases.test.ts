@@ -1,14 +1,15 @@
 // After the restore of a snapshot nobody loses an account that is in use, although its lease was renewed after the snapshot.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { accountsCore } from "#test/effects/accounts-core.ts";
 
 const HOUR = 3600;
 
 /** An application has an account for ten minutes, and a token for twenty. Both are renewed after a snapshot, which is restored. */
-async function restoredAfter(seconds: number, clusterId?: string) {
-  const { core, server, restart } = await accountsCore();
+async function restoredAfter(seconds: number, clusterId?: string, terms = () => undefined) {
+  const { core, server, restart } = await accountsCore({ terms });
   const login = { policies: ["default"], ttl: "20m" };
   const { client_token: token } = (await core.post("auth/token/create", login)).auth;
   const { lease_id } = (await core.get("app/creds/any", token)).body;
@@ -47,6 +48,12 @@ test("what nobody renews after the restore ends by itself", async () => {
   assert.equal(server.accounts.size, 0);
   await passes(core, 2 * HOUR);
   assert.equal((await core.post("auth/token/renew-self", {}, token)).status, 403);
+  await core.node.turns.during(core.stopLeaderTasks());
+});
+
+test("an expired lease whose engine denies its renewal is revoked", async () => {
+  const { core, server } = await restoredAfter(2000, undefined, () => throwInvalid("not renewing"));
+  assert.equal(server.accounts.size, 0);
   await core.node.turns.during(core.stopLeaderTasks());
 });
 
