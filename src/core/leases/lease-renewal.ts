@@ -229,7 +229,7 @@ export class LeaseRenewal {
   #termsNow(transaction: Transaction, lease: StoredLease, mount: OpenMount): LeaseTerms | undefined {
     const { entry } = lease;
     const secret = mount.engine.secrets?.find(({ name }) => name === entry.secret);
-    if (!secret?.isExternal || !secret.terms) return undefined;
+    if (!secret?.terms) return undefined;
     const { cachedStorage } = this.#viewsOf(transaction, lease, mount);
     return secret.terms(mount.instance, entry.internal, cachedStorage);
   }

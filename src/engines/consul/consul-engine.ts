@@ -92,6 +92,8 @@ interface TokenFacts extends JsonObject {
   readonly role: string;
   readonly namespace: string;
   readonly partition: string;
+  /** Set on imported leases, which the old server renews only while their role exists. */
+  readonly needsRole?: true;
 }
 
 interface TokenPlan {
@@ -106,7 +108,11 @@ const nameFields = { name: text("Name of the role.") };
 
 const token = defineExternalSecret<ConsulMount>()({
   name: "token",
-  terms: (_mount, { role }: TokenFacts, cachedStorage) => storedRoles.find(cachedStorage, role),
+  terms(_mount, { role: name, needsRole }: TokenFacts, cachedStorage) {
+    const role = storedRoles.find(cachedStorage, name);
+    if (!role && needsRole) throwInvalid("the role of the lease no longer exists, not renewing");
+    return role;
+  },
   async create(mount, { internal, plan }: { internal: TokenFacts; plan: TokenPlan }, externalCall) {
     const { role, description } = plan;
     const { accessor, namespace, partition } = internal;
@@ -172,7 +178,7 @@ const vaultImport: VaultImport = {
     const place = { namespace: data?.consul_namespace ?? "", partition: data?.partition ?? "" };
     return {
       secret: "token",
-      internal: { accessor, role: role ?? "", ...place },
+      internal: { accessor, role: role ?? "", ...place, ...(role && { needsRole: true }) },
       server: { connection: CONSUL, account: accessor },
     };
   },

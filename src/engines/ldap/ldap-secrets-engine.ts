@@ -1,4 +1,5 @@
 // ldap: dynamic accounts, static roles with rotated passwords, and libraries of accounts to check out.
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { caselessRecords } from "#sdk/framework/caseless-records.ts";
 import { DIRECTORY, rotateBindPath } from "#sdk/framework/directory/bind-password.ts";
@@ -6,12 +7,13 @@ import { directoryParameters } from "#sdk/framework/directory/vault-settings.ts"
 import { changeOfVault, rotationOfVault } from "#sdk/framework/rotation-schedule.ts";
 import { parametersOf } from "#sdk/framework/setting.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
+import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import type { ImportedMount, VaultImport, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { listOf, secondsOf } from "#sdk/vault-format/values.ts";
 import { configPath } from "./config-path.ts";
 import { account, credsPath } from "./dynamic/creds-path.ts";
 import { roleFields, rolePath } from "./dynamic/role-path.ts";
-import { LdapMount, ownCredential, readConfig, take } from "./ldap-mount.ts";
+import { LdapMount, ownCredential, ownerOf, readConfig, take } from "./ldap-mount.ts";
 import { LIBRARIES, libraryPath, libraryRecord, statusPath } from "./library/library-paths.ts";
 import { checkInPaths, checkOutPath } from "./library/loan-paths.ts";
 import { accountKey, accountRecord, digestOf, LENT, libraryCredential, loan } from "./library/loans.ts";
@@ -53,6 +55,7 @@ const vaultImport: VaultImport = {
         issuedAtMs: Number(account.IssueTimeSeconds ?? 0) * 1000,
         entries: listOf(data?.distinguished_names),
         deletion: deletion ?? "",
+        needsRole: true,
       },
       server: { connection: DIRECTORY, account: account.Username },
     };
@@ -74,11 +77,18 @@ export const ldapSecretsEngine = defineEngine<LdapMount>({
     checkOutPath,
     ...checkInPaths,
   ],
-  secrets: [account, loan],
+  secrets: [account, { ...loan, terms: importedLoanTerms }],
   credentials: [ownCredential, staticCredential, libraryCredential],
   vaultImport,
   open: (context) => new LdapMount(context),
 });
+
+/** The old server renews a check-out with the current TTLs of its library set. */
+function importedLoanTerms(_mount: LdapMount, { username, id }: JsonObject, cachedStorage: ReadStorageView) {
+  const owner = id === OLD_LOAN ? ownerOf(cachedStorage, String(username)) : undefined;
+  const library = owner?.startsWith(LIBRARIES) ? cachedStorage.read(libraryRecord, owner) : undefined;
+  return library && { ttlSeconds: library.ttlSeconds, maxTtlSeconds: library.maxTtlSeconds };
+}
 
 async function fillConfig(mount: ImportedMount, config: VaultRecord): Promise<void> {
   const { credential_type: type, ...directory } = directoryParameters(config.LDAP ?? {});

@@ -1,6 +1,6 @@
 // ldap/creds/:name: dynamic accounts.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { DIRECTORY, orRejected } from "#sdk/framework/directory/bind-password.ts";
 import { comparableDn } from "#sdk/framework/directory/names.ts";
 import { isGeneratedName } from "#sdk/framework/generated-name.ts";
@@ -23,6 +23,8 @@ interface LeasedAccount extends JsonObject {
   readonly entries: readonly string[];
   /** Fallback if the role is deleted. */
   readonly deletion: string;
+  /** Set on imported leases, which the old server renews only while their role exists. */
+  readonly needsRole?: true;
 }
 
 interface AccountPlan {
@@ -40,7 +42,11 @@ const NAMES = ["uid", "cn", "sAMAccountName"];
 export const account = defineExternalSecret<LdapMount>()({
   name: "creds",
   knownAfterMs: KNOWN_AFTER_MS,
-  terms: (_mount, { role }: LeasedAccount, cachedStorage) => storedRoles.find(cachedStorage, role),
+  terms(_mount, { role: name, needsRole }: LeasedAccount, cachedStorage) {
+    const role = storedRoles.find(cachedStorage, name);
+    if (!role && needsRole) throwInvalid("the role of the lease no longer exists, not renewing");
+    return role;
+  },
   async create(
     mount,
     wanted: { internal: LeasedAccount; plan: AccountPlan; untilWallMs: number },

@@ -27,6 +27,8 @@ export interface StoredSecret<E> {
   readonly isExternal: false;
   /** Idempotent. Also called for expired leases. */
   revoke(engine: E, internal: JsonObject, views: RevocationViews): MaybePromise<void>;
+  /** As for external secrets. */
+  terms?(engine: E, internal: JsonObject, cachedStorage: ReadStorageView): LeaseTerms | undefined;
   /** Absent: renewal needs no work. */
   renew?(engine: E, internal: JsonObject, views: MountViews & { expiresAtMs: number }): MaybePromise<void>;
 }

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { consulEngine } from "#engines/consul/consul-engine.ts";
-import { imported } from "#test/imported-mount.ts";
+import { imported, isRenewable } from "#test/imported-mount.ts";
 
 test("access and roles of a Vault work as before, but for tokens of old kinds", async () => {
   const role = {
@@ -49,4 +49,13 @@ test("a role with a malformed service identity is skipped", async () => {
   ]);
   const { core } = await imported(consulEngine, Object.fromEntries(records));
   assert.deepEqual((await core.list("old/roles")).data.keys, ["all", "some"]);
+});
+
+test("an imported lease is renewed only while its role exists", async () => {
+  const { mount } = await imported(consulEngine, { "policy/web": { policies: ["read"] } });
+  for (const role of ["web", "deleted"])
+    assert.equal(
+      await isRenewable(consulEngine, mount, "token", { token: "a", version: "v", role }),
+      role === "web",
+    );
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { ldapSecretsEngine } from "#engines/ldap/ldap-secrets-engine.ts";
-import { imported } from "#test/imported-mount.ts";
+import { imported, isRenewable } from "#test/imported-mount.ts";
 
 const LDAP = { url: "ldap://127.0.0.1:1", binddn: "cn=admin", bindpass: "secret" };
 
@@ -22,4 +22,26 @@ test("a dynamic role with uppercase letters, which Vault cannot use, is skipped"
   const { core, left } = await imported(ldapSecretsEngine, { "role/Ops": role, "role/ops": role });
   assert.deepEqual(left, ["role/Ops"]);
   assert.deepEqual((await core.list("old/role")).data.keys, ["ops"]);
+});
+
+test("an imported lease is renewed only while its role exists", async () => {
+  const web = {
+    creation_ldif: "dn: cn=a\nobjectClass: person\n",
+    deletion_ldif: "dn: cn=a\nchangetype: delete\n",
+  };
+  const { mount } = await imported(ldapSecretsEngine, { "role/web": web });
+  for (const RoleName of ["web", "deleted"]) {
+    const internal = { template_data: { Username: "a", RoleName } };
+    assert.equal(await isRenewable(ldapSecretsEngine, mount, "creds", internal), RoleName === "web");
+  }
+});
+
+test("an imported check-out is renewed with the current TTLs of its library set", async () => {
+  const team = { service_account_names: ["bob"], ttl: "1h", max_ttl: "2h" };
+  const { mount } = await imported(ldapSecretsEngine, { "library/team": team });
+  const loan = ldapSecretsEngine.secrets?.find(({ name }) => name === "loan");
+  const terms = await mount.change(({ cachedStorage }) =>
+    loan?.terms?.(undefined as never, { username: "bob", id: "of-vault" }, cachedStorage),
+  );
+  assert.deepEqual(terms, { ttlSeconds: 3600, maxTtlSeconds: 7200 });
 });
