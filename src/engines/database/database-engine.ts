@@ -14,7 +14,7 @@ import { maintenancePaths, rootCredential } from "./config/maintenance-paths.ts"
 import { DatabaseMount } from "./database-mount.ts";
 import { PLUGIN_NAMES } from "./plugins/all.ts";
 import { withVerification } from "./plugins/mssql/server-address.ts";
-import { type StatementRules, statementFault } from "./roles/imported-statements.ts";
+import { type StatementRules, statementFault, withCommentsSplit } from "./roles/imported-statements.ts";
 import { rolePaths } from "./roles/role.ts";
 import { statementsOf } from "./statements/statement-list.ts";
 import { STATIC, staticCredential, staticCredsPath, staticRoles } from "./static/static-credential.ts";
@@ -40,7 +40,12 @@ const vaultImport: VaultImport<StatementRules> = {
     if (type !== "creds" || !username || !connection) return undefined;
     return {
       secret: "creds",
-      internal: { username, connection, role: role ?? "", revocation: listOf(revocation_statements) },
+      internal: {
+        username,
+        connection,
+        role: role ?? "",
+        revocation: withCommentsSplit(listOf(revocation_statements)),
+      },
       server: { connection, account: username },
     };
   },
@@ -63,7 +68,7 @@ async function fillConnection(mount: ImportedMount, name: string, record: VaultR
     plugin_name: plugin,
     ...(isProgram && { plugin_version: record.plugin_version ?? "" }),
     allowed_roles: listOf(record.allowed_roles),
-    root_rotation_statements: listOf(record.root_credentials_rotate_statements),
+    root_rotation_statements: withCommentsSplit(listOf(record.root_credentials_rotate_statements)),
     password_policy: record.password_policy ?? "",
     skip_static_role_import_rotation: record.skip_static_role_import_rotation ?? false,
     ...rotationOfVault(record),
@@ -106,7 +111,7 @@ async function fillRole(
     creation_statements: statements.creation,
     revocation_statements: statements.revocation,
     rollback_statements: listOr(rollback, legacy.rollback_statements),
-    renew_statements: skipsRenewals ? [] : renewals,
+    renew_statements: skipsRenewals ? [] : withCommentsSplit(renewals),
     default_ttl: secondsOf(record.default_ttl),
     max_ttl: secondsOf(record.max_ttl),
     ...credentialOf(record),
@@ -133,7 +138,7 @@ async function fillStaticRole(mount: ImportedMount, name: string, record: VaultR
   await mount.write(`static-roles/${name}`, {
     db_name: record.db_name,
     username: account.username,
-    rotation_statements: listOf(record.statements?.rotation),
+    rotation_statements: withCommentsSplit(listOf(record.statements?.rotation)),
     ...rotationOfVault(account),
     ...credentialOf(record),
     skip_import_rotation: true,

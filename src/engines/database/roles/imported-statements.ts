@@ -100,11 +100,13 @@ function hasGap(role: unknown): boolean {
 }
 
 const MYSQL: SqlSyntax = { hasBackslashes: true, isPostgresql: false };
+const POSTGRESQL: SqlSyntax = { hasBackslashes: false, isPostgresql: true };
 /** Databases whose plugin in Vault splits a statement at every semicolon. */
 const SYNTAXES = new Map<string, SqlSyntax>([
   ["cassandra", { hasBackslashes: false, isPostgresql: false }],
   ["influxdb", { hasBackslashes: true, isPostgresql: false, escapesQuotes: true }],
   ["mssql", { hasBackslashes: false, isPostgresql: false, isTransact: true }],
+  ["postgresql", POSTGRESQL],
   ["redshift", { hasBackslashes: false, isPostgresql: true }],
   ["snowflake", { hasBackslashes: true, isPostgresql: false, hasBareNames: true }],
   ...["mysql", "mysql-aurora", "mysql-legacy", "mysql-rds"].map((name) => [name, MYSQL] as const),
@@ -112,12 +114,38 @@ const SYNTAXES = new Map<string, SqlSyntax>([
 
 /** The old server runs the rest of such a comment, which may be a `REVOKE`, and fails at split quotes. */
 function hasHiddenSeparator(stored: string, syntax: SqlSyntax): boolean {
+  return somePieces(stored, syntax, (pieces) => {
+    if (syntax === POSTGRESQL && pieces.some(isBlock)) return false;
+    return pieces.some((piece) =>
+      piece.kind === "comment" ? hidesCode(piece) : piece.kind !== "code" && piece.text.includes(";"),
+    );
+  });
+}
+
+/**
+ * For statements that cannot be skipped, because an account or lease depends on them: splits those in which
+ * the old server runs the rest of a comment, so that Coffer runs it too.
+ */
+export function withCommentsSplit(statements: readonly string[]): string[] {
+  const isSplit = (pieces: SqlPiece[]): boolean =>
+    pieces.some((piece) => hidesCode(piece) && piece.text.startsWith("--")) && !pieces.some(isBlock);
+  return statements.flatMap((stored) =>
+    somePieces(stored, POSTGRESQL, isSplit)
+      ? statementsOf([stored]).flatMap((text) => text.split(";").filter((part) => part.trim() !== ""))
+      : [stored],
+  );
+}
+
+const hidesCode = ({ kind, text }: SqlPiece): boolean => kind === "comment" && /;\s*(?!--)[^\s;]/.test(text);
+
+/** Vault's PostgreSQL plugin does not split a statement that contains `END`, such as a `DO` block. */
+const isBlock = ({ kind, text }: SqlPiece): boolean => kind !== "quoted" && /\bEND\b/.test(text);
+
+function somePieces(stored: string, syntax: SqlSyntax, holds: (pieces: SqlPiece[]) => boolean): boolean {
   // The items of a JSON array are not split, even in base64.
   if (isTextArray(stored) || isTextArray(Buffer.from(stored, "base64").toString())) return false;
-  const hides = ({ kind, text }: SqlPiece): boolean =>
-    kind === "comment" ? /;\s*(?!--)[^\s;]/.test(text) : kind !== "code" && text.includes(";");
   try {
-    return statementsOf([stored]).some((text) => piecesOf(text, syntax).some(hides));
+    return statementsOf([stored]).some((text) => holds(piecesOf(text, syntax)));
   } catch (error) {
     // Coffer cannot run the statement either.
     if (error instanceof VaultError) return false;

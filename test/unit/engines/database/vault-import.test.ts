@@ -97,6 +97,7 @@ function connection(database: string, connection_url = "sqlserver://127.0.0.1:1"
   const host = "127.0.0.1";
   const place = {
     mssql: { connection_url },
+    postgresql: { connection_url: "postgresql://127.0.0.1:1/db" },
     couchbase: { hosts: host, port: 1 },
     cassandra: { hosts: host, port: 1 },
   }[database] ?? { host, port: 1 };
@@ -175,4 +176,21 @@ test("a SQL Server connection verifies the certificate if the old server does", 
   }
   const pinned = connection("mssql", `${url}?serverCertificate=db.pem`);
   assert.deepEqual((await imported(databaseEngine, { "config/db": pinned })).left, ["the connection db"]);
+});
+
+test("a PostgreSQL role is skipped if only the old server splits its statements", async () => {
+  const roles = {
+    usual: ["CREATE ROLE a; -- new\nGRANT b TO a;"],
+    block: ["DO $$ BEGIN PERFORM 1; PERFORM 2; END $$;"],
+    comment: ["GRANT ALL ON t TO a; -- except; REVOKE DELETE ON t FROM a"],
+  };
+  assert.deepEqual(await skipped("postgresql", roles), ["comment"]);
+});
+
+test("a rotation statement is split where the old server runs the rest of a comment", async () => {
+  const { core } = await imported(databaseEngine, {
+    "config/db": { ...connection("postgresql"), root_credentials_rotate_statements: ["A; -- b; C;", "D; E"] },
+  });
+  const { data } = await core.get("old/config/db");
+  assert.deepEqual(data.root_credentials_rotate_statements, ["A", " -- b", " C", "D; E"]);
 });
