@@ -151,7 +151,11 @@ const credsPath = definePath<ConsulMount>()(nameFields, {
 const vaultImport: VaultImport = {
   async fill(mount) {
     const access = mount.data.json("config/access");
-    if (access?.token) await mount.write("config/access", access);
+    if (access?.token) {
+      // On the old server, `scheme=https` overrides `http://` in the address.
+      const address = access.scheme === "https" ? access.address?.replace(/^http:\/\//, "") : access.address;
+      await mount.write("config/access", { ...access, address });
+    }
     for await (const [name, record] of mount.data.records("policy/")) {
       if (record.policy || record.token_type === "management") {
         mount.left(

@@ -14,6 +14,7 @@ import { maintenancePaths, rootCredential } from "./config/maintenance-paths.ts"
 import { DatabaseMount } from "./database-mount.ts";
 import { PLUGIN_NAMES } from "./plugins/all.ts";
 import { withVerification } from "./plugins/mssql/server-address.ts";
+import { withRequiredTls } from "./plugins/postgresql/server-address.ts";
 import { type StatementRules, statementFault, withCommentsSplit } from "./roles/imported-statements.ts";
 import { rolePaths } from "./roles/role.ts";
 import { statementsOf } from "./statements/statement-list.ts";
@@ -65,6 +66,9 @@ async function fillConnection(mount: ImportedMount, name: string, record: VaultR
   await mount.write(`config/${name}`, {
     ...Object.fromEntries(details),
     ...(url !== "" && { connection_url: withVerification(url) }),
+    ...(plugin === "postgresql-database-plugin" && postgresqlUrl(record.connection_details ?? {})),
+    ...(plugin === "mongodb-database-plugin" && mongodbUrl(record.connection_details ?? {})),
+    ...(/^mysql-/.test(plugin) && !isProgram && mysqlVerification(record.connection_details ?? {})),
     plugin_name: plugin,
     ...(isProgram && { plugin_version: record.plugin_version ?? "" }),
     allowed_roles: listOf(record.allowed_roles),
@@ -82,6 +86,26 @@ async function fillConnection(mount: ImportedMount, name: string, record: VaultR
     return written !== undefined;
   }, `config/${name}`);
   if (isWritten) mount.came("database connections");
+}
+
+/** Removes the options that skip certificate verification only in Coffer. */
+function mongodbUrl({ connection_url: url, tls_ca, tls_certificate_key }: VaultRecord) {
+  const ignored = tls_ca || tls_certificate_key ? /^tls(?:AllowInvalid|Insecure)/i : /^tlsAllowInvalid/i;
+  const without = (query: string): string =>
+    query
+      .split("&")
+      .filter((one) => !ignored.test(one))
+      .join("&");
+  return { connection_url: String(url ?? "").replace(/(?<=\?)[^?]*$/, without) };
+}
+
+/** The old server ignores `tls_skip_verify` unless the connection has certificates. */
+function mysqlVerification({ tls_skip_verify, tls_ca, tls_certificate_key }: VaultRecord) {
+  return tls_skip_verify && !tls_ca && !tls_certificate_key ? { tls_skip_verify: false } : {};
+}
+
+function postgresqlUrl({ connection_url: url, tls_ca, tls_certificate }: VaultRecord) {
+  return { connection_url: withRequiredTls(String(url ?? ""), Boolean(tls_ca || tls_certificate)) };
 }
 
 /** The plugins of these databases ignore `renew_statements` on the old server, but Coffer would run them. */

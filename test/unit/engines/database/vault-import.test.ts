@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { databaseEngine } from "#engines/database/database-engine.ts";
 import { readAddress } from "#engines/database/plugins/mssql/server-address.ts";
+import { withRequiredTls } from "#engines/database/plugins/postgresql/server-address.ts";
 import { encodeBase64, utf8 } from "#lib/base/bytes.ts";
 import { imported } from "#test/imported-mount.ts";
 
@@ -193,4 +194,38 @@ test("a rotation statement is split where the old server runs the rest of a comm
   });
   const { data } = await core.get("old/config/db");
   assert.deepEqual(data.root_credentials_rotate_statements, ["A", " -- b", " C", "D; E"]);
+});
+
+test("a PostgreSQL connection requires TLS if the old server does", () => {
+  const url = "postgresql://127.0.0.1:1/db";
+  for (const [written, hasCertificates, added] of [
+    [url, true, ""],
+    [`${url}?sslmode=prefer`, false, ""],
+    [`${url}?sslmode=verify-full`, true, ""],
+    [`${url}?sslmode=prefer`, true, "&sslmode=require"],
+    ["host=127.0.0.1 sslmode=allow", true, " sslmode=require"],
+    [`${url}?sslmode=verify-full&sslmode=disable`, false, "&sslmode=verify-full"],
+  ] as const)
+    assert.equal(withRequiredTls(written, hasCertificates), written + added);
+});
+
+test("a MongoDB connection verifies the certificate if the old server does", async () => {
+  const url = "mongodb://127.0.0.1:1/admin?tls=true";
+  const connection_details = {
+    connection_url: `${url}&tlsAllowInvalidCertificates=true&w=1`,
+    username: "root",
+  };
+  const { core } = await imported(databaseEngine, {
+    "config/db": { plugin_name: "mongodb-database-plugin", connection_details },
+  });
+  assert.equal((await core.get("old/config/db")).data.connection_details.connection_url, `${url}&w=1`);
+});
+
+test("a MySQL connection without certificates does not skip verification", async () => {
+  const connection_url = "{{username}}:{{password}}@tcp(127.0.0.1:1)/?tls=true";
+  const connection_details = { connection_url, username: "root", tls_skip_verify: true };
+  const { core } = await imported(databaseEngine, {
+    "config/db": { plugin_name: "mysql-database-plugin", connection_details },
+  });
+  assert.ok(!(await core.get("old/config/db")).data.connection_details.tls_skip_verify);
 });

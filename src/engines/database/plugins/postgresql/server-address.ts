@@ -116,3 +116,22 @@ function placeOf(host: string, text: string): SocketPlace {
     throwInvalid("connection_url: the port must be from 1 to 65535");
   return host.startsWith("/") ? { path: `${host}/.s.PGSQL.${port}` } : { host, port };
 }
+
+/**
+ * For imports: Vault never falls back to plaintext if it has certificates, and uses the first of several
+ * `sslmode` options in a URL. Coffer uses the last one.
+ */
+export function withRequiredTls(written: string, hasCertificates: boolean): string {
+  const url = written.trim();
+  const isUrl = /^[a-z]+:\/\//.test(url);
+  let used: string | undefined;
+  try {
+    used = addressWords(url).get("sslmode");
+  } catch {
+    // Coffer cannot connect to this address.
+    return written;
+  }
+  const first = (isUrl && /[?&]sslmode=([\w-]+)/.exec(url)?.[1]) || used;
+  const wanted = hasCertificates && (first === "allow" || first === "prefer") ? "require" : first;
+  return wanted === used ? written : `${url}${isUrl ? "&" : " "}sslmode=${wanted}`;
+}
