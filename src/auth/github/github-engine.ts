@@ -49,7 +49,8 @@ const vaultImport: VaultImport = {
           mount.left(`${map}/${name}`, "the old server ignores its value, which is not a string");
           continue;
         }
-        await mount.write(`${map}/${name}`, { value });
+        // The old server splits only at commas. As a list, an item with a line break stops the import.
+        await mount.write(`${map}/${name}`, { value: value.split(",") });
         mount.came(map === "map/teams" ? "GitHub teams" : "users of GitHub");
       }
     }

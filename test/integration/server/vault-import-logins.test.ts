@@ -71,6 +71,19 @@ describe("logins after an import", { skip: archivesMissing }, () => {
     assert.ok((await renew()).expect(200).json.auth.lease_duration <= 7200);
   });
 
+  test("a GitHub mapping with one policy per line stops the import", async () => {
+    const vault = await OldVault.open();
+    const teams = {
+      "struct/map/teams/a": { value: "dev\nadmin" },
+      "struct/map/teams/b": { value: "dev, ops,\n" },
+    };
+    vault.mount("core/auth", "github", teams, "staff");
+    await using server = await UnsealedServer.start({ tls: false });
+    const obstacles = String((await planEntries(server, vault.entries)).obstacles);
+    assert.match(obstacles, /teams\/a cannot be imported/);
+    assert.doesNotMatch(obstacles, /teams\/b/);
+  });
+
   test("a rejected LDAP configuration stops the import", async () => {
     const vault = await OldVault.open();
     vault.mount("core/auth", "ldap", { config: { url: "ldap://127.0.0.1:1/dc=example" } }, "staff");
