@@ -1,7 +1,7 @@
 // The approle auth method: applications log in with a role ID and a secret ID.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
-import { inBoth, isWithin } from "#sdk/framework/bound-cidrs.ts";
+import { areWithin, inBoth, isWithin } from "#sdk/framework/bound-cidrs.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
 import { settingsAt } from "#sdk/framework/token-settings.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
@@ -63,6 +63,8 @@ function login(_approle: Approle, call: LoginCall): Response {
   const address = call.request.connection.remoteAddress;
   if (!isWithin(secretId?.cidrs ?? [], address)) rejectAddress("secret ID");
   if (!isWithin(role.secretIdBoundCidrs, address)) rejectAddress("role");
+  if (secretId?.needsCidrsWithinRole && !areWithin(role.secretIdBoundCidrs, secretId.cidrs))
+    throwInvalid("the secret ID's cidr_list contains addresses outside the role's secret_id_bound_cidrs");
   return { auth: grantOf({ name, role, secretId }, address) };
 }
 

@@ -26,6 +26,8 @@ export interface SecretId {
   metadata: Readonly<Record<string, string>>;
   /** Addresses from which it may be used. */
   cidrs: readonly string[];
+  /** Set by imports: the old server denies every login once `cidrs` exceed the role's. */
+  needsCidrsWithinRole?: true;
   /** Addresses from which its tokens may be used; none: those of the role. */
   tokenBoundCidrs: readonly string[];
 }

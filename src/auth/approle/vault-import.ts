@@ -166,6 +166,7 @@ function secretIdOf(record: VaultRecord, hash: string, role: string): SecretId {
     lastUpdatedAtMs: timeMsOf(record.last_updated_time),
     metadata: record.metadata ?? {},
     cidrs: listOf(record.cidr_list),
+    ...(listOf(record.cidr_list).length > 0 && { needsCidrsWithinRole: true }),
     tokenBoundCidrs: listOf(record.token_cidr_list),
   };
 }

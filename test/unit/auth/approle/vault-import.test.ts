@@ -91,3 +91,13 @@ test("the server's maximum TTL limits the secret IDs of an imported role", async
   await core.post("auth/old/role/web", { secret_id_ttl: "8760h" });
   assert.equal((await issue("own")).data.secret_id_ttl, 768 * 3600);
 });
+
+test("a secret ID stops working once its CIDRs exceed its role's", async () => {
+  const records = {
+    [`secret_id/${hash("web")}/${hash("id")}`]: { secret_id_accessor: "id", cidr_list: ["127.0.0.0/8"] },
+  };
+  const { again, logsIn } = await aMount({ ...role({ secret_id_bound_cidrs: ["127.0.0.0/8"] }), ...records });
+  assert.equal(await logsIn("id"), true);
+  await again({ ...role({ secret_id_bound_cidrs: ["127.0.0.0/24"] }), ...records });
+  assert.equal(await logsIn("id"), false);
+});
