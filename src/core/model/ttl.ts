@@ -25,8 +25,8 @@ type Ttl =
 
 /** Whole seconds, never more than any maximum that applies. */
 export function decideTtl(input: TtlInput): Ttl {
-  const { limits, ownMaxSeconds = 0, explicitMaxSeconds = 0, periodSeconds = 0 } = input;
-  const max = smallestOf(limits.maxTtlSeconds, ownMaxSeconds, explicitMaxSeconds);
+  const { limits, periodSeconds = 0 } = input;
+  const max = maxTtlOf(input);
   if (periodSeconds > 0) return periodic(input, periodSeconds, max);
   const requested = input.requestedSeconds || input.ownTtlSeconds || limits.defaultTtlSeconds;
   const left = secondsLeft(input, max);
@@ -34,6 +34,10 @@ export function decideTtl(input: TtlInput): Ttl {
   if (requested <= left) return { kind: "granted", seconds: requested, warnings: [] };
   const warning = `TTL of ${quoted(requested)} exceeded the effective max_ttl of ${quoted(left)}; TTL value is capped accordingly`;
   return { kind: "granted", seconds: left, warnings: [warning] };
+}
+
+export function maxTtlOf(terms: Pick<TtlInput, "limits" | "ownMaxSeconds" | "explicitMaxSeconds">): number {
+  return smallestOf(terms.limits.maxTtlSeconds, terms.ownMaxSeconds ?? 0, terms.explicitMaxSeconds ?? 0);
 }
 
 function periodic(input: TtlInput, periodSeconds: number, max: number): Ttl {

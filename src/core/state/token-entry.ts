@@ -52,7 +52,13 @@ export interface TokenEntry {
   namespacePath?: string;
   type: "service" | "batch";
   /** The auth mount whose login created it, and the data that it needs for renewals. */
-  login?: { mountAccessor: string; mountUuid: string; internal: JsonObject };
+  login?: {
+    mountAccessor: string;
+    mountUuid: string;
+    internal: JsonObject;
+    /** Of its role and mount, at its last renewal or login. Absent if that was in 0.1.0 or another server. */
+    maxTtlSeconds?: number;
+  };
   /** The last use is taken: no further requests are accepted, and the token is revoked after this one. */
   isLastUse?: boolean;
   /** Imported from another server, which may still renew it. */

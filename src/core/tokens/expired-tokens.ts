@@ -7,7 +7,9 @@ import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 import { isExpired, type TokenRecords } from "./token-records.ts";
 import { RevocationBudget } from "./token-removal.ts";
+import { termsOf } from "./token-renewal.ts";
 import type { TokenRevocation } from "./token-revocation.ts";
+import { tokenRoleKey, tokenRoleRecord } from "./token-roles.ts";
 
 export interface ExpiredTokensOptions {
   records: TokenRecords;
@@ -68,14 +70,18 @@ export class ExpiredTokens implements ExpiryHandler {
     const { records, limitsOf, restoredAtMs } = this.#options;
     const sinceMs = entry.lastRenewalAtMs || entry.createdAtMs;
     if (!entry.renewable || entry.isLastUse || sinceMs >= restoredAtMs(nowMs)) return false;
-    const ttl = decideTtl({
-      nowMs,
-      issuedAtMs: entry.createdAtMs,
-      limits: limitsOf(entry.namespace),
-      requestedSeconds: Math.ceil((entry.expiresAtMs - sinceMs) / 1000),
-      periodSeconds: entry.periodSeconds,
-      explicitMaxSeconds: entry.explicitMaxTtlSeconds,
-    });
+    const role = entry.role
+      ? transaction.read(tokenRoleRecord, tokenRoleKey(entry.namespace, entry.role))
+      : undefined;
+    if (entry.role && !role) return false;
+    const requestedSeconds = Math.ceil((entry.expiresAtMs - sinceMs) / 1000);
+    const limits = limitsOf(entry.namespace);
+    // If a login's maximum is unknown, it is only known to cover the last TTL.
+    const maxTtlSeconds = entry.login
+      ? (entry.login.maxTtlSeconds ?? requestedSeconds)
+      : limits.maxTtlSeconds;
+    const terms = termsOf(entry, role, { ...limits, maxTtlSeconds });
+    const ttl = decideTtl({ ...terms, nowMs, issuedAtMs: entry.createdAtMs, requestedSeconds });
     if (ttl.kind === "past-max") return false;
     const expiresAtMs = nowMs + ttl.seconds * 1000;
     records.change(transaction, entry, { ...entry, expiresAtMs, lastRenewalAtMs: nowMs });

@@ -14,7 +14,7 @@ import {
 } from "#sdk/logical/policy-names.ts";
 import type { MintedToken } from "../model/core-response.ts";
 import type { LoginOrigin } from "../model/services.ts";
-import { decideTtl } from "../model/ttl.ts";
+import { decideTtl, maxTtlOf } from "../model/ttl.ts";
 import type { TokenSpec } from "./token-issuer.ts";
 
 /** @throws VaultError for `root`; permission_denied for a client outside of token_bound_cidrs */
@@ -34,6 +34,7 @@ export function loginToken(
   const isCounted = isBatch && settings.numUses > 0;
   const type = isBatch && !isCounted ? "batch" : "service";
   const { seconds, warnings } = ttlOf(settings, limits, nowMs);
+  const renewable = grant.renewable && !isBatch;
   return {
     namespace,
     namespacePath: mount.namespacePath,
@@ -46,10 +47,15 @@ export function loginToken(
     ttlSeconds: seconds,
     explicitMaxTtlSeconds: isBatch ? 0 : settings.explicitMaxTtlSeconds,
     periodSeconds: isBatch ? 0 : settings.periodSeconds,
-    renewable: grant.renewable && !isBatch,
+    renewable,
     numUses: settings.numUses,
     boundCidrs,
-    login: { mountAccessor: mount.accessor, mountUuid: mount.uuid, internal: grant.internal },
+    login: {
+      mountAccessor: mount.accessor,
+      mountUuid: mount.uuid,
+      internal: grant.internal,
+      ...(renewable && { maxTtlSeconds: maxTtlOf({ limits, ownMaxSeconds: settings.maxTtlSeconds }) }),
+    },
     warnings: isCounted ? [...warnings, COUNTED_USES] : warnings,
   };
 }

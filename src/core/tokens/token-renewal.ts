@@ -5,14 +5,14 @@ import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import type { IdentityService } from "../model/caller-identity.ts";
 import type { MintedToken } from "../model/core-response.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
-import { decideTtl, type TtlInput } from "../model/ttl.ts";
+import { decideTtl, maxTtlOf, type TtlInput } from "../model/ttl.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import { inheritedPolicies } from "./identity-limit.ts";
 import type { LoginRenewal } from "./services.ts";
 import { shownToken, withIdentity } from "./token-issuer.ts";
 import type { TokenRecords } from "./token-records.ts";
 import { lowerLimit } from "./token-role-fields.ts";
-import type { TokenRoles } from "./token-roles.ts";
+import type { TokenRole, TokenRoles } from "./token-roles.ts";
 
 export interface TokenRenewalOptions {
   records: TokenRecords;
@@ -64,7 +64,14 @@ export class TokenRenewal {
     if (ttl.kind === "past-max") throwInvalid("past the max TTL, cannot renew");
     const renewed: TokenEntry = {
       ...entry,
-      ...(login && grant?.internal && { login: { ...login, internal: grant.internal } }),
+      ...(login &&
+        grant && {
+          login: {
+            ...login,
+            internal: grant.internal ?? login.internal,
+            maxTtlSeconds: maxTtlOf(grant.terms),
+          },
+        }),
       expiresAtMs: call.nowMs + ttl.seconds * 1000,
       lastRenewalAtMs: call.nowMs,
     };
@@ -89,28 +96,30 @@ export class TokenRenewal {
     return { terms, internal: replacesInternal && internal };
   }
 
-  /**
-   * A change of the role's period or explicit maximum also applies to its existing tokens. A token is
-   * periodic only while its role is.
-   */
   #termsOfRole(call: SystemWriteCall, entry: TokenEntry): Terms {
-    const role = this.#roleOf(call, entry);
-    return {
-      limits: this.#options.limitsOf(entry.namespace),
-      ownTtlSeconds: lastGranted(entry),
-      periodSeconds:
-        role?.periodSeconds === 0 ? 0 : lowerLimit(entry.periodSeconds, role?.periodSeconds ?? 0),
-      explicitMaxSeconds: lowerLimit(entry.explicitMaxTtlSeconds, role?.explicitMaxTtlSeconds ?? 0),
-    };
+    return termsOf(entry, this.#roleOf(call, entry), this.#options.limitsOf(entry.namespace));
   }
 
-  #roleOf(call: SystemWriteCall, entry: TokenEntry): ReturnType<TokenRoles["find"]> {
+  #roleOf(call: SystemWriteCall, entry: TokenEntry): TokenRole | undefined {
     if (entry.role === undefined) return undefined;
     const role = this.#options.roles.find(call.transaction, entry.namespace, entry.role);
     if (role) return role;
     const reason = `original token role ${JSON.stringify(entry.role)} could not be found, not renewing`;
     throw new VaultError("internal", oneError(`failed to renew entry: ${reason}`));
   }
+}
+
+/**
+ * A change of a token role's period or explicit maximum also applies to its existing tokens. A token is
+ * periodic only while its role is.
+ */
+export function termsOf(entry: TokenEntry, role: TokenRole | undefined, limits: MountLimits): Terms {
+  return {
+    limits,
+    ownTtlSeconds: lastGranted(entry),
+    periodSeconds: role?.periodSeconds === 0 ? 0 : lowerLimit(entry.periodSeconds, role?.periodSeconds ?? 0),
+    explicitMaxSeconds: lowerLimit(entry.explicitMaxTtlSeconds, role?.explicitMaxTtlSeconds ?? 0),
+  };
 }
 
 /** Without an increment the token gets the TTL that was granted last. */
