@@ -28,6 +28,11 @@ export function confirmUnread(path: string): Promise<boolean> {
   return confirmed(fill(t.unreadQuestion, { path }), t.save);
 }
 
+/** For an object that was deleted while its editor was open. */
+export function confirmRecreation(path: string): Promise<boolean> {
+  return confirmed(fill(t.recreateQuestion, { path }), t.create);
+}
+
 /** Asks the user if the object cannot be read. @throws Error if it exists */
 export async function mayCreate(path: string, name: string): Promise<boolean> {
   const isThere = await exists(path);

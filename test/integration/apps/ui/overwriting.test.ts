@@ -312,3 +312,52 @@ test("a failed token lookup removes the previous token's Revoke button", { skip 
 });
 
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
+
+test("the editor asks before it creates a deleted policy again", { skip }, async () => {
+  const path = "sys/policies/acl/contractor";
+  await put(path, { policy: "# first", ttl: "1h" });
+  await open("policies/contractor");
+  await panel("Text of the policy").getByLabel("Text of the policy").fill("# mine");
+  (await root.delete(`/v1/${path}`)).expect(204);
+  await press("Save");
+  await shown("was deleted or has expired", page().getByRole("dialog"));
+  (await root.get(`/v1/${path}`)).expect(404);
+  await agree("Create");
+  await shown("Saved.");
+  assert.equal((await read(path)).policy, "# mine");
+});
+
+test("the editor notices a policy that was created again with the same version", { skip }, async () => {
+  const path = "sys/policies/acl/replaced";
+  await put(path, { policy: "# first" });
+  await open("policies/replaced");
+  await shown("replaced", page().getByRole("heading", { level: 1 }));
+  await panel("Text of the policy").getByLabel("Text of the policy").fill("# mine");
+  (await root.delete(`/v1/${path}`)).expect(204);
+  await put(path, { policy: "# theirs", ttl: "1h" });
+  const { expiration } = await read(path);
+  await press("Save");
+  await shown("Another user changed this policy");
+  await press("Save");
+  await shown("Saved.");
+  const saved = await read(path);
+  assert.deepEqual([saved.policy, saved.expiration], ["# mine", expiration]);
+});
+
+for (const [shownPath, written, deleted, body] of [
+  ["old/gone", "old/gone", "old/gone", { a: "1" }],
+  ["secret/gone", "secret/data/gone", "secret/metadata/gone", { data: { a: "1" } }],
+] as const)
+  test(`the editor asks before it creates the deleted ${shownPath} again`, { skip }, async () => {
+    await put(written, body);
+    await open(`secrets/${shownPath}`);
+    await press("Edit");
+    await fill(page(), { Value: "mine" });
+    (await root.delete(`/v1/${deleted}`)).expect(204);
+    await press("Save");
+    await shown("was deleted or has expired", page().getByRole("dialog"));
+    (await root.get(`/v1/${written}`)).expect(404);
+    await agree("Create");
+    await panel("Edit").waitFor({ state: "detached" });
+    assert.match(JSON.stringify(await read(written)), /"a":"mine"/);
+  });

@@ -1,15 +1,15 @@
 // Reads, edits and deletes a policy, without overwriting concurrent changes.
 import { useLayoutEffect, useState } from "preact/hooks";
 import { shellWord } from "#lib/base/shell-word.ts";
-import { isConflict, send } from "../../api/client.ts";
-import { type JsonObject, numberOf, textOf } from "../../api/json.ts";
+import { HELD, isConflict, send } from "../../api/client.ts";
+import { isSame, type JsonObject, numberOf, textOf } from "../../api/json.ts";
 import { unless } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Field, Form } from "../../parts/field.tsx";
 import { May } from "../../parts/may.tsx";
 import { Notice } from "../../parts/notice.tsx";
-import { existsError } from "../../parts/safe-write.ts";
+import { confirmRecreation, existsError } from "../../parts/safe-write.ts";
 import { allMounts } from "../../state/all-mounts.ts";
 import { useRedirect } from "../../state/place.ts";
 import { useUnsaved } from "../../state/unsaved.ts";
@@ -48,20 +48,28 @@ export function PolicyEditor({ name, stored, onSaved, onClose }: PolicyEditorPro
   const [isSaved, setSaved] = useState(false);
   const [theirs, setTheirs] = useState<string | undefined>(undefined);
   const { isBusy, error, run } = useAction();
+  const resolveConflict = async (): Promise<StoredPolicy | undefined> => {
+    const newer = await readPolicy(name, true);
+    if (newer.text === undefined) {
+      // Tokens that name the policy would regain its access, with no expiration.
+      if (!(await confirmRecreation(name))) return undefined;
+      const created = await writePolicy(name, text, newer);
+      if (!created) throw existsError(name);
+      return created;
+    }
+    setReplaced(newer);
+    setTheirs(newer.text);
+    throw new Error(t.policyOvertaken);
+  };
   const save = (): Promise<void> =>
     run(async () => {
       setSaved(false);
       if (newName === "") throw new Error(t.nameMissing);
-      try {
-        setReplaced(await writePolicy(newName, text, replaced));
-      } catch (failure) {
-        if (!isConflict(failure)) throw failure;
-        if (name === "") throw existsError(newName);
-        const newer = await readPolicy(name, true);
-        setReplaced(newer);
-        setTheirs(newer.text);
-        throw new Error(t.policyOvertaken);
-      }
+      const written = await writePolicy(newName, text, replaced);
+      if (!written && name === "") throw existsError(newName);
+      const saved = written ?? (await resolveConflict());
+      if (!saved) return;
+      setReplaced(saved);
       setTheirs(undefined);
       setSaved(true);
       setKept(text);
@@ -147,20 +155,28 @@ export async function readPolicy(name: string, isQuiet = false): Promise<StoredP
 
 /**
  * @param replaced the policy that was shown to the user
- * @throws a conflict if it has changed since
+ * @returns `undefined` if it has changed since
  */
-async function writePolicy(name: string, text: string, replaced: StoredPolicy): Promise<StoredPolicy> {
-  // Unedited text creates no version, but still conflicts with another user's change.
-  if (text === replaced.text && text === (await readPolicy(name, true)).text) return replaced;
+async function writePolicy(
+  name: string,
+  text: string,
+  replaced: StoredPolicy,
+): Promise<StoredPolicy | undefined> {
+  // `cas` misses a policy that was deleted and created again, which reuses its version numbers.
+  const now = replaced.text === undefined ? undefined : await unless([403, HELD], readPolicy(name, true));
+  if (now && (now.text !== replaced.text || !isSame(now.settings, replaced.settings))) return undefined;
+  // Unedited text creates no version.
+  if (now?.text === text) return replaced;
   const { version, settings } = replaced;
   const command = `vault policy write ${shellWord(name)} policy.hcl`;
   const body = { policy: text, cas: version, ...settings };
   try {
     await send({ method: "POST", path: `sys/policies/acl/${name}`, body, command, isRepeatable: true });
   } catch (error) {
+    if (!isConflict(error)) throw error;
     // The request may have been sent twice, and the duplicate rejected.
-    const stored = isConflict(error) ? await readPolicy(name, true).catch(() => undefined) : undefined;
-    if (stored?.version !== version + 1 || stored.text !== text) throw error;
+    const stored = await readPolicy(name, true).catch(() => undefined);
+    if (stored?.version !== version + 1 || stored.text !== text) return undefined;
   }
   return { text, version: version + 1, settings };
 }

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { isConflict } from "../../api/client.ts";
 import { isSame, type JsonObject } from "../../api/json.ts";
-import { confirmUnread } from "../../parts/safe-write.ts";
+import { confirmRecreation, confirmUnread } from "../../parts/safe-write.ts";
 import type { Mount } from "../../state/mounts.ts";
 import { fill, t } from "../../texts/texts.ts";
 import { type ComparedVersions, Comparison } from "./comparison.tsx";
@@ -33,9 +33,10 @@ export function SecretEditor(props: SecretEditorProps) {
   const [base, setBase] = useState(initial);
   const [newerVersion, setNewerVersion] = useState<ComparedVersions | undefined>(undefined);
   /** Version 1 has no check-and-set, and keeps no earlier values. */
-  const requireUnchanged = async (data: JsonObject): Promise<void> => {
-    const theirs = (await readSecret(mount, path))?.data ?? base;
-    if (isSame(theirs, base)) return;
+  const mayReplace = async (data: JsonObject): Promise<boolean> => {
+    const theirs = (await readSecret(mount, path))?.data;
+    if (!theirs) return !isCurrent || confirmRecreation(mount.path + path);
+    if (isSame(theirs, base)) return true;
     setBase(theirs);
     throw new ConflictError(t.savedMeanwhile, mergeEdits(base, data, theirs));
   };
@@ -44,17 +45,19 @@ export function SecretEditor(props: SecretEditorProps) {
     const isEdited = !isCurrent || !isSame(data, initial) || base !== initial || newerVersion;
     if (!isEdited) return onSaved();
     if (isUnread && !(await confirmUnread(mount.path + path))) return;
-    if (!isUnread && mount.version === 1) await requireUnchanged(data);
-    await write(data);
+    if (!isUnread && mount.version === 1 && !(await mayReplace(data))) return;
+    await write(data, replaced);
   };
-  const write = async (data: JsonObject): Promise<void> => {
+  const write = async (data: JsonObject, cas: number | undefined): Promise<void> => {
     try {
-      await writeSecret(mount, path, data, replaced);
+      await writeSecret(mount, path, data, cas);
     } catch (error) {
-      if (!isConflict(error) || replaced === undefined) throw error;
+      if (!isConflict(error) || cas === undefined) throw error;
       onConflict();
       const to = await newestVersion(mount, path);
-      setNewerVersion({ from: newerVersion?.from ?? replaced, to });
+      if (to === 0 && cas > 0)
+        return (await confirmRecreation(mount.path + path)) ? write(data, 0) : undefined;
+      setNewerVersion({ from: newerVersion?.from ?? cas, to });
       setReplaced(to);
       const theirs = await readSecret(mount, path, to).catch(() => undefined);
       // The newer version is unreadable or deleted, so nothing can be merged: the edits stay as they are.
