@@ -156,3 +156,22 @@ test("the API explorer shows the keys of a KV v1 secret under their names", { sk
   await open("tools/api/kv/policy/firewall");
   await page().getByRole("button", { name: "Show rules" }).waitFor();
 });
+
+test("a cubbyhole secret has no reports, since only its token can read it", { skip }, async () => {
+  await put("kv/shared", { a: "1" });
+  await put("sys/policies/acl/auditor", { policy: 'path "*" { capabilities = ["read", "list", "sudo"] }' });
+  const token = (await put("auth/token/create", { policies: ["auditor"] })).json.auth.client_token;
+  (await root.with({ token }).put("/v1/cubbyhole/own", { private_note: "1" })).expect(204);
+  await page().goto(at("secrets/kv/shared"));
+  await logIn(page(), token);
+  await shown("Who can read this?");
+  await open("secrets/cubbyhole/own");
+  await shown("private_note");
+  await page().waitForLoadState("networkidle");
+  assert.equal(
+    await page()
+      .getByText(/Who can read this|Recent activity/)
+      .count(),
+    0,
+  );
+});

@@ -224,7 +224,17 @@ export function SecretScreen({ mount, path }: SecretProps) {
           <Details mount={mount} path={path} metadata={metadata} onChange={reload} />
         </>
       )}
-      {(secret.value || mayNotRead) && <WhoCanRead path={valuesPath(mount, path)} />}
+      <Reports mount={mount} path={path} isThere={secret.value !== undefined || mayNotRead} />
+    </>
+  );
+}
+
+/** Only its own token can read a cubbyhole, whatever the policies allow, and activity omits its names. */
+function Reports({ mount, path, isThere }: SecretProps & { isThere: boolean }) {
+  if (mount.type === "cubbyhole") return null;
+  return (
+    <>
+      {isThere && <WhoCanRead path={valuesPath(mount, path)} />}
       <ActivityOf title={t.whoUsedIt} filter={{ path: mount.path + path }} />
     </>
   );
