@@ -17,6 +17,8 @@ import type { Response } from "#sdk/logical/response.ts";
 export interface Difference {
   /** Only in the snapshot. These are API paths, as `recover` takes them. */
   readonly deleted: string[];
+  /** Those of `deleted` that now have only KV metadata, which `recover` replaces. Absent if there are none. */
+  metadata_only?: string[];
   /** Only in the live data. */
   readonly added: string[];
   /** Names of the values that differ, by path. */
@@ -177,7 +179,8 @@ class Comparison {
         return true;
       }
       last = path.slice(start.length);
-      if (!path.endsWith("/") && !(await this.#compareOne(path)) && !isLive) this.#noteMetadataOnly(path);
+      if (!path.endsWith("/") && !(await this.#compareOne(path, isLive)) && !isLive)
+        this.#noteMetadataOnly(path);
     }
     return true;
   }
@@ -203,7 +206,8 @@ class Comparison {
       .map((name) => ({ path: folder + name, isLive: live.has(name) }));
   }
 
-  async #compareOne(name: string): Promise<boolean> {
+  /** @param isLive whether the live folder lists the name; `undefined` if no folder was listed */
+  async #compareOne(name: string, isLive?: boolean): Promise<boolean> {
     const path = this.#apiPath("data", name);
     const shown = this.#options.shownPrefix + path;
     const [old, now] = (await this.#onBothSides("read", path)).map(contentOf);
@@ -215,6 +219,10 @@ class Comparison {
       if (differing.length > 0) this.found.changed[shown] = differing;
     } else if (old instanceof Map || (old && !now)) this.found.deleted.push(shown);
     else if (now instanceof Map) this.found.added.push(shown);
+    if (old && !now && this.#options.kvMount !== undefined && (isLive ?? (await this.#hasMetadata(name)))) {
+      this.found.metadata_only ??= [];
+      this.found.metadata_only.push(shown);
+    }
     const lost = old && now ? await this.#lostVersions(name) : [];
     if (lost.length > 0) this.found.lost_versions[shown] = lost;
     return old !== undefined || now !== undefined;
@@ -226,12 +234,21 @@ class Comparison {
     if (kvMount !== undefined) this.found.deleted.push(shownPrefix + this.#apiPath("data", name));
   }
 
-  async #lostVersions(name: string): Promise<number[]> {
+  /** In the snapshot, then in the live data. Empty unless the caller may read both. */
+  async #metadataOf(name: string): Promise<(Response | undefined)[]> {
     const { kvMount, requests } = this.#options;
     const path = this.#apiPath("metadata", name);
     if (kvMount === undefined || !this.#targets("read", path).every((target) => requests.check(target)))
       return [];
-    const [old = [], now = []] = (await this.#onBothSides("read", path)).map(intactVersions);
+    return await this.#onBothSides("read", path);
+  }
+
+  async #hasMetadata(name: string): Promise<boolean> {
+    return (await this.#metadataOf(name))[1] !== undefined;
+  }
+
+  async #lostVersions(name: string): Promise<number[]> {
+    const [old = [], now = []] = (await this.#metadataOf(name)).map(intactVersions);
     // A secret that was deleted and created again reuses its version numbers.
     const live = new Map(now);
     return old.filter(([version, created]) => live.get(version) !== created).map(([version]) => version);

@@ -124,3 +124,11 @@ test("a secret that was created again has lost its old versions, although their 
   (await client.put("/v1/reused/data/db", { data: { name: "db" } })).expect(200);
   assert.deepEqual((await compare("reused/", "")).expect(200).data.lost_versions, { "reused/data/db": [1] });
 });
+
+test("a deleted secret that now has only metadata is marked", async () => {
+  (await client.delete("/v1/reused/metadata/db")).expect(204);
+  const marked = async (path: string) => (await compare(path, "")).expect(200).data.metadata_only;
+  for (const path of ["reused/", "reused/db"]) assert.equal(await marked(path), undefined);
+  (await client.put("/v1/reused/metadata/db", { max_versions: 3 })).expect(204);
+  for (const path of ["reused/", "reused/db"]) assert.deepEqual(await marked(path), ["reused/data/db"]);
+});

@@ -62,6 +62,18 @@ test("replacing the metadata of a secret without versions needs confirmation", {
   assert.equal(await read("kept"), "first");
 });
 
+test("a secret that is written while the question is open keeps its value", { skip }, async () => {
+  (await root.delete("/v1/secret/metadata/kept")).expect(204);
+  (await root.put("/v1/secret/metadata/kept", { custom_metadata: { owner: "ann" } })).expect(204);
+  await press("Compare");
+  await press("Recover");
+  await shown("have metadata but no versions", page().getByRole("dialog"));
+  await write("kept", "rotated");
+  await agree("Replace");
+  await shown("secret/data/kept: exists already");
+  assert.equal(await read("kept"), "rotated");
+});
+
 test("a disabled secrets engine is recovered with its secrets", { skip }, async () => {
   (await root.delete("/v1/sys/mounts/secret")).expect(204);
   await page().getByLabel("Path").fill("sys/mounts/secret");

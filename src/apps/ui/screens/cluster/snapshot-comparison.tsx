@@ -2,7 +2,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { shellWord } from "#lib/base/shell-word.ts";
-import { HELD, send } from "../../api/client.ts";
+import { send } from "../../api/client.ts";
 import { listOf, objectOf, textOf, textsOf } from "../../api/json.ts";
 import { hasStatus, unless } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
@@ -11,9 +11,7 @@ import { Field, Form } from "../../parts/field.tsx";
 import { Failure, messageOf, Notice } from "../../parts/notice.tsx";
 import { ProgressBar } from "../../parts/progress-bar.tsx";
 import { type Column, Table } from "../../parts/table.tsx";
-import { isAllowedNow, sendIfAllowed } from "../../state/capabilities.ts";
-import { findMount } from "../../state/find-mount.ts";
-import { knownMounts } from "../../state/mounts.ts";
+import { isAllowedNow } from "../../state/capabilities.ts";
 import { namespace } from "../../state/namespace.ts";
 import { place } from "../../state/place.ts";
 import { useAction } from "../../state/use-loaded.ts";
@@ -35,6 +33,8 @@ interface Difference {
   readonly text: string;
   /** Absent if there is nothing to recover. */
   readonly way?: "recover" | "replace";
+  /** The secret has metadata but no versions, and a recovery replaces that metadata. */
+  readonly hasMetadata?: boolean;
   /** Selects the page of the comparison that has this row. */
   readonly after?: string;
 }
@@ -67,10 +67,12 @@ async function compare(id: string, path: string, after = ""): Promise<Compared> 
       ? new Error(fill(t.compareDenied, { path }))
       : error;
   });
+  const withMetadata = new Set(textsOf(data.metadata_only));
   const deleted = (one: string): Difference => ({
     path: relative(one),
     text: t.deletedSince,
     way: "recover",
+    hasMetadata: withMetadata.has(one),
     after,
   });
   if (data.deleted_mount) return { path, all: [deleted(textOf(data.deleted_mount))], isWhole: true };
@@ -88,27 +90,27 @@ async function compare(id: string, path: string, after = ""): Promise<Compared> 
   return { path, all, isWhole: data.is_complete !== false, next: textOf(data.next) };
 }
 
-/** The rows on the screen can be hours old, and a recovery overwrites what was created in the meantime. */
-async function outdated(id: string, path: string, rows: readonly Difference[]): Promise<ReadonlySet<string>> {
+/**
+ * The rows on the screen can be hours old, and a recovery overwrites what was created in the meantime.
+ * @returns the rows that still apply
+ */
+async function currentRows(id: string, path: string, rows: readonly Difference[]): Promise<Difference[]> {
   const deletedIn = (all: readonly Difference[]) => all.filter(({ way }) => way === "recover");
-  const unconfirmed = new Set(deletedIn(rows).map((one) => one.path));
+  const deleted = new Map<string, Difference>();
   for (const page of new Set(deletedIn(rows).map(({ after }) => after)))
-    for (const one of deletedIn((await compare(id, path, page)).all)) unconfirmed.delete(one.path);
-  return unconfirmed;
+    for (const one of deletedIn((await compare(id, path, page)).all)) deleted.set(one.path, one);
+  return rows.flatMap((one) => (one.way === "recover" ? (deleted.get(one.path) ?? []) : one));
 }
 
-/** A KV secret without versions is compared as deleted, but recovering it replaces its metadata. */
-async function confirmMetadata(rows: readonly Difference[]): Promise<boolean> {
-  const mounts = await knownMounts();
-  const replaced: string[] = [];
-  for (const { path, way } of rows) {
-    const [mount, rest = ""] = findMount(mounts, path) ?? [];
-    if (way !== "recover" || mount?.version !== 2) continue;
-    const at = mount.path + rest.replace(/^data\//, "metadata/");
-    const found = await unless([403, 404, HELD], sendIfAllowed({ method: "GET", path: at, isQuiet: true }));
-    if (found?.data.current_version === 0) replaced.push(path);
-  }
-  return replaced.length === 0 || confirmed(withNames(t.replaceMetadataQuestion, replaced), t.replaceValue);
+/** @returns `undefined` if the user declines to replace current metadata */
+async function confirmedRows(id: string, path: string, rows: readonly Difference[]) {
+  const current = await currentRows(id, path, rows);
+  const replaced = current.filter(({ hasMetadata }) => hasMetadata).map((one) => one.path);
+  if (replaced.length === 0) return current;
+  if (!(await confirmed(withNames(t.replaceMetadataQuestion, replaced), t.replaceValue))) return undefined;
+  // Secrets can be written while the question is open.
+  const later = await currentRows(id, path, current);
+  return later.filter((one) => !one.hasMetadata || replaced.includes(one.path));
 }
 
 const COLUMNS: readonly Column<Difference>[] = [
@@ -141,9 +143,10 @@ function useRecovery(id: string) {
     });
   const recover = (rows: readonly Difference[]): Promise<void> =>
     transfer(async ({ signal, progress }) => {
-      const skipped = await outdated(id, found?.path ?? "", rows);
-      const wanted = rows.filter((one) => !skipped.has(one.path));
-      if (!(await confirmMetadata(wanted))) return;
+      const wanted = await confirmedRows(id, found?.path ?? "", rows);
+      if (!wanted) return;
+      const skipped = new Set(rows.map(({ path }) => path));
+      for (const { path } of wanted) skipped.delete(path);
       const done: string[] = [];
       const failures = [...skipped].map((path) => `${path}: ${t.existsAlready}`);
       for (const { path } of wanted) {
