@@ -17,8 +17,8 @@ export type Login = Pick<Alias, "mountAccessor" | "name">;
 type Given = Pick<KnownLogin, "policies" | "sources" | "isComplete">;
 
 interface Roles {
-  /** Roles that have an alias of their own, by that alias in lowercase. */
-  readonly byAlias: Map<string, Given>;
+  /** Roles that have an alias of their own, by that alias in lowercase, which several roles can share. */
+  readonly byAlias: Map<string, Given[]>;
   /** Any alias may use the other roles, so only `default` is attributed to it: with, without, or both. */
   readonly byDefault: Map<boolean, Given>;
 }
@@ -54,7 +54,7 @@ export class LoginPolicies {
     const roles = this.#roles.get(mount.uuid) ?? (await this.#rolesAt(mount, granted, views));
     this.#roles.set(mount.uuid, roles);
     const own = roles.byAlias.get(name.toLowerCase());
-    if (own) return [own];
+    if (own) return own;
     return roles.byDefault.size > 0 ? [...roles.byDefault.values()] : [UNKNOWN];
   }
 
@@ -70,16 +70,20 @@ export class LoginPolicies {
           this.#scope.mayRead(`${mount.path}${logins.folder}/${name}`) &&
           !logins.isDecidedAtLogin?.(view, name);
         const policies = (isKnown && logins.policiesOf(view, name)) || UNKNOWN.policies;
-        const alias = isKnown ? logins.aliasOf?.(view, name) : undefined;
+        const alias = isKnown ? logins.aliasOf?.(view, name)?.toLowerCase() : undefined;
         const hasDefault = policies.includes(DEFAULT_POLICY);
         if (alias !== undefined && policies.every((one) => this.#scope.mayRead(`sys/policies/acl/${one}`)))
-          roles.byAlias.set(alias.toLowerCase(), { policies, sources: [], isComplete: true });
+          addRole(roles, alias, { policies, sources: [], isComplete: true });
         else if (!logins.aliasOf)
           roles.byDefault.set(hasDefault, hasDefault ? UNKNOWN : { ...UNKNOWN, policies: [] });
       }
     }
     return roles;
   }
+}
+
+function addRole({ byAlias }: Roles, alias: string, given: Given): void {
+  byAlias.set(alias, [...(byAlias.get(alias) ?? []), given]);
 }
 
 function ofUser(mount: MountEntry, users: GrantedLogins, views: MountViews, name: string) {

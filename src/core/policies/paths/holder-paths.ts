@@ -181,7 +181,7 @@ class FoundHolders {
   }
 
   get size(): number {
-    return this.#holders.size + this.#undecided.size;
+    return this.#holders.size;
   }
 
   /** @param paths the spellings that policies must allow, relative to the root */
@@ -198,7 +198,8 @@ class FoundHolders {
     const row = { kind, name, path, ...(namespace !== this.#namespace && { namespace_path: namespacePath }) };
     await this.#policies.load(holder);
     if (!this.#allows(holder, own) || !this.#allows(holder, paths.stored.slice(namespacePath.length))) {
-      if (this.#isUndecided(known, own)) this.#undecided.set(key, row);
+      // Limited separately, so that these rows do not displace known holders.
+      if (this.#undecided.size < MAX_HOLDERS && this.#isUndecided(known, own)) this.#undecided.set(key, row);
       return;
     }
     const rules = earlier?.rules ?? this.#policies.reasonsFor(holder, own).map((rule) => ({ ...rule }));

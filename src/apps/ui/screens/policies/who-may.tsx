@@ -51,25 +51,27 @@ function Subjects({ path }: { path: string }) {
     .map(objectOf)
     .sort((a, b) => byName(textOf(a.name), textOf(b.name)));
   const undecided = listOf(value.decided_at_login).map(objectOf);
-  const shown = isWhole ? all : all.slice(0, MAX_SHOWN);
+  const limit = isWhole ? undefined : MAX_SHOWN;
+  const isCut = !isWhole && Math.max(all.length, undecided.length) > MAX_SHOWN;
   return (
     <>
       {all.length + undecided.length === 0 && <p class="muted">{t.nobodyCanRead}</p>}
       <ul class="rows">
-        {shown.map((one) => (
+        {all.slice(0, limit).map((one) => (
           <Subject key={`${one.namespace_path} ${one.path}`} one={one} />
         ))}
       </ul>
-      {shown.length < all.length && <ShowAll count={all.length} onShow={() => setWhole(true)} />}
       {undecided.length > 0 && (
-        <p>
+        <p class="value">
           {fill(t.decidedAtLogin, {
             paths: undecided
+              .slice(0, limit)
               .map((one) => (one.namespace_path === undefined ? "" : `/${one.namespace_path}`) + one.path)
               .join(", "),
           })}
         </p>
       )}
+      {isCut && <ShowAll count={all.length + undecided.length} onShow={() => setWhole(true)} />}
       {value.is_complete === false && <p class="muted">{t.holdersCut}</p>}
       <p class="hint">{`${t.holdersHint} ${t.describesNewLogin}`}</p>
     </>
@@ -148,7 +150,7 @@ function EntityAccess({ id }: { id: string }) {
           </li>
         ))}
       </ul>
-      {paths && <p>{fill(t.decidedAtLogin, { paths })}</p>}
+      {paths && <p class="value">{fill(t.decidedAtLogin, { paths })}</p>}
       <p class="hint">{`${t.reachHint} ${t.describesNewLogin}`}</p>
     </>
   );
