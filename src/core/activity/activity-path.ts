@@ -109,8 +109,11 @@ async function queryOf(
   const { namespacePath = "" } = request;
   const unknown = kind.find((one) => !Object.hasOwn(ACTIVITY_KINDS, one));
   if (unknown !== undefined) throwInvalid(`kind must be one of ${KINDS.join(", ")}`);
-  // Events name an AppRole "ci (approle)", and the web UI names an entity "ann @ userpass".
-  const user = person.replace(/(?<=.) (\(approle\)|@ [^ ]+)$/, "");
+  // Events name an AppRole "ci (approle)", and the web UI names an entity "ann @ userpass" or
+  // "ci @ approle (entity_1a2b)".
+  const user =
+    / @ [^ ]+ \((entity_[\da-f]+)\)$/.exec(person)?.[1] ??
+    person.replace(/(?<=.) (\(approle\)|@ [^ ]+)$/, "");
   const people = [user];
   for (const name of new Set([person, user]))
     if (name !== "") people.push(...(await entitiesNamed(transaction, namespacePath, name)));

@@ -49,7 +49,8 @@ test("a user is found by the alias name that the events show", async () => {
     policies: ["default"],
   });
   await root.with({ token: created.expect(200).json.auth.client_token }).get("/v1/cubbyhole/a");
-  for (const name of ["carla", "carla @ token"]) {
+  const entity = await root.get(`/v1/identity/entity/id/${created.json.auth.entity_id}`);
+  for (const name of ["carla", "carla @ token", `carla @ token (${entity.expect(200).json.data.name})`]) {
     const found = await root.get(`/v1/sys/internal/ui/activity?person=${encodeURIComponent(name)}`);
     assert.equal(found.expect(200).json.data.events[0]?.name, "carla", name);
   }
