@@ -175,3 +175,16 @@ test("a cubbyhole secret has no reports, since only its token can read it", { sk
     0,
   );
 });
+
+test("a derived key can be used without read access", { skip }, async () => {
+  const policy = 'path "transit/encrypt/tenants" { capabilities = ["update"] }';
+  await put("sys/policies/acl/encrypt-only", { policy });
+  const { auth } = (await put("auth/token/create", { policies: ["encrypt-only"] })).json;
+  await page().goto(at("secrets/transit/keys/tenants"));
+  await logIn(page(), auth.client_token);
+  await fill(page(), { context: btoa("tenant"), plaintext: "a contract" });
+  await press("Encrypt", page().locator("form"));
+  await page()
+    .getByText(/^vault:v1:/)
+    .waitFor();
+});

@@ -90,10 +90,11 @@ interface ByHandProps {
   name: string;
   /** The operations that this type of key supports. */
   operations: readonly KeyOperation[];
+  /** Absent if the key cannot be read, so it may need a context. */
   isDerived?: boolean;
 }
 
-function TryKey({ mount, name, operations, isDerived }: ByHandProps) {
+function TryKey({ mount, name, operations, isDerived = true }: ByHandProps) {
   const [operation, setOperation] = useState<KeyOperation>(operations[0] ?? "hmac");
   const [text, setText] = useState("");
   const [context, setContext] = useState("");
@@ -114,7 +115,7 @@ function TryKey({ mount, name, operations, isDerived }: ByHandProps) {
     const value = takesCipher ? text.trim() : isEncoded ? text.trim() : toBase64(text);
     const extra = {
       ...(operation === "verify" && { [proof.field]: proof.value.trim() }),
-      ...(needsContext && { context: context.trim() }),
+      ...(needsContext && context.trim() !== "" && { context: context.trim() }),
     };
     const path = `${mount}${operation}/${name}`;
     const editsBefore = edits.current;
