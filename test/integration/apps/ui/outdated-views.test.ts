@@ -192,7 +192,7 @@ test("an AppRole's entity goes by the role's name, unless the role has several",
     .click();
   await page().locator("main input[list]").first().fill("nightly @ jobs");
   await page().getByRole("button", { name: "Merge", exact: true, disabled: false }).click();
-  await shown(`Merge ${data.name} into nightly @ jobs?`);
+  await shown(`Merge nightly @ jobs (${data.name}) into nightly @ jobs?`);
   await page().keyboard.press("Escape");
 });
 

@@ -113,9 +113,7 @@ function Merge({ id, name, onDone, onClose }: MergeProps) {
   const { isBusy, error, run } = useAction();
   const merge = (other: Identity): Promise<void> =>
     run(async () => {
-      // The entities of one AppRole have the same display name.
-      const deleted = displayName(other) === name ? other.name : displayName(other);
-      if (!(await confirmed(fill(t.mergeQuestion, { other: deleted, name }), t.mergeNow))) return;
+      if (!(await confirmed(fill(t.mergeQuestion, { other: displayName(other), name }), t.mergeNow))) return;
       const body = { from_entity_ids: [other.id], to_entity_id: id };
       await send({ method: "POST", path: "identity/entity/merge", body });
       onDone();
