@@ -122,6 +122,13 @@ test("a denial for a user without an entity says that a login may add access", {
   await shown("A login as lee @ staff may add policies");
 });
 
+test("a user without any policy is denied", { skip }, async () => {
+  await put("auth/staff/users/max", { password: "correct-horse", token_no_default_policy: true });
+  await fill(page(), { Name: "max" });
+  await press("Check");
+  await shown("A login as max @ staff may add policies");
+});
+
 async function checkRole(path: string, checked = "prod/db"): Promise<void> {
   await open("tools/");
   await page().getByLabel("Who", { exact: true }).waitFor({ state: "detached" });

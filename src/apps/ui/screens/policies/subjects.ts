@@ -47,7 +47,12 @@ export async function subjectOf(kind: SubjectKind, name: string): Promise<Subjec
   const entity = findIdentity(await listIdentities("entity", true), login);
   if (entity) return subjectOfEntity(entity);
   // Templated rules and directory groups take effect at the first login.
-  return { path: "capabilities", logins: [{ policies: await policiesOfUser(login) }], unknown: [login] };
+  return { path: "capabilities", logins: loginWith(await policiesOfUser(login)), unknown: [login] };
+}
+
+/** `sys/capabilities` rejects an empty list of policies, which allows nothing. */
+function loginWith(policies: readonly string[]): JsonObject[] {
+  return policies.length > 0 ? [{ policies }] : [];
 }
 
 /** Completes "ann" to "ann @ userpass". @throws Error if several auth methods have this user name */
@@ -148,13 +153,7 @@ async function subjectOfRole(path: string): Promise<Subject> {
   // CEL roles, role tags and plugins decide policies at login, and a user's combine with those of groups.
   const isComputed = !(data.token_policies || data.policies) || data.role_tag || isPlugin || !type;
   const unknown = !shared || isComputed || (usersFolderOf(type) && foldersOf(type).length > 1) ? [path] : [];
-  const policies = policiesIn(data, shared);
-  return {
-    path: "capabilities",
-    logins: policies.length > 0 ? [{ policies }] : [],
-    unknown,
-    omitsEntity: true,
-  };
+  return { path: "capabilities", logins: loginWith(policiesIn(data, shared)), unknown, omitsEntity: true };
 }
 
 function mountAt(path: string) {
