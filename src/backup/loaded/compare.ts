@@ -17,7 +17,7 @@ import type { Response } from "#sdk/logical/response.ts";
 export interface Difference {
   /** Only in the snapshot. These are API paths, as `recover` takes them. */
   readonly deleted: string[];
-  /** Those of `deleted` that now have only KV metadata, which `recover` replaces. Absent if there are none. */
+  /** Those of `deleted` that now have only KV metadata, which `recover` replaces. Never empty. */
   metadata_only?: string[];
   /** Only in the live data. */
   readonly added: string[];

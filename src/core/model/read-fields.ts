@@ -67,7 +67,7 @@ export function readFields(given: GivenFields): ReadFields {
 /** Lists that may restrict nothing when they are empty. */
 const CONSTRAINT = /^(?:allowed|bound|required)_/;
 
-/** Vault reads `["a,b"]` and `[""]` as names that match nothing, so splitting or dropping them allows more. */
+/** Vault reads `["a,b"]` and `[""]` as names that match nothing, so changing them would allow more. */
 function rejectChangedItems(values: Record<string, unknown>, { parameters, keepsItems }: GivenFields): void {
   if (!keepsItems) return;
   for (const [name, parameter] of parameters) {

@@ -123,10 +123,10 @@ test("a denial for a user without an entity says that a login may add access", {
 });
 
 test("a user without any policy is denied", { skip }, async () => {
-  await put("auth/staff/users/max", { password: "correct-horse", token_no_default_policy: true });
-  await fill(page(), { Name: "max" });
+  await put("auth/staff/users/noor", { password: "correct-horse", token_no_default_policy: true });
+  await fill(page(), { Name: "noor" });
   await press("Check");
-  await shown("A login as max @ staff may add policies");
+  await shown("A login as noor @ staff may add policies");
 });
 
 async function checkRole(path: string, checked = "prod/db"): Promise<void> {
