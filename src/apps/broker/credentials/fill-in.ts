@@ -2,6 +2,7 @@
 import type { IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
 import { type AwsCredentials, signedRequest } from "#integrations/clouds/aws/aws-request.ts";
+import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { hasBody, readBody } from "#lib/http/read-body.ts";
 import { BrokerRejection } from "../broker-rejection.ts";
 import type { Credential, Service } from "../cluster/broker-cluster.ts";
@@ -73,9 +74,10 @@ export async function fillIn(
   fillings: readonly Filling[],
   { source, origin }: { readonly source: IncomingMessage; readonly origin: string },
 ): Promise<FilledRequest> {
-  let { target, headers } = readable(head, fillings);
+  const marked = withMarkers(readable(head, fillings), fillings);
+  let { target, headers } = marked.head;
   let body: FilledRequest["body"] = hasBody(source) ? source : undefined;
-  for (const { service, credential } of fillings) {
+  for (const { service, credential } of marked.fillings) {
     const filled = { ...head, target, headers };
     if (typeof credential === "string") {
       ({ target, headers } = withCredential(filled, service, credential));
@@ -90,6 +92,29 @@ export async function fillIn(
     );
   }
   return { target, headers: [...Object.entries(headers), ...framing(source, body)], body };
+}
+
+const MARKER_LENGTH = 24;
+
+/**
+ * Replaces the placeholders of several services with random ones before any credential is added. Otherwise
+ * one could match inside another service's credential, and the API's 401 would confirm a guess.
+ */
+function withMarkers(
+  original: RequestHead,
+  fillings: readonly Filling[],
+): { readonly head: RequestHead; readonly fillings: readonly Filling[] } {
+  if (fillings.length < 2) return { head: original, fillings };
+  let head = original;
+  const marked = fillings.map(({ service, credential }) => {
+    if (typeof credential !== "string") return { service, credential };
+    const placeholder = randomBase62(MARKER_LENGTH);
+    head = { ...head, ...withCredential(head, service, placeholder) };
+    // A path prefix has been checked by now, and could match another credential too.
+    const placeFormat = service.place === "path" ? "" : service.placeFormat;
+    return { service: { ...service, placeholder, placeFormat }, credential };
+  });
+  return { head, fillings: marked };
 }
 
 /** Compressed responses cannot be searched, and a URL with a credential must not become a `Referer`. */
