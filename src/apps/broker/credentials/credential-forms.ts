@@ -11,18 +11,28 @@ export interface CredentialForm {
   readonly mayWrap: boolean;
 }
 
+/** Longest first: a key may contain another credential, such as its ID, whose cover would hide the key. */
 export function formsOfAll(head: RequestHead, fillings: readonly Filling[]): readonly CredentialForm[] {
-  return fillings.flatMap(({ service, credential }) => {
-    if (typeof credential === "string")
-      return formsOf(
-        credential,
-        service.placeholder,
-        encodedIn(withCredential(head, service, credential), credential),
-      );
-    return [credential.secretAccessKey, credential.sessionToken ?? ""].flatMap((secret) =>
-      formsOf(secret, ""),
-    );
-  });
+  return fillings
+    .flatMap((filling) => secretsOf(head, filling))
+    .sort((one, other) => other.text.length - one.text.length)
+    .flatMap(({ text, placeholder, inRequest }) => formsOf(text, placeholder, inRequest));
+}
+
+interface Secret {
+  readonly text: string;
+  readonly placeholder: string;
+  readonly inRequest?: readonly string[];
+}
+
+function secretsOf(head: RequestHead, { service, credential }: Filling): readonly Secret[] {
+  if (typeof credential !== "string")
+    return [credential.secretAccessKey, credential.sessionToken ?? ""].map((text) => ({
+      text,
+      placeholder: "",
+    }));
+  const inRequest = encodedIn(withCredential(head, service, credential), credential);
+  return [{ text: credential, placeholder: service.placeholder, inRequest }];
 }
 
 /** How the request encodes the credential: escaped in its URL, or as base64 in a Basic header. */

@@ -107,17 +107,22 @@ export class ResponseCleaner {
     const { maxMatchBytes } = this;
     const separators = isLive ? separatorsFor(this.#forms.map(({ secret }) => secret)) : undefined;
     let rest: Buffer = Buffer.alloc(0);
+    // Searched instead of `rest`, where a short credential's cover would hide a longer one that was cut off.
+    let originalRest = rest;
     let sentOfRest = 0;
     return new Transform({
       transform: (chunk: Buffer, _encoding, done) => {
-        const bytes = rest.length === 0 ? chunk : Buffer.concat([rest, chunk]);
+        const original = originalRest.length === 0 ? chunk : Buffer.concat([originalRest, chunk]);
+        const bytes = Buffer.from(original);
         const starts = this.#forms.flatMap((form) => redact(bytes, form));
+        // A match that started before `rest` is not found again.
+        for (let at = 0; at < rest.length; at++) if (bytes[at] === original[at]) bytes[at] = rest[at] ?? 0;
         const tail = Math.max(sentOfRest, bytes.length - maxMatchBytes);
         const end = tail + (separators ? startOfLastWord(bytes.subarray(tail), separators) : 0);
         const ready = bytes.subarray(sentOfRest, end);
         // A match that began on a line that was sent is still redacted from here on.
         const kept = Math.min(end, ...starts);
-        [rest, sentOfRest] = [bytes.subarray(kept), end - kept];
+        [rest, originalRest, sentOfRest] = [bytes.subarray(kept), original.subarray(kept), end - kept];
         done(null, ready.length === 0 ? undefined : ready);
       },
       flush: (done) => done(null, rest.subarray(sentOfRest)),

@@ -186,3 +186,20 @@ for (const [place, target, authorization] of [
     assert.ok(!redacted.includes(echo.slice(-24, -8)));
   });
 }
+
+test("a credential that contains another one is redacted wherever a response is cut", async () => {
+  const [id, key] = ["acct7Hq2Lm90", "acct7Hq2Lm90.zXy81Kd03PqW5t"];
+  const both = new ResponseCleaner(
+    formsOfAll({ method: "GET", target: "/", headers: {} }, [
+      { service: aService({ placeholder: "I".repeat(id.length) }), credential: id },
+      { service: aService({ placeholder: "K".repeat(key.length) }), credential: key },
+    ]),
+  );
+  assert.equal(both.text(`${id} ${key}`), `${"I".repeat(id.length)} ${"K".repeat(key.length)}`);
+  for (let at = 0; at <= key.length; at++) {
+    const stream = both.stream(true);
+    stream.write(Buffer.from(key.slice(0, at)));
+    stream.end(Buffer.from(key.slice(at)));
+    assert.equal((await stream.toArray()).join(""), "K".repeat(key.length));
+  }
+});
