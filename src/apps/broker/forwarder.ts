@@ -191,7 +191,11 @@ export class Forwarder {
     const [path = ""] = head.target.split("?");
     const asked = { program, accessor, host: authorityOf(destination), method: head.method, path };
     const hasOverride = overrideIn(head) !== undefined;
-    const uses = chooseServices(ofHost, head).map((service) => ({ ...asked, service, hasOverride }));
+    const chosen = chooseServices(ofHost, head);
+    const uses = chosen.map((service) => {
+      const combinedWith = chosen.filter((other) => other !== service).map(({ name }) => name);
+      return { ...asked, service, hasOverride, combinedWith };
+    });
     return {
       head,
       uses,

@@ -50,6 +50,8 @@ export interface Use {
   readonly path: string;
   /** A header or query parameter may override the method or path. */
   readonly hasOverride?: boolean;
+  /** Names of the request's other services. */
+  readonly combinedWith?: readonly string[];
 }
 
 /** Like every BrokerCluster method, it may throw a BrokerRejection with a message for the client. */

@@ -102,10 +102,18 @@ export class VaultCluster implements BrokerCluster {
     return value;
   }
 
-  async #fetch({ program, service, host, method, path, hasOverride }: Use): Promise<Credential> {
+  async #fetch(use: Use): Promise<Credential> {
+    const { program, service, host, method, path, hasOverride, combinedWith = [] } = use;
     const { digest } = service;
-    const use = { host, method, path, ...(hasOverride && { has_override: true }), ...(digest && { digest }) };
-    const data = await this.#ask(`fetch/${service.name}`, { ...program, ...use });
+    const data = await this.#ask(`fetch/${service.name}`, {
+      ...program,
+      host,
+      method,
+      path,
+      ...(hasOverride && { has_override: true }),
+      ...(combinedWith.length > 0 && { combined_with: [...combinedWith] }),
+      ...(digest && { digest }),
+    });
     if (service.place !== "aws") return textOf(data.credential);
     return {
       accessKeyId: textOf(data.access_key),

@@ -3,6 +3,8 @@
 import { INVALID_TOKEN, isPlainDenial, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { fieldsIn } from "#sdk/framework/secret-fields.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
+import { textList } from "#sdk/logical/fields/collections.ts";
 import { boolean, secret, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -23,6 +25,7 @@ const fetchFields = {
   ...sessionFields,
   ...useFields,
   has_override: boolean("The request has a header or query parameter that may override its method or path."),
+  combined_with: textList("The other services whose credentials the request gets."),
   digest: text("Digest of the service as the proxy has cached it. An outdated one is rejected."),
 };
 type Call = ReadCall<typeof fetchFields>;
@@ -66,6 +69,7 @@ async function fetchCredential(mount: BrokerMount, call: Call): Promise<Response
   if (service && cached && cached !== digestOf(service)) throw rejection(SERVICE_CHANGED);
   if (call.fields.has_override) requireUnrestricted(program, usePathOf(mount, name), host);
   const use = { path: usePathOf(mount, name), parameters: new Map(Object.entries({ host, method, path })) };
+  if (service) await requireCombinable(program, service, { call, use });
   const result = await program.update(use.path, use.parameters).catch((error) => {
     throw aboutProgram(error);
   });
@@ -89,6 +93,30 @@ async function fetchCredential(mount: BrokerMount, call: Call): Promise<Response
 async function storedCredential(lent: SubRequests, service: Service): Promise<Credential> {
   const response = await lent.read(service.source).catch(throwLostAccess);
   return credentialIn(requireFields(fieldsIn(lent, service.source, response)), service);
+}
+
+/**
+ * Another service's credential can change the path after this service's rules were checked, or probe this
+ * credential through its redaction. That is harmless only if its author could read this credential anyway.
+ */
+async function requireCombinable(
+  program: SubRequests,
+  { source }: Service,
+  { call, use }: { readonly call: Call; readonly use: EntitlingUpdate },
+): Promise<void> {
+  const { name, combined_with: others = [] } = call.fields;
+  // An application that may not use the service gets that error instead.
+  if (others.length === 0 || !program.may("update", use.path, use.parameters)) return;
+  const pause = timeSlices();
+  for (const other of new Set(others)) {
+    await pause();
+    const author = services.find(call.cachedStorage, other)?.author;
+    if (!author) throw rejection(SERVICE_CHANGED);
+    if (!(await readerOf(program, { author, source }, use)))
+      throw rejection(
+        `one request cannot use both ${name} and ${other}, because the author of ${other} may not read the source of ${name}: write both services as a user who can read both sources`,
+      );
+  }
 }
 
 /** A method override can turn a request into any other, so the application's policies must allow them all. */
@@ -133,18 +161,29 @@ async function programIn(call: ReadCall<typeof sessionFields>): Promise<SubReque
 /** @throws VaultError permission_denied */
 async function asDelegator(
   program: SubRequests,
-  { author, source }: Service,
+  service: Service,
   use: EntitlingUpdate,
 ): Promise<SubRequests> {
-  try {
-    const lent = await program.onBehalfOf(author, use);
-    if (lent.may("read", source)) return lent;
-  } catch (error) {
-    if (!(error instanceof VaultError)) throw error;
-  }
+  const lent = await readerOf(program, service, use);
+  if (lent) return lent;
   throw rejection(
     "the author of the service may no longer read its source, or a policy of the client denies it",
   );
+}
+
+/** Requests with the author's permissions, if they allow reading the source. */
+async function readerOf(
+  program: SubRequests,
+  { author, source }: Pick<Service, "author" | "source">,
+  use: EntitlingUpdate,
+): Promise<SubRequests | undefined> {
+  try {
+    const lent = await program.onBehalfOf(author, use);
+    return lent.may("read", source) ? lent : undefined;
+  } catch (error) {
+    if (error instanceof VaultError) return undefined;
+    throw error;
+  }
 }
 
 /** The proxy would attribute "invalid token" or a plain denial to its own token and log in again. */

@@ -118,6 +118,25 @@ test("the cluster learns of an override, since the application's policies may fo
   );
 });
 
+test("the cluster learns which services a request combines", async (t) => {
+  await using lab = await BrokerLab.start({ api: (_, outgoing) => void outgoing.end() });
+  const [github] = lab.cluster.programs.get(TOKEN);
+  lab.cluster.programs.set(TOKEN, [
+    github,
+    { ...github, name: "team", place: "path", placeFormat: "", placeholder: "TEAM" },
+  ]);
+  lab.cluster.credentials.set("team", "tenant-7");
+  const { mock } = t.mock.method(lab.cluster, "credential");
+  await lab.request({ path: "/TEAM" });
+  assert.deepEqual(
+    mock.calls.map(({ arguments: [use] }) => [use.service.name, use.combinedWith]),
+    [
+      ["github", ["team"]],
+      ["team", ["github"]],
+    ],
+  );
+});
+
 test("a request with two lengths ends its connection", async () => {
   await using lab = await BrokerLab.start({ api: never });
   const socket = await lab.tunnel();

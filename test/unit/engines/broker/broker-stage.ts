@@ -34,6 +34,7 @@ const POLICIES = {
   approver: path("broker/approvals/*", "list", "read", "update"),
   parent: path("auth/token/create", "update"),
   admin: path("broker/services/*", "create", "update", "read", "delete") + path("secret/data/github", "read"),
+  team: path("broker/services/team", "create", "update") + path("secret/data/team", "read"),
   writer: path("broker/services/*", "create", "update", "read", "delete"),
 };
 
@@ -59,6 +60,7 @@ export interface Asked {
   readonly method: string;
   readonly path: string;
   readonly has_override: boolean;
+  readonly combined_with: readonly string[];
 }
 
 export async function aBroker(options: Pick<CoreOptions, "audit" | "namespaces"> = {}): Promise<Stage> {

@@ -97,3 +97,15 @@ test("broker_services in a token's metadata narrows its policies, and never wide
     assert.equal((await fetch({ token: limited })).status, isAllowed ? 200 : 403);
   }
 });
+
+test("a request combines a service only with those whose author may read its source", async () => {
+  const { core, fetch, token } = await aBroker();
+  await done(core.post("secret/data/team", { data: { key: "refund" } }));
+  const service = { hosts: "api.github.com", source: "secret/data/team", place: "path" };
+  await done(core.post("broker/services/team", service, await token("team")));
+  const { status, errors } = await fetch({ combined_with: ["team"] });
+  assert.equal(status, 403);
+  assert.match(errors.join(), /the author of team may not read the source of github/);
+  await done(core.post("broker/services/team", service, await token("team+admin")));
+  assert.equal((await done(fetch({ combined_with: ["team"] }))).data.credential, KEY);
+});
