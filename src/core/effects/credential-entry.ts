@@ -29,6 +29,11 @@ export interface CredentialEntry extends Connection {
 
 export const credentialRecord = jsonRecord<CredentialEntry>("outside-credential", 1);
 
+/** Whether the only pending work is to apply the current password again, as after a restore. */
+export function isRepetition({ current, next, isRestored, repeatAtMs }: CredentialEntry): boolean {
+  return next !== undefined && next === current && (isRestored === true || repeatAtMs !== undefined);
+}
+
 export interface CredentialPlace {
   namespace: string;
   accessor: string;

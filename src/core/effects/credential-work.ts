@@ -15,7 +15,7 @@ import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { type CredentialEntry, shownCredential, textOf } from "./credential-entry.ts";
+import { type CredentialEntry, isRepetition, shownCredential, textOf } from "./credential-entry.ts";
 import { MountCredentials } from "./mount-credentials.ts";
 
 const FIRST_RETRY_MS = 10_000;
@@ -70,8 +70,12 @@ export class CredentialWork implements ExternalWorker {
   async #begin(work: ExternalWork): Promise<Change | undefined> {
     const [kind, name] = placeOf(work);
     return this.#with(work, async (credentials, { mount, transaction }) => {
-      const entry = credentials.entry(kind, name);
-      if (!entry || entry.dueAtMs !== work.atMs) return undefined;
+      const stored = credentials.entry(kind, name);
+      if (!stored || stored.dueAtMs !== work.atMs) return undefined;
+      // A password history rejects a repetition forever, which must not prevent rotations.
+      const isStuck = isRepetition(stored) && stored.refusals !== undefined;
+      const entry =
+        isStuck && isRotationDue(credentials, work, stored) ? credentials.withoutRepetition(stored) : stored;
       // No client could read the new password. Revocations try `next` too, so an unfinished change can wait.
       if (isBeingRemoved(transaction, mount)) {
         credentials.change(kind, name, { ...entry, dueAtMs: transaction.nowMs + MAX_RETRY_MS });
@@ -89,9 +93,9 @@ export class CredentialWork implements ExternalWorker {
           credentials.kindOf(kind)?.describedAt?.(name)[0] ?? "",
         );
       // Due again, in case this node fails in the meantime.
-      const stored = { ...started, dueAtMs: transaction.nowMs + ABANDONED_AFTER_MS };
-      credentials.change(kind, name, stored);
-      return { mount, credential: shownCredential(stored), next: started.next };
+      const running = { ...started, dueAtMs: transaction.nowMs + ABANDONED_AFTER_MS };
+      credentials.change(kind, name, running);
+      return { mount, credential: shownCredential(running), next: started.next };
     });
   }
 
@@ -103,11 +107,8 @@ export class CredentialWork implements ExternalWorker {
   ): Promise<CredentialEntry | undefined> {
     const [kind, name] = placeOf(work);
     const { views } = credentials;
-    const { makeNext, nextChange } = credentials.kindOf(kind) ?? {};
-    const { changedAtWallMs } = entry;
-    const { current } = shownCredential(entry);
-    const dueMs = nextChange?.(credentials.instance, name, { ...views, changedAtWallMs, current });
-    if (!makeNext || dueMs === undefined || dueMs > views.wallMs + EARLY_MS) {
+    const { makeNext } = credentials.kindOf(kind) ?? {};
+    if (!makeNext || !isRotationDue(credentials, work, entry)) {
       credentials.reschedule(kind, name);
       return undefined;
     }
@@ -128,7 +129,10 @@ export class CredentialWork implements ExternalWorker {
     const [kind, name] = placeOf(work);
     await this.#with(work, (credentials) => {
       const entry = credentials.entry(kind, name);
-      if (entry?.next !== undefined) this.#postpone(credentials, work, entry, reason);
+      if (entry?.next === undefined) return;
+      // The server has responded, so this attempt cannot arrive late.
+      const { isDoubtful: _, ...responded } = entry;
+      this.#postpone(credentials, work, isRepetition(entry) ? responded : entry, reason);
     });
   }
 
@@ -158,6 +162,16 @@ export class CredentialWork implements ExternalWorker {
     });
     return result;
   }
+}
+
+function isRotationDue(credentials: MountCredentials, work: ExternalWork, entry: CredentialEntry): boolean {
+  const [kind, name] = placeOf(work);
+  const { views } = credentials;
+  const { makeNext, nextChange } = credentials.kindOf(kind) ?? {};
+  const { changedAtWallMs } = entry;
+  const { current } = shownCredential(entry);
+  const dueMs = makeNext && nextChange?.(credentials.instance, name, { ...views, changedAtWallMs, current });
+  return dueMs !== undefined && dueMs <= views.wallMs + EARLY_MS;
 }
 
 function isBeingRemoved(transaction: Transaction, { entry }: OpenMount): boolean {

@@ -14,11 +14,15 @@ import {
   type CredentialPlace,
   credentialKey,
   credentialRecord,
+  isRepetition,
   shownCredential,
   textOf,
   writeCredential,
 } from "./credential-entry.ts";
 import { lateAfterRestoreMs } from "./effects-owner.ts";
+
+/** By then, the backoff has outlasted late statements. A password history would reject every repetition. */
+const SETTLED_REJECTIONS = 5;
 
 export interface MountCredentialsOptions {
   transaction: Transaction;
@@ -106,12 +110,13 @@ export class MountCredentials implements Credentials {
   }
 
   /**
-   * Stores the next value, or joins an unfinished change.
+   * Stores the next value, or joins an unfinished change. Joining a repetition would change nothing.
    * @throws VaultError not_executed: a late statement may arrive
    */
   begin(kind: string, { name, next, connection, width }: CredentialChange): CredentialEntry {
     const { nowMs } = this.#options.transaction;
-    const before = this.entry(kind, name);
+    const stored = this.entry(kind, name);
+    const before = stored && isRepetition(stored) ? this.withoutRepetition(stored) : stored;
     const dueAtMs = nowMs + ABANDONED_AFTER_MS;
     if (before?.next !== undefined) {
       const joined = { ...before, isDoubtful: true, dueAtMs };
@@ -130,6 +135,16 @@ export class MountCredentials implements Credentials {
     return entry;
   }
 
+  /** The entry for a new change. Its value is applied twice if the old one may still reach the server. */
+  withoutRepetition(entry: CredentialEntry): CredentialEntry {
+    const { next: _, isRestored, isDoubtful, refusals: rejections = 0, ...rest } = entry;
+    const mayBeLate = isDoubtful || (rejections === 0 ? isRestored : rejections < SETTLED_REJECTIONS);
+    const repeatAtMs = mayBeLate
+      ? this.nowMs + ABANDONED_AFTER_MS + LATE_MS
+      : (entry.repeatAtMs ?? lateAfterRestoreMs(this.#options.transaction));
+    return { ...rest, repeatAtMs };
+  }
+
   /**
    * Called when the change to `wanted` is complete and `value` is active. @returns false when the credential
    * was deleted or set again in the meantime
@@ -139,7 +154,8 @@ export class MountCredentials implements Credentials {
     // Another request or the leader may have completed the same change.
     if (before?.next !== wanted) return before?.current === value;
     const { transaction, wallMs } = this.#options;
-    const { isRestored, repeatAtMs: repetitionMs = lateAfterRestoreMs(transaction), ...applied } = before;
+    const { refusals: ___, ...accepted } = before;
+    const { isRestored, repeatAtMs: repetitionMs = lateAfterRestoreMs(transaction), ...applied } = accepted;
     const repeatAtMs = isRestored ? transaction.nowMs + LATE_MS : repetitionMs;
     if (repeatAtMs > transaction.nowMs) {
       const changed = { ...applied, current: value, changedAtWallMs: wallMs };
@@ -147,7 +163,7 @@ export class MountCredentials implements Credentials {
       this.#write(kind, name, { ...known, next: value, current: value, repeatAtMs, dueAtMs: repeatAtMs });
       return true;
     }
-    const { next: _, isDoubtful, quietUntilMs: __, refusals: ___, current, ...rest } = applied;
+    const { next: _, isDoubtful, quietUntilMs: __, current, ...rest } = applied;
     const previous = current === value ? before.previous : current;
     this.#write(
       kind,
@@ -156,7 +172,7 @@ export class MountCredentials implements Credentials {
         ...rest,
         current: value,
         ...(previous !== undefined && { previous }),
-        changedAtWallMs: wallMs,
+        changedAtWallMs: isRepetition(before) && current === value ? before.changedAtWallMs : wallMs,
         ...(isDoubtful && { quietUntilMs: transaction.nowMs + LATE_MS }),
       }),
     );
@@ -169,7 +185,11 @@ export class MountCredentials implements Credentials {
     const entry = this.entry(kind, name);
     if (entry?.next !== value || entry.isDoubtful) return false;
     const { next: _, ...before } = entry;
-    this.#write(kind, name, before.current === undefined ? undefined : this.#scheduled(kind, name, before));
+    const { current, repeatAtMs } = before;
+    if (current === undefined) this.#write(kind, name, undefined);
+    else if (repeatAtMs === undefined) this.#write(kind, name, this.#scheduled(kind, name, before));
+    // Resumes the repetition that this change replaced.
+    else this.#write(kind, name, { ...before, next: current, dueAtMs: this.nowMs });
     return true;
   }
 

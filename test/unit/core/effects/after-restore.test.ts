@@ -5,6 +5,7 @@ import { credentialKey, credentialRecord } from "#core/effects/credential-entry.
 import { EffectsOwner } from "#core/effects/effects-owner.ts";
 import { CLUSTER_KEY, clusterRecord } from "#core/state/cluster-record.ts";
 import type { Transaction } from "#core/state/transaction.ts";
+import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { accountsCore } from "#test/effects/accounts-core.ts";
 
@@ -101,4 +102,60 @@ test("a password that is first set right after a restore has its rotation times"
   assert.ok(result?.repeatAtMs !== undefined && result.changedAtWallMs >= beforeMs);
   assert.equal(result.nextChangeWallMs, result.changedAtWallMs + 3_600_000);
   await node.turns.during(restored.stopLeaderTasks());
+});
+
+/** A static account with hourly rotation, whose password was just applied again after a restore. */
+async function restoredAccount({ hasHistory = false, ageSeconds = 0 } = {}) {
+  const { core, server, restart } = await accountsCore({ periodMs: 3_600_000 });
+  server.accounts.set("robot", "first");
+  await core.post("app/static/robot");
+  const { password } = (await core.get("app/static/robot")).data;
+  const setPassword = server.setPassword.bind(server);
+  if (hasHistory)
+    server.setPassword = async (name, next) => {
+      if (next === password) throw new RejectedCallError("refused", "the password is in the history");
+      await setPassword(name, next);
+    };
+  core.node.disk.store = core.store.restored();
+  core.clock.advanceSeconds(ageSeconds);
+  const restored = await restart(core);
+  restored.startLeaderTasks();
+  const passes = async (seconds: number): Promise<void> => {
+    restored.clock.advanceSeconds(seconds);
+    await restored.node.turns.during(restored.clock.pause(3000));
+  };
+  await passes(0);
+  const requireRotated = async (): Promise<void> => {
+    assert.notEqual(server.accounts.get("robot"), password);
+    assert.equal((await restored.get("app/static/robot")).data.password, server.accounts.get("robot"));
+    await restored.node.turns.during(restored.stopLeaderTasks());
+  };
+  return { core: restored, server, password, passes, requireRotated };
+}
+
+for (const hasHistory of [false, true]) {
+  const server = `${hasHistory ? "with" : "without"} a password history`;
+
+  test(`a rotation right after a restore changes the password, ${server}`, async () => {
+    const { core, requireRotated } = await restoredAccount({ hasHistory });
+    assert.equal((await core.post("app/static/robot")).status, 204);
+    await requireRotated();
+  });
+
+  test(`a restore does not postpone an overdue rotation, ${server}`, async () => {
+    const { passes, requireRotated } = await restoredAccount({ hasHistory, ageSeconds: 4000 });
+    for (let minute = 0; minute < 3; minute++) await passes(61);
+    await requireRotated();
+  });
+}
+
+test("a rejected rotation does not cancel the repetition after a restore", async () => {
+  const { core, server, password, passes } = await restoredAccount();
+  server.mood = "refuses";
+  assert.notEqual((await core.post("app/static/robot")).status, 204);
+  server.mood = "well";
+  server.accounts.set("robot", "late");
+  await passes(120);
+  assert.equal(server.accounts.get("robot"), password);
+  await core.node.turns.during(core.stopLeaderTasks());
 });

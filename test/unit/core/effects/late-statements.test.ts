@@ -49,7 +49,7 @@ test("a server that refuses to hear the end again is asked until it takes it", a
   await core.node.turns.during(core.stopLeaderTasks());
 });
 
-test("a restored password is applied again after a minute, also if a client has asked for a change meanwhile", async () => {
+test("a restored password is applied again later, also if a client has asked for a change meanwhile", async () => {
   const { core, server } = await accountsCore();
   server.accounts.set("robot", "first");
   assert.equal((await core.post("app/static/robot")).status, 204);
@@ -60,7 +60,7 @@ test("a restored password is applied again after a minute, also if a client has 
   assert.equal((await restored.post("app/static/robot")).status, 204);
   assert.equal(server.statements.length, 3);
   server.accounts.set("robot", "of a statement from before the restore");
-  restored.clock.advanceSeconds(61);
+  restored.clock.advanceSeconds(101);
   await restored.until(() => server.statements.length === 4, "it was applied again");
   const { password } = (await restored.get("app/static/robot")).body.data;
   assert.equal(server.accounts.get("robot"), password);
