@@ -134,6 +134,12 @@ export class EffectsOwner {
     });
   }
 
+  /** Releases a hold. Without one, it keeps the time of the last restore, which restored leases need. */
+  release(transaction: Transaction): void {
+    const owner = transaction.read(ownerRecord, OWNER_KEY);
+    if (!owner || owner.clusterId !== this.#options.clusterId()) this.claim(transaction);
+  }
+
   /** Makes this cluster the owner, so that its effects are carried out. */
   claim(transaction: Transaction): void {
     const { clusterId, wasRestored } = this.#options;

@@ -27,7 +27,7 @@ type Call = SystemReadCall<typeof FIELDS>;
 
 export interface HeldEffects {
   holdReason(): string | undefined;
-  claim(transaction: Transaction): void;
+  release(transaction: Transaction): void;
 }
 
 export function irrevocablePaths(leases: Leases): AnyPath<unknown>[] {
@@ -61,7 +61,7 @@ export function releasePath(held: HeldEffects): AnyPath<unknown> {
         const reason = held.holdReason();
         return { data: { held: reason !== undefined, reason: reason ?? "" } };
       }),
-      update: systemWrites(({ transaction }) => void held.claim(transaction)),
+      update: systemWrites(({ transaction }) => void held.release(transaction)),
     },
   });
 }

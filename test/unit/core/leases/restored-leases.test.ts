@@ -86,3 +86,12 @@ test("in another cluster leases cannot be renewed before the release, and none r
   assert.equal((await core.post("sys/leases/renew", { lease_id, increment: 600 })).status, 200);
   await core.node.turns.during(core.stopLeaderTasks());
 });
+
+for (const cluster of [undefined, "new"])
+  test(`repeated releases keep the extra TTL in ${cluster ? "another" : "the same"} cluster`, async () => {
+    const { core, server } = await restoredAfter(300, cluster);
+    for (let time = 0; time < 2; time++) assert.equal((await core.post("sys/leases/release")).status, 204);
+    await passes(core, 350);
+    assert.equal(server.accounts.size, 1);
+    await core.node.turns.during(core.stopLeaderTasks());
+  });
