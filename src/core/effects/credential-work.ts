@@ -1,8 +1,10 @@
 // Rotates passwords that are due, and completes changes that a request or a former leader left unfinished. An
 // unfinished change keeps its new value, since that may already be active.
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import type { Credential } from "#sdk/logical/effects/credentials.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
+import type { AnyEngine } from "#sdk/logical/engine.ts";
 import {
   ABANDONED_AFTER_MS,
   type ExternalCallRunner,
@@ -13,9 +15,17 @@ import {
 } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
+import type { MountEntry } from "../state/mount-entry.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { type CredentialEntry, isRepetition, shownCredential, textOf } from "./credential-entry.ts";
+import {
+  type CredentialEntry,
+  credentialPrefix,
+  credentialRecord,
+  isRepetition,
+  shownCredential,
+  textOf,
+} from "./credential-entry.ts";
 import { MountCredentials } from "./mount-credentials.ts";
 
 const FIRST_RETRY_MS = 10_000;
@@ -77,7 +87,8 @@ export class CredentialWork implements ExternalWorker {
       const entry =
         isStuck && isRotationDue(credentials, work, stored) ? credentials.withoutRepetition(stored) : stored;
       // No client could read the new password. Revocations try `next` too, so an unfinished change can wait.
-      if (isBeingRemoved(transaction, mount)) {
+      // A leased password still changes, because its borrower knows it.
+      if (isBeingRemoved(transaction, mount) && !credentials.kindOf(kind)?.isLeased) {
         credentials.change(kind, name, { ...entry, dueAtMs: transaction.nowMs + MAX_RETRY_MS });
         return undefined;
       }
@@ -172,6 +183,29 @@ function isRotationDue(credentials: MountCredentials, work: ExternalWork, entry:
   const { current } = shownCredential(entry);
   const dueMs = makeNext && nextChange?.(credentials.instance, name, { ...views, changedAtWallMs, current });
   return dueMs !== undefined && dueMs <= views.wallMs + EARLY_MS;
+}
+
+/**
+ * Whether a password whose lease was revoked is about to be rotated. Only the first attempt counts, so that
+ * a mount can be disabled although its server is gone.
+ */
+export async function isRotatingLeased(
+  transaction: Transaction,
+  { namespace = ROOT_NAMESPACE, accessor }: MountEntry,
+  kinds: AnyEngine["credentials"] = [],
+): Promise<boolean> {
+  const isPending = ({
+    dueAtMs = Number.POSITIVE_INFINITY,
+    refusals: rejections,
+  }: CredentialEntry): boolean =>
+    rejections === undefined && Math.abs(dueAtMs - transaction.nowMs) <= ABANDONED_AFTER_MS;
+  for (const { name } of kinds.filter(({ isLeased }) => isLeased))
+    for await (const keys of transaction.allKeys(`${credentialPrefix(namespace)}${accessor}/${name}/`))
+      for (const key of keys) {
+        const entry = transaction.peek(credentialRecord, key);
+        if (entry && !entry.isDoubtful && isPending(entry)) return true;
+      }
+  return false;
 }
 
 function isBeingRemoved(transaction: Transaction, { entry }: OpenMount): boolean {

@@ -43,6 +43,8 @@ export interface MountRemovalOptions {
   /** Records that a mount keeps when it moves. */
   belongings: readonly MountDependents[];
   leaderTerm(): number | undefined;
+  /** Whether passwords of its revoked leases are still being rotated. Absent: never. */
+  isRotating?(transaction: Transaction, entry: MountEntry): Promise<boolean>;
   /** Runs after the last lease and before the mount is gone, perhaps several times. Absent: nothing. */
   cleanUp?(entry: MountEntry): Promise<void>;
 }
@@ -164,6 +166,8 @@ export class MountRemoval implements JobKind<Removal> {
     if (next !== undefined) return { ...rest, leasesAfter: next };
     const entry = transaction.read(mountRecord, mountKey(namespace, path));
     if (entry?.uuid !== uuid) return rest;
+    if (await this.#options.isRotating?.(transaction, entry))
+      throw new JobPostponed("leased passwords are being rotated");
     await this.#options.cleanUp?.(entry);
     this.#options.mounts.remove(transaction, namespace, entry);
     return rest;

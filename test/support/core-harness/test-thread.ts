@@ -6,6 +6,7 @@ import { createEffectServices, type EffectServices } from "#apps/server/request/
 import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import { Barrier } from "#core/barrier/barrier.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
+import { isRotatingLeased } from "#core/effects/credential-work.ts";
 import { LeavingMembers } from "#core/identity/group-members.ts";
 import { Identity } from "#core/identity/identity.ts";
 import { type IdentityEngineOptions, identityEngine } from "#core/identity/identity-engine.ts";
@@ -164,6 +165,8 @@ export class TestThread {
       leases,
       dependents: [tokens.mountLogins],
       belongings: [],
+      isRotating: (transaction, entry) =>
+        isRotatingLeased(transaction, entry, mounts.engineOfMount(entry)?.credentials),
     });
     this.move = new MountMove({ mounts, jobs, removal: this.removal, leases, logger });
     this.namespaceRemoval = new NamespaceRemoval({

@@ -2,6 +2,7 @@
 
 import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import type { ControlGroups } from "#core/control-groups/control-groups.ts";
+import { isRotatingLeased } from "#core/effects/credential-work.ts";
 import { LeavingMembers } from "#core/identity/group-members.ts";
 import { Identity } from "#core/identity/identity.ts";
 import { identityEngine } from "#core/identity/identity-engine.ts";
@@ -177,6 +178,8 @@ function mountJobs(
     dependents: [tokens.mountLogins],
     belongings: [mountAliases(identity)],
     leases,
+    isRotating: (transaction, entry) =>
+      isRotatingLeased(transaction, entry, mounts.engineOfMount(entry)?.credentials),
     cleanUp: lastCleanup(thread, plugins),
     leaderTerm: () => thread.status.openLeaderTerm,
   });

@@ -272,6 +272,19 @@ describe("ldap", { skip: slapdMissing() }, () => {
     await stopped(core);
   });
 
+  test("disabling the mount rotates the password of a checked-out account", async () => {
+    const core = await configured();
+    await core.post("ldap/library/last", { service_account_names: "shared1" });
+    const { password } = (await core.post("ldap/library/last/check-out")).data;
+    assert.ok(await isPassword("shared1", password));
+    const { transactor, mounts, removal } = core.thread;
+    const entry = mounts.at("root", "ldap/") ?? assert.fail("no mount");
+    await core.node.turns.during(transactor.run((transaction) => removal.begin(transaction, "root", entry)));
+    await asTimePasses(core, 0, async () => core.store.allKeys("job/").length === 0);
+    assert.ok(!(await isPassword("shared1", password)));
+    await stopped(core);
+  });
+
   test("two who ask for the only account of a library at once do not keep its borrower from returning it", async () => {
     const core = await configured();
     await core.post("ldap/library/busy", { service_account_names: "shared1" });
