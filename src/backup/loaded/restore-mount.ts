@@ -6,6 +6,7 @@ import { recoverAliases } from "#core/identity/mount-aliases.ts";
 import { leaseKey } from "#core/leases/lease-entry.ts";
 import type { MountRecovery, OpenMount } from "#core/model/route.ts";
 import type { MountRemoval } from "#core/mounts/mount-removal.ts";
+import { recoverUpgrade } from "#core/mounts/mount-upgrade.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { recoverQuotas } from "#core/quotas/mount-quotas.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
@@ -72,6 +73,7 @@ export async function restoreMount(
       async (transaction) => {
         by.authorizeAgain();
         await removal.finishRecovery(transaction, namespace, entry);
+        recoverUpgrade(reader, transaction, entry);
         // Any secret may have changed, and its readers may not receive the mount's event.
         if (entry.kind === "secret") transaction.emitEventGap();
         else transaction.emitEvent(by.event);

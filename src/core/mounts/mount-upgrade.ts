@@ -2,7 +2,7 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { JobService } from "../model/services.ts";
-import type { JobEntry, JobKind } from "../state/job-record.ts";
+import { type JobEntry, type JobKind, jobKey, jobRecord, recordJob } from "../state/job-record.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -15,8 +15,17 @@ export interface UpgradeState extends JsonObject {
   type: string;
 }
 
+const NAME = "mount-upgrade";
+
+/** Continues an upgrade that was running in a snapshot. Otherwise the recovered mount would never serve. */
+export function recoverUpgrade(snapshot: Transaction, live: Transaction, { uuid }: MountEntry): void {
+  const id = `${NAME}-${uuid}`;
+  const job = snapshot.peek(jobRecord, jobKey(id));
+  if (job) recordJob(live, { id, kind: job.kind, state: job.state });
+}
+
 export class MountUpgrade implements JobKind<UpgradeState> {
-  readonly name = "mount-upgrade";
+  readonly name = NAME;
   readonly #mounts: Mounts;
   readonly #jobs: JobService;
 

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { restoreMount } from "#backup/loaded/restore-mount.ts";
 import type { Identity } from "#core/identity/identity.ts";
 import { eventOfRequest } from "#core/state/event-record.ts";
+import { jobKey, recordJob } from "#core/state/job-record.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
@@ -79,3 +80,32 @@ for (const flags of [{ isOwnLogin: true }, { isLeased: true }] as const)
     await core.until(() => server.statements.length === 3, "the scheduled rotation runs");
     await core.node.turns.during(core.stopLeaderTasks());
   });
+
+test("an upgrade that was running in the snapshot continues", async () => {
+  const { core } = await accountsCore();
+  const { thread, node, clock, consensus } = core;
+  const { barrier, transactor, removal } = thread;
+  const { entry, engine } = thread.router.find("root", "app/")?.mount ?? assert.fail("no mount");
+  const id = `mount-upgrade-${entry.uuid}`;
+  const state = { namespace: "root", uuid: entry.uuid, kind: entry.kind, type: entry.type };
+  await node.turns.during(transactor.run((now) => recordJob(now, { id, kind: "mount-upgrade", state })));
+  const snapshot = core.store.snapshot();
+  await node.turns.during(
+    transactor.run((now) => {
+      now.delete(jobKey(id));
+      thread.mounts.remove(now, "root", entry);
+    }),
+  );
+  const time = { pause: clock.pause, monotonicMs: () => clock.monotonicMs() };
+  const event = eventOfRequest({ path: "sys/mounts/app" }, entry, { type: "mount/enable" });
+  const options = {
+    thread: { ...time, barrier, transactor, consensus, nextId: () => node.nextId() },
+    removal,
+    identity: {} as Identity,
+    snapshot,
+    by: { accessor: undefined, authorizeAgain: () => {}, event },
+    reader: new Transaction({ store: snapshot, barrier, nowMs: clock.logTimeMs() }),
+  };
+  await node.turns.during(restoreMount(options, "root", { entry, engine }));
+  assert.deepEqual(core.store.allKeys("job/"), [jobKey(id)]);
+});
