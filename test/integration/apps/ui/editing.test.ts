@@ -93,24 +93,22 @@ test("whoever changes one value changes no digit of the others", { skip }, async
 
 test("a save whose answer is lost is sent again, and makes one version", { skip }, async () => {
   const path = "**/secret/data/app/db";
-  await press("Edit"); // The screen has read what it shows: the next request is the save.
-  await page().route(
-    path,
-    async (route) => {
-      assert.equal(route.request().method(), "POST");
-      await route.fetch();
-      await route.abort();
-    },
-    { times: 1 },
-  );
+  await press("Edit");
+  let posts = 0;
+  await page().route(path, async (route) => {
+    if (route.request().method() !== "POST" || ++posts > 1) return route.continue();
+    await route.fetch();
+    await route.abort();
+  });
   await page()
     .getByLabel(/^Value( \d)?$/)
     .last()
     .fill("sent twice");
   await press("Save");
   await shown("Version 4,");
+  await page().unroute(path);
   const { data: stored, metadata } = await data("secret/data/app/db");
-  assert.deepEqual([stored.password, metadata.version], ["sent twice", 4]);
+  assert.deepEqual([stored.password, metadata.version, posts], ["sent twice", 4, 2]);
 });
 
 test("the browser's buttons ask before typed text is lost, and then go where they were to", {

@@ -1,7 +1,9 @@
 // Edits a stored secret, and merges the changes that other users saved in the meantime.
 import { useState } from "preact/hooks";
-import { isConflict } from "../../api/client.ts";
+import { HELD, isConflict } from "../../api/client.ts";
 import { isSame, type JsonObject } from "../../api/json.ts";
+import { unless } from "../../api/read.ts";
+import { confirmed } from "../../parts/confirm.tsx";
 import { confirmRecreation, confirmUnread } from "../../parts/safe-write.ts";
 import type { Mount } from "../../state/mounts.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -32,10 +34,16 @@ export function SecretEditor(props: SecretEditorProps) {
   /** The version that the edits are based on; after a conflict the newer one. */
   const [base, setBase] = useState(initial);
   const [newerVersion, setNewerVersion] = useState<ComparedVersions | undefined>(undefined);
-  /** Version 1 has no check-and-set, and keeps no earlier values. */
-  const mayReplace = async (data: JsonObject): Promise<boolean> => {
-    const theirs = (await readSecret(mount, path))?.data;
-    if (!theirs) return !isCurrent || confirmRecreation(mount.path + path);
+  const [wasCurrent] = useState(isCurrent);
+  /** KV v1 has no check-and-set. That of KV v2 misses deleted versions and reused version numbers. */
+  const mayReplace = async (data: JsonObject, mayCreate = !wasCurrent): Promise<boolean> => {
+    const isVersioned = mount.version === 2;
+    if (isVersioned && mayCreate) return true;
+    const stored = await unless(isVersioned ? [403, HELD] : [], readSecret(mount, path));
+    if (isVersioned && stored?.version !== replaced) return true;
+    const theirs = stored?.data;
+    // The secret can be written while the question is open.
+    if (!theirs) return mayCreate || ((await confirmDeleted(mount, path)) && mayReplace(data, true));
     if (isSame(theirs, base)) return true;
     setBase(theirs);
     throw new ConflictError(t.savedMeanwhile, mergeEdits(base, data, theirs));
@@ -45,7 +53,7 @@ export function SecretEditor(props: SecretEditorProps) {
     const isEdited = !isCurrent || !isSame(data, initial) || base !== initial || newerVersion;
     if (!isEdited) return onSaved();
     if (isUnread && !(await confirmUnread(mount.path + path))) return;
-    if (!isUnread && mount.version === 1 && !(await mayReplace(data))) return;
+    if (!isUnread && !(await mayReplace(data))) return;
     await write(data, replaced);
   };
   const write = async (data: JsonObject, cas: number | undefined): Promise<void> => {
@@ -73,4 +81,10 @@ export function SecretEditor(props: SecretEditorProps) {
       {newerVersion && <Comparison mount={mount} path={path} {...newerVersion} />}
     </section>
   );
+}
+
+/** A KV v2 secret keeps its settings if only a version is deleted. */
+function confirmDeleted({ path: at, version }: Mount, path: string): Promise<boolean> {
+  if (version === 1) return confirmRecreation(at + path);
+  return confirmed(fill(t.deletedVersionQuestion, { path: at + path }), t.save);
 }

@@ -1,0 +1,77 @@
+// The web UI notices changes that are made while an editor or a question is open.
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { withoutBrowser } from "#test/browser/browser.ts";
+import { handsOn } from "#test/browser/hands.ts";
+import { openNamespace } from "#test/browser/server-with-page.ts";
+
+const skip = withoutBrowser;
+const place = await openNamespace("concurrent-changes");
+const { at, complaints, page, root } = place;
+after(() => place[Symbol.asyncDispose]());
+
+const { agree, fill, logIn, open, panel, press, shown } = handsOn(page);
+
+const put = async (path: string, body: object) => (await root.put(`/v1/${path}`, body)).expect(200, 204);
+const read = async (path: string) => (await root.get(`/v1/${path}`)).expect(200).data;
+const remove = async (path: string) => (await root.delete(`/v1/${path}`)).expect(204);
+const asked = (text: string) => shown(text, page().getByRole("dialog"));
+
+async function edit(path: string): Promise<void> {
+  await open(`secrets/${path}`);
+  await shown(path.split("/").at(-1) ?? "", page().getByRole("heading", { level: 1 }));
+  await press("Edit");
+  await fill(page(), { Value: "mine" });
+}
+
+before(async () => {
+  if (skip) return;
+  await put("sys/mounts/one", { type: "kv" });
+  await put("sys/mounts/two", { type: "kv", options: { version: "2" } });
+  await put("sys/mounts/directory", { type: "ldap" });
+  await put("sys/auth/userpass", { type: "userpass" });
+  await page().goto(at("tools/"));
+  await logIn(page(), "root");
+});
+
+for (const how of ["delete", "destroy"])
+  test(`the editor asks before it saves values after a ${how} of their version`, { skip }, async () => {
+    const path = `two/data/after-${how}`;
+    await put(path, { data: { a: "1" } });
+    await edit(`two/after-${how}`);
+    await put(`two/${how}/after-${how}`, { versions: [1] });
+    await press("Save");
+    await asked("was deleted or destroyed");
+    (await root.get(`/v1/${path}`)).expect(404);
+    await agree("Save");
+    await panel("Edit").waitFor({ state: "detached" });
+    assert.deepEqual((await read(path)).data, { a: "mine" });
+  });
+
+test("the editor merges a secret that was created again with the same version", { skip }, async () => {
+  await put("two/data/reused", { data: { a: "1" } });
+  await edit("two/reused");
+  await remove("two/metadata/reused");
+  await put("two/data/reused", { data: { a: "1", b: "theirs" } });
+  await press("Save");
+  await shown("Your changes are merged");
+  await press("Save");
+  await panel("Edit").waitFor({ state: "detached" });
+  assert.deepEqual((await read("two/data/reused")).data, { a: "mine", b: "theirs" });
+});
+
+test("the editor keeps a KV v1 secret that is written while it asks", { skip }, async () => {
+  await put("one/rotated", { a: "1" });
+  await edit("one/rotated");
+  await remove("one/rotated");
+  await press("Save");
+  await asked("was deleted or has expired");
+  await put("one/rotated", { a: "1", b: "theirs" });
+  await agree("Create");
+  await shown("Your changes are merged");
+  await press("Save");
+  await panel("Edit").waitFor({ state: "detached" });
+  assert.deepEqual(await read("one/rotated"), { a: "mine", b: "theirs" });
+});
+
+test("no script failed", { skip }, () => assert.deepEqual(complaints, []));
