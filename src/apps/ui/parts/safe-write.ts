@@ -33,6 +33,11 @@ export function confirmRecreation(path: string): Promise<boolean> {
   return confirmed(fill(t.recreateQuestion, { path }), t.create);
 }
 
+/** Repeats the check of `mayCreate` after a question, which can stay open long. @throws Error if it exists */
+export async function requireAbsent(path: string, name: string): Promise<void> {
+  if (await exists(path)) throw existsError(name);
+}
+
 /** Asks the user if the object cannot be read. @throws Error if it exists */
 export async function mayCreate(path: string, name: string): Promise<boolean> {
   const isThere = await exists(path);

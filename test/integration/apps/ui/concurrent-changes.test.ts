@@ -74,4 +74,31 @@ test("the editor keeps a KV v1 secret that is written while it asks", { skip }, 
   assert.deepEqual(await read("one/rotated"), { a: "mine", b: "theirs" });
 });
 
+test("an MFA enforcement that is created while the form asks is kept", { skip }, async () => {
+  const path = "identity/mfa/login-enforcement/staff";
+  const { method_id } = (await put("identity/mfa/method/totp", { issuer: "Example" })).data;
+  await open("access/identity/mfa/");
+  const form = panel("Require MFA");
+  await page().locator('option[value="userpass/"]').waitFor({ state: "attached" });
+  await fill(form, { "Auth methods": "userpass/" });
+  await press("Require MFA", form);
+  await asked("Require TOTP codes");
+  await put(path, { mfa_method_ids: [method_id], auth_method_types: ["userpass"] });
+  await agree("Require MFA");
+  await shown("staff exists already.");
+  assert.deepEqual((await read(path)).auth_method_accessors ?? [], []);
+});
+
+test("a static role that is created while the form asks is kept", { skip }, async () => {
+  const path = "directory/static-role/app";
+  await open(`secrets/${path}`);
+  await fill(page(), { username: "ann", rotation_period: "24h" });
+  await press("Save");
+  await asked("Rotate the password of ann?");
+  await put(path, { username: "ann", rotation_period: "1h", skip_import_rotation: true });
+  await agree("Rotate now");
+  await shown("static-role/app exists already.");
+  assert.equal((await read(path)).rotation_period, 3600);
+});
+
 test("no script failed", { skip }, () => assert.deepEqual(complaints, []));

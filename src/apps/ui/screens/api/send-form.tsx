@@ -9,7 +9,7 @@ import { type Change, Changes } from "../../parts/changes.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Check, Field, Form } from "../../parts/field.tsx";
 import { Failure, messageOf, Notice } from "../../parts/notice.tsx";
-import { confirmUnread, mayCreate } from "../../parts/safe-write.ts";
+import { confirmUnread, mayCreate, requireAbsent } from "../../parts/safe-write.ts";
 import { usePlannedRequest } from "../../parts/shell.tsx";
 import { SubmitRow } from "../../parts/submit-form.tsx";
 import { useUnsaved } from "../../state/unsaved.ts";
@@ -139,6 +139,7 @@ export function SendForm(props: SendFormProps) {
       if (props.makesNew && !fitsInPath(address)) throw new Error(t.nameNotInPath);
       if (!(await mayWrite(props, input, address))) return;
       if (!(await confirmGroupSearch(mount, input)) || !(await confirmLoss(props, input, address))) return;
+      if (createsAfterQuestion(props, input)) await requireAbsent(mount + address, address);
       // Writing settings is idempotent. Other actions may create something each time.
       const isRepeatable = wrapTtl === undefined && (stored !== undefined || props.makesNew === true);
       const given = await write(props, input, { ...request(), isRepeatable });
@@ -182,6 +183,11 @@ export function SendForm(props: SendFormProps) {
 async function mayWrite({ mount, path }: SendFormProps, input: Input, address: string): Promise<boolean> {
   if (isPlugin(mount, path)) return confirmRegistration(mount + address, input);
   return input.stored !== undefined || !isStored(path) || mayCreate(mount + address, address);
+}
+
+function createsAfterQuestion({ type, path }: SendFormProps, input: Input): boolean {
+  if (input.stored || !isStored(path)) return false;
+  return !!lossOf(type, path, input) || rotatedAccounts(type, path, input).length > 0;
 }
 
 async function write(props: SendFormProps, input: Input, call: Call): Promise<ApiResponse> {

@@ -12,7 +12,7 @@ import { May } from "../../parts/may.tsx";
 import { NamesField } from "../../parts/names-field.tsx";
 import { Failure, Waiting } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
-import { mayCreate } from "../../parts/safe-write.ts";
+import { mayCreate, requireAbsent } from "../../parts/safe-write.ts";
 import { SubmitForm } from "../../parts/submit-form.tsx";
 import { loginMethods } from "../../state/all-mounts.ts";
 import { namespace } from "../../state/namespace.ts";
@@ -150,6 +150,7 @@ function NewRule({ logins, groups, methods, nameOf, onDone }: NewRuleProps) {
     const question =
       method?.isTotp === false ? fill(t.askServiceQuestion, { name: method.title }) : t.askCodesQuestion;
     if (!(await confirmed(question, t.askCodes))) return;
+    await requireAbsent(path, name);
     const whose = { auth_method_accessors: atLogins, identity_group_ids: ofGroups };
     const body = { mfa_method_ids: [method?.id ?? (await methodId())], ...whose };
     await send({ method: "POST", path, body, isRepeatable: true });
