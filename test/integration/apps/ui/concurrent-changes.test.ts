@@ -74,6 +74,18 @@ test("the editor keeps a KV v1 secret that is written while it asks", { skip }, 
   assert.deepEqual(await read("one/rotated"), { a: "mine", b: "theirs" });
 });
 
+test("Destroy keeps a newer secret with the same version number", { skip }, async () => {
+  await put("two/data/replaced", { data: { a: "old" } });
+  await open("secrets/two/replaced");
+  await shown("replaced", page().getByRole("heading", { level: 1 }));
+  await press("Destroy: Version 1");
+  await remove("two/metadata/replaced");
+  await put("two/data/replaced", { data: { a: "new" } });
+  await agree("Destroy");
+  await shown("so nothing was deleted");
+  assert.deepEqual((await read("two/data/replaced")).data, { a: "new" });
+});
+
 test("an MFA enforcement that is created while the form asks is kept", { skip }, async () => {
   const path = "identity/mfa/login-enforcement/staff";
   const { method_id } = (await put("identity/mfa/method/totp", { issuer: "Example" })).data;

@@ -1,5 +1,7 @@
 // The versions of a secret: view, compare, restore, delete and destroy them.
 import { useState } from "preact/hooks";
+import { HELD } from "../../api/client.ts";
+import { unless } from "../../api/read.ts";
 import { Button } from "../../parts/button.tsx";
 import { confirmed } from "../../parts/confirm.tsx";
 import { Link } from "../../parts/link.tsx";
@@ -11,7 +13,7 @@ import type { Mount } from "../../state/mounts.ts";
 import { useAction } from "../../state/use-loaded.ts";
 import { agoText, fill, t } from "../../texts/texts.ts";
 import { type ComparedVersions, Comparison } from "./comparison.tsx";
-import { changeVersions, type Metadata, readSecret, type Version, writeSecret } from "./kv.ts";
+import { changeVersions, type Metadata, readMetadata, readSecret, type Version, writeSecret } from "./kv.ts";
 
 interface VersionsProps {
   mount: Mount;
@@ -73,7 +75,7 @@ export function Versions({ mount, path, metadata, shown, onChange }: VersionsPro
               isBusy={isBusy}
               onCompare={comparable.length > 1 ? () => compare(version.number) : undefined}
               onRestore={() => act(() => restore(version.number))}
-              onTake={(how) => act(() => take(how, { mount, path, version: version.number }))}
+              onTake={(how) => act(() => take(how, { mount, path, onChange }, version))}
             />
           </li>
         ))}
@@ -90,7 +92,8 @@ type VersionAction = "delete" | "undelete" | "destroy";
 
 async function take(
   how: VersionAction,
-  { mount, path, version }: { mount: Mount; path: string; version: number },
+  { mount, path, onChange }: Pick<VersionsProps, "mount" | "path" | "onChange">,
+  { number: version, created }: Version,
 ): Promise<void> {
   // The list changes with each response, so that a second click would hit another version.
   if (
@@ -103,6 +106,12 @@ async function take(
     !(await confirmed(fill(t.deleteVersion, { version, path: mount.path + path }), t.delete))
   )
     return;
+  // A secret that was deleted and created again reuses its version numbers.
+  const now = how === "undelete" ? undefined : await unless([403, HELD], readMetadata(mount, path));
+  if (now?.versions.some((one) => one.number === version && one.created !== created)) {
+    onChange();
+    throw new Error(fill(t.changedBeforeDelete, { name: mount.path + path }));
+  }
   await changeVersions(how, mount, { path, versions: [version] });
 }
 
