@@ -188,3 +188,19 @@ test("a derived key can be used without read access", { skip }, async () => {
     .getByText(/^vault:v1:/)
     .waitFor();
 });
+
+test("the access check names no holders of a cubbyhole path", { skip }, async () => {
+  await page().goto(at("policies/default"));
+  await logIn(page(), "root");
+  const form = page().getByRole("region", { name: "Check access" });
+  for (const [path, reports] of [
+    ["auth/token/lookup-self", 1],
+    ["cubbyhole/own", 0],
+  ] as const) {
+    await form.getByLabel("Path", { exact: true }).fill(path);
+    await form.getByRole("button", { name: "Check", exact: true }).click();
+    await shown(`read is allowed at ${path}`);
+    const report = form.getByText("Who can read this?");
+    await report.waitFor({ state: reports > 0 ? "attached" : "detached" });
+  }
+});

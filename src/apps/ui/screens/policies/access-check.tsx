@@ -10,6 +10,7 @@ import { Link } from "../../parts/link.tsx";
 import { Failure, Notice } from "../../parts/notice.tsx";
 import { Panel } from "../../parts/panel.tsx";
 import { allMounts } from "../../state/all-mounts.ts";
+import { findMount } from "../../state/find-mount.ts";
 import { type Mount, mountOf } from "../../state/mounts.ts";
 import { useAction, useLoaded, useResult } from "../../state/use-loaded.ts";
 import { fill, t } from "../../texts/texts.ts";
@@ -31,6 +32,8 @@ interface AccessResult {
   readonly omitsEntity: boolean;
   /** The result does not apply to existing tokens. */
   readonly isNewLogin: boolean;
+  /** Each token has its own cubbyhole, so no other holder can read the path. */
+  readonly isCubbyhole: boolean;
 }
 
 const WHO = [
@@ -120,7 +123,7 @@ export function AccessCheck({ chosen, rejected }: AccessCheckProps) {
       </Form>
       {result && <AccessResultView result={result} />}
       {/* Users without access to a mount cannot open the secret's page. */}
-      {result?.capability === "read" && !rejected && <WhoCanRead path={result.path} />}
+      {result?.capability === "read" && !rejected && !result.isCubbyhole && <WhoCanRead path={result.path} />}
     </Panel>
   );
 }
@@ -134,7 +137,9 @@ interface Question {
 
 async function checkAccess({ who, whose, capability, path: typed }: Question): Promise<AccessResult> {
   const { path: target, logins, names, unknown = [], omitsEntity = false } = await subjectOf(who, whose);
-  const path = apiPathOf(typed, capability, await mountsFor(typed));
+  const mounts = await mountsFor(typed);
+  const path = apiPathOf(typed, capability, mounts);
+  const isCubbyhole = findMount(mounts, path)?.[0].type === "cubbyhole";
   const allows = ({ capabilities }: Pick<AccessResult, "capabilities">): boolean =>
     capabilities.some((word) => [capability, "root"].includes(word));
   const check = async (at: string, fields: JsonObject) => {
@@ -153,7 +158,15 @@ async function checkAccess({ who, whose, capability, path: typed }: Question): P
   );
   const denied = { capabilities: [], rules: results.find(({ rules }) => rules.length > 0)?.rules ?? [] };
   const isNewLogin = who === "entity" || who === "role";
-  return { path, capability, unknown, omitsEntity, isNewLogin, ...(results.find(allows) ?? denied) };
+  return {
+    path,
+    capability,
+    unknown,
+    omitsEntity,
+    isNewLogin,
+    isCubbyhole,
+    ...(results.find(allows) ?? denied),
+  };
 }
 
 /** This namespace's mounts, or the mount of a path in a child namespace. */
