@@ -120,7 +120,7 @@ test("the cluster learns of an override, since the application's policies may fo
 
 test("the cluster learns which services a request combines", async (t) => {
   await using lab = await BrokerLab.start({ api: (_, outgoing) => void outgoing.end() });
-  const [github] = lab.cluster.programs.get(TOKEN);
+  const github = lab.cluster.programs.get(TOKEN)?.[0] ?? assert.fail();
   lab.cluster.programs.set(TOKEN, [
     github,
     { ...github, name: "team", place: "path", placeFormat: "", placeholder: "TEAM" },
