@@ -60,6 +60,7 @@ function leader(core: TestCore, dataDirectory: string, options: LeaderOptions) {
       return present;
     },
     ageMsOf: ({ createdMs }: LoadedSnapshot) => core.clock.wallMs() - createdMs,
+    problemOf: () => "",
     async load(copied: AsyncIterable<Uint8Array>, source: LoadedSnapshot["source"]) {
       await readArchive(copied);
       if (loads.length === 2) throw new Error("a snapshot is already loaded: unload it first");

@@ -19,7 +19,7 @@ export const COMMON_FIELDS = {
   file_prefix: text(`Prefix of the file names. Default: "${FILE_PREFIX}".`),
   storage_type: text(`${STORAGE_TYPES.map((name) => `"${name}"`).join(", ")}.`),
   autoload_enabled: boolean(
-    "Load each new snapshot in place of the previous one, so that individual secrets can be recovered immediately.",
+    "Load new snapshots in place of the previous one, at most hourly, so that individual secrets can be recovered immediately.",
   ),
 } satisfies Fields;
 

@@ -52,7 +52,7 @@ export interface SchedulesOptions {
   readonly cloud: ServerCloudAccess;
   readonly meter: ScheduleMeter;
   readonly freeBytes: TakeOptions["freeBytes"];
-  readonly loaded: Pick<LoadedSnapshots, "present" | "load" | "ageMsOf">;
+  readonly loaded: Pick<LoadedSnapshots, "present" | "load" | "ageMsOf" | "problemOf">;
   readonly logger: Logger;
   readonly audit: AuditLog;
   readonly nodeId: string;
@@ -297,7 +297,8 @@ export class SnapshotSchedules {
     const { present } = loaded;
     if (!schedule.autoload_enabled) return "";
     const isRecent = present?.source?.schedule === name && loaded.ageMsOf(present) < HOUR_MS;
-    if (isRecent && schedule.interval * 1000 < HOUR_MS) return "";
+    // A former leader's copy cannot be used, however recent it is.
+    if (isRecent && loaded.problemOf(present) === "" && schedule.interval * 1000 < HOUR_MS) return "";
     try {
       await loaded.load(archive, { schedule: name, url });
       return "";

@@ -17,7 +17,7 @@ for (const outcome of ["fails", "hangs"])
       return outcome === "fails" ? Promise.reject(new Error("socket closed")) : new Promise(() => {});
     };
     const { look } = leading(core, {
-      loaded: { present: undefined, ageMsOf: () => 0, load },
+      loaded: { present: undefined, ageMsOf: () => 0, problemOf: () => "", load },
       timeout: () => (limit.signal.aborted ? AbortSignal.timeout(1) : limit.signal),
     });
     await look();

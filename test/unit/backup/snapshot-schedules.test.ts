@@ -177,6 +177,23 @@ test("new snapshots are loaded, once an hour at most, for one schedule; a failur
   assert.match(data.loading_error, /already loaded/);
 });
 
+test("a new leader loads its first snapshot, even if the former leader's is recent", async (t) => {
+  const core = await scheduling();
+  await core.post(`${CONFIG}/often`, inFolder("moved", { interval: "5m", autoload_enabled: true }));
+  const present = {
+    id: "1",
+    node: "former",
+    createdMs: 0,
+    expiresMs: 0,
+    source: { schedule: "often", url: "" },
+  };
+  const load = t.mock.fn(async () => present);
+  await leading(core, {
+    loaded: { present, ageMsOf: () => 0, problemOf: () => "another node", load },
+  }).look();
+  assert.equal(load.mock.callCount(), 1);
+});
+
 test("a kept snapshot is opened when somebody reads it, and not before", async () => {
   const storage = await SnapshotFolder.open(join(folder, "i"));
   const unread = storage.open("gone.snap");
