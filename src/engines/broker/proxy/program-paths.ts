@@ -30,6 +30,12 @@ const fetchFields = {
 };
 type Call = ReadCall<typeof fetchFields>;
 
+interface Fetch {
+  readonly mount: BrokerMount;
+  readonly call: Call;
+  readonly use: EntitlingUpdate;
+}
+
 /** Proxies recognize this text. */
 const SERVICE_CHANGED = "the service has changed: retry the request";
 
@@ -69,7 +75,7 @@ async function fetchCredential(mount: BrokerMount, call: Call): Promise<Response
   if (service && cached && cached !== digestOf(service)) throw rejection(SERVICE_CHANGED);
   if (call.fields.has_override) requireUnrestricted(program, usePathOf(mount, name), host);
   const use = { path: usePathOf(mount, name), parameters: new Map(Object.entries({ host, method, path })) };
-  if (service) await requireCombinable(program, service, { call, use });
+  if (service) await requireCombinable(program, service, { mount, call, use });
   const result = await program.update(use.path, use.parameters).catch((error) => {
     throw aboutProgram(error);
   });
@@ -102,7 +108,7 @@ async function storedCredential(lent: SubRequests, service: Service): Promise<Cr
 async function requireCombinable(
   program: SubRequests,
   { source }: Service,
-  { call, use }: { readonly call: Call; readonly use: EntitlingUpdate },
+  { mount, call, use }: Fetch,
 ): Promise<void> {
   const { name, combined_with: others = [] } = call.fields;
   // An application that may not use the service gets that error instead.
@@ -110,13 +116,22 @@ async function requireCombinable(
   const pause = timeSlices();
   for (const other of new Set(others)) {
     await pause();
-    const author = services.find(call.cachedStorage, other)?.author;
+    const author = await authorOf(mount, other);
     if (!author) throw rejection(SERVICE_CHANGED);
     if (!(await readerOf(program, { author, source }, use)))
       throw rejection(
-        `one request cannot use both ${name} and ${other}, because the author of ${other} may not read the source of ${name}: write both services as a user who can read both sources`,
+        `one request cannot use both ${name} and ${other}, because the author of ${other} may not read the source of ${name}, or a policy of the client denies it: write both services as a user who can read both sources`,
       );
   }
+}
+
+/** Not read through the request, whose retry would consume another token use or one-time approval. */
+async function authorOf(mount: BrokerMount, name: string): Promise<Service["author"] | undefined> {
+  let author: Service["author"] | undefined;
+  await mount.commitPart(({ cachedStorage }) => {
+    author = services.find(cachedStorage, name)?.author;
+  });
+  return author;
 }
 
 /** A method override can turn a request into any other, so the application's policies must allow them all. */
@@ -129,7 +144,7 @@ function requireUnrestricted(program: SubRequests, usePath: string, host: string
 async function issuedCredential(
   program: SubRequests,
   service: Service,
-  { mount, call, use }: { readonly mount: BrokerMount; readonly call: Call; readonly use: EntitlingUpdate },
+  { mount, call, use }: Fetch,
 ): Promise<Credential> {
   const { accessor, hasCountedUses } = program.caller;
   // Counting the use changed the token that the credential's lease will belong to.

@@ -171,3 +171,14 @@ test("long display names are truncated in approvals and uses", async () => {
   const shown = `token-${"a".repeat(250)}…`;
   assert.deepEqual([data.display_name, data.decided_by, use.display_name], [shown, shown, shown]);
 });
+
+test("a one-time decision applies to a request that has several services", async () => {
+  const { core, fetch, id } = await withQuestion();
+  await done(core.post("broker/services/other", { template: "github", source: "secret/data/github" }));
+  const combined = { ...MERGE, combined_with: ["other"] };
+  await done(core.post(`broker/approvals/${id}`, { decision: "allow", ttl: 0 }));
+  assert.equal((await done(fetch(combined))).data.credential, KEY);
+  assert.match((await fetch(combined)).errors.join(), /waits for approval/);
+  await done(core.post(`broker/approvals/${id}`, { decision: "deny", ttl: 0 }));
+  assert.deepEqual((await fetch(combined)).errors, ["an approver denied this request"]);
+});
