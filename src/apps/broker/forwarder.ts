@@ -14,6 +14,7 @@ import type { BrokerCluster, Program, Use } from "./cluster/broker-cluster.ts";
 import { requirePlainMessages } from "./content-encoding.ts";
 import { chooseServices, overrideIn, servicesOf } from "./credentials/choose-services.ts";
 import { formsOfAll } from "./credentials/credential-forms.ts";
+import { fetchCredentials } from "./credentials/fetch-credentials.ts";
 import { type Filling, fillIn } from "./credentials/fill-in.ts";
 import { webSocketCleaner } from "./credentials/message-cleaner.ts";
 import type { RequestHead } from "./credentials/place-credential.ts";
@@ -236,21 +237,10 @@ export class Forwarder {
   }
 
   async #fillings(uses: readonly Use[], { source, signal }: Sending): Promise<readonly Filling[]> {
-    const settled = new AbortController();
-    const onWait = (reason: BrokerRejection): void => {
-      if (settled.signal.aborted) throw reason;
-      this.#waiting.hold(source, reason);
-    };
+    const onWait = (reason: BrokerRejection): void => this.#waiting.hold(source, reason);
     try {
-      return await Promise.all(
-        uses.map(async (use) => ({
-          service: use.service,
-          credential: await this.#options.cluster.credential(use, signal, onWait),
-        })),
-      );
+      return await fetchCredentials(this.#options.cluster, uses, { signal, onWait });
     } finally {
-      // If one service has rejected the request, the others stop waiting.
-      settled.abort();
       this.#waiting.release(source);
     }
   }

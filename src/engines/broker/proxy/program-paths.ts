@@ -114,10 +114,14 @@ async function requireCombinable(
   // An application that may not use the service gets that error instead.
   if (others.length === 0 || !program.may("update", use.path, use.parameters)) return;
   const pause = timeSlices();
+  const checked = new Set<string>();
   for (const other of new Set(others)) {
     await pause();
     const author = await authorOf(mount, other);
     if (!author) throw rejection(SERVICE_CHANGED);
+    const key = JSON.stringify(author);
+    if (checked.has(key)) continue;
+    checked.add(key);
     if (!(await readerOf(program, { author, source }, use)))
       throw rejection(
         `one request cannot use both ${name} and ${other}, because the author of ${other} may not read the source of ${name}, or a policy of the client denies it: write both services as a user who can read both sources`,

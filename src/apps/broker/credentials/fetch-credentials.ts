@@ -1,0 +1,42 @@
+// Gets the credentials of a request's services from the cluster.
+import { BrokerRejection } from "../broker-rejection.ts";
+import type { BrokerCluster, Credential, OnWait, Use } from "../cluster/broker-cluster.ts";
+import type { Filling } from "./fill-in.ts";
+
+/** A request can match hundreds of services, and fetching them all at once would stall the leader. */
+const MAX_CONCURRENT_FETCHES = 4;
+
+/** @param signal reports that the client has disconnected @throws BrokerRejection */
+export async function fetchCredentials(
+  cluster: Pick<BrokerCluster, "credential">,
+  uses: readonly Use[],
+  { signal, onWait }: { readonly signal: AbortSignal; readonly onWait: OnWait },
+): Promise<readonly Filling[]> {
+  const credentials = new Map<Use, Credential>();
+  let isSettled = false;
+  const fetchOne = async (use: Use): Promise<void> => {
+    const credential = await cluster.credential(use, signal, (reason) => {
+      if (isSettled) throw reason;
+      onWait(reason);
+    });
+    credentials.set(use, credential);
+  };
+  const fetchAll = async (wanted: readonly Use[]): Promise<void> => {
+    const queue = wanted.values();
+    const work = async (): Promise<void> => {
+      for (const use of queue) if (!isSettled && !signal.aborted) await fetchOne(use);
+    };
+    await Promise.all(Array.from({ length: Math.min(wanted.length, MAX_CONCURRENT_FETCHES) }, work));
+  };
+  try {
+    await fetchAll(uses);
+  } finally {
+    // If one service has rejected the request, the others stop waiting.
+    isSettled = true;
+  }
+  return uses.map((use) => {
+    const credential = credentials.get(use);
+    if (credential === undefined) throw new BrokerRejection(400, "the client canceled the request");
+    return { service: use.service, credential };
+  });
+}
