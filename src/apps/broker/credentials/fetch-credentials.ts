@@ -1,4 +1,5 @@
 // Gets the credentials of a request's services from the cluster.
+import { namesRequest } from "#lib/base/request-pattern.ts";
 import { BrokerRejection } from "../broker-rejection.ts";
 import type { BrokerCluster, Credential, OnWait, Use } from "../cluster/broker-cluster.ts";
 import type { Filling } from "./fill-in.ts";
@@ -13,10 +14,12 @@ export async function fetchCredentials(
   { signal, onWait }: { readonly signal: AbortSignal; readonly onWait: OnWait },
 ): Promise<readonly Filling[]> {
   const credentials = new Map<Use, Credential>();
+  const waited = new Set<Use>();
   let isSettled = false;
   const fetchOne = async (use: Use): Promise<void> => {
     const credential = await cluster.credential(use, signal, (reason) => {
       if (isSettled) throw reason;
+      waited.add(use);
       onWait(reason);
     });
     credentials.set(use, credential);
@@ -30,6 +33,9 @@ export async function fetchCredentials(
   };
   try {
     await fetchAll(uses);
+    // Access may have changed during the wait. An approved use is not repeated: its approval may be used up.
+    if (waited.size > 0)
+      await fetchAll(uses.filter((use) => !waited.has(use) && !namesRequest(use.service.approve, use)));
   } finally {
     // If one service has rejected the request, the others stop waiting.
     isSettled = true;

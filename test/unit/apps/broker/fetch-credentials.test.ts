@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { BrokerRejection } from "#apps/broker/broker-rejection.ts";
 import type { BrokerCluster, Service } from "#apps/broker/cluster/broker-cluster.ts";
 import { BrokerLab, TOKEN } from "#test/broker/broker-lab.ts";
+import { PLACEHOLDER } from "#test/broker/fake-broker-cluster.ts";
 
 function serve(
   lab: BrokerLab,
@@ -44,4 +45,32 @@ test("a rejection stops the remaining fetches", async () => {
   });
   assert.equal((await lab.request()).status, 403);
   assert.equal(fetched, 4);
+});
+
+test("after an approval, services that needed none are authorized again", async () => {
+  const sent: unknown[] = [];
+  await using lab = await BrokerLab.start({
+    api({ headers }, outgoing) {
+      sent.push(headers["x-key"]);
+      outgoing.end();
+    },
+  });
+  const fetched: string[] = [];
+  let key = "former-key";
+  const services = [
+    { name: "approved", approve: ["/*"], placeName: "x-id" },
+    { name: "unrestricted", placeName: "x-key", placeFormat: "{credential}" },
+    { name: "waiting", approve: ["/*"] },
+  ];
+  serve(lab, services, async ({ service: { name } }, _signal, onWait) => {
+    fetched.push(name);
+    if (name !== "waiting") return key;
+    onWait?.(new BrokerRejection(403, "waits for approval"));
+    await nextTurn();
+    key = "rotated-key";
+    return "credential";
+  });
+  await lab.request({ headers: { authorization: PLACEHOLDER, "x-id": PLACEHOLDER, "x-key": PLACEHOLDER } });
+  assert.deepEqual(sent, ["rotated-key"]);
+  assert.deepEqual(fetched, ["approved", "unrestricted", "waiting", "unrestricted"]);
 });
