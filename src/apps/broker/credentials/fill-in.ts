@@ -77,12 +77,13 @@ export async function fillIn(
   const marked = withMarkers(readable(head, fillings), fillings);
   let { target, headers } = marked.head;
   let body: FilledRequest["body"] = hasBody(source) ? source : undefined;
-  for (const { service, credential } of marked.fillings) {
+  for (const { service, credential } of marked.fillings)
+    if (typeof credential === "string")
+      ({ target, headers } = withCredential({ ...head, target, headers }, service, credential));
+  // Last, because an AWS signature covers the other credentials.
+  for (const { credential } of marked.fillings) {
+    if (typeof credential === "string") continue;
     const filled = { ...head, target, headers };
-    if (typeof credential === "string") {
-      ({ target, headers } = withCredential(filled, service, credential));
-      continue;
-    }
     if (body !== undefined && signsWholeBody(head))
       body = await readBody(source, { limit: { bytes: MAX_SIGNED_BYTES }, parse: (bytes) => bytes });
     headers = await resigned(

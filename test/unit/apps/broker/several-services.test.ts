@@ -3,6 +3,7 @@ import type { IncomingMessage } from "node:http";
 import { test } from "node:test";
 import type { Service } from "#apps/broker/cluster/broker-cluster.ts";
 import { type Filling, fillIn } from "#apps/broker/credentials/fill-in.ts";
+import { signatureFault } from "#test/aws/verify-signature.ts";
 import { aService } from "#test/broker/fake-broker-cluster.ts";
 
 const filling = (credential: Filling["credential"], service: Partial<Service>): Filling => ({
@@ -54,4 +55,17 @@ test("two services fill one Basic header, cookie header or query", async () => {
 
   const parameters = both({ place: "query", placeName: "a" }, { place: "query", placeName: "b" });
   assert.equal((await filled("/?a=FIRST-KEY&b=SECOND-KEY", {}, parameters)).target, "/?a=id&b=k%2Fy");
+});
+
+test("an AWS signature covers the credentials of services that are listed after it", async () => {
+  const scope = "A/1/eu-west-1/execute-api/aws4_request";
+  const authorization = `AWS4-HMAC-SHA256 Credential=${scope}, SignedHeaders=host;x-api-key, Signature=0`;
+  const { target, headers } = await filled("/?key=QUERY-KEY", { authorization, "x-api-key": "API-KEY" }, [
+    filling({ accessKeyId: "id", secretAccessKey: "secret" }, { place: "aws" }),
+    filling("first", { placeholder: "API-KEY", placeName: "x-api-key" }),
+    filling("second", { placeholder: "QUERY-KEY", place: "query", placeName: "key" }),
+  ]);
+  assert.deepEqual([headers["x-api-key"], target], ["first", "/?key=second"]);
+  const request = { method: "GET", url: target, headers: { ...headers, host: "api.example.com" }, body: "" };
+  assert.equal(signatureFault(request, new Map([["id", { secretKey: "secret" }]]), Date.now()), undefined);
 });
