@@ -6,6 +6,8 @@ import type { Filling } from "./fill-in.ts";
 
 /** A request can match hundreds of services, and fetching them all at once would stall the leader. */
 const MAX_CONCURRENT_FETCHES = 4;
+/** Far more than an API accepts in a request's head. Redaction keeps each credential in many encodings. */
+const MAX_TOTAL_MIB = 1;
 
 /** @param signal reports that the client has disconnected @throws BrokerRejection */
 export async function fetchCredentials(
@@ -23,6 +25,9 @@ export async function fetchCredentials(
       onWait(reason);
     });
     credentials.set(use, credential);
+    const length = credentials.values().reduce((total, one) => total + lengthOf(one), 0);
+    if (length > MAX_TOTAL_MIB * 2 ** 20)
+      throw new BrokerRejection(400, `the credentials of the request exceed ${MAX_TOTAL_MIB} MiB in total`);
   };
   const fetchAll = async (wanted: readonly Use[]): Promise<void> => {
     const queue = wanted.values();
@@ -45,4 +50,10 @@ export async function fetchCredentials(
     if (credential === undefined) throw new BrokerRejection(400, "the client canceled the request");
     return { service: use.service, credential };
   });
+}
+
+function lengthOf(credential: Credential): number {
+  if (typeof credential === "string") return credential.length;
+  const { accessKeyId, secretAccessKey, sessionToken = "" } = credential;
+  return accessKeyId.length + secretAccessKey.length + sessionToken.length;
 }

@@ -74,3 +74,12 @@ test("after an approval, services that needed none are authorized again", async 
   assert.deepEqual(sent, ["rotated-key"]);
   assert.deepEqual(fetched, ["approved", "unrestricted", "waiting", "unrestricted"]);
 });
+
+test("the credentials of a request have a total limit", async () => {
+  await using lab = await BrokerLab.start({ api: () => assert.fail("it was sent") });
+  const large = "0123456789abcdef".repeat(2 ** 15);
+  serve(lab, MANY.slice(0, 3), async () => large);
+  const { status, text } = await lab.request();
+  assert.equal(status, 400);
+  assert.match(text, /credentials of the request exceed 1 MiB/);
+});
