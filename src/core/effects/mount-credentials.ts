@@ -166,9 +166,11 @@ export class MountCredentials implements Credentials {
     const { isRestored, repeatAtMs: repetitionMs = lateAfterRestoreMs(transaction), ...applied } = accepted;
     const repeatAtMs = isRestored ? transaction.nowMs + LATE_MS : repetitionMs;
     if (repeatAtMs > transaction.nowMs) {
-      const changed = { ...applied, current: value, changedAtWallMs: wallMs };
+      const replaced = applied.current !== undefined && { previous: applied.current };
+      const changed = { ...applied, ...replaced, current: value, changedAtWallMs: wallMs };
       const known = applied.current === value ? applied : this.#scheduled(kind, name, changed);
       this.#write(kind, name, { ...known, next: value, current: value, repeatAtMs, dueAtMs: repeatAtMs });
+      if (applied.current !== value) this.#emitEvent(kind, name);
       return true;
     }
     const { next: _, isDoubtful, quietUntilMs: __, current, ...rest } = applied;

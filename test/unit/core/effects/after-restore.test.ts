@@ -159,3 +159,15 @@ test("a rejected rotation does not cancel the repetition after a restore", async
   assert.equal(server.accounts.get("robot"), password);
   await core.node.turns.during(core.stopLeaderTasks());
 });
+
+test("a rotation right after a restore keeps the previous password", async () => {
+  const { core, password, passes, requireRotated } = await restoredAccount();
+  const { thread, node } = core;
+  await core.post("app/static/robot");
+  await passes(120);
+  const accessor = thread.mounts.at("root", "app/")?.accessor ?? "";
+  const key = credentialKey({ namespace: "root", accessor, kind: "static", name: "robot" });
+  const { result } = await node.turns.during(thread.transactor.run((now) => now.read(credentialRecord, key)));
+  assert.equal(result?.previous, password);
+  await requireRotated();
+});
