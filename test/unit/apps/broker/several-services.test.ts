@@ -61,7 +61,7 @@ test("an AWS signature covers the credentials of services that are listed after 
   const scope = "A/1/eu-west-1/execute-api/aws4_request";
   const authorization = `AWS4-HMAC-SHA256 Credential=${scope}, SignedHeaders=host;x-api-key, Signature=0`;
   const { target, headers } = await filled("/?key=QUERY-KEY", { authorization, "x-api-key": "API-KEY" }, [
-    filling({ accessKeyId: "id", secretAccessKey: "secret" }, { place: "aws" }),
+    filling({ accessKeyId: "id", secretAccessKey: "secret", sessionToken: undefined }, { place: "aws" }),
     filling("first", { placeholder: "API-KEY", placeName: "x-api-key" }),
     filling("second", { placeholder: "QUERY-KEY", place: "query", placeName: "key" }),
   ]);
