@@ -56,6 +56,15 @@ test("settings show where they come from; a change is compared, released and tak
   assert.deepEqual(complaints, []);
 });
 
+test("a draft labels its old and new values, and keeps their indentation", { skip }, async () => {
+  const draft = panel("Next release");
+  await write("items/shop/default/database/pool", { value: "a:\n  b: 1" });
+  await page().getByLabel("Application", { exact: true }).selectOption("platform");
+  await page().getByLabel("Application", { exact: true }).selectOption("shop");
+  await draft.getByText("b: 1").waitFor();
+  assert.match(await draft.innerText(), /before\s+50\s+after\s+a:\n {2}b: 1/);
+});
+
 test("a canary release is marked", { skip }, async () => {
   await write("items/shop/default/database/pool", { value: "90" });
   await write("releases/shop/default/database", { addresses: "10.0.0.0/28" });

@@ -68,8 +68,8 @@ export function DraftPart({ mount, place, changes, onChange }: SettingsPartProps
               <span class="code">{name}</span> <span class="muted">{kind}</span>
             </dt>
             <dd>
-              {before !== undefined && <div class="before code">{before}</div>}
-              {after !== undefined && <div class="after code">{after}</div>}
+              {before !== undefined && <Side side="before" text={before} />}
+              {after !== undefined && <Side side="after" text={after} />}
             </dd>
           </div>
         ))}
@@ -81,6 +81,15 @@ export function DraftPart({ mount, place, changes, onChange }: SettingsPartProps
       )}
       <ChangeForm mount={mount} place={place} onChange={onChange} />
     </Panel>
+  );
+}
+
+function Side({ side, text }: { side: "before" | "after"; text: string }) {
+  return (
+    <div class={side}>
+      <span class="hint">{t[side]}</span>
+      <div class="code value side">{text}</div>
+    </div>
   );
 }
 

@@ -88,7 +88,7 @@ function EffectivePart({ mount, place, changes }: SettingsPartProps) {
             <dt>
               <span class="code">{name}</span> <Origin of={objectOf(origins[name])} place={place} />
             </dt>
-            <dd class="code">{textOf(text)}</dd>
+            <dd class="code value">{textOf(text)}</dd>
           </div>
         ))}
       </dl>
