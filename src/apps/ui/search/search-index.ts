@@ -148,8 +148,11 @@ class IndexUpdate {
     await ignoringRejections(async () => {
       const paths = await pathsOf(base);
       const all = paths.flatMap((one) => {
-        const { template, list } = one;
-        const right = rightFor(one);
+        const { list } = one;
+        // Where names can contain slashes, as for LDAP roles, the item's path also lists the folder.
+        const tree = lists.find(({ folder }) => list !== undefined && one.template === `${folder}/{name}`);
+        const template = tree?.folder ?? one.template;
+        const right = rightFor({ ...one, template });
         if (!right) return [];
         const path = template.replace(/\/$/, "");
         const summary = lists.find(({ folder }) => folder === path)?.title ?? one.summary;

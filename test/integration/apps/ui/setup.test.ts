@@ -320,6 +320,7 @@ test("an OIDC client is not created for a mistyped group", { skip }, async () =>
 });
 
 test("search finds standard terms, field names, certificates and names with a typo", { skip }, async () => {
+  await put("sys/mounts/accounts", { type: "ldap" });
   await page().goto(at(""));
   await logIn(page(), "root");
   for (const [typed, found] of [
@@ -334,6 +335,7 @@ test("search finds standard terms, field names, certificates and names with a ty
     ["dynamic secrets", "Leases"],
     ["integrated storage", "Cluster"],
     ["bind dn", "auth/ldap/config"],
+    ["creation_ldif", "accounts/role/"],
     ["token reviewer jwt", "auth/kubernetes/config"],
     ["redirect uris", "auth/oidc/role/"],
     ["subject alternative names", "pki/roles/"],
