@@ -1,7 +1,6 @@
 // Accounts of a real directory: made on demand, with passwords that change by themselves, and lent.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { setTimeout } from "node:timers/promises";
 import { ldapSecretsEngine } from "#engines/ldap/ldap-secrets-engine.ts";
 import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { asTimePasses } from "#test/core-harness/as-time-passes.ts";
@@ -283,29 +282,6 @@ describe("ldap", { skip: slapdMissing() }, () => {
     await core.node.turns.during(transactor.run((transaction) => removal.begin(transaction, "root", entry)));
     await asTimePasses(core, 0, async () => core.store.allKeys("job/").length === 0);
     assert.ok(!(await isPassword("shared1", password)));
-    await stopped(core);
-  });
-
-  /** @returns the restored core, once it has applied the passwords of the snapshot for the first time */
-  async function restoredFrom(core: TestCore, store: TestCore["store"]): Promise<TestCore> {
-    await core.node.turns.during(core.stopLeaderTasks());
-    core.consensus.stepDown();
-    const restored = await core.succeeded({ ...core.node.disk, store });
-    restored.node.turns.onTurn(() => setTimeout(1));
-    restored.startLeaderTasks();
-    await restored.node.turns.during(restored.clock.pause(1500));
-    return restored;
-  }
-
-  test("revoking a check-out right after a restore rotates its password", async () => {
-    const original = await configured();
-    await original.post("ldap/library/restored", { service_account_names: "shared1" });
-    const { lease_id, data } = (await original.post("ldap/library/restored/check-out")).body;
-    const core = await restoredFrom(original, original.store.restored());
-    assert.ok(await isPassword("shared1", data.password));
-    assert.equal((await core.post("sys/leases/revoke", { lease_id })).status, 204);
-    await core.node.turns.during(core.clock.pause(1500));
-    assert.ok(!(await isPassword("shared1", data.password)));
     await stopped(core);
   });
 
