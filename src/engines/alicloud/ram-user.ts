@@ -1,7 +1,7 @@
 import { asInvalid, explained } from "#integrations/clouds/rejected-call.ts";
 import { ServiceRejection } from "#integrations/clouds/service-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalid } from "#lib/base/vault-error.ts";
+import { renewalRole } from "#sdk/framework/imported-lease.ts";
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { defineExternalSecret } from "#sdk/logical/effects/leased-secret.ts";
@@ -22,10 +22,7 @@ interface UserFacts extends JsonObject {
 export const ramUser = defineExternalSecret<AliCloudMount>()({
   name: "alicloud",
   terms(_mount, { roleName, policyNames }: UserFacts, cachedStorage) {
-    const role = storedRoles.find(cachedStorage, roleName);
-    // The old server does not renew its leases without their role.
-    if (!role && policyNames) throwInvalid("the role of the lease no longer exists, not renewing");
-    return role;
+    return renewalRole(storedRoles.find(cachedStorage, roleName), Boolean(policyNames));
   },
   async create(mount, { internal, plan }: { internal: UserFacts; plan: { role: RoleRecord } }, externalCall) {
     const { ram } = mount.clients(externalCall);

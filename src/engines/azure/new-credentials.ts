@@ -1,4 +1,5 @@
 // Leased credentials: a service principal, or an application password.
+
 import { addPassword, passwordsOf, removePassword } from "#integrations/clouds/azure/application.ts";
 import { type AzureClient, filterFor, listAzure } from "#integrations/clouds/azure/azure-client.ts";
 import { azureCloud } from "#integrations/clouds/azure/azure-cloud.ts";
@@ -6,7 +7,7 @@ import { eventually } from "#integrations/clouds/eventually.ts";
 import { explained, explainedToSender } from "#integrations/clouds/rejected-call.ts";
 import { unlessAbsent } from "#integrations/clouds/service-call.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalid } from "#lib/base/vault-error.ts";
+import { renewalRole } from "#sdk/framework/imported-lease.ts";
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
 import type { ExternalCall } from "#sdk/logical/effects/external-call.ts";
 import { defineExternalSecret, type LeaseTerms } from "#sdk/logical/effects/leased-secret.ts";
@@ -235,9 +236,8 @@ function renewalTerms(
   facts: PrincipalFacts | PasswordFacts,
   cachedStorage: ReadStorageView,
 ): LeaseTerms | undefined {
-  const role = storedRoles.find(cachedStorage, facts.role);
-  // Only imported leases lack a name. The old server does not renew them without their role.
-  if (!role && facts.displayName === "") throwInvalid("the role of the lease no longer exists, not renewing");
+  // Only imported leases lack a name.
+  const role = renewalRole(storedRoles.find(cachedStorage, facts.role), facts.displayName === "");
   return role && leaseTerms(role, facts);
 }
 

@@ -1,8 +1,10 @@
 // consul: dynamic Consul ACL tokens, and their roles.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { defineRoles } from "#sdk/framework/define-roles.ts";
+import { renewalRole } from "#sdk/framework/imported-lease.ts";
 import { ApiRejection, isFound } from "#sdk/framework/server-api.ts";
 import {
   constant,
@@ -109,9 +111,7 @@ const nameFields = { name: text("Name of the role.") };
 const token = defineExternalSecret<ConsulMount>()({
   name: "token",
   terms(_mount, { role: name, needsRole }: TokenFacts, cachedStorage) {
-    const role = storedRoles.find(cachedStorage, name);
-    if (!role && needsRole) throwInvalid("the role of the lease no longer exists, not renewing");
-    return role;
+    return renewalRole(storedRoles.find(cachedStorage, name), needsRole === true);
   },
   async create(mount, { internal, plan }: { internal: TokenFacts; plan: TokenPlan }, externalCall) {
     const { role, description } = plan;

@@ -1,9 +1,11 @@
 // ldap/creds/:name: dynamic accounts.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
-import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import { DIRECTORY, orRejected } from "#sdk/framework/directory/bind-password.ts";
 import { comparableDn } from "#sdk/framework/directory/names.ts";
 import { isGeneratedName } from "#sdk/framework/generated-name.ts";
+import { renewalRole } from "#sdk/framework/imported-lease.ts";
 import { afterFirstStep } from "#sdk/framework/server-api.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { defineExternalSecret, makesSecret } from "#sdk/logical/effects/leased-secret.ts";
@@ -43,9 +45,7 @@ export const account = defineExternalSecret<LdapMount>()({
   name: "creds",
   knownAfterMs: KNOWN_AFTER_MS,
   terms(_mount, { role: name, needsRole }: LeasedAccount, cachedStorage) {
-    const role = storedRoles.find(cachedStorage, name);
-    if (!role && needsRole) throwInvalid("the role of the lease no longer exists, not renewing");
-    return role;
+    return renewalRole(storedRoles.find(cachedStorage, name), needsRole === true);
   },
   async create(
     mount,
