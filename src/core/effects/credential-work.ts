@@ -11,6 +11,7 @@ import {
   type ExternalWork,
   type ExternalWorker,
   type FindMountOf,
+  LATE_MS,
   rejectionIn,
 } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
@@ -194,16 +195,19 @@ export async function isRotatingLeased(
   { namespace = ROOT_NAMESPACE, accessor }: MountEntry,
   kinds: AnyEngine["credentials"] = [],
 ): Promise<boolean> {
+  // A rotation may first wait for late statements of the previous change.
   const isPending = ({
     dueAtMs = Number.POSITIVE_INFINITY,
     refusals: rejections,
   }: CredentialEntry): boolean =>
-    rejections === undefined && Math.abs(dueAtMs - transaction.nowMs) <= ABANDONED_AFTER_MS;
+    rejections === undefined &&
+    dueAtMs >= transaction.nowMs - ABANDONED_AFTER_MS &&
+    dueAtMs <= transaction.nowMs + LATE_MS;
   for (const { name } of kinds.filter(({ isLeased }) => isLeased))
     for await (const keys of transaction.allKeys(`${credentialPrefix(namespace)}${accessor}/${name}/`))
       for (const key of keys) {
         const entry = transaction.peek(credentialRecord, key);
-        if (entry && !entry.isDoubtful && isPending(entry)) return true;
+        if (entry && !entry.isDoubtful && !isRepetition(entry) && isPending(entry)) return true;
       }
   return false;
 }

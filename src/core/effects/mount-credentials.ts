@@ -53,6 +53,14 @@ export class MountCredentials implements Credentials {
     const before = this.entry(kind, name);
     if (!before) return;
     const entry = { ...before, ...place };
+    if (isRepetition(entry) && this.kindOf(kind)?.isLeased) {
+      // The repetition would keep the password of a revoked lease valid.
+      const replaced = this.#scheduled(kind, name, this.withoutRepetition(entry));
+      if (replaced.dueAtMs !== undefined) {
+        this.#write(kind, name, replaced);
+        return;
+      }
+    }
     // A running change is completed first.
     this.#write(kind, name, entry.next === undefined ? this.#scheduled(kind, name, entry) : entry);
   }

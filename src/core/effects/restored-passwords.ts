@@ -9,6 +9,7 @@ import {
   type CredentialEntry,
   credentialPrefix,
   credentialRecord,
+  isRepetition,
   writeCredential,
 } from "./credential-entry.ts";
 import type { EffectsOwner } from "./effects-owner.ts";
@@ -62,6 +63,12 @@ function dueAgain(entry: CredentialEntry, nowMs: number): CredentialEntry | unde
   return next ? { ...entry, next, isRestored: true, dueAtMs: nowMs } : undefined;
 }
 
+/** A snapshot taken soon after a restore would otherwise set a former borrower's password again. */
+function notRepeated(entry: CredentialEntry): CredentialEntry {
+  const { next: _, isRestored: __, repeatAtMs: ___, isDoubtful: ____, refusals: _____, ...rest } = entry;
+  return isRepetition(entry) ? rest : entry;
+}
+
 export interface RecoveredMount {
   readonly namespace: string;
   readonly accessor: string;
@@ -81,10 +88,10 @@ export async function* recoverCredentials(
       for (const key of keys) {
         const [kind = "", ...rest] = key.slice(prefix.length).split("/");
         const entry = snapshot.peek(credentialRecord, key);
-        const isApplied = engine.credentials?.some(
-          ({ name, isOwnLogin, isLeased }) => name === kind && !isOwnLogin && !isLeased,
-        );
-        const due = isApplied && entry && dueAgain(entry, live.nowMs);
+        const declared = engine.credentials?.find(({ name }) => name === kind);
+        const isApplied = declared && !declared.isOwnLogin && !declared.isLeased;
+        const due =
+          entry && (isApplied ? dueAgain(entry, live.nowMs) : declared?.isLeased && notRepeated(entry));
         writeCredential(live, { namespace, accessor, kind, name: rest.join("/") }, due || entry);
       }
     };

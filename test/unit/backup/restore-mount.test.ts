@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { restoreMount } from "#backup/loaded/restore-mount.ts";
+import { credentialKey, credentialRecord } from "#core/effects/credential-entry.ts";
+import { recoverCredentials } from "#core/effects/restored-passwords.ts";
 import type { Identity } from "#core/identity/identity.ts";
 import { eventOfRequest } from "#core/state/event-record.ts";
 import { jobKey, recordJob } from "#core/state/job-record.ts";
@@ -108,4 +110,24 @@ test("an upgrade that was running in the snapshot continues", async () => {
   };
   await node.turns.during(restoreMount(options, "root", { entry, engine }));
   assert.deepEqual(core.store.allKeys("job/"), [jobKey(id)]);
+});
+
+test("a leased password that a restore was reapplying in the snapshot is not applied", async () => {
+  const { core } = await accountsCore();
+  const place = { namespace: "root", accessor: "old", kind: "lent", name: "robot" };
+  const kind = { name: "lent", isLeased: true, apply: async () => {} } as const;
+  const entry = { connection: "main", changedAtWallMs: 1, current: "known" };
+  const { transactor } = core.thread;
+  const repeated = { ...entry, next: "known", repeatAtMs: 1 };
+  await core.node.turns.during(
+    transactor.run((now) => now.write(credentialRecord, credentialKey(place), repeated)),
+  );
+  const { result } = await core.node.turns.during(
+    transactor.run(async (now) => {
+      for await (const step of recoverCredentials(now, { ...place, engine: { credentials: [kind] } }))
+        step(now);
+      return now.read(credentialRecord, credentialKey(place));
+    }),
+  );
+  assert.deepEqual(result, entry);
 });

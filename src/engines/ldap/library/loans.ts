@@ -42,18 +42,23 @@ export function digestOf(value: Secret): string {
 export const libraryCredential = defineCredential<LdapMount>({
   name: LENT,
   isLeased: true,
-  async apply(mount, username, { next }, externalCall) {
+  async apply(mount, username, { next, current }, externalCall) {
     if (!next) throw new RejectedCallError("refused", "there is no new password");
+    const { cachedStorage } = externalCall;
+    // After a restore, a password history would reject the old value, and a later borrower would keep access.
+    const isUnneeded =
+      current && digestOf(current) === digestOf(next) && !readAccount(cachedStorage, username)?.loan;
+    const generated = isUnneeded ? Secret.ofText(mount.newPassword(cachedStorage)) : undefined;
     await mount.withDirectory(externalCall, async (directory, config) => {
-      const { cachedStorage } = externalCall;
       const dn = await findAccount(
         directory,
         { cachedStorage, config },
         { username },
         ownerOf(cachedStorage, username),
       );
-      await setPassword(directory, dn, utf8Text(next.reveal()), config.directory);
+      await setPassword(directory, dn, utf8Text((generated ?? next).reveal()), config.directory);
     });
+    return generated;
   },
   makeNext: (mount, _username, { cachedStorage }) => Secret.ofText(mount.newPassword(cachedStorage)),
   /** Due immediately while a former borrower knows the password. */

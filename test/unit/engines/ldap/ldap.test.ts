@@ -4,7 +4,7 @@ import { after, before, describe, test } from "node:test";
 import { ldapSecretsEngine } from "#engines/ldap/ldap-secrets-engine.ts";
 import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { asTimePasses } from "#test/core-harness/as-time-passes.ts";
-import { engineCore } from "#test/core-harness/engine-core.ts";
+import { engineCore, restoredEngineCore } from "#test/core-harness/engine-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { withEarlierRecords } from "#test/core-harness/with-earlier-records.ts";
 import { stopped } from "#test/databases/postgresql-core.ts";
@@ -282,6 +282,26 @@ describe("ldap", { skip: slapdMissing() }, () => {
     await core.node.turns.during(transactor.run((transaction) => removal.begin(transaction, "root", entry)));
     await asTimePasses(core, 0, async () => core.store.allKeys("job/").length === 0);
     assert.ok(!(await isPassword("shared1", password)));
+    await stopped(core);
+  });
+
+  /** @returns the restored core, once it has applied the passwords of the snapshot for the first time */
+  async function restoredFrom(core: TestCore, store: TestCore["store"]): Promise<TestCore> {
+    const restored = await restoredEngineCore(core, store);
+    restored.startLeaderTasks();
+    await restored.node.turns.during(restored.clock.pause(1500));
+    return restored;
+  }
+
+  test("revoking a check-out right after a restore rotates its password", async () => {
+    const original = await configured();
+    await original.post("ldap/library/restored", { service_account_names: "shared1" });
+    const { lease_id, data } = (await original.post("ldap/library/restored/check-out")).body;
+    const core = await restoredFrom(original, original.store.restored());
+    assert.ok(await isPassword("shared1", data.password));
+    assert.equal((await core.post("sys/leases/revoke", { lease_id })).status, 204);
+    await core.node.turns.during(core.clock.pause(1500));
+    assert.ok(!(await isPassword("shared1", data.password)));
     await stopped(core);
   });
 
