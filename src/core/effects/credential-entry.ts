@@ -5,7 +5,7 @@ import type { Credential } from "#sdk/logical/effects/credentials.ts";
 import type { Connection } from "#sdk/logical/effects/intent.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
-import { markRecord, workKey } from "../model/external-work.ts";
+import { ABANDONED_AFTER_MS, LATE_MS, markRecord, workKey } from "../model/external-work.ts";
 import type { Transaction } from "../state/transaction.ts";
 
 export interface CredentialEntry extends Connection {
@@ -32,6 +32,16 @@ export const credentialRecord = jsonRecord<CredentialEntry>("outside-credential"
 /** Whether the only pending work is to apply the current password again, as after a restore. */
 export function isRepetition({ current, next, isRestored, repeatAtMs }: CredentialEntry): boolean {
   return next !== undefined && next === current && (isRestored === true || repeatAtMs !== undefined);
+}
+
+/**
+ * Whether the first attempt at a rotation is running or about to start, possibly after a wait for late
+ * statements. Callers do not wait for later attempts, because the server may be gone.
+ */
+export function isAboutToRotate(entry: CredentialEntry, nowMs: number): boolean {
+  const { dueAtMs = Number.POSITIVE_INFINITY, refusals: rejections, isDoubtful } = entry;
+  if (rejections !== undefined || isDoubtful || isRepetition(entry)) return false;
+  return dueAtMs >= nowMs - ABANDONED_AFTER_MS && dueAtMs <= nowMs + LATE_MS;
 }
 
 export interface CredentialPlace {

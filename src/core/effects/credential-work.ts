@@ -23,6 +23,7 @@ import {
   type CredentialEntry,
   credentialPrefix,
   credentialRecord,
+  isAboutToRotate,
   isRepetition,
   shownCredential,
   textOf,
@@ -44,6 +45,8 @@ interface Change {
   mount: OpenMount;
   credential: Credential;
   next: string;
+  /** An earlier statement for this account may still reach the server. */
+  mayBeLate: boolean;
 }
 
 export class CredentialWork implements ExternalWorker {
@@ -57,7 +60,7 @@ export class CredentialWork implements ExternalWorker {
   async perform(work: ExternalWork): Promise<void> {
     const change = await this.#begin(work);
     if (!change) return;
-    const { mount, credential, next } = change;
+    const { mount, credential, next, mayBeLate } = change;
     const [kind, name] = placeOf(work);
     let generated: Secret | undefined;
     try {
@@ -67,7 +70,7 @@ export class CredentialWork implements ExternalWorker {
       generated =
         (await this.#options.externalCalls.run(mount, credential, apply, { purpose: "change" })) || undefined;
     } catch (error) {
-      await this.#rejected(work, rejectionIn(error));
+      await this.#rejected(work, rejectionIn(error), mayBeLate);
       return;
     }
     await this.#with(work, (credentials) =>
@@ -107,7 +110,8 @@ export class CredentialWork implements ExternalWorker {
       // Due again, in case this node fails in the meantime.
       const running = { ...started, dueAtMs: transaction.nowMs + ABANDONED_AFTER_MS };
       credentials.change(kind, name, running);
-      return { mount, credential: shownCredential(running), next: started.next };
+      const mayBeLate = entry.isDoubtful === true || (entry.isRestored === true && !entry.refusals);
+      return { mount, credential: shownCredential(running), next: started.next, mayBeLate };
     });
   }
 
@@ -137,21 +141,26 @@ export class CredentialWork implements ExternalWorker {
     }
   }
 
-  async #rejected(work: ExternalWork, reason: string): Promise<void> {
+  async #rejected(work: ExternalWork, reason: string, mayBeLate: boolean): Promise<void> {
     const [kind, name] = placeOf(work);
     await this.#with(work, (credentials) => {
       const entry = credentials.entry(kind, name);
       if (entry?.next === undefined) return;
       // The server has responded, so this attempt cannot arrive late.
       const { isDoubtful: _, ...responded } = entry;
-      this.#postpone(credentials, work, isRepetition(entry) ? responded : entry, reason);
+      const repetition = mayBeLate ? { ...responded, repeatAtMs: credentials.nowMs + LATE_MS } : responded;
+      this.#postpone(credentials, work, isRepetition(entry) ? repetition : entry, reason);
     });
   }
 
   #postpone(credentials: MountCredentials, work: ExternalWork, entry: CredentialEntry, reason: string): void {
     const [kind, name] = placeOf(work);
     const rejections = (entry.refusals ?? 0) + 1;
-    const retryMs = Math.min(FIRST_RETRY_MS * 2 ** (rejections - 1), MAX_RETRY_MS);
+    const backoffMs = Math.min(FIRST_RETRY_MS * 2 ** (rejections - 1), MAX_RETRY_MS);
+    const { nextChangeWallMs = Number.POSITIVE_INFINITY } = entry;
+    // The next rotation replaces a rejected repetition, and must not wait for its backoff.
+    const rotationMs = Math.max(nextChangeWallMs - this.#options.wallMs(), FIRST_RETRY_MS);
+    const retryMs = isRepetition(entry) ? Math.min(backoffMs, rotationMs) : backoffMs;
     const fields = { kind, name, refusals: rejections, reason };
     this.#options.logger.warn("could not change a password; will retry", fields);
     credentials.change(kind, name, { ...entry, refusals: rejections, dueAtMs: credentials.nowMs + retryMs });
@@ -186,28 +195,17 @@ function isRotationDue(credentials: MountCredentials, work: ExternalWork, entry:
   return dueMs !== undefined && dueMs <= views.wallMs + EARLY_MS;
 }
 
-/**
- * Whether a password whose lease was revoked is about to be rotated. Only the first attempt counts, so that
- * a mount can be disabled although its server is gone.
- */
+/** Whether a password whose lease was revoked is about to be rotated. */
 export async function isRotatingLeased(
   transaction: Transaction,
   { namespace = ROOT_NAMESPACE, accessor }: MountEntry,
   kinds: AnyEngine["credentials"] = [],
 ): Promise<boolean> {
-  // A rotation may first wait for late statements of the previous change.
-  const isPending = ({
-    dueAtMs = Number.POSITIVE_INFINITY,
-    refusals: rejections,
-  }: CredentialEntry): boolean =>
-    rejections === undefined &&
-    dueAtMs >= transaction.nowMs - ABANDONED_AFTER_MS &&
-    dueAtMs <= transaction.nowMs + LATE_MS;
   for (const { name } of kinds.filter(({ isLeased }) => isLeased))
     for await (const keys of transaction.allKeys(`${credentialPrefix(namespace)}${accessor}/${name}/`))
       for (const key of keys) {
         const entry = transaction.peek(credentialRecord, key);
-        if (entry && !entry.isDoubtful && !isRepetition(entry) && isPending(entry)) return true;
+        if (entry && isAboutToRotate(entry, transaction.nowMs)) return true;
       }
   return false;
 }

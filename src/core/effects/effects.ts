@@ -38,6 +38,9 @@ import { NewPassword } from "./new-password.ts";
 import { NewSecret, type NewSecretOptions } from "./new-secret.ts";
 import { Query } from "./query.ts";
 
+/** How long a handler waits for a rotation before the client gets 503. */
+const WAIT_MS = 10_000;
+
 export interface EffectsOptions
   extends NewSecretOptions,
     Pick<CoreThread, "transactor" | "store" | "barrier" | "pause" | "logTimeMs"> {
@@ -52,7 +55,15 @@ export class Effects implements EffectService {
   }
 
   credentials(transaction: Transaction, namespace: string, mount: OpenMount): Credentials {
-    return new MountCredentials({ transaction, namespace, mount, wallMs: this.#options.wallMs() });
+    const { wallMs, logTimeMs } = this.#options;
+    return new MountCredentials({
+      transaction,
+      namespace,
+      mount,
+      wallMs: wallMs(),
+      waitWhile: (name, isBusy) =>
+        this.#waitWhile({ namespace, mount, name }, isBusy, () => transaction.nowMs + WAIT_MS - logTimeMs()),
+    });
   }
 
   begin(transaction: Transaction, effect: Effect, origin: EffectOrigin): StartedEffect {
@@ -74,7 +85,6 @@ export class Effects implements EffectService {
     }
     const { namespace, openMount: mount } = origin;
     const { credential: kind, change } = intent;
-    const { store, barrier, logTimeMs, pause } = this.#options;
     const { name } = change;
     const credentials = new MountCredentials({
       transaction,
@@ -82,14 +92,23 @@ export class Effects implements EffectService {
       mount,
       wallMs: this.#options.wallMs(),
     });
-    if (credentials.isChanging(kind, name)) {
-      const now = () => new Transaction({ store, barrier, nowMs: logTimeMs() });
-      const isOver = () =>
-        !new MountCredentials({ transaction: now(), namespace, mount, wallMs: 0 }).isChanging(kind, name);
-      const { clientWaitsMs: leftMs = () => Number.POSITIVE_INFINITY } = origin;
-      throw new ChangeUnderWay(name, isOver, { pause, leftMs });
-    }
+    const isChanging = (latest: MountCredentials): boolean => latest.isChanging(kind, name);
+    if (isChanging(credentials))
+      throw this.#waitWhile({ namespace, mount, name }, isChanging, origin.clientWaitsMs);
     const entry = credentials.begin(kind, change);
     return new NewPassword(this.#options, { effect, origin, kind, change, entry });
+  }
+
+  #waitWhile(
+    { namespace, mount, name }: { namespace: string; mount: OpenMount; name: string },
+    isBusy: (latest: MountCredentials) => boolean,
+    leftMs: () => number = () => Number.POSITIVE_INFINITY,
+  ): ChangeUnderWay {
+    const { store, barrier, logTimeMs, pause } = this.#options;
+    const isOver = (): boolean => {
+      const transaction = new Transaction({ store, barrier, nowMs: logTimeMs() });
+      return !isBusy(new MountCredentials({ transaction, namespace, mount, wallMs: 0 }));
+    };
+    return new ChangeUnderWay(name, isOver, { pause, leftMs });
   }
 }

@@ -14,6 +14,7 @@ import {
   type CredentialPlace,
   credentialKey,
   credentialRecord,
+  isAboutToRotate,
   isRepetition,
   shownCredential,
   textOf,
@@ -21,14 +22,13 @@ import {
 } from "./credential-entry.ts";
 import { lateAfterRestoreMs } from "./effects-owner.ts";
 
-/** By then, the backoff has outlasted late statements. A password history would reject every repetition. */
-const SETTLED_REJECTIONS = 5;
-
 export interface MountCredentialsOptions {
   transaction: Transaction;
   namespace: string;
   mount: OpenMount;
   wallMs: number;
+  /** The error that makes a request wait until `isBusy` is false, and run again. Absent: nothing waits. */
+  waitWhile?(name: string, isBusy: (latest: MountCredentials) => boolean): VaultError;
 }
 
 export class MountCredentials implements Credentials {
@@ -88,6 +88,15 @@ export class MountCredentials implements Credentials {
     return `the last change of the password of ${JSON.stringify(name)} did not complete: the account has either the last password read from Coffer or an unknown new one. Reset it in the external system`;
   }
 
+  awaitRotation(kind: string, name: string): void {
+    const isBusy = (credentials: MountCredentials): boolean => {
+      const entry = credentials.entry(kind, name);
+      return entry !== undefined && isAboutToRotate(entry, credentials.nowMs);
+    };
+    const wait = isBusy(this) && this.#options.waitWhile?.(name, isBusy);
+    if (wait) throw wait;
+  }
+
   retryRejected(connection: string): void {
     const { transaction, namespace, mount } = this.#options;
     retryRejected(transaction, { namespace, accessor: mount.entry.accessor, connection });
@@ -145,8 +154,8 @@ export class MountCredentials implements Credentials {
 
   /** The entry for a new change. Its value is applied twice if the old one may still reach the server. */
   withoutRepetition(entry: CredentialEntry): CredentialEntry {
-    const { next: _, isRestored, isDoubtful, refusals: rejections = 0, ...rest } = entry;
-    const mayBeLate = isDoubtful || (rejections === 0 ? isRestored : rejections < SETTLED_REJECTIONS);
+    const { next: _, isRestored, isDoubtful, refusals: rejections, ...rest } = entry;
+    const mayBeLate = isDoubtful || (isRestored && rejections === undefined);
     const repeatAtMs = mayBeLate
       ? this.nowMs + ABANDONED_AFTER_MS + LATE_MS
       : (entry.repeatAtMs ?? lateAfterRestoreMs(this.#options.transaction));

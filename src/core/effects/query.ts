@@ -3,6 +3,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import type { Effect } from "#sdk/logical/path.ts";
+import { ChangeUnderWay } from "../model/change-under-way.ts";
 import type { CommitOutcome, CoreResponse, StartedEffect } from "../model/core-response.ts";
 import { type ExternalCallRunner, RetryExternalCall } from "../model/external-work.ts";
 import type { EffectOrigin } from "../model/services.ts";
@@ -28,15 +29,16 @@ export class Query implements StartedEffect {
 
   async perform(commit: (commitOutcome: CommitOutcome) => Promise<CoreResponse>): Promise<CoreResponse> {
     const { instance } = this.#origin.openMount;
-    for (let calls = 1; ; calls++) {
+    for (let calls = 1; ; ) {
       const received = await this.#send();
       try {
         return await commit(async (call) => ({
           response: await this.#effect.commitOutcome(instance, received, call),
         }));
       } catch (error) {
-        if (!(error instanceof RetryExternalCall)) throw error;
-        if (calls >= MAX_CALLS)
+        if (error instanceof ChangeUnderWay) await error.finished();
+        else if (!(error instanceof RetryExternalCall)) throw error;
+        else if (calls++ >= MAX_CALLS)
           throw new VaultError("not_executed", "not executed: other requests are changing the same data");
       }
     }

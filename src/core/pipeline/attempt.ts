@@ -27,6 +27,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import type { KvReader, KvStore } from "#storage/kv-store.ts";
 import type { ListRule } from "../model/acl.ts";
 import { actingPrincipal, authorize, listRuleOf } from "../model/authorize.ts";
+import { ChangeUnderWay } from "../model/change-under-way.ts";
 import type { CommitOutcome, CoreResponse, GrantedLease } from "../model/core-response.ts";
 import { withoutDeniedDetails } from "../model/denied-details.ts";
 import { checkNoEscalation } from "../model/given-policies.ts";
@@ -264,7 +265,9 @@ export class Attempt {
     try {
       this.#responding = this.#handle();
     } catch (error) {
-      if (!this.mayBeInconsistent) throw error;
+      // The pipeline waits for that change when `run` reports it.
+      if (error instanceof ChangeUnderWay) this.#responding = Promise.reject(error);
+      else if (!this.mayBeInconsistent) throw error;
       return undefined;
     }
     const result = this.#responding;

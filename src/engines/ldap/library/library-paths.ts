@@ -15,7 +15,7 @@ import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { findAccount, type LdapMount, namesBelow, release, requireFree, take } from "../ldap-mount.ts";
-import { accountKey, accountRecord, LENT, readAccount } from "./loans.ts";
+import { accountKey, accountRecord, isBorrowed, LENT, readAccount } from "./loans.ts";
 
 const DAY_SECONDS = 24 * 3600;
 const nameFields = { name: text("Name of the library set.") };
@@ -154,30 +154,47 @@ async function requireAccounts(
   });
 }
 
-function saveLibrary(_mount: LdapMount, _response: unknown, call: WriteCall<LibraryFields>): undefined {
+function saveLibrary(
+  _mount: LdapMount,
+  _response: unknown,
+  call: WriteCall<LibraryFields>,
+): Response | undefined {
   const { cachedStorage, credentials, fields } = call;
   const { name = "" } = fields;
   const { library, added, removed } = changed(call);
   cachedStorage.write(libraryRecord, LIBRARIES + name, library);
-  for (const username of removed) forget(call, username);
+  const response = forget(call, removed);
   for (const username of library.accounts) take(cachedStorage, { username }, LIBRARIES + name);
   for (const username of added) {
     cachedStorage.write(accountRecord, accountKey(username), { knownDigest: "" });
     credentials.put(LENT, username, { connection: DIRECTORY, value: Secret.ofText("") });
   }
+  return response;
 }
 
-function deleteLibrary(_mount: LdapMount, call: WriteCall<LibraryFields>): undefined {
+function deleteLibrary(_mount: LdapMount, call: WriteCall<LibraryFields>): Response | undefined {
   const { cachedStorage, fields } = call;
   const { name = "" } = fields;
   const { accounts = [] } = cachedStorage.read(libraryRecord, LIBRARIES + name) ?? {};
   requireReturned(cachedStorage, accounts);
-  for (const username of accounts) forget(call, username);
   cachedStorage.delete(LIBRARIES + name);
+  return forget(call, accounts);
 }
 
-function forget({ cachedStorage, credentials, fields }: WriteCall<LibraryFields>, username: string): void {
-  release(cachedStorage, { username }, LIBRARIES + (fields.name ?? ""));
-  cachedStorage.delete(accountKey(username));
-  credentials.delete(LENT, username);
+/** @returns a warning for each account whose password could not be rotated after its last check-out */
+function forget(call: WriteCall<LibraryFields>, usernames: readonly string[]): Response | undefined {
+  const { cachedStorage, credentials, fields } = call;
+  const warnings: string[] = [];
+  for (const username of usernames) {
+    if (isBorrowed(readAccount(cachedStorage, username), credentials.find(LENT, username)?.current)) {
+      credentials.awaitRotation(LENT, username);
+      warnings.push(
+        `the password of ${JSON.stringify(username)} could not be rotated after its last check-out, so the borrower may still know it. Reset it in the directory`,
+      );
+    }
+    release(cachedStorage, { username }, LIBRARIES + (fields.name ?? ""));
+    cachedStorage.delete(accountKey(username));
+    credentials.delete(LENT, username);
+  }
+  return warnings.length > 0 ? { warnings } : undefined;
 }

@@ -65,11 +65,15 @@ export const libraryCredential = defineCredential<LdapMount>({
   nextChange(_mount, username, { cachedStorage, current }) {
     const account = readAccount(cachedStorage, username);
     if (!account || account.loan) return undefined;
-    const isKnown =
-      account.knownDigest === "" ? isUnset(current) : current && digestOf(current) === account.knownDigest;
+    const isKnown = account.knownDigest === "" ? isUnset(current) : isBorrowed(account, current);
     return isKnown ? 0 : undefined;
   },
 });
+
+/** Whether the account still has the password that its last borrower received. */
+export function isBorrowed(account: LibraryAccount | undefined, current: Secret | undefined): boolean {
+  return current !== undefined && digestOf(current) === account?.knownDigest;
+}
 
 function isUnset(current: Secret | undefined): boolean {
   return current === undefined || current.reveal().length === 0;

@@ -39,6 +39,11 @@ export interface Credentials extends ReadCredentials {
    * @throws VaultError not_executed during a rotation
    */
   release(kind: string, name: string): string | undefined;
+  /**
+   * If the first attempt at a rotation is pending, the handler runs again after it.
+   * @throws VaultError not_executed, which the handler must pass on
+   */
+  awaitRotation(kind: string, name: string): void;
   /** Immediately retries the revocations that this server rejected, after its settings have changed. */
   retryRejected(connection: string): void;
 }

@@ -149,6 +149,33 @@ for (const hasHistory of [false, true]) {
   });
 }
 
+test("with a password history, rotations return to their period after a restore", async () => {
+  const { core, server } = await accountsCore({ periodMs: 20_000 });
+  server.accounts.set("robot", "first");
+  await core.post("app/static/robot");
+  const history = new Set([server.accounts.get("robot")]);
+  const setPassword = server.setPassword.bind(server);
+  server.setPassword = async (name, next) => {
+    if (history.has(next)) throw new RejectedCallError("refused", "the password is in the history");
+    history.add(next);
+    await setPassword(name, next);
+  };
+  core.consensus.stepDown();
+  const restored = await core.succeeded({ ...core.node.disk, store: core.store.restored() });
+  restored.startLeaderTasks();
+  const rotationsIn = async (seconds: number): Promise<number> => {
+    const before = history.size;
+    for (let passed = 0; passed < seconds; passed += 10) {
+      restored.clock.advanceSeconds(9);
+      await restored.node.turns.during(restored.clock.pause(1000));
+    }
+    return history.size - before;
+  };
+  await rotationsIn(300);
+  assert.ok((await rotationsIn(240)) >= 8);
+  await restored.node.turns.during(restored.stopLeaderTasks());
+});
+
 test("a rejected rotation does not cancel the repetition after a restore", async () => {
   const { core, server, password, passes } = await restoredAccount();
   server.mood = "refuses";

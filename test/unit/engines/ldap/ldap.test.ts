@@ -305,6 +305,32 @@ describe("ldap", { skip: slapdMissing() }, () => {
     await stopped(core);
   });
 
+  for (const [removal, remove] of [
+    ["deleting its set", (core: TestCore) => core.delete("ldap/library/gone")],
+    ["removing it", (core: TestCore) => core.post("ldap/library/gone", { service_account_names: "shared2" })],
+  ] as const)
+    test(`${removal} right after a revocation waits for the account's rotation`, async () => {
+      const core = await configured();
+      await core.post("ldap/library/gone", { service_account_names: "shared1" });
+      const { lease_id, data } = (await core.post("ldap/library/gone/check-out")).body;
+      await core.post("sys/leases/revoke", { lease_id });
+      const { status, errors } = await remove(core);
+      assert.equal(status, 204, errors.join());
+      assert.ok(!(await isPassword("shared1", data.password)));
+      await stopped(core);
+    });
+
+  test("deleting a set warns about an account that could not be rotated", async () => {
+    const core = await configured();
+    await core.post("ldap/library/gone", { service_account_names: "shared1" });
+    const { lease_id } = (await core.post("ldap/library/gone/check-out")).body;
+    await core.post("ldap/config", { userattr: "mail" });
+    await core.post("sys/leases/revoke", { lease_id });
+    const { body } = await core.delete("ldap/library/gone");
+    assert.match(body.warnings.join(), /"shared1" could not be rotated/);
+    await stopped(core);
+  });
+
   test("two who ask for the only account of a library at once do not keep its borrower from returning it", async () => {
     const core = await configured();
     await core.post("ldap/library/busy", { service_account_names: "shared1" });
