@@ -42,6 +42,7 @@ const MAX_PLACEHOLDERS = 16;
 export function chooseServices(services: readonly Service[], head: RequestHead): readonly Service[] {
   const chosen = services.filter((service) => holdsPlaceholder(head, service));
   if (chosen.length === 0) throw missingPlaceholder(services, head);
+  requireCombinable(chosen);
   const other = placeOfOtherCredential(head, chosen);
   if (other !== undefined)
     throw new BrokerRejection(403, `other credentials are not allowed for this host: ${other} has one`);
@@ -65,6 +66,17 @@ export function chooseServices(services: readonly Service[], head: RequestHead):
       throw new BrokerRejection(403, `the service ${name} does not allow ${method} ${path}`);
   }
   return chosen;
+}
+
+function requireCombinable(chosen: readonly Service[]): void {
+  // Whoever writes that service's source would choose the path after the others' rules were checked.
+  const inPath = chosen.find(({ place }) => place === "path");
+  const other = chosen.find((service) => service !== inPath);
+  if (inPath && other)
+    throw new BrokerRejection(
+      403,
+      `one request cannot use both ${inPath.name} and ${other.name}, because the credential of ${inPath.name} changes the path`,
+    );
 }
 
 function missingPlaceholder(services: readonly Service[], { headers }: RequestHead): BrokerRejection {

@@ -111,9 +111,7 @@ function withMarkers(
     if (typeof credential !== "string") return { service, credential };
     const placeholder = randomBase62(MARKER_LENGTH);
     head = { ...head, ...withCredential(head, service, placeholder) };
-    // A path prefix has been checked by now, and could match another credential too.
-    const placeFormat = service.place === "path" ? "" : service.placeFormat;
-    return { service: { ...service, placeholder, placeFormat }, credential };
+    return { service: { ...service, placeholder }, credential };
   });
   return { head, fillings: marked };
 }

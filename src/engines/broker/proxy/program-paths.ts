@@ -102,8 +102,8 @@ async function storedCredential(lent: SubRequests, service: Service): Promise<Cr
 }
 
 /**
- * Another service's credential can change the path after this service's rules were checked, or probe this
- * credential through its redaction. That is harmless only if its author could read this credential anyway.
+ * Another service's credential can probe this one through its redaction. That is harmless only if its author
+ * could read this credential anyway.
  */
 async function requireCombinable(
   program: SubRequests,

@@ -4,6 +4,7 @@ import { getEventListeners, once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:net";
 import { test } from "node:test";
+import type { Service } from "#apps/broker/cluster/broker-cluster.ts";
 import { dialThrough } from "#apps/broker/origin/dial.ts";
 import { Origins } from "#apps/broker/origin/origins.ts";
 import { type Api, BrokerLab, TOKEN } from "#test/broker/broker-lab.ts";
@@ -123,11 +124,11 @@ test("the cluster learns which services a request combines", async (t) => {
   const github = lab.cluster.programs.get(TOKEN)?.[0] ?? assert.fail();
   lab.cluster.programs.set(TOKEN, [
     github,
-    { ...github, name: "team", place: "path", placeFormat: "", placeholder: "TEAM" },
+    { ...github, name: "team", place: "query", placeName: "team", placeholder: "TEAM" },
   ]);
   lab.cluster.credentials.set("team", "tenant-7");
   const { mock } = t.mock.method(lab.cluster, "credential");
-  await lab.request({ path: "/TEAM" });
+  await lab.request({ path: "/?team=TEAM" });
   assert.deepEqual(
     mock.calls.map(({ arguments: [use] }) => [use.service.name, use.combinedWith]),
     [
@@ -135,6 +136,52 @@ test("the cluster learns which services a request combines", async (t) => {
       ["team", ["github"]],
     ],
   );
+});
+
+/** Adds a second service for the host, whose placeholder is `TEAM`. */
+function addTeam(lab: BrokerLab, changes: Partial<Service>, credential: string): void {
+  const github = lab.cluster.programs.get(TOKEN)?.[0] ?? assert.fail();
+  const team = { ...github, name: "team", placeholder: "TEAM", placeFormat: "{credential}", ...changes };
+  lab.cluster.programs.set(TOKEN, [github, team]);
+  lab.cluster.credentials.set("team", credential);
+}
+
+test("a service whose credential goes into the path cannot be combined with another", async () => {
+  const paths: unknown[] = [];
+  await using lab = await BrokerLab.start({
+    api: ({ url }, outgoing) => void outgoing.end(`${paths.push(url)}`),
+  });
+  addTeam(lab, { place: "path" }, "refund");
+  const { status, text } = await lab.request({ path: "/orders/7/TEAM" });
+  assert.equal(status, 403);
+  assert.match(text, /cannot use both team and github, because the credential of team changes the path/);
+  await lab.request({ path: "/orders/7/TEAM", headers: {} });
+  await lab.request({ path: "/orders/7" });
+  assert.deepEqual(paths, ["/orders/7/refund", "/orders/7"]);
+});
+
+test("a credential in a header or the query cannot change the method, path or host", async () => {
+  const received: unknown[] = [];
+  await using lab = await BrokerLab.start({
+    api({ method, url, headers }, outgoing) {
+      received.push([method, url, headers.host]);
+      outgoing.end();
+    },
+  });
+  const host = `localhost:${lab.apiPort}`;
+  addTeam(lab, { place: "query", placeName: "k" }, "/../a?b&_method=PUT#");
+  await lab.request({ path: "/user?k=TEAM" });
+  addTeam(lab, { placeName: "host, :authority, :path, :method", placeholder: "localhost" }, "other.example");
+  await lab.request({ path: "/localhost" });
+  for (const credential of ["a\r\nx-original-url: /admin", "a\0\0:path\0/admin"])
+    for (const type of ["text/plain", "application/grpc"]) {
+      addTeam(lab, { placeName: "x-key" }, credential);
+      await lab.request({ headers: { authorization, "content-type": type, "x-key": "TEAM" } });
+    }
+  assert.deepEqual(received, [
+    ["GET", "/user?k=%2F..%2Fa%3Fb%26_method%3DPUT%23", host],
+    ["GET", "/localhost", host],
+  ]);
 });
 
 test("a request with two lengths ends its connection", async () => {

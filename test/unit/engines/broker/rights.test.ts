@@ -101,7 +101,7 @@ test("broker_services in a token's metadata narrows its policies, and never wide
 test("a request combines a service only with those whose author may read its source", async () => {
   const { core, fetch, token } = await aBroker();
   await done(core.post("secret/data/team", { data: { key: "refund" } }));
-  const service = { hosts: "api.github.com", source: "secret/data/team", place: "path" };
+  const service = { hosts: "api.github.com", source: "secret/data/team", place_name: "X-Team" };
   await done(core.post("broker/services/team", service, await token("team")));
   const { status, errors } = await fetch({ combined_with: ["team"] });
   assert.equal(status, 403);
