@@ -11,7 +11,7 @@ export interface CredentialForm {
   readonly mayWrap: boolean;
 }
 
-/** Longest first: a key may contain another credential, such as its ID, whose cover would hide the key. */
+/** Longest first: a key that contains another credential, such as its ID, gets its own cover throughout. */
 export function formsOfAll(head: RequestHead, fillings: readonly Filling[]): readonly CredentialForm[] {
   return fillings
     .flatMap((filling) => secretsOf(head, filling))

@@ -71,7 +71,8 @@ export class ResponseCleaner {
 
   /** For a complete message, in place. */
   redact(bytes: Buffer): void {
-    for (const form of this.#forms) if (form.secret.length <= bytes.length) redact(bytes, form);
+    const forms = this.#forms.filter(({ secret }) => secret.length <= bytes.length);
+    if (forms.length > 0) redactAll(Buffer.from(bytes), bytes, forms);
   }
 
   /** For header values. */
@@ -94,7 +95,7 @@ export class ResponseCleaner {
     return (chunk) => {
       const bytes = Buffer.concat([rest, chunk]);
       const redacted = Buffer.from(bytes);
-      rest = bytes.subarray(Math.min(bytes.length, ...this.#forms.flatMap((form) => redact(redacted, form))));
+      rest = bytes.subarray(Math.min(bytes.length, ...redactAll(bytes, redacted, this.#forms)));
       return !redacted.equals(bytes);
     };
   }
@@ -114,7 +115,7 @@ export class ResponseCleaner {
       transform: (chunk: Buffer, _encoding, done) => {
         const original = originalRest.length === 0 ? chunk : Buffer.concat([originalRest, chunk]);
         const bytes = Buffer.from(original);
-        const starts = this.#forms.flatMap((form) => redact(bytes, form));
+        const starts = redactAll(original, bytes, this.#forms);
         // A match that started before `rest` is not found again.
         for (let at = 0; at < rest.length; at++) if (bytes[at] === original[at]) bytes[at] = rest[at] ?? 0;
         const tail = Math.max(sentOfRest, bytes.length - maxMatchBytes);
@@ -130,8 +131,16 @@ export class ResponseCleaner {
   }
 }
 
-/** Overwrites every match. @returns where matches start that the end of `bytes` cuts off */
-function redact(bytes: Buffer, form: CredentialForm): number[] {
+/**
+ * Searches `bytes` and overwrites the matches in its copy, so that one cover cannot hide an overlapping
+ * credential. Where matches overlap, the cover of the first form remains.
+ * @returns where matches start that the end of `bytes` cuts off
+ */
+function redactAll(bytes: Buffer, copy: Buffer, forms: readonly CredentialForm[]): number[] {
+  return forms.toReversed().flatMap((form) => redact(bytes, copy, form));
+}
+
+function redact(bytes: Buffer, copy: Buffer, form: CredentialForm): number[] {
   const first = form.secret.charCodeAt(0);
   const [letter = ""] = form.secret;
   const starts = isAlphanumeric(first) ? undefined : spellingsOf(letter).next;
@@ -145,7 +154,7 @@ function redact(bytes: Buffer, form: CredentialForm): number[] {
     const end = matchAt(bytes, at, form);
     if (end === "cut off") cutOff.push(at);
     if (typeof end !== "number") continue;
-    overwrite(bytes.subarray(at, end), form);
+    overwrite(bytes.subarray(at, end), copy.subarray(at, end), form);
     at = end - 1;
   }
   return cutOff;
@@ -193,10 +202,10 @@ function readLetter(bytes: Buffer, at: number, letter: string, ends: Set<number>
   return at >= bytes.length;
 }
 
-function overwrite(match: Buffer, { cover, mayWrap }: CredentialForm): void {
+function overwrite(match: Buffer, copy: Buffer, { cover, mayWrap }: CredentialForm): void {
   for (let at = 0, letter = 0; at < match.length; at++, letter++) {
     if (mayWrap) at = afterBreak(match, at);
-    match[at] = cover[letter] ?? ASTERISK;
+    copy[at] = cover[letter] ?? ASTERISK;
   }
 }
 

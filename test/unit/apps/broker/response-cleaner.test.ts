@@ -203,3 +203,17 @@ test("a credential that contains another one is redacted wherever a response is 
     assert.equal((await stream.toArray()).join(""), "K".repeat(key.length));
   }
 });
+
+test("a credential does not hide another one that it overlaps", async () => {
+  const key = "tok4F9c1Zq8Lm2";
+  const other = "Authorization:Bearer:tok4F";
+  const both = new ResponseCleaner([...formsOf(other, ""), ...formsOf(key, "")]);
+  const text = `Authorization:Bearer:${key}`;
+  assert.match(both.text(text), /^\*+$/);
+  for (let at = 0; at <= text.length; at++) {
+    const stream = both.stream(true);
+    stream.write(Buffer.from(text.slice(0, at)));
+    stream.end(Buffer.from(text.slice(at)));
+    assert.match((await stream.toArray()).join(""), /^\*+$/);
+  }
+});
