@@ -5,6 +5,9 @@ export const DEFAULT_MOUNT = "broker";
 export const PROXY_POLICY = "broker-proxy";
 /** Token metadata with comma-separated service names. It only narrows what the token's policies allow. */
 export const SERVICES_METADATA = "broker_services";
+/** In one request. The server checks the author of each against the source of every other. */
+export const MAX_COMBINED_SERVICES = 16;
+export const TOO_MANY_SERVICES = `one request can use at most ${MAX_COMBINED_SERVICES} services`;
 
 export function usePolicyOf(service: string): string {
   return `broker-use-${service}`;

@@ -1,4 +1,5 @@
 // Decides which services' credentials a request may get.
+import { MAX_COMBINED_SERVICES, TOO_MANY_SERVICES } from "#lib/base/broker-policies.ts";
 import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/base/request-pattern.ts";
 import { BrokerRejection } from "../broker-rejection.ts";
 import type { Service } from "../cluster/broker-cluster.ts";
@@ -69,6 +70,7 @@ export function chooseServices(services: readonly Service[], head: RequestHead):
 }
 
 function requireCombinable(chosen: readonly Service[]): void {
+  if (chosen.length > MAX_COMBINED_SERVICES) throw new BrokerRejection(400, TOO_MANY_SERVICES);
   // Whoever writes that service's source would choose the path after the others' rules were checked.
   const inPath = chosen.find(({ place }) => place === "path");
   const other = chosen.find((service) => service !== inPath);

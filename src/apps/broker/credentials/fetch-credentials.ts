@@ -4,8 +4,6 @@ import { BrokerRejection } from "../broker-rejection.ts";
 import type { BrokerCluster, Credential, OnWait, Use } from "../cluster/broker-cluster.ts";
 import type { Filling } from "./fill-in.ts";
 
-/** A request can match hundreds of services, and fetching them all at once would stall the leader. */
-const MAX_CONCURRENT_FETCHES = 4;
 /** Far more than an API accepts in a request's head. Redaction keeps each credential in many encodings. */
 const MAX_TOTAL_MIB = 1;
 
@@ -19,6 +17,8 @@ export async function fetchCredentials(
   const waited = new Set<Use>();
   let isSettled = false;
   const fetchOne = async (use: Use): Promise<void> => {
+    // An abandoned request must not use up an approval.
+    if (signal.aborted) return;
     const credential = await cluster.credential(use, signal, (reason) => {
       if (isSettled) throw reason;
       waited.add(use);
@@ -29,18 +29,11 @@ export async function fetchCredentials(
     if (length > MAX_TOTAL_MIB * 2 ** 20)
       throw new BrokerRejection(400, `the credentials of the request exceed ${MAX_TOTAL_MIB} MiB in total`);
   };
-  const fetchAll = async (wanted: readonly Use[]): Promise<void> => {
-    const queue = wanted.values();
-    const work = async (): Promise<void> => {
-      for (const use of queue) if (!isSettled && !signal.aborted) await fetchOne(use);
-    };
-    await Promise.all(Array.from({ length: Math.min(wanted.length, MAX_CONCURRENT_FETCHES) }, work));
-  };
   try {
-    await fetchAll(uses);
+    await Promise.all(uses.map(fetchOne));
     // Access may have changed during the wait. An approved use is not repeated: its approval may be used up.
-    if (waited.size > 0)
-      await fetchAll(uses.filter((use) => !waited.has(use) && !namesRequest(use.service.approve, use)));
+    const isRepeated = (use: Use) => !waited.has(use) && !namesRequest(use.service.approve, use);
+    if (waited.size > 0) await Promise.all(uses.filter(isRepeated).map(fetchOne));
   } finally {
     // If one service has rejected the request, the others stop waiting.
     isSettled = true;

@@ -1,9 +1,9 @@
 // broker/proxy/session and fetch: the proxy presents the token of the application that it serves. Both tokens
 // must allow the use; neither alone gets a credential.
+import { MAX_COMBINED_SERVICES, TOO_MANY_SERVICES } from "#lib/base/broker-policies.ts";
 import { INVALID_TOKEN, isPlainDenial, PERMISSION_DENIED } from "#lib/base/permission-denied.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { fieldsIn } from "#sdk/framework/secret-fields.ts";
-import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { textList } from "#sdk/logical/fields/collections.ts";
 import { boolean, secret, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, writes } from "#sdk/logical/path.ts";
@@ -25,7 +25,9 @@ const fetchFields = {
   ...sessionFields,
   ...useFields,
   has_override: boolean("The request has a header or query parameter that may override its method or path."),
-  combined_with: textList("The other services whose credentials the request gets."),
+  combined_with: textList(
+    `The other services whose credentials the request gets, at most ${MAX_COMBINED_SERVICES - 1}.`,
+  ),
   digest: text("Digest of the service as the proxy has cached it. An outdated one is rejected."),
 };
 type Call = ReadCall<typeof fetchFields>;
@@ -68,7 +70,15 @@ async function describeSession(mount: BrokerMount, call: ReadCall<typeof session
 
 /** One read and no writes, so it is never retried: each use of the application's token counts. */
 async function fetchCredential(mount: BrokerMount, call: Call): Promise<Response> {
-  const { name = "", host = "", method = "", path = "", digest: cached } = call.fields;
+  const {
+    name = "",
+    host = "",
+    method = "",
+    path = "",
+    digest: cached,
+    combined_with: others = [],
+  } = call.fields;
+  if (others.length >= MAX_COMBINED_SERVICES) throwInvalid(`combined_with: ${TOO_MANY_SERVICES}`);
   const program = await programIn(call);
   const service = services.find(call.cachedStorage, name);
   // Checked first, so that the proxy's retry costs no token use or one-time approval.
@@ -113,15 +123,9 @@ async function requireCombinable(
   const { name, combined_with: others = [] } = call.fields;
   // An application that may not use the service gets that error instead.
   if (others.length === 0 || !program.may("update", use.path, use.parameters)) return;
-  const pause = timeSlices();
-  const checked = new Set<string>();
-  for (const other of new Set(others)) {
-    await pause();
+  for (const other of others) {
     const author = await authorOf(mount, other);
     if (!author) throw rejection(SERVICE_CHANGED);
-    const key = JSON.stringify(author);
-    if (checked.has(key)) continue;
-    checked.add(key);
     if (!(await readerOf(program, { author, source }, use)))
       throw rejection(
         `one request cannot use both ${name} and ${other}, because the author of ${other} may not read the source of ${name}, or a policy of the client denies it: write both services as a user who can read both sources`,

@@ -20,31 +20,18 @@ function serve(
   Object.assign(lab.cluster, { credential });
 }
 
-const MANY = Array.from({ length: 40 }, (_, at) => ({ name: `team-${at}` }));
+const MANY = Array.from({ length: 17 }, (_, at) => ({ name: `team-${at}` }));
 
-test("a request with many services fetches four credentials at a time", async () => {
+test("a request can use at most 16 services", async () => {
   await using lab = await BrokerLab.start({ api: (_, outgoing) => void outgoing.end() });
-  let [running, most, fetched] = [0, 0, 0];
-  serve(lab, MANY, async () => {
-    most = Math.max(most, ++running);
-    await nextTurn();
-    running--;
-    return `credential-${fetched++}`;
-  });
-  assert.equal((await lab.request()).status, 200);
-  assert.deepEqual([most, fetched], [4, MANY.length]);
-});
-
-test("a rejection stops the remaining fetches", async () => {
-  await using lab = await BrokerLab.start({ api: () => assert.fail("it was sent") });
   let fetched = 0;
-  serve(lab, MANY, async () => {
-    if (fetched++ === 0) throw new BrokerRejection(403, "denied");
-    await nextTurn();
-    return "credential";
-  });
-  assert.equal((await lab.request()).status, 403);
-  assert.equal(fetched, 4);
+  const credential = async () => `credential-${fetched++}`;
+  serve(lab, MANY, credential);
+  const { status, text } = await lab.request();
+  assert.deepEqual([status, fetched], [400, 0]);
+  assert.match(text, /at most 16 services/);
+  serve(lab, MANY.slice(1), credential);
+  assert.deepEqual([(await lab.request()).status, fetched], [200, 16]);
 });
 
 test("after an approval, services that needed none are authorized again", async () => {

@@ -109,3 +109,13 @@ test("a request combines a service only with those whose author may read its sou
   await done(core.post("broker/services/team", service, await token("team+admin")));
   assert.equal((await done(fetch({ combined_with: ["team"] }))).data.credential, KEY);
 });
+
+test("a request combines at most 16 services", async () => {
+  const { core, fetch } = await aBroker();
+  const others = Array.from({ length: 16 }, (_, at) => `other-${at}`);
+  for (const name of others)
+    await done(core.post(`broker/services/${name}`, { template: "github", source: "secret/data/github" }));
+  const { status, errors } = await fetch({ combined_with: others });
+  assert.deepEqual([status, errors], [400, ["combined_with: one request can use at most 16 services"]]);
+  assert.equal((await done(fetch({ combined_with: others.slice(1) }))).data.credential, KEY);
+});
