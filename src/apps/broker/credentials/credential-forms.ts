@@ -1,6 +1,6 @@
 // The forms in which a response may contain a credential, each with the text that overwrites it.
-import type { Filling } from "./fill-in.ts";
-import { inUrlOf, type RequestHead, withCredential } from "./place-credential.ts";
+import { type Filling, withCredentials } from "./fill-in.ts";
+import { inUrlOf, type RequestHead } from "./place-credential.ts";
 
 export interface CredentialForm {
   /** Its special characters also match their escapes. */
@@ -13,8 +13,10 @@ export interface CredentialForm {
 
 /** Longest first: a key that contains another credential, such as its ID, gets its own cover throughout. */
 export function formsOfAll(head: RequestHead, fillings: readonly Filling[]): readonly CredentialForm[] {
+  // In a Basic header, the encoding of the password depends on the length of the real username.
+  const sent = withCredentials(head, fillings);
   return fillings
-    .flatMap((filling) => secretsOf(head, filling))
+    .flatMap((filling) => secretsOf(sent, filling))
     .sort((one, other) => other.text.length - one.text.length)
     .flatMap(({ text, placeholder, inRequest }) => formsOf(text, placeholder, inRequest));
 }
@@ -25,18 +27,17 @@ interface Secret {
   readonly inRequest?: readonly string[];
 }
 
-function secretsOf(head: RequestHead, { service, credential }: Filling): readonly Secret[] {
+function secretsOf(sent: RequestHead, { service, credential }: Filling): readonly Secret[] {
   if (typeof credential !== "string")
     return [credential.secretAccessKey, credential.sessionToken ?? ""].map((text) => ({
       text,
       placeholder: "",
     }));
-  const inRequest = encodedIn(withCredential(head, service, credential), credential);
-  return [{ text: credential, placeholder: service.placeholder, inRequest }];
+  return [{ text: credential, placeholder: service.placeholder, inRequest: encodedIn(sent, credential) }];
 }
 
 /** How the request encodes the credential: escaped in its URL, or as base64 in a Basic header. */
-function encodedIn({ target, headers }: Omit<RequestHead, "method">, credential: string): readonly string[] {
+function encodedIn({ target, headers }: RequestHead, credential: string): readonly string[] {
   const parts = [target, ...Object.values(headers)];
   const inBasic = [0, 1, 2].map((before) => base64After(before, "base64")(Buffer.from(credential)));
   return [inUrlOf(credential), ...inBasic].filter((one) => parts.some((part) => part.includes(one)));

@@ -74,14 +74,10 @@ export async function fillIn(
   fillings: readonly Filling[],
   { source, origin }: { readonly source: IncomingMessage; readonly origin: string },
 ): Promise<FilledRequest> {
-  const marked = withMarkers(readable(head, fillings), fillings);
-  let { target, headers } = marked.head;
+  let { target, headers } = withCredentials(readable(head, fillings), fillings);
   let body: FilledRequest["body"] = hasBody(source) ? source : undefined;
-  for (const { service, credential } of marked.fillings)
-    if (typeof credential === "string")
-      ({ target, headers } = withCredential({ ...head, target, headers }, service, credential));
   // Last, because an AWS signature covers the other credentials.
-  for (const { credential } of marked.fillings) {
+  for (const { credential } of fillings) {
     if (typeof credential === "string") continue;
     const filled = { ...head, target, headers };
     if (body !== undefined && signsWholeBody(head))
@@ -93,6 +89,15 @@ export async function fillIn(
     );
   }
   return { target, headers: [...Object.entries(headers), ...framing(source, body)], body };
+}
+
+/** Adds all credentials except AWS keys. */
+export function withCredentials(original: RequestHead, fillings: readonly Filling[]): RequestHead {
+  const marked = withMarkers(original, fillings);
+  let { head } = marked;
+  for (const { service, credential } of marked.fillings)
+    if (typeof credential === "string") head = { ...head, ...withCredential(head, service, credential) };
+  return head;
 }
 
 const MARKER_LENGTH = 24;

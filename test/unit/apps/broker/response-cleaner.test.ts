@@ -217,3 +217,15 @@ test("a credential does not hide another one that it overlaps", async () => {
     assert.match((await stream.toArray()).join(""), /^\*+$/);
   }
 });
+
+test("base64 of a Basic header is redacted if two services fill it", () => {
+  const head = { method: "GET", target: "/", headers: { authorization: `Basic ${btoa("USER:PASSWORD")}` } };
+  for (const id of ["id12345", "id123456", "id1234567"]) {
+    const forms = formsOfAll(head, [
+      { service: aService({ place: "basic", placeholder: "USER" }), credential: id },
+      { service: aService({ place: "basic", placeholder: "PASSWORD" }), credential: SECRET },
+    ]);
+    const echo = btoa(`Basic ${btoa(`${id}:${SECRET}`)}`);
+    assert.ok(!new ResponseCleaner(forms).text(echo).includes(echo.slice(-24, -8)), id);
+  }
+});
