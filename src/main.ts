@@ -16,10 +16,15 @@ for (const entry of Buffer.from(process.env.COFFER_OTHER_VARIABLES ?? "", "base6
   if (at > 0) process.env[entry.slice(0, at)] ??= entry.slice(at + 1);
 }
 delete process.env.COFFER_OTHER_VARIABLES;
-// Node reads these only at startup, so they now affect only child processes.
-for (const name of ["NODE_OPTIONS", "NODE_DEBUG"]) {
+// Restores the variables that bin/coffer changed. They are read only at startup, so they now affect only
+// child processes.
+for (const name of [
+  ...["NODE_OPTIONS", "NODE_DEBUG", "NODE_COMPILE_CACHE"],
+  ...["MALLOC_ARENA_MAX", "GLIBC_TUNABLES", "LD_LIBRARY_PATH"],
+]) {
   const value = process.env[`COFFER_CHILD_${name}`];
   if (value) process.env[name] = value;
+  else if (value === "") delete process.env[name];
   delete process.env[`COFFER_CHILD_${name}`];
 }
 

@@ -73,6 +73,8 @@ const PASSED_SIGNALS = ["SIGUSR1", "SIGUSR2", "SIGWINCH"] as const;
 /** @returns the exit code */
 export async function run(words: readonly string[], kind: AgentKind = "agent"): Promise<number> {
   const program = process.env.COFFER_PROGRAM ?? "coffer";
+  // The launcher sets it for Coffer, not for child processes.
+  delete process.env.COFFER_PROGRAM;
   let flags: AgentFlags;
   try {
     flags = parseAgentFlags(words);

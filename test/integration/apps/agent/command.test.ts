@@ -178,3 +178,13 @@ test("NODE_OPTIONS and NODE_DEBUG apply only to the child process", async () => 
   assert.match(stdout, /^--require \.\/missing\.js\nnet$/m);
   assert.doesNotMatch(stderr, /^NET /m);
 });
+
+test("the child process inherits no variable that only the launcher set", async () => {
+  configure('env_template "URL" { contents = "x" } exec { command = ["printenv"] }');
+  const env = { PATH: process.env.PATH, MALLOC_ARENA_MAX: "4" };
+  const words = ["agent", `-config=${config}`, `-address=${vault.address}`];
+  const { stdout } = await promisify(execFile)(LAUNCHER, words, { env, timeout: START_MS });
+  // Every shell sets these.
+  const variables = stdout.match(/^(?!PWD=|SHLVL=|_)\w+=.*/gm)?.sort();
+  assert.deepEqual(variables, ["MALLOC_ARENA_MAX=4", `PATH=${env.PATH}`, "URL=x"]);
+});
