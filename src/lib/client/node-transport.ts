@@ -166,16 +166,11 @@ async function plainDialer(pool: AgentOptions): Promise<Dialer> {
 async function secureDialer(tls: TlsSettings, pool: AgentOptions, isProxied: boolean): Promise<Dialer> {
   const { Agent: DirectAgent, request } = process.getBuiltinModule("node:https");
   const Agent = isProxied ? (await import("./tunnel-agent.ts")).TunnelAgent : DirectAgent;
-  const { loadTlsSettings, tlsFiles } = await import("./tls-settings.ts");
+  const { connectionOptionsOf, tlsFiles } = await import("./tls-settings.ts");
   const { FileFingerprints } = await import("./file-fingerprints.ts");
   // Taken before the files are read, so that no change is missed.
   const files = new FileFingerprints(tlsFiles(tls));
-  const { ca, cert, key, minVersion, allowPartialTrustChain, ...rest } = await loadTlsSettings(tls);
-  // One context serves all connections: loading the system's CAs takes milliseconds. Throws if certificate
-  // and key do not match, as during a renewal. Without a CA list Node would load its own.
-  const { createSecureContext } = process.getBuiltinModule("node:tls");
-  const secureContext = createSecureContext({ ca: ca ?? [], cert, key, minVersion, allowPartialTrustChain });
-  return { request, agent: new Agent({ ...pool, ...rest, secureContext }), files };
+  return { request, agent: new Agent({ ...pool, ...(await connectionOptionsOf(tls)) }), files };
 }
 
 /** @throws TransportError for a header that Node rejects. The message does not repeat its value */

@@ -4,8 +4,10 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import {
   checkServerIdentity as checkByNode,
+  createSecureContext,
   getCACertificates,
   type PeerCertificate,
+  type SecureContext,
   type SecureContextOptions,
 } from "node:tls";
 import { utf8 } from "#lib/base/bytes.ts";
@@ -42,7 +44,7 @@ function filesIn(directory: string): string[] {
   }
 }
 
-export type SecureOptions = Pick<
+type SecureOptions = Pick<
   SecureContextOptions,
   "allowPartialTrustChain" | "ca" | "cert" | "key" | "minVersion"
 > & {
@@ -75,6 +77,29 @@ export async function loadTlsSettings(settings: TlsSettings): Promise<SecureOpti
     ...identity,
     ...(settings.serverName === undefined ? {} : { servername: settings.serverName }),
   };
+}
+
+type ConnectionOptions = Omit<SecureOptions, keyof SecureContextOptions> & { secureContext: SecureContext };
+
+const sharedOptions = new WeakMap<TlsSettings, Promise<ConnectionOptions>>();
+
+/**
+ * Options for any number of connections. A context with the system's CAs takes over a megabyte, so callers
+ * with the same settings object share one, unless it names files, which may change.
+ * @throws Error, also if certificate and key do not match, as during a renewal
+ */
+export function connectionOptionsOf(settings: TlsSettings): Promise<ConnectionOptions> {
+  if (tlsFiles(settings).length > 0) return loadConnectionOptions(settings);
+  const options = sharedOptions.get(settings) ?? loadConnectionOptions(settings);
+  sharedOptions.set(settings, options);
+  return options;
+}
+
+async function loadConnectionOptions(settings: TlsSettings): Promise<ConnectionOptions> {
+  const { ca, cert, key, minVersion, allowPartialTrustChain, ...rest } = await loadTlsSettings(settings);
+  // Without a CA list, Node would load its own.
+  const secureContext = createSecureContext({ ca: ca ?? [], cert, key, minVersion, allowPartialTrustChain });
+  return { ...rest, secureContext };
 }
 
 async function trustedRoots(settings: TlsSettings): Promise<string[]> {

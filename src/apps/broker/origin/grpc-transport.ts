@@ -6,7 +6,7 @@ import { isIP } from "node:net";
 import type { Duplex, Readable } from "node:stream";
 import { connect as connectTls } from "node:tls";
 import { originOf, type ServerAddress } from "#lib/client/server-address.ts";
-import { loadTlsSettings, type TlsSettings } from "#lib/client/tls-settings.ts";
+import { connectionOptionsOf, type TlsSettings } from "#lib/client/tls-settings.ts";
 import {
   requestLineOf,
   type Transport,
@@ -102,7 +102,7 @@ export class GrpcTransport implements Transport {
 
   async #open(origin: string, { host, port }: ServerAddress, forget: () => void): Promise<GrpcConnection> {
     try {
-      const secure = await loadTlsSettings(this.#options.tls);
+      const secure = await connectionOptionsOf(this.#options.tls);
       const socket = await this.#options.dial({ host, port });
       const named = isIP(host) === 0 ? { servername: host } : {};
       const secured = connectTls({ ...secure, ...named, host, socket, ALPNProtocols: ["h2"] });

@@ -1,9 +1,11 @@
 // What a program may try, or be talked into, each with the guard that stops it.
 import assert from "node:assert/strict";
 import { getEventListeners, once } from "node:events";
+import { Agent } from "node:https";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:net";
 import { test } from "node:test";
+import type { ConnectionOptions } from "node:tls";
 import type { Service } from "#apps/broker/cluster/broker-cluster.ts";
 import { dialThrough } from "#apps/broker/origin/dial.ts";
 import { Origins } from "#apps/broker/origin/origins.ts";
@@ -281,4 +283,16 @@ test("a closed tunnel leaves no listener on the shared signal", async () => {
   const tunnel = await dialThrough({ url: proxy.url, signal }, UPSTREAM);
   await once(tunnel.destroy(), "close");
   assert.deepEqual(getEventListeners(signal, "abort"), []);
+});
+
+test("the connection pools of all tokens share one TLS context", async (t) => {
+  await using lab = await BrokerLab.start({ api: (_, outgoing) => void outgoing.end() });
+  const { mock } = t.mock.method(Agent.prototype, "createConnection");
+  for (const token of ["hvs.first", "hvs.second"]) {
+    lab.cluster.programs.set(token, lab.cluster.programs.get(TOKEN) ?? []);
+    assert.equal((await lab.request({ token })).status, 200);
+  }
+  const contexts = mock.calls.map(({ arguments: [options] }) => (options as ConnectionOptions).secureContext);
+  assert.deepEqual([contexts.length, new Set(contexts).size], [2, 1]);
+  assert.ok(contexts[0]);
 });
