@@ -95,8 +95,10 @@ fuzzAgainst("CRLs: same serial numbers as @peculiar/x509", DER.slice(-1), (input
   // The library skips a list of entries that it cannot parse.
   if (!serials || !theirs?.length) return false;
   const numberOf = ({ serialNumber }: { serialNumber: string }) => BigInt(`0x0${serialNumber}`);
-  // It also lets an extension with too large a length swallow the following entries.
-  const compared = theirs.at(-1)?.extensions.length ? serials.slice(0, theirs.length) : serials;
+  // It also lets an extension with too large a length swallow the following entries. Its getter throws for
+  // an invalid extension value, which our parser does not read.
+  const hasExtensions = unlessRejected(() => theirs.at(-1)?.extensions.length) !== 0;
+  const compared = hasExtensions ? serials.slice(0, theirs.length) : serials;
   assert.deepEqual(compared.map(numberOf), theirs.map(numberOf));
   return true;
 });
