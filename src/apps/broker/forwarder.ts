@@ -12,7 +12,7 @@ import { BrokerRejection, rejectionOf, rejectionResponse, ServiceChanged } from 
 import { type RangedResponse, sendWithWiderRange, withoutRange } from "./byte-ranges.ts";
 import type { BrokerCluster, Program, Use } from "./cluster/broker-cluster.ts";
 import { requirePlainMessages } from "./content-encoding.ts";
-import { chooseServices, overrideIn, servicesOf } from "./credentials/choose-services.ts";
+import { chooseServices, overrideFor, servicesOf } from "./credentials/choose-services.ts";
 import { formsOfAll } from "./credentials/credential-forms.ts";
 import { fetchCredentials } from "./credentials/fetch-credentials.ts";
 import { type Filling, fillIn } from "./credentials/fill-in.ts";
@@ -191,10 +191,10 @@ export class Forwarder {
     const ofHost = servicesOf(services, destination);
     const [path = ""] = head.target.split("?");
     const asked = { program, accessor, host: authorityOf(destination), method: head.method, path };
-    const hasOverride = overrideIn(head) !== undefined;
     const chosen = chooseServices(ofHost, head);
     const uses = chosen.map((service) => {
       const combinedWith = chosen.filter((other) => other !== service).map(({ name }) => name);
+      const hasOverride = overrideFor(service, chosen, head) !== undefined;
       return { ...asked, service, hasOverride, combinedWith };
     });
     return {

@@ -48,7 +48,7 @@ export interface Use {
   readonly method: string;
   /** As the program sent it, without the query. */
   readonly path: string;
-  /** A header or query parameter may override the method or path. */
+  /** A header, a query parameter or another service's credential may override the method or path. */
   readonly hasOverride?: boolean;
   /** Names of the request's other services. */
   readonly combinedWith?: readonly string[];

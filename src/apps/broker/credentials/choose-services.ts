@@ -25,7 +25,18 @@ const OVERRIDES = [
   ...["x-original-url", "x-original-uri", "x-rewrite-url"],
 ];
 
-export function overrideIn({ target, headers }: RequestHead): string | undefined {
+/** What could change the method or path after the rules of `service` were checked. */
+export function overrideFor(
+  service: Service,
+  chosen: readonly Service[],
+  head: RequestHead,
+): string | undefined {
+  // Whoever can write that service's source chooses a part of the path.
+  const inPath = chosen.find((other) => other !== service && other.place === "path");
+  return inPath ? `the credential of ${inPath.name} in the path` : overrideIn(head);
+}
+
+function overrideIn({ target, headers }: RequestHead): string | undefined {
   // CGI treats underscores and dashes in header names alike.
   const header = Object.keys(headers).find((name) => OVERRIDES.includes(name.replaceAll("_", "-")));
   if (header !== undefined) return `the header ${header}`;
@@ -43,17 +54,17 @@ const MAX_PLACEHOLDERS = 16;
 export function chooseServices(services: readonly Service[], head: RequestHead): readonly Service[] {
   const chosen = services.filter((service) => holdsPlaceholder(head, service));
   if (chosen.length === 0) throw missingPlaceholder(services, head);
-  requireCombinable(chosen);
+  if (chosen.length > MAX_COMBINED_SERVICES) throw new BrokerRejection(400, TOO_MANY_SERVICES);
   const other = placeOfOtherCredential(head, chosen);
   if (other !== undefined)
     throw new BrokerRejection(403, `other credentials are not allowed for this host: ${other} has one`);
   const { method } = head;
-  const override = overrideIn(head);
   const [path = ""] = head.target.split("?");
   for (const service of chosen) {
     const { name, methods, paths, approve } = service;
     if (countPlaceholders(head, service) > MAX_PLACEHOLDERS)
       throw new BrokerRejection(400, `the request has the placeholder more than ${MAX_PLACEHOLDERS} times`);
+    const override = overrideFor(service, chosen, head);
     const isRestricted = methods.length + paths.length + approve.length > 0;
     if (isRestricted && override !== undefined)
       throw new BrokerRejection(
@@ -67,18 +78,6 @@ export function chooseServices(services: readonly Service[], head: RequestHead):
       throw new BrokerRejection(403, `the service ${name} does not allow ${method} ${path}`);
   }
   return chosen;
-}
-
-function requireCombinable(chosen: readonly Service[]): void {
-  if (chosen.length > MAX_COMBINED_SERVICES) throw new BrokerRejection(400, TOO_MANY_SERVICES);
-  // Whoever writes that service's source would choose the path after the others' rules were checked.
-  const inPath = chosen.find(({ place }) => place === "path");
-  const other = chosen.find((service) => service !== inPath);
-  if (inPath && other)
-    throw new BrokerRejection(
-      403,
-      `one request cannot use both ${inPath.name} and ${other.name}, because the credential of ${inPath.name} changes the path`,
-    );
 }
 
 function missingPlaceholder(services: readonly Service[], { headers }: RequestHead): BrokerRejection {

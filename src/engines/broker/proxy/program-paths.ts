@@ -24,7 +24,7 @@ const sessionFields = {
 const fetchFields = {
   ...sessionFields,
   ...useFields,
-  has_override: boolean("The request has a header or query parameter that may override its method or path."),
+  has_override: boolean("A header, query parameter or other credential may override the method or path."),
   combined_with: textList(
     `The other services whose credentials the request gets, at most ${MAX_COMBINED_SERVICES - 1}.`,
   ),

@@ -148,18 +148,33 @@ function addTeam(lab: BrokerLab, changes: Partial<Service>, credential: string):
   lab.cluster.credentials.set("team", credential);
 }
 
-test("a service whose credential goes into the path cannot be combined with another", async () => {
+test("a credential in the path cannot be combined with a service that restricts paths", async () => {
   const paths: unknown[] = [];
   await using lab = await BrokerLab.start({
     api: ({ url }, outgoing) => void outgoing.end(`${paths.push(url)}`),
   });
   addTeam(lab, { place: "path" }, "refund");
+  const [github, team] = lab.cluster.programs.get(TOKEN) ?? [];
+  assert.ok(github && team);
+  lab.cluster.programs.set(TOKEN, [{ ...github, approve: ["GET /orders/*/refund"] }, team]);
   const { status, text } = await lab.request({ path: "/orders/7/TEAM" });
   assert.equal(status, 403);
-  assert.match(text, /cannot use both team and github, because the credential of team changes the path/);
-  await lab.request({ path: "/orders/7/TEAM", headers: {} });
-  await lab.request({ path: "/orders/7" });
-  assert.deepEqual(paths, ["/orders/7/refund", "/orders/7"]);
+  assert.match(text, /github restricts methods or paths, which the credential of team in the path could/);
+  assert.deepEqual(paths, []);
+});
+
+test("the cluster learns that another service's credential changes the path", async (t) => {
+  await using lab = await BrokerLab.start({ api: (_incoming, outgoing) => void outgoing.end() });
+  addTeam(lab, { place: "path", paths: ["/accounts/*"] }, "7");
+  const { mock } = t.mock.method(lab.cluster, "credential");
+  assert.equal((await lab.request({ path: "/accounts/TEAM" })).status, 200);
+  assert.deepEqual(
+    mock.calls.map(({ arguments: [use] }) => [use.service.name, use.hasOverride]),
+    [
+      ["github", true],
+      ["team", false],
+    ],
+  );
 });
 
 test("a credential in a header or the query cannot change the method, path or host", async () => {

@@ -23,6 +23,12 @@ test("a placeholder is not replaced inside another service's credential", async 
   const main = filling("a-guess-z", { placeholder: "MAIN-KEY", placeFormat: "Bearer {credential}" });
   const { headers } = await filled("/", { authorization: "MAIN-KEY", "x-key": "guess" }, [main, other]);
   assert.deepEqual([headers.authorization, headers["x-key"]], ["Bearer a-guess-z", "other"]);
+
+  const { target } = await filled("/hooks/MAIN-KEY/guess", {}, [
+    filling("a-guess-z", { placeholder: "MAIN-KEY", place: "path", placeFormat: "/hooks/{credential}/" }),
+    filling("other", { placeholder: "guess", place: "path" }),
+  ]);
+  assert.equal(target, "/hooks/a-guess-z/other");
 });
 
 test("a placeholder is not replaced inside an AWS session token", async () => {
