@@ -14,6 +14,11 @@ export interface WrittenArchive extends Pick<ArchiveVisitor, "meta"> {
 
 const VERSION = 1;
 
+/** The record in the format of the store. */
+export function asStored({ key, value }: ContentRecord): ContentRecord {
+  return { key, value: encodeStored(VERSION, elementOf(key, VERSION, value), value) };
+}
+
 /** @throws ArchiveError, and errors of the store and of `written` */
 export async function writeRecords(
   archive: AsyncIterable<Uint8Array>,
@@ -26,11 +31,7 @@ export async function writeRecords(
     ...(meta && { meta }),
     state: async (part) => {
       bytes += part.length;
-      const writes = select(content.take(part), bytes).map(({ key, value }) => ({
-        key,
-        value: encodeStored(VERSION, elementOf(key, VERSION, value), value),
-      }));
-      await store.write(writes);
+      await store.write(select(content.take(part), bytes).map(asStored));
     },
   });
   content.end();

@@ -7,6 +7,8 @@ import { after, test } from "node:test";
 import { buildCopy } from "#backup/loaded/build-copy.ts";
 import { copyDirectory } from "#backup/loaded/loaded-record.ts";
 import { LoadedSnapshots } from "#backup/loaded/loaded-snapshots.ts";
+import { KEYRING_KEY, Keyring } from "#core/barrier/keyring.ts";
+import { sealRecord } from "#core/barrier/sealed-record.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -69,4 +71,26 @@ test("a restart keeps a loaded snapshot whose life goes on, and deletes others a
     readdirSync(data).map((name) => join(data, name)),
     copies.slice(2),
   );
+});
+
+test("a snapshot with an unknown key is loaded through its keyring, or rejected with the reason", async () => {
+  const { barrier } = (await aCore()).thread;
+  const [lost, other] = [1, 2].map((byte) => new Uint8Array(32).fill(byte)) as [Uint8Array, Uint8Array];
+  const keyring = new Keyring([{ term: 2, installedAtMs: 0, key: lost }]).encode();
+  const directory = join(folder, "rotated");
+  const build = (storedKeyring: Uint8Array, key: Uint8Array) => {
+    const records = [
+      storedRecord("audit/root/a", sealRecord({ term: 2, key }, "audit/root/a", utf8("v"))),
+      storedRecord(KEYRING_KEY, storedKeyring),
+      storedRecord(KEY, barrier.encrypt(KEY, utf8("v"))),
+    ];
+    const archive = inChunks(archiveOf(filesAround(contentOf(records))));
+    return buildCopy(archive, { directory, freeBytes: 1e9, barrier });
+  };
+  const own = barrier.encryptUnderRootKey(KEYRING_KEY, keyring);
+  const rekeyed = sealRecord({ term: 0, key: other }, KEYRING_KEY, keyring);
+  await assert.rejects(build(rekeyed, lost), /undid a key rotation.*different root key/);
+  await assert.rejects(build(own, other), /it is damaged/);
+  assert.equal(existsSync(directory), false);
+  await build(own, lost);
 });
