@@ -59,17 +59,24 @@ export function isOwn({ filePrefix, tag }: Series, name: string): boolean {
 
 /**
  * The snapshots that retention no longer covers once `newest` exists, oldest first. Never includes `newest`,
- * a file with a later time in its name, or a file of another owner.
+ * a file with a later time in its name, or a file of another owner. Failed uploads do not count toward
+ * `retain`. They may be intact, so they stay as long as an older snapshot does.
  */
 export function outdated(
-  { series, newest }: { readonly series: Series; readonly newest: string },
+  {
+    series,
+    newest,
+    failedUploadsMs = [],
+  }: { readonly series: Series; readonly newest: string } & Pick<ScheduleStatus, "failedUploadsMs">,
   { retain, max_age }: Pick<Schedule, "retain" | "max_age">,
   names: readonly string[],
 ): string[] {
   const timeOf = (name: string): number => timeInName(series.filePrefix, name) ?? 0;
   const older = names.filter((name) => isOwn(series, name) && name < newest).sort();
   const oldestMs = max_age > 0 ? timeOf(newest) - max_age * 1000 : 0;
-  return older.filter((name, at) => at <= older.length - retain || timeOf(name) < oldestMs);
+  const failed = new Set(failedUploadsMs.map((startedMs) => snapshotName(series, startedMs)));
+  const oldestKept = [...older.filter((name) => !failed.has(name)), newest].at(-retain) ?? "";
+  return older.filter((name) => name < oldestKept || timeOf(name) < oldestMs);
 }
 
 /** Warnings about snapshots that retention leaves alone. */

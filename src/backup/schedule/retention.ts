@@ -1,9 +1,9 @@
 // Deletes a schedule's old snapshots: after a new one is stored, or before that if it would not fit.
 import { isOwn, outdated, type Series, unmanaged } from "./plan.ts";
-import type { Schedule } from "./schedule-record.ts";
+import type { Schedule, ScheduleStatus } from "./schedule-record.ts";
 import { requireIntact, SnapshotFolder, type SnapshotStorage } from "./snapshot-storage.ts";
 
-export interface Run {
+export interface Run extends Pick<ScheduleStatus, "failedUploadsMs"> {
   readonly storage: SnapshotStorage;
   readonly schedule: Schedule;
   readonly series: Series;

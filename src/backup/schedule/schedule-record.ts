@@ -97,6 +97,8 @@ export interface ScheduleStatus {
   readonly error: string;
   /** How many attempts have failed since the last success. */
   readonly failures: number;
+  /** Start times of the runs that may have left an unverified object in a bucket. */
+  readonly failedUploadsMs?: readonly number[];
   /** Why the newest snapshot failed to load, if it did. */
   readonly loadingError?: string;
   readonly dueMs: number;

@@ -20,6 +20,7 @@ import {
   BEGUN_KEY,
   begunRecord,
   firstSchedule,
+  MAX_RETAINED,
   type NamedSchedule,
   type Schedule,
   type ScheduleStatus,
@@ -214,16 +215,30 @@ export class SnapshotSchedules {
   ): Promise<void> {
     const { thread, meter, logger, nodeId: node } = this.#options;
     const { name, schedule } = one;
-    const { startedMs } = progress.status;
+    const { startedMs, failedUploadsMs = [] } = progress.status;
     const begunMs = thread.monotonicMs();
     const series = this.#seriesOf(one);
-    const run = { storage, schedule, series, signal, newest: snapshotName(series, startedMs) };
+    const run = {
+      storage,
+      schedule,
+      series,
+      signal,
+      failedUploadsMs,
+      newest: snapshotName(series, startedMs),
+    };
     const url = storage.urlOf(run.newest);
-    progress.status = { ...progress.status, url };
-    await this.#write(one, { ...one.status, startedMs, url });
+    // Recorded as failed first, since this node may stop mid-run. A local file appears only once verified.
+    const pending = schedule.storage_type === "local" ? [] : [startedMs];
+    const started = {
+      startedMs,
+      url,
+      failedUploadsMs: [...failedUploadsMs, ...pending].slice(-MAX_RETAINED),
+    };
+    progress.status = { ...progress.status, ...started };
+    await this.#write(one, { ...one.status, ...started });
     const taken = await takeSnapshot({ ...this.#options, ...run });
     const kept = { ...taken, allBytes: 0, startedMs, endedMs: thread.logTimeMs(), url, node };
-    progress.status = { ...progress.status, kept };
+    progress.status = { ...progress.status, kept, failedUploadsMs };
     meter.saved(name, thread.monotonicMs() - begunMs);
     logger.info("took a scheduled snapshot", { name, url, bytes: taken.bytes });
     progress.isLoading = schedule.autoload_enabled === true && !signal.aborted;

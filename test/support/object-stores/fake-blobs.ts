@@ -13,6 +13,8 @@ export class FakeBlobs implements AsyncDisposable {
   isImmutable = false;
   /** The next so many requests are refused. */
   busy = 0;
+  /** Uploads succeed, but downloads fail. */
+  isUnreadable = false;
   /** Number of pages that were asked for. */
   pages = 0;
   #server: ObjectServer | undefined;
@@ -25,6 +27,10 @@ export class FakeBlobs implements AsyncDisposable {
 
   get address(): string {
     return this.#server?.address ?? "";
+  }
+
+  get names(): string[] {
+    return this.#kept.namesFrom("", "");
   }
 
   get #kept(): ObjectServer {
@@ -51,6 +57,7 @@ export class FakeBlobs implements AsyncDisposable {
     if (url.searchParams.get("comp") === "list") return this.#list(container, url.searchParams);
     const found = this.#kept.objects.get(`${container}/${name}`);
     if (method === "PUT") return this.#put(`${container}/${name}`, request);
+    if (method === "GET" && this.isUnreadable) return rejected(409, "BlobArchived", "The blob is archived.");
     if (!found) return rejected(404, "BlobNotFound", "The specified blob does not exist.");
     if (method === "DELETE") this.#kept.objects.delete(`${container}/${name}`);
     return method === "DELETE"

@@ -7,6 +7,7 @@ import { seriesOf, snapshotName } from "#backup/schedule/plan.ts";
 import type { AuditOutcome, AuditSubject } from "#core/model/audit-log.ts";
 import { CLUSTER_KEY } from "#core/state/cluster-record.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
+import { ACCOUNT, FakeBlobs } from "#test/object-stores/fake-blobs.ts";
 import { inChunks } from "#test/snapshot-archive.ts";
 import {
   archive,
@@ -178,4 +179,27 @@ test("each run has one audit entry, also a failed one", async () => {
     [path, true],
     [path, false],
   ]);
+});
+
+test("failed uploads do not count toward retain, and are deleted with the snapshot before them", async () => {
+  await using store = await FakeBlobs.start();
+  store.containers.add("backups");
+  const bucket = {
+    azure_endpoint: store.address,
+    azure_account_name: ACCOUNT,
+    azure_account_key: store.accountKey.toString("base64"),
+    azure_container_name: "backups",
+  };
+  const core = await scheduling();
+  await core.post(`${CONFIG}/daily`, { interval: "1h", retain: 3, storage_type: "azure-blob", ...bucket });
+  await runs(core, 2);
+  const good = store.names;
+  store.isUnreadable = true;
+  await runs(core, 2);
+  assert.equal((await statusOf(core)).consecutive_errors, 2);
+  store.isUnreadable = false;
+  await runs(core, 1);
+  assert.deepEqual(store.names.slice(0, 2), good);
+  await runs(core, 2);
+  assert.equal(store.names.length, 3);
 });
