@@ -52,7 +52,7 @@ export function systemPaths(): Paths {
   const given = {
     archivePaths: [
       ...snapshotPaths(anything),
-      ...schedulePaths(anything),
+      ...schedulePaths(anything, anything),
       ...loadedPaths(anything),
       ...importPaths(anything),
     ],

@@ -34,9 +34,11 @@ export function scheduleFixture() {
   const dataDirectory = join(folder, "data");
   return {
     folder,
-    scheduling: (): Promise<TestCore> =>
+    scheduling: (
+      loaded: Parameters<typeof schedulePaths>[1] = { present: undefined, problemOf: () => "" },
+    ): Promise<TestCore> =>
       aCore({
-        engines: [systemEngine(schedulePaths(dataDirectory))],
+        engines: [systemEngine(schedulePaths(dataDirectory, loaded))],
         mounts: [{ path: "sys/", type: "system" }],
       }),
     leading: (core: TestCore, options: LeaderOptions = {}) => leader(core, dataDirectory, options),

@@ -86,7 +86,8 @@ export function loadedPaths({ loaded, clusterId, scheduled }: LoadedPathOptions)
         update: systemReads(async (call) => {
           const { name: schedule = "", url = "" } = call.fields;
           const archive = await scheduled.open(call, schedule, url);
-          return show(await loaded.load(archive, { schedule, url }, call.transaction.note?.origin));
+          const source = { schedule, url, isManual: true } as const;
+          return show(await loaded.load(archive, source, call.transaction.note?.origin));
         }),
       },
     }),

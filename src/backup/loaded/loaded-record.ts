@@ -2,6 +2,13 @@ import { join } from "node:path";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 
+interface SnapshotSource {
+  readonly schedule: string;
+  readonly url: string;
+  /** An operator chose this snapshot, so autoload must not replace it. */
+  readonly isManual?: true;
+}
+
 export interface LoadedSnapshot {
   readonly id: string;
   /** Name of the node that has the copy. */
@@ -12,7 +19,7 @@ export interface LoadedSnapshot {
   /** When the snapshot was taken. Absent in records of 0.1.0. */
   readonly takenMs?: number | undefined;
   /** The schedule and storage location that it came from. */
-  readonly source?: { readonly schedule: string; readonly url: string } | undefined;
+  readonly source?: SnapshotSource | undefined;
 }
 
 export const loadedRecord = jsonRecord<LoadedSnapshot>("loaded-snapshot", 1);

@@ -42,11 +42,8 @@ export class LoadedSnapshots {
     origin?: WriteOrigin,
   ): Promise<LoadedSnapshot> {
     const { thread, dataDirectory, record } = this.#options;
-    const { present } = this;
-    const isReplaced = source !== undefined && present?.source?.schedule === source.schedule;
     if (this.#isLoading) throwInvalid("another snapshot is still loading: wait until it has finished");
-    if (present && !isReplaced && this.problemOf(present) === "")
-      throwInvalid("a snapshot is already loaded: unload it first");
+    this.#requireReplaceable(source);
     requireUpgraded(this.#options.outdatedMembers());
     this.#isLoading = true;
     const createdMs = thread.clock.wallMs();
@@ -63,6 +60,8 @@ export class LoadedSnapshots {
       const freeBytes = await freeBytesAt(dataDirectory);
       const takenMs = await buildCopy(archive, { directory: unfinished, freeBytes, barrier: thread.barrier });
       const loaded = { ...planned, takenMs };
+      // Another thread may have loaded a snapshot meanwhile.
+      this.#requireReplaceable(source);
       // Write the record first: copies that it does not name are deleted.
       await thread.transactor.run(
         (transaction) => transaction.write(loadedRecord, LOADED_KEY, loaded),
@@ -78,6 +77,14 @@ export class LoadedSnapshots {
     } finally {
       this.#isLoading = false;
     }
+  }
+
+  #requireReplaceable(source: LoadedSnapshot["source"]): void {
+    const { present } = this;
+    if (!present || this.problemOf(present) !== "") return;
+    const isSameSchedule = source !== undefined && present.source?.schedule === source.schedule;
+    if (!isSameSchedule || (present.source?.isManual && !source.isManual))
+      throwInvalid("a snapshot is already loaded: unload it first");
   }
 
   /** The snapshot that was loaded last, whether this node has it or not. */

@@ -1,7 +1,6 @@
 // sys/storage/raft/snapshot-auto: snapshots at an interval, with the fields of Vault Enterprise.
 
 import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "#core/model/system-path.ts";
-import type { Transaction } from "#core/state/transaction.ts";
 import { accountKeyFacts } from "#integrations/clouds/gcp/account-key.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
@@ -13,7 +12,7 @@ import type { AnyPath } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import { clusterKey } from "#storage/key-areas.ts";
-import { LOADED_KEY, loadedRecord } from "../loaded/loaded-record.ts";
+import type { LoadedSnapshots } from "../loaded/loaded-snapshots.ts";
 import { bucketOf, locationOf, requireOutsideData } from "./destination.ts";
 import {
   COMMON_FIELDS,
@@ -51,45 +50,50 @@ const REQUIRED: Readonly<Record<StorageType, readonly string[]>> = {
   "azure-blob": ["azure_container_name", "azure_account_name"],
 };
 
-const STATUS_PATH = systemPath(NAME, {
-  pattern: "storage/raft/snapshot-auto/status/:name",
-  summary: "Read a schedule's newest snapshot and the result of its last run.",
-  operations: {
-    read: systemReads(({ fields: { name = "" }, transaction }) => {
-      if (!transaction.has(scheduleKey(name))) return undefined;
-      const status = transaction.read(statusRecord, statusKey(name)) ?? NO_STATUS;
-      const { kept, error, startedMs, url, dueMs } = status;
-      return {
-        data: {
-          last_snapshot_start: timeOf(kept.startedMs),
-          last_snapshot_end: timeOf(kept.endedMs),
-          last_snapshot_url: kept.url,
-          last_snapshot_bytes: kept.bytes,
-          last_snapshot_warning: kept.warning,
-          last_snapshot_error: error,
-          consecutive_errors: status.failures,
-          snapshot_start: timeOf(startedMs),
-          snapshot_url: url,
-          next_snapshot_start: timeOf(Math.max(dueMs, transaction.nowMs)),
-          ...(status.loadingError && { loading_error: status.loadingError }),
-          ...loadedBy(transaction, name),
-        },
-      };
-    }),
-  },
-});
+type Loaded = Pick<LoadedSnapshots, "present" | "problemOf">;
 
-function loadedBy(transaction: Transaction, name: string): JsonObject | undefined {
-  const loaded = transaction.read(loadedRecord, LOADED_KEY);
-  if (loaded?.source?.schedule !== name) return undefined;
+const statusPath = (loaded: Loaded) =>
+  systemPath(NAME, {
+    pattern: "storage/raft/snapshot-auto/status/:name",
+    summary: "Read a schedule's newest snapshot and the result of its last run.",
+    operations: {
+      read: systemReads(({ fields: { name = "" }, transaction }) => {
+        if (!transaction.has(scheduleKey(name))) return undefined;
+        const status = transaction.read(statusRecord, statusKey(name)) ?? NO_STATUS;
+        const { kept, error, startedMs, url, dueMs } = status;
+        return {
+          data: {
+            last_snapshot_start: timeOf(kept.startedMs),
+            last_snapshot_end: timeOf(kept.endedMs),
+            last_snapshot_url: kept.url,
+            last_snapshot_bytes: kept.bytes,
+            last_snapshot_warning: kept.warning,
+            last_snapshot_error: error,
+            consecutive_errors: status.failures,
+            snapshot_start: timeOf(startedMs),
+            snapshot_url: url,
+            next_snapshot_start: timeOf(Math.max(dueMs, transaction.nowMs)),
+            ...loadedBy(loaded, name),
+            ...(status.loadingError && { loading_error: status.loadingError }),
+          },
+        };
+      }),
+    },
+  });
+
+function loadedBy(loaded: Loaded, name: string): JsonObject | undefined {
+  const { present } = loaded;
+  if (present?.source?.schedule !== name) return undefined;
+  const problem = loaded.problemOf(present);
   return {
-    loaded_snapshot_id: loaded.id,
-    loaded_snapshot_status: "ready",
-    loaded_snapshot_expires_at: formatRfc3339(loaded.expiresMs),
+    loaded_snapshot_id: present.id,
+    loaded_snapshot_status: problem === "" ? "ready" : "error",
+    loaded_snapshot_expires_at: formatRfc3339(present.expiresMs),
+    ...(problem !== "" && { loading_error: problem }),
   };
 }
 
-export function schedulePaths(dataDirectory: string): AnyPath<unknown>[] {
+export function schedulePaths(dataDirectory: string, loaded: Loaded): AnyPath<unknown>[] {
   return [
     systemPath({
       pattern: "storage/raft/snapshot-auto/config",
@@ -119,7 +123,7 @@ export function schedulePaths(dataDirectory: string): AnyPath<unknown>[] {
         ),
       },
     }),
-    STATUS_PATH,
+    statusPath(loaded),
   ];
 }
 

@@ -311,7 +311,8 @@ export class SnapshotSchedules {
     const { loaded, logger } = this.#options;
     const { present } = loaded;
     if (!schedule.autoload_enabled) return "";
-    const isRecent = present?.source?.schedule === name && loaded.ageMsOf(present) < HOUR_MS;
+    const isAutoloaded = present?.source?.schedule === name && !present.source.isManual;
+    const isRecent = isAutoloaded && loaded.ageMsOf(present) < HOUR_MS;
     // A former leader's copy cannot be used, however recent it is.
     if (isRecent && loaded.problemOf(present) === "" && schedule.interval * 1000 < HOUR_MS) return "";
     try {

@@ -386,16 +386,3 @@ test("a URL that is not a stored snapshot of the schedule is rejected", async ()
   const missing = `file://${folder}/vault-snapshot-1700000000000000000.snap`;
   assertRejected(await load(missing), 400, /url: the snapshot does not exist/);
 });
-
-test("a schedule with autoload_enabled has its newest snapshot loaded, in place of an older one", async () => {
-  const status = async () => (await client.get(`/v1/${AUTO}/status/local`)).expect(200).data;
-  const older = await write(`${AUTO}/snapshot-load/local`, { url: (await status()).last_snapshot_url });
-  const settings = { interval: "1h", storage_type: "local", path_prefix: folder, local_max_space: 1e9 };
-  await write(`${AUTO}/config/local`, { ...settings, retain: 9, autoload_enabled: true });
-  const newest = await until("another snapshot is loaded", async () => {
-    const { loaded_snapshot_id: id } = await status();
-    return id !== older.data.snapshot_id && id;
-  });
-  assert.equal(await loadedId(), newest);
-  (await client.get(`/v1/old/kept?read_snapshot_id=${newest}`)).expect(200);
-});

@@ -100,7 +100,10 @@ async function faultsOf(check: (client: Client & FormClient, subject: EngineSubj
   ];
   const faults: string[] = [];
   const { sys = [], ...others } = await ownPaths();
-  for (const [mount, paths] of Object.entries({ ...others, sys: [...sys, ...schedulePaths("")] })) {
+  for (const [mount, paths] of Object.entries({
+    ...others,
+    sys: [...sys, ...schedulePaths("", undefined as never)],
+  })) {
     const engine = {
       type: mount.replace("auth/", ""),
       kind: mount.startsWith("auth/") ? "auth" : "secret",

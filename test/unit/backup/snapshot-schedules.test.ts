@@ -194,6 +194,15 @@ test("a new leader loads its first snapshot, even if the former leader's is rece
   assert.equal(load.mock.callCount(), 1);
 });
 
+test("the status reports a loaded snapshot that cannot be used", async () => {
+  const source = { schedule: "often", url: "" };
+  const present = { id: "1", node: "former", createdMs: 0, expiresMs: 0, source };
+  const core = await scheduling({ present, problemOf: () => "another node" });
+  await core.post(`${CONFIG}/often`, inFolder("unusable"));
+  const { data } = await core.get(`${STATUS}/often`);
+  assert.deepEqual([data.loaded_snapshot_status, data.loading_error], ["error", "another node"]);
+});
+
 test("a kept snapshot is opened when somebody reads it, and not before", async () => {
   const storage = await SnapshotFolder.open(join(folder, "i"));
   const unread = storage.open("gone.snap");

@@ -193,7 +193,7 @@ function withArchives(
   const clusterId = () => members.ids?.clusterId;
   const archivePaths = [
     ...snapshotPaths(snapshots),
-    ...schedulePaths(dataDirectory),
+    ...schedulePaths(dataDirectory, loaded),
     ...loadedPaths({ loaded, clusterId, scheduled: scheduledSnapshots(dataDirectory, serverCloudAccess()) }),
     ...importPaths(imports),
   ];
