@@ -2,6 +2,7 @@
 // whose handlers read from here (core/model/snapshot-reads.ts).
 import type { DataSource, MountRecovery, OpenMount, Route } from "#core/model/route.ts";
 import type { NamespaceRef } from "#core/model/services.ts";
+import { isUpgrading } from "#core/mounts/mount-upgrade.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { CoreServices } from "#core/pipeline/core-services.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
@@ -80,6 +81,10 @@ export class SnapshotReader implements DataSource, AsyncDisposable {
 
   formerEntryOf(namespace: string, { accessor }: MountEntry): MountEntry | undefined {
     return this.#core.parts.mounts.byAccessor(this.transaction(), namespace, accessor);
+  }
+
+  isUpgrading(entry: MountEntry): boolean {
+    return isUpgrading(this.transaction(), entry);
   }
 
   transaction(): Transaction {

@@ -50,6 +50,8 @@ export interface DataSource {
   liveEntryOf(namespace: string, entry: MountEntry): MountEntry | undefined;
   /** The snapshot's entry for a live mount. `undefined`: the mount was enabled later. */
   formerEntryOf(namespace: string, live: MountEntry): MountEntry | undefined;
+  /** Whether the snapshot was taken while the data of this mount was being converted. */
+  isUpgrading(entry: MountEntry): boolean;
   /** For reading: it is never committed. */
   transaction(): Transaction;
   credentials(transaction: Transaction, namespace: string, mount: OpenMount): Credentials;

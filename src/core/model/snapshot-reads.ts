@@ -55,6 +55,11 @@ export async function routeInSnapshot(
     if (listRuleOf(check)?.filters.length)
       throw deniedByPolicy("a filtered list does not cover the former path of a mount");
   }
+  // The engine would ask the client to wait, but an upgrade never finishes in a snapshot.
+  if (isKvType(found.mount.entry.type) && snapshot.isUpgrading(found.mount.entry))
+    throwInvalid(
+      `the snapshot was taken while ${found.mount.entry.path} was being upgraded to KV version 2, so its secrets cannot be read: load another snapshot, or restore this one to a separate cluster`,
+    );
   return { ...found, snapshot };
 }
 

@@ -17,6 +17,10 @@ export interface UpgradeState extends JsonObject {
 
 const NAME = "mount-upgrade";
 
+export function isUpgrading(transaction: Transaction, { uuid }: MountEntry): boolean {
+  return transaction.has(jobKey(`${NAME}-${uuid}`));
+}
+
 /** Continues an upgrade that was running in a snapshot. Otherwise the recovered mount would never serve. */
 export function recoverUpgrade(snapshot: Transaction, live: Transaction, { uuid }: MountEntry): void {
   const id = `${NAME}-${uuid}`;

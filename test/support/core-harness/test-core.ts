@@ -1,6 +1,7 @@
 // A core that tests call like a client, without HTTP: `get`, `post`, `list`, `delete` and `request`.
 
 import type { CoreResponse } from "#core/model/core-response.ts";
+import { isUpgrading } from "#core/mounts/mount-upgrade.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { MemoryStore } from "./memory-store.ts";
@@ -97,13 +98,16 @@ export class TestCore {
   async loadSnapshot(): Promise<string> {
     const { thread, store } = await this.succeeded({ ...this.node.disk, store: this.store.snapshot() });
     const id = `snapshot-${this.thread.snapshots.size}`;
+    const transaction = () =>
+      new Transaction({ store, barrier: thread.barrier, nowMs: this.clock.logTimeMs() });
     this.thread.snapshots.set(id, {
       id,
       cache: thread.cache,
       findRoute: (namespace, path) => thread.router.find(namespace, path),
       liveEntryOf: (namespace, { path }) => this.thread.mounts.at(namespace, path),
       formerEntryOf: (_namespace, entry) => entry,
-      transaction: () => new Transaction({ store, barrier: thread.barrier, nowMs: this.clock.logTimeMs() }),
+      isUpgrading: (entry) => isUpgrading(transaction(), entry),
+      transaction,
       credentials: (...of) => thread.effectServices.effects.credentials(...of),
       restoreMount: () => Promise.reject(new Error("only a real server restores mounts")),
     });

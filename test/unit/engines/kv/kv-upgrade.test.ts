@@ -171,3 +171,16 @@ test("there is no way back, and the same version again is no change", () => {
   assert.equal(change({}, { version: "1" })?.kind, "nothing");
   assert.equal(change({}, { version: "2" })?.kind, "upgrade");
 });
+
+test("a snapshot taken during the upgrade does not ask the client to wait", async () => {
+  const { core } = await withSecrets(1);
+  await tune(core);
+  const during = await core.loadSnapshot();
+  await finish(core);
+  const path = "secret/data/data/a";
+  const read = (id: string) => core.request({ method: "GET", path, query: { read_snapshot_id: id } });
+  const recover = core.request({ method: "RECOVER", path, query: { recover_snapshot_id: during } });
+  for (const { errors } of [await recover, await read(during)])
+    assert.match(errors.join(), /taken while secret\/ was being upgraded/);
+  assert.equal((await read(await core.loadSnapshot())).status, 200);
+});
