@@ -157,7 +157,7 @@ export class LeaseRenewal {
 
   /**
    * Renews an expired lease that its client may have renewed between a snapshot and its restore, so that no
-   * account in use is dropped. This happens once, since the client can renew it again from then on.
+   * account in use is dropped. The renewal counts from the restore, since the client can renew from then on.
    * @returns whether the lease was renewed
    */
   renewRestored(transaction: Transaction, lease: StoredLease): boolean {
@@ -165,12 +165,16 @@ export class LeaseRenewal {
     const { nowMs } = transaction;
     const sinceMs = entry.lastRenewalAtMs || entry.issuedAtMs;
     const mount = this.#options.findMount(transaction, lease.namespace, entry.mountAccessor);
-    if (!mount || !entry.renewable || sinceMs >= this.#options.restoredAtMs(nowMs)) return false;
+    const restoredMs = this.#options.restoredAtMs(nowMs);
+    if (!mount || !entry.renewable || sinceMs >= restoredMs) return false;
     const incrementSeconds = Math.ceil((entry.expiresAtMs - sinceMs) / 1000);
     const renewed = unlessRejected(() => this.#granted(transaction, { lease, mount, incrementSeconds }));
-    if (!renewed || renewed.after.expiresAtMs <= nowMs) return false;
+    if (!renewed) return false;
+    const expiresAtMs = Math.min(renewed.after.expiresAtMs, restoredMs + incrementSeconds * 1000);
+    if (expiresAtMs <= nowMs) return false;
+    const after = { ...renewed.after, expiresAtMs, lastRenewalAtMs: restoredMs };
     // Queues the new expiry for the external system too.
-    changeLease(transaction, lease, { ...renewed.after, ...(entry.server && { dueAtMs: nowMs }) });
+    changeLease(transaction, lease, { ...after, ...(entry.server && { dueAtMs: nowMs }) });
     return true;
   }
 

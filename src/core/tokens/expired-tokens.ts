@@ -63,13 +63,14 @@ export class ExpiredTokens implements ExpiryHandler {
 
   /**
    * As with leases, the client may have renewed the token between a snapshot and its restore, so it is
-   * renewed once. @returns whether it was renewed
+   * renewed once, as of the restore. @returns whether it was renewed
    */
   #renewRestored(transaction: Transaction, entry: TokenEntry): boolean {
     const { nowMs } = transaction;
     const { records, limitsOf, restoredAtMs } = this.#options;
     const sinceMs = entry.lastRenewalAtMs || entry.createdAtMs;
-    if (!entry.renewable || entry.isLastUse || sinceMs >= restoredAtMs(nowMs)) return false;
+    const restoredMs = restoredAtMs(nowMs);
+    if (!entry.renewable || entry.isLastUse || sinceMs >= restoredMs) return false;
     const role = entry.role
       ? transaction.read(tokenRoleRecord, tokenRoleKey(entry.namespace, entry.role))
       : undefined;
@@ -83,8 +84,9 @@ export class ExpiredTokens implements ExpiryHandler {
     const terms = termsOf(entry, role, { ...limits, maxTtlSeconds });
     const ttl = decideTtl({ ...terms, nowMs, issuedAtMs: entry.createdAtMs, requestedSeconds });
     if (ttl.kind === "past-max") return false;
-    const expiresAtMs = nowMs + ttl.seconds * 1000;
-    records.change(transaction, entry, { ...entry, expiresAtMs, lastRenewalAtMs: nowMs });
+    const expiresAtMs = Math.min(nowMs + ttl.seconds * 1000, restoredMs + requestedSeconds * 1000);
+    if (expiresAtMs <= nowMs) return false;
+    records.change(transaction, entry, { ...entry, expiresAtMs, lastRenewalAtMs: restoredMs });
     return true;
   }
 }

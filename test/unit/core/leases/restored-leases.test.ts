@@ -95,3 +95,18 @@ for (const cluster of [undefined, "new"])
     assert.equal(server.accounts.size, 1);
     await core.node.turns.during(core.stopLeaderTasks());
   });
+
+test("the extra TTL of an unexpired lease and token counts from the restore", async () => {
+  const { core, server, token } = await restoredAfter(300);
+  await passes(core, 310);
+  await passes(core, 270);
+  assert.equal(server.accounts.size, 1);
+  await passes(core, 30);
+  assert.equal(server.accounts.size, 0);
+  await passes(core, 300);
+  await passes(core, 260);
+  assert.equal((await core.post("auth/token/lookup", { token })).status, 200);
+  await passes(core, 30);
+  assert.equal((await core.post("auth/token/lookup", { token })).status, 403);
+  await core.node.turns.during(core.stopLeaderTasks());
+});
