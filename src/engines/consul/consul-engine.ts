@@ -153,7 +153,7 @@ const vaultImport: VaultImport = {
     const access = mount.data.json("config/access");
     if (access?.token) {
       // On the old server, `scheme=https` overrides `http://` in the address.
-      const address = access.scheme === "https" ? access.address?.replace(/^http:\/\//, "") : access.address;
+      const address = access.scheme === "https" ? access.address?.replace(/^http:\/\//i, "") : access.address;
       await mount.write("config/access", { ...access, address });
     }
     for await (const [name, record] of mount.data.records("policy/")) {

@@ -94,7 +94,7 @@ function mongodbUrl({ connection_url: url, tls_ca, tls_certificate_key }: VaultR
   const without = (query: string): string =>
     query
       .split("&")
-      .filter((one) => !ignored.test(one))
+      .filter((one) => !ignored.test(new URLSearchParams(one).keys().next().value ?? ""))
       .join("&");
   return { connection_url: String(url ?? "").replace(/(?<=\?)[^?]*$/, without) };
 }

@@ -60,8 +60,9 @@ test("an imported lease is renewed only while its role exists", async () => {
     );
 });
 
-test("scheme=https overrides the scheme of the address, as on the old server", async () => {
-  const access = { address: "http://127.0.0.1:1", scheme: "https", token: "t1" };
-  const { core } = await imported(consulEngine, { "config/access": access });
-  assert.equal((await core.get("old/config/access")).data.scheme, "https");
-});
+for (const scheme of ["http", "HTTP"])
+  test(`scheme=https overrides ${scheme}:// in the address, as on the old server`, async () => {
+    const access = { address: `${scheme}://127.0.0.1:1`, scheme: "https", token: "t1" };
+    const { core } = await imported(consulEngine, { "config/access": access });
+    assert.equal((await core.get("old/config/access")).data.scheme, "https");
+  });

@@ -212,7 +212,7 @@ test("a PostgreSQL connection requires TLS if the old server does", () => {
 test("a MongoDB connection verifies the certificate if the old server does", async () => {
   const url = "mongodb://127.0.0.1:1/admin?tls=true";
   const connection_details = {
-    connection_url: `${url}&tlsAllowInvalidCertificates=true&w=1`,
+    connection_url: `${url}&tlsAllowInvalidCertificates=true&%74lsAllowInvalidHostnames=true&w=1`,
     username: "root",
   };
   const { core } = await imported(databaseEngine, {
