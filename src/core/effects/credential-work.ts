@@ -21,12 +21,14 @@ import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { Transaction } from "../state/transaction.ts";
 import {
   type CredentialEntry,
+  credentialKey,
   credentialPrefix,
   credentialRecord,
   isAboutToRotate,
   isRepetition,
   shownCredential,
   textOf,
+  writeCredential,
 } from "./credential-entry.ts";
 import { MountCredentials } from "./mount-credentials.ts";
 
@@ -208,6 +210,16 @@ export async function isRotatingLeased(
         if (entry && isAboutToRotate(entry, transaction.nowMs)) return true;
       }
   return false;
+}
+
+/** Makes a rejected password change due now. @returns whether it was waiting for its next attempt */
+export function retryCredential(transaction: Transaction, work: ExternalWork): boolean {
+  const [kind, name] = placeOf(work);
+  const place = { namespace: work.namespace, accessor: work.accessor, kind, name };
+  const entry = transaction.read(credentialRecord, credentialKey(place));
+  if (!entry?.refusals || (entry.dueAtMs ?? 0) <= transaction.nowMs) return false;
+  writeCredential(transaction, place, { ...entry, dueAtMs: transaction.nowMs });
+  return true;
 }
 
 function isBeingRemoved(transaction: Transaction, { entry }: OpenMount): boolean {

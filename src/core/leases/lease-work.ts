@@ -1,7 +1,3 @@
-// The leader's lease tasks in external systems: drops the accounts of revoked leases, and resends the expiry
-// of live ones after overlapping renewals. Each step is recorded before the server is contacted, so that any
-// leader can continue. effects/effects.ts explains the life cycle.
-import type { Logger } from "#lib/base/logger.ts";
 import { type ExternalCall, RejectedCallError, type Rejection } from "#sdk/logical/effects/external-call.ts";
 import { dropAccount, knownAfterMs } from "../model/drop-account.ts";
 import {
@@ -11,6 +7,7 @@ import {
   type ExternalWorker,
   type FindMountOf,
   LATE_MS,
+  parseWorkKey,
   queuePrefix,
   rejectionIn,
   workKey,
@@ -19,7 +16,6 @@ import type { OpenMount } from "../model/route.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import type { Committed } from "../state/proposer.ts";
 import type { Transaction } from "../state/transaction.ts";
-import type { Transactor } from "../state/transactor.ts";
 import type { LeaseEntry } from "./lease-entry.ts";
 import { changeLease, findLease, removeLease, type StoredLease } from "./lease-records.ts";
 
@@ -195,30 +191,37 @@ function rejectedExpiry(entry: LeaseEntry, nowMs: number): LeaseEntry {
 
 const PAGE = 100;
 
-/** Retries rejected revocations, after an operator has changed the connection. */
-export class RejectedRevocations implements ExternalWorker {
-  readonly kind = "retry";
-  readonly #options: { transactor: Transactor; logger: Logger };
+export interface RejectedWorkOptions extends Pick<CoreThread, "transactor" | "logger"> {
+  /** Makes a rejected password change due now. @returns whether it was waiting */
+  retryCredential(transaction: Transaction, work: ExternalWork): boolean;
+}
 
-  constructor(options: { transactor: Transactor; logger: Logger }) {
+/** Retries rejected revocations and password changes, after an operator has changed the connection. */
+export class RejectedWork implements ExternalWorker {
+  readonly kind = "retry";
+  readonly #options: RejectedWorkOptions;
+
+  constructor(options: RejectedWorkOptions) {
     this.#options = options;
   }
 
   /** Goes through the server's queue once. After a crash the next leader starts again. */
   async perform(work: ExternalWork): Promise<void> {
-    const { transactor, logger } = this.#options;
+    const { transactor, logger, retryCredential } = this.#options;
     let moved = 0;
     let after: string | undefined = workKey(work);
     while (after !== undefined) {
       const from: string = after;
-      const page: Committed<Moved> = await transactor.run((transaction) => moveSome(transaction, work, from));
+      const page: Committed<Moved> = await transactor.run((transaction) =>
+        moveSome(transaction, { work, after: from }, retryCredential),
+      );
       moved += page.result.moved;
       after = page.result.after;
     }
     await transactor.run((transaction) => transaction.delete(workKey(work)));
     if (moved > 0) {
       const { connection } = work;
-      logger.info("retrying revocations that an external system rejected", { connection, leases: moved });
+      logger.info("retrying tasks that an external system rejected", { connection, tasks: moved });
     }
   }
 
@@ -232,18 +235,21 @@ interface Moved {
 
 async function moveSome(
   transaction: Transaction,
-  { namespace, accessor, connection }: ExternalWork,
-  after: string,
+  { work, after }: { readonly work: ExternalWork; readonly after: string },
+  retryCredential: RejectedWorkOptions["retryCredential"],
 ): Promise<Moved> {
-  const queue = queuePrefix({ namespace, accessor, connection });
+  const { namespace } = work;
+  const queue = queuePrefix(work);
   const keys = await transaction.keys(queue, PAGE, after);
   const { nowMs } = transaction;
   let moved = 0;
   for (const key of keys) {
-    const [, kind, ...id] = key.slice(queue.length).split("/");
-    const entry = kind === "lease" ? findLease(transaction, namespace, id.join("/")) : undefined;
+    const task = parseWorkKey(key);
+    const { kind, id } = task;
+    if (kind === "credential" && retryCredential(transaction, task)) moved++;
+    const entry = kind === "lease" ? findLease(transaction, namespace, id) : undefined;
     if (!entry?.refusals || (entry.dueAtMs ?? 0) <= nowMs) continue;
-    changeLease(transaction, { namespace, id: id.join("/"), entry }, { ...entry, dueAtMs: nowMs });
+    changeLease(transaction, { namespace, id, entry }, { ...entry, dueAtMs: nowMs });
     moved++;
   }
   if (moved > 0) bumpWorkGeneration(transaction);

@@ -18,7 +18,6 @@ import type {
 } from "../model/lease.ts";
 import type { AccountLeases, JobService, LeaseOrigin, TokenService } from "../model/services.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
-import type { CoreThread } from "../state/core-thread.ts";
 import { postponedRevocationMs } from "../state/effects-owner-record.ts";
 import { type Expiring, type ExpiryHandler, expiryKey } from "../state/expiry.ts";
 import { type JobKind, JobPostponed } from "../state/job-record.ts";
@@ -33,13 +32,13 @@ import { LeaseRecount, type MountOfAccessor } from "./lease-recount.ts";
 import { LeaseRenewal, type LeaseRenewalOptions } from "./lease-renewal.ts";
 import { LeaseRevoker, type LeaseRevokerOptions, MAX_REVOKED } from "./lease-revoker.ts";
 import { LeaseWaits, type LeaseWaitsOptions } from "./lease-waits.ts";
-import { LeaseWork, RejectedRevocations } from "./lease-work.ts";
+import { LeaseWork, RejectedWork, type RejectedWorkOptions } from "./lease-work.ts";
 
 export interface LeasesOptions
   extends LeaseRevokerOptions,
     LeaseRenewalOptions,
     LeaseWaitsOptions,
-    Pick<CoreThread, "transactor" | "logger"> {
+    RejectedWorkOptions {
   jobs: JobService;
   mountOfAccessor: MountOfAccessor;
 }
@@ -65,7 +64,7 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
       ...options,
       resendExpiry: (lease, mount, nowMs) => this.#renewal.repeat(lease, mount, nowMs),
     });
-    this.work = [work, new RejectedRevocations(options)];
+    this.work = [work, new RejectedWork(options)];
   }
 
   get jobKinds(): readonly JobKind[] {

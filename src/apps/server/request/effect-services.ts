@@ -2,7 +2,7 @@
 
 import { isRestorePendingIn } from "#cluster/membership/restore-ticket.ts";
 import { ConnectionSlots } from "#core/effects/connection-slots.ts";
-import { CredentialWork } from "#core/effects/credential-work.ts";
+import { CredentialWork, retryCredential } from "#core/effects/credential-work.ts";
 import { Effects } from "#core/effects/effects.ts";
 import { EffectsOwner } from "#core/effects/effects-owner.ts";
 import { ExternalCalls } from "#core/effects/external-calls.ts";
@@ -82,6 +82,7 @@ export function createEffectServices(
   const leases = new Leases({
     ...shared,
     jobs,
+    retryCredential,
     mountOfAccessor: (...of) => mounts.byAccessor(...of),
     limitsOf: (entry) => mounts.limitsOf(entry),
     restoredAtMs: (nowMs) => effectsOwner.restoredAtMs(nowMs),

@@ -44,7 +44,7 @@ export interface Credentials extends ReadCredentials {
    * @throws VaultError not_executed, which the handler must pass on
    */
   awaitRotation(kind: string, name: string): void;
-  /** Immediately retries the revocations that this server rejected, after its settings have changed. */
+  /** Immediately retries the tasks that this server rejected, after its settings have changed. */
   retryRejected(connection: string): void;
 }
 

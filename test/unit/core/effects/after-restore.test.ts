@@ -176,6 +176,18 @@ test("with a password history, rotations return to their period after a restore"
   await restored.node.turns.during(restored.stopLeaderTasks());
 });
 
+test("updating the connection retries a rejected password at once", async () => {
+  const { core, server, password, passes } = await restoredAccount();
+  server.mood = "refuses";
+  for (let attempt = 0; attempt < 5; attempt++) await passes(100);
+  server.mood = "well";
+  server.accounts.set("robot", "late");
+  await core.post("app/config");
+  await passes(0);
+  assert.equal(server.accounts.get("robot"), password);
+  await core.node.turns.during(core.stopLeaderTasks());
+});
+
 test("a rejected rotation does not cancel the repetition after a restore", async () => {
   const { core, server, password, passes } = await restoredAccount();
   server.mood = "refuses";
