@@ -126,7 +126,7 @@ function rendered(
       functions: FUNCTIONS,
       budget: new Budget(DEFAULT_LIMITS),
       failsOnMissingKey: errorOnMissingKey,
-      redact: (message) => redact(message, [{ kind: "secret", secret, isKv2: false }]),
+      redact: (message, input) => redact(message, [{ kind: "secret", secret, isKv2: false }], input),
     },
     name,
     dot,

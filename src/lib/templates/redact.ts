@@ -8,10 +8,30 @@ const MARK = "[redacted]";
 /** Shorter values may be part of other words, so they are replaced only in quotes and as separate words. */
 const MIN_BARE = 5;
 
-export function redact(message: string, responses: readonly VaultResponse[]): string {
-  const values = new Set(responses.flatMap((response) => [...textsOf(response)]));
+/** The values that a failed call or loop received. They may have been computed from a secret. */
+export interface FailedInput {
+  readonly values: readonly Value[];
+  /** The template's text, whose own strings are not secret. */
+  readonly source: string;
+}
+
+/** The closing quote is optional, which keeps the search linear. */
+const QUOTED = /"([^"\\]*(?:\\.[^"\\]*)*)"?|`([^`]*)`?/gs;
+
+export function redact(message: string, responses: readonly VaultResponse[], input: FailedInput): string {
+  const stored = responses.flatMap((response) => [...textsOf(response)]);
+  if (stored.length === 0) return message;
+  const { source } = input;
+  const seen = new Set<Value>();
+  const given = input.values.flatMap((value) => [...leavesOf(value, seen)]);
+  const values = new Set([...stored, ...given.filter((value) => !source.includes(value))]);
   const longestFirst = [...values].filter((value) => value !== "").sort((a, b) => b.length - a.length);
-  return longestFirst.reduce(hide, message);
+  const hidden = longestFirst.reduce(hide, message);
+  if (!input.values.some((value) => textOf(value) !== undefined)) return hidden;
+  // A function may quote only a part of a string, or escape it differently.
+  return hidden.replace(QUOTED, (whole, quoted?: string, raw?: string) =>
+    source.includes(quoted ?? raw ?? "") ? whole : `"${MARK}"`,
+  );
 }
 
 function hide(message: string, value: string): string {
@@ -41,9 +61,12 @@ function* textsOf(response: VaultResponse): Generator<string> {
   }
 }
 
-function* leavesOf(value: Value): Generator<string> {
+/** @param seen a template can put a map into itself, or one list into another many times */
+function* leavesOf(value: Value, seen = new Set<Value>()): Generator<string> {
+  if (seen.has(value)) return;
+  seen.add(value);
   const text = textOf(value);
   if (text !== undefined) yield fromBytes(text);
-  else if (value instanceof List) for (const item of value.items) yield* leavesOf(item);
-  else if (value instanceof Dict) for (const item of value.entries.values()) yield* leavesOf(item);
+  else if (value instanceof List) for (const item of value.items) yield* leavesOf(item, seen);
+  else if (value instanceof Dict) for (const item of value.entries.values()) yield* leavesOf(item, seen);
 }

@@ -91,10 +91,11 @@ export class Template {
       functions,
       budget: new Budget({ ...DEFAULT_LIMITS, ...this.#options.limits }),
       failsOnMissingKey: this.#options.errorOnMissingKey ?? false,
-      redact: (message) =>
+      redact: (message, input) =>
         redact(
           message,
           [...dependencies.values()].flatMap(({ response }) => response ?? []),
+          input,
         ),
     };
     const output = toBuffer(execute(execution, this.#name, undefined));

@@ -1,5 +1,6 @@
 // Evaluates pipelines: variables, fields and calls. Errors and their positions match Go's text/template.
 import { FunctionError } from "../function-error.ts";
+import type { FailedInput } from "../redact.ts";
 import { fromBytes, toBytes } from "../text/byte-text.ts";
 import { quote } from "../text/quoted.ts";
 import { isTrue, typeName, zeroOf } from "../values/kinds.ts";
@@ -23,7 +24,7 @@ export interface EvaluatorOptions {
   budget: Budget;
   failsOnMissingKey: boolean;
   /** Removes the values of secrets from a message. */
-  redact: (message: string) => string;
+  redact: (message: string, input: FailedInput) => string;
 }
 
 /** There is no piped value. */
@@ -65,14 +66,15 @@ export class Evaluator {
     this.#node = node;
   }
 
-  fail(message: string): never {
+  /** @param values that the message may quote */
+  fail(message: string, values: readonly Value[] = []): never {
     const { name, text } = this.#options.templates.get(this.#part)?.source ?? { name: this.#part, text: "" };
     const before = text.slice(0, this.#node?.position ?? 0);
     const line = before.split("\n").length;
     const column = before.length - before.lastIndexOf("\n") - 1;
     const place = `template: ${name}:${line}:${column}: executing ${quote(this.#part)}`;
     const context = this.#node ? ` at <${describe(this.#node)}>` : "";
-    const reason = this.#options.redact(fromBytes(message));
+    const reason = this.#options.redact(fromBytes(message), { values, source: fromBytes(text) });
     throw new TemplateError(`execute: ${fromBytes(place + context)}: ${reason}`, { line, column });
   }
 
@@ -267,7 +269,9 @@ export class Evaluator {
       if (!(error instanceof FunctionError || error instanceof TemplateError)) throw error;
       const message = error instanceof TemplateError ? toBytes(error.message) : error.message;
       this.at(call.node);
-      return this.fail(`error calling ${call.name}: ${message}`);
+      // A nested template's error is already redacted, and the message of `fail` is meant to be shown.
+      const isShown = error instanceof TemplateError || /^(?:sprig_)?fail$/.test(call.name);
+      return this.fail(`error calling ${call.name}: ${message}`, isShown ? [] : values);
     }
   }
 

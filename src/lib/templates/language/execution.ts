@@ -149,7 +149,7 @@ class Execution {
     const end = integerOf(value);
     // The value of a pointer is printed, as for `range secret "…"`.
     const text = printValue(value, "v", PLAIN).replace(value instanceof Struct ? /^&/ : "", "");
-    if (end === undefined) return this.#evaluator.fail(`range can't iterate over ${text}`);
+    if (end === undefined) return this.#evaluator.fail(`range can't iterate over ${text}`, [value]);
     if (node.pipeline.variables.length > 1) {
       return this.#evaluator.fail(`can't use ${text} to iterate over more than one variable`);
     }

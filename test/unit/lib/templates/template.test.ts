@@ -59,6 +59,31 @@ test("a short value is hidden where it stands alone, and not within the words of
   assert.throws(failing(".Data.word"), /range can't iterate over \[redacted\]$/);
 });
 
+test("an error hides parts of a secret, and values computed from it", () => {
+  const data = {
+    url: "postgres://app:hunter2%zz@db/orders",
+    invisible: "hunter2\u200b",
+    encoded: btoa("hunter2"),
+    json: '{"password":"hunter2"}',
+    pattern: "a(?P<hunter2!>b)",
+  };
+  const ports = portsWith({ "vault.read(kv/db)": secretResponse(JSON.stringify(data)) });
+  const failing = (action: string) => () =>
+    new Template(`{{ with (secret "kv/db").Data }}{{ ${action} }}{{ end }}`).render(ports);
+  for (const action of [
+    "sprig_urlParse .url",
+    "parseInt .invisible",
+    'regexMatch .pattern "a"',
+    ".encoded | base64Decode | parseInt",
+    ".encoded | base64Decode | mustEnv",
+    "range (parseJSON .json).password }}{{ end",
+    "eq (parseJSON .json) (parseJSON .json)",
+  ])
+    assert.throws(failing(action), /^(?!.*hunter2).*\[redacted\]/s, action);
+  assert.throws(failing('parseInt "ten"'), /parsing "ten"/);
+  assert.throws(failing('sprig_fail (printf "%s is missing" "port")'), /port is missing$/);
+});
+
 describe("a folder as one map", () => {
   const ports = portsWith({
     "vault.list(app/shop)": { kind: "names", names: ["db", "gone", "old/", "web"], folder: "app/data/shop/" },
