@@ -17,8 +17,8 @@ const copyRecord = jsonRecord<{ readonly isReleased: boolean }>("restored-copy",
 const ORIGINAL_KEY = clusterKey("core", "restored-original");
 const originalRecord = jsonRecord<{ readonly clusterId: string }>("restored-original", 1);
 
-/** Releasing a hold changes one of these keys. */
-export const HOLD_KEYS: readonly string[] = [OWNER_KEY, COPY_KEY];
+/** Releasing a hold, or completing a restore without one, changes one of these keys. */
+export const HOLD_KEYS: readonly string[] = [OWNER_KEY, COPY_KEY, ORIGINAL_KEY];
 
 const RELEASE = 'if this cluster replaces the original, run "vault write -f sys/leases/release"';
 const COPY_REASON = `this data was restored from another cluster, so snapshot schedules, rotations, revocations, plugins and KMIP listeners are on hold: ${RELEASE}`;

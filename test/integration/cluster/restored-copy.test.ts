@@ -5,6 +5,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
 import { runCommand } from "#test/run-command.ts";
 import { freePort } from "#test/server/free-port.ts";
@@ -32,7 +33,7 @@ const isHeld = async (cluster: TestCluster): Promise<boolean> =>
 const newestOf = async (cluster: TestCluster): Promise<string> =>
   (await rootOf(cluster).get(`${AUTO}/status/daily`)).data.last_snapshot_url;
 
-test("a cluster that restores its own snapshot is not held", async () => {
+test("a cluster that restores its own snapshot is not held, and listens for KMIP clients", async () => {
   (await rootOf(original).put(`${AUTO}/config/daily`, SCHEDULE)).expect(204);
   (await rootOf(original).put("/v1/sys/mounts/kmip", { type: "kmip" })).expect(204);
   await rootOf(original).put("/v1/kmip/config", { listen_addrs: `127.0.0.1:${await freePort()}` });
@@ -42,6 +43,11 @@ test("a cluster that restores its own snapshot is not held", async () => {
   for (const _ of ["first restore", "second restore"]) {
     assert.equal((await cli(original, `operator raft snapshot restore ${file}`)).code, 0);
     assert.equal(await isHeld(original), false);
+    // The listener may close a moment after the restore.
+    await sleep(1000);
+    await until("it listens again", async () => {
+      return original.output.match(/KMIP listener \w+/g)?.at(-1) === "KMIP listener started" || undefined;
+    });
   }
   // Frees the port for the copy.
   await rootOf(original).delete("/v1/sys/mounts/kmip");
