@@ -34,7 +34,7 @@ const MAX_NAMES = 20_000;
 const MAX_DESCRIBED = 2000;
 /** Each mount costs time, even an empty one. */
 const NAMES_A_MOUNT = 4;
-const PAGE = 2000;
+const PAGE = 1000;
 
 export function secretNamesPath(mounts: Mounts, cipher: CursorCipher): AnyPath<unknown> {
   return systemPath(FIELDS, {

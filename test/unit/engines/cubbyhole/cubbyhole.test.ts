@@ -69,3 +69,17 @@ test("a write needs members and a path; a patch is not known; nobody is nobody",
   assert.equal((await core.request({ method: "PATCH", path: "cubbyhole/a", body: { x: 1 } })).status, 405);
   assert.equal((await core.get("cubbyhole/a", null)).status, 403);
 });
+
+test("a list continues across pages, and is rejected if its long names are too large", async () => {
+  const core = await withCubbyholes();
+  const token = await aToken(core);
+  const short = Array.from({ length: 1200 }, (_, at) => String(at).padStart(4, "0"));
+  for (const name of short) {
+    await core.post(`cubbyhole/short/${name}`, { x: 1 }, token);
+    await core.post(`cubbyhole/long/${name}${"a".repeat(30_000)}`, { x: 1 }, token);
+  }
+  assert.deepEqual((await core.list("cubbyhole/short", token)).data.keys, short);
+  const { status, errors } = await core.list("cubbyhole/long", token);
+  assert.equal(status, 400);
+  assert.match(errors.join(), /more than 128 characters exceed 32 MiB/);
+});
