@@ -49,3 +49,25 @@ export async function findInSlices<T>(
   }
   return undefined;
 }
+
+const SORTED_AT_ONCE = 4096;
+
+/** A stable merge sort, for hundreds of thousands of items. */
+export function sortInSlices<T>(items: readonly T[], compare: (one: T, other: T) => number): Promise<T[]> {
+  const pause = timeSlices();
+  const sort = async (from: number, to: number): Promise<T[]> => {
+    await pause();
+    if (to - from <= SORTED_AT_ONCE) return items.slice(from, to).sort(compare);
+    const middle = Math.floor((from + to) / 2);
+    const [left, right] = [await sort(from, middle), await sort(middle, to)];
+    const merged: T[] = [];
+    let [inLeft, inRight] = [0, 0];
+    while (inLeft < left.length && inRight < right.length) {
+      if (merged.length % SORTED_AT_ONCE === 0) await pause();
+      const isLeft = compare(left[inLeft] as T, right[inRight] as T) <= 0;
+      merged.push((isLeft ? left[inLeft++] : right[inRight++]) as T);
+    }
+    return merged.concat(left.slice(inLeft), right.slice(inRight));
+  };
+  return sort(0, items.length);
+}

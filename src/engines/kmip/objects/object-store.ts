@@ -5,7 +5,7 @@ import { item } from "#integrations/kmip/message/vocabulary.ts";
 import { concatBytes, utf8 } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { sha256Prefix } from "#lib/crypto/sha256.ts";
-import { timeSlices } from "#sdk/framework/time-slices.ts";
+import { sortInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
 import { bytesRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { type Attribute, type Attributes, isCustom, numberValue, sizeOf, withDate } from "./attributes.ts";
@@ -74,6 +74,7 @@ const NOTHING = new Uint8Array();
 const HASH_BYTES = 16;
 const MAX_FOUND = 10_000;
 const MAX_ID = 256;
+const LIST_PAGE = 1000;
 /** Limits for one message. A single search may examine the whole scope. */
 const MAX_EXAMINED = 10_000;
 const MAX_CHANGED_MIB = 8;
@@ -250,27 +251,35 @@ export class ObjectStore {
     await this.yieldIfBusy();
     const spellings = indexed ? spellingsOf(indexed) : [];
     const folders = indexed ? spellings.map(indexFolder) : [OBJECTS];
-    const stored = (await Promise.all(folders.map((folder) => this.#storage.list(folder)))).flat();
     const isWanted = ({ name, value }: Attribute): boolean =>
       spellings.some((one) => one.name === name && sameValue(one.value, value));
     const changed = [...this.#changed.values()].filter(
       ({ attributes }) => !indexed || attributes.some(isWanted),
     );
-    const names = new Set([...stored, ...changed.map(({ id }) => encodeURIComponent(id))]);
-    return await this.#newestFirst([...names].sort().reverse().map(decodeURIComponent));
+    const dated = changed.map(({ id }) => this.#dated(id));
+    for (const folder of folders)
+      for await (const names of this.#pagesOf(folder))
+        for (const name of names) {
+          await this.yieldIfBusy();
+          dated.push(this.#dated(decodeURIComponent(name)));
+        }
+    const sorted = await sortInSlices(dated, newestFirst);
+    return sorted.filter(({ id }, at) => id !== sorted[at - 1]?.id).map(({ id }) => id);
   }
 
-  /** The order of Locate (KMIP 1.4 §4.9). @param ids in descending order, which breaks ties */
-  async #newestFirst(ids: readonly string[]): Promise<string[]> {
-    const dated: { readonly id: string; readonly ms: number }[] = [];
-    for (const id of ids) {
-      await this.yieldIfBusy();
-      // Only objects that were imported with an ID of another form have to be read.
-      const ms =
-        timeInId(id) ?? 1000 * (numberValue(this.#findCandidate(id)?.attributes ?? [], "Initial Date") ?? 0);
-      dated.push({ id, ms });
+  async *#pagesOf(folder: string): AsyncIterable<readonly string[]> {
+    for (let names: string[] = []; ; ) {
+      names = await this.#storage.list(folder, { after: names.at(-1), limit: LIST_PAGE });
+      yield names;
+      if (names.length < LIST_PAGE) return;
     }
-    return dated.sort((a, b) => b.ms - a.ms).map(({ id }) => id);
+  }
+
+  #dated(id: string): DatedId {
+    // Only objects that were imported with an ID of another form have to be read.
+    const ms =
+      timeInId(id) ?? 1000 * (numberValue(this.#findCandidate(id)?.attributes ?? [], "Initial Date") ?? 0);
+    return { id, ms };
   }
 
   /** Writes what has changed. @param storage the same, open for writes */
@@ -291,6 +300,17 @@ export class ObjectStore {
     for (const key of claims.length > MAX_CLAIMS ? [CLAIM_OF_ALL_NAMES] : claims)
       storage.write(indexRecord, key, NOTHING);
   }
+}
+
+interface DatedId {
+  readonly id: string;
+  readonly ms: number;
+}
+
+/** The order of Locate (KMIP 1.4 §4.9). IDs break ties. */
+function newestFirst(one: DatedId, other: DatedId): number {
+  if (one.ms !== other.ms) return other.ms - one.ms;
+  return one.id === other.id ? 0 : one.id < other.id ? 1 : -1;
 }
 
 function fieldCount({ attributes, body }: Pick<ManagedObject, "attributes" | "body">): number {

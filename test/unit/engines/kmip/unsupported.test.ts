@@ -197,6 +197,16 @@ test("Locate returns the newest object first, whatever its identifier", async ()
   assert.deepEqual(findAll(await ask(client, "locate", []), "uniqueIdentifier").map(textIn), created);
 });
 
+test("Locate returns each object of a large scope once, the newest first", async () => {
+  const client = await aClient();
+  const created: string[] = [];
+  for (let count = 0; count < 1001; count++) {
+    client.core.clock.advanceMs(1);
+    created.unshift(await aKey(client));
+  }
+  assert.deepEqual(findAll(await ask(client, "locate", []), "uniqueIdentifier").map(textIn), created);
+});
+
 test("Import keeps the Initial Date, so a migration keeps the order of keys", async () => {
   const client = await aClient();
   const initial = (seconds: number) => attribute("Initial Date", item.dateTime("attributeValue", seconds));
