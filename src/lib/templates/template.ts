@@ -24,7 +24,9 @@ type FunctionsByName = Pick<ReadonlyMap<string, TemplateFunction>, "get">;
 function withoutDenied(functions: FunctionsByName, patterns: readonly string[]): FunctionsByName {
   if (patterns.length === 0) return functions;
   const isDenied = (name: string): boolean => patterns.some((pattern) => matchesGlob(pattern, name));
-  return { get: (name) => (isDenied(name) ? DENIED : functions.get(name)) };
+  // A list that was written for Vault Agent does not name this extension, which lists and reads secrets.
+  const namesOf = (name: string) => (name === "secretFolder" ? [name, "secret", "secrets"] : [name]);
+  return { get: (name) => (namesOf(name).some(isDenied) ? DENIED : functions.get(name)) };
 }
 
 export interface TemplateOptions {

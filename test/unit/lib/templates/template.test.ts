@@ -194,6 +194,13 @@ test("a function that the settings deny is an error when it is called", () => {
     assert.throws(() => render(text), /error calling \w+: function is disabled/);
 });
 
+test("denying secret or secrets also denies secretFolder", () => {
+  for (const denied of ["secret", "secrets"]) {
+    const template = new Template('{{ secretFolder "app" }}', { deniedFunctions: [denied] });
+    assert.throws(() => template.render(portsOf()), /secretFolder: function is disabled/);
+  }
+});
+
 describe("functions of other programs", () => {
   test("are known, and say why they are not supported", () => {
     assert.throws(() => renderText('{{ key "a/b" }}'), /key is not supported: it reads from Consul/);
