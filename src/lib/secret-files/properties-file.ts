@@ -9,6 +9,8 @@ const BLANKS = /^[ \t\f]+/;
 /** An odd number of trailing backslashes continues the line. */
 const CONTINUED = /(?<!\\)(?:\\\\)*\\$/;
 const KEY_AND_SEPARATOR = /^(?:[^\s=:\\]|\\.)+[ \t\f]*[=:]/;
+/** Java rejects the file, so the text has no defined value. */
+const MALFORMED_ESCAPE = /\\u(?![\dA-Fa-f]{4})/;
 
 export function readPropertiesFile(text: string, title: string): SecretFile {
   const found = new FoundItems("Java properties");
@@ -18,6 +20,8 @@ export function readPropertiesFile(text: string, title: string): SecretFile {
     // Java takes any line for a key, which would display the rest of a multiline value.
     if (!KEY_AND_SEPARATOR.test(content.slice(0, LIMITS.path.max)) || isBase64(previous, content.trim()))
       throw new UnreadableFile("not valid", `line ${line} must have the form key=value`);
+    if (MALFORMED_ESCAPE.test(content.replaceAll("\\\\", "  ")))
+      throw new UnreadableFile("not valid", `line ${line} has \\u without four hexadecimal digits`);
     for (const { key, value } of readProperties(content)) {
       const earlier = values.get(key);
       if (earlier && earlier.value !== value) found.leaveOut(`line ${earlier.line}`, "set again later");

@@ -90,6 +90,12 @@ test("an archive with the data.json of another application is rejected", async (
   await assert.rejects(dataOf("a.zip", zip("data.json", '{"p":"x"}', ["a.txt"])), { fault: "unknown" });
 });
 
+test("a malformed Unicode escape in properties is rejected, as in Java", async () => {
+  const read = (text: string) => dataOf("a.properties", text, { format: "properties" });
+  await assert.rejects(read("dir=C:\\users"), /line 1 has \\u without four/);
+  assert.deepEqual(await read("dir=C:\\\\users"), { dir: "C:\\users" });
+});
+
 test("a properties file is recognized with a suffix, unless that names another format", async () => {
   await assert.rejects(dataOf("a.properties.prod", "p=a\\:b"), { choices: ["properties", "env"] });
   await assert.doesNotReject(dataOf("a.properties.yaml", "p: a"));
