@@ -5,6 +5,7 @@ import { readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { requireUpgraded } from "#cluster/membership/require-upgraded.ts";
 import type { NamespaceRef } from "#core/model/services.ts";
+import { oldestVersion } from "#core/sealing/seal-records.ts";
 import type { WriteOrigin } from "#core/state/write-note.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
@@ -46,6 +47,7 @@ export class LoadedSnapshots {
     this.#requireReplaceable(source);
     requireUpgraded(this.#options.outdatedMembers());
     this.#isLoading = true;
+    const generation = oldestVersion(thread.store);
     const createdMs = thread.clock.wallMs();
     const planned = {
       id: randomUuid(),
@@ -63,10 +65,12 @@ export class LoadedSnapshots {
       // Another thread may have loaded a snapshot meanwhile.
       this.#requireReplaceable(source);
       // Write the record first: copies that it does not name are deleted.
-      await thread.transactor.run(
-        (transaction) => transaction.write(loadedRecord, LOADED_KEY, loaded),
-        origin,
-      );
+      await thread.transactor.run((transaction) => {
+        // The restore may have discarded the keys of the copy, whose records a recovery writes as stored.
+        if (oldestVersion(thread.store) !== generation)
+          throwInvalid("not loaded: the cluster's data was replaced during the load, so load it again");
+        transaction.write(loadedRecord, LOADED_KEY, loaded);
+      }, origin);
       await rename(unfinished, copyDirectory(dataDirectory, loaded));
       return loaded;
     } catch (error) {
