@@ -133,7 +133,10 @@ export class MountCredentials implements Credentials {
   begin(kind: string, { name, next, connection, width }: CredentialChange): CredentialEntry {
     const { nowMs } = this.#options.transaction;
     const stored = this.entry(kind, name);
-    const before = stored && isRepetition(stored) ? this.withoutRepetition(stored) : stored;
+    // A password history would reject a value that it has already accepted forever.
+    const isStuck =
+      stored?.next !== undefined && stored.refusals !== undefined && this.kindOf(kind)?.isResettable;
+    const before = stored && (isStuck || isRepetition(stored)) ? this.withoutRepetition(stored) : stored;
     const dueAtMs = nowMs + ABANDONED_AFTER_MS;
     if (before?.next !== undefined) {
       const joined = { ...before, isDoubtful: true, dueAtMs };

@@ -1,5 +1,6 @@
 // After a restore, external systems may have newer passwords than the data. The passwords of managed accounts
 // are applied again. An engine's own login password is not: it is only reported if the system rejects it.
+import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
 import { bumpWorkGeneration, type FindMountOf } from "../model/external-work.ts";
 import type { CoreThread } from "../state/core-thread.ts";
@@ -9,7 +10,6 @@ import {
   type CredentialEntry,
   credentialPrefix,
   credentialRecord,
-  isRepetition,
   writeCredential,
 } from "./credential-entry.ts";
 import type { EffectsOwner } from "./effects-owner.ts";
@@ -49,24 +49,29 @@ async function applySome(
     const [accessor = "", kind = "", ...rest] = key.slice(prefix.length).split("/");
     const declared = findMount(transaction, namespace, accessor)?.engine.credentials;
     const entry = transaction.read(credentialRecord, key);
-    const isGiven = declared?.some(({ name, isOwnLogin }) => name === kind && !isOwnLogin);
-    const due = isGiven && entry && dueAgain(entry, transaction.nowMs);
+    const given = declared?.find(({ name, isOwnLogin }) => name === kind && !isOwnLogin);
+    const due = given && entry && dueAgain(entry, given, transaction.nowMs);
     if (due) writeCredential(transaction, { namespace, accessor, kind, name: rest.join("/") }, due);
   }
   bumpWorkGeneration(transaction);
   return keys.length === PAGE ? keys.at(-1) : undefined;
 }
 
-function dueAgain(entry: CredentialEntry, nowMs: number): CredentialEntry | undefined {
-  const next = entry.next || entry.current;
+function dueAgain(
+  entry: CredentialEntry,
+  { isResettable }: Pick<CredentialKind<unknown>, "isResettable">,
+  nowMs: number,
+): CredentialEntry | undefined {
+  // After the snapshot, a pending value may have reached a borrower or a password history.
+  const next = (isResettable && entry.current) || entry.next || entry.current;
   // Empty means unknown. Setting an empty password would lock the account, or leave it unprotected.
   return next ? { ...entry, next, isRestored: true, dueAtMs: nowMs } : undefined;
 }
 
-/** A snapshot taken soon after a restore would otherwise set a former borrower's password again. */
-function notRepeated(entry: CredentialEntry): CredentialEntry {
+/** A pending value may be a former borrower's password, as during a check-out or soon after a restore. */
+function withoutPendingValue(entry: CredentialEntry): CredentialEntry {
   const { next: _, isRestored: __, repeatAtMs: ___, isDoubtful: ____, refusals: _____, ...rest } = entry;
-  return isRepetition(entry) ? rest : entry;
+  return rest;
 }
 
 export interface RecoveredMount {
@@ -91,7 +96,10 @@ export async function* recoverCredentials(
         const declared = engine.credentials?.find(({ name }) => name === kind);
         const isApplied = declared && !declared.isOwnLogin && !declared.isLeased;
         const due =
-          entry && (isApplied ? dueAgain(entry, live.nowMs) : declared?.isLeased && notRepeated(entry));
+          entry &&
+          (isApplied
+            ? dueAgain(entry, declared, live.nowMs)
+            : declared?.isLeased && withoutPendingValue(entry));
         writeCredential(live, { namespace, accessor, kind, name: rest.join("/") }, due || entry);
       }
     };

@@ -112,22 +112,23 @@ test("an upgrade that was running in the snapshot continues", async () => {
   assert.deepEqual(core.store.allKeys("job/"), [jobKey(id)]);
 });
 
-test("a leased password that a restore was reapplying in the snapshot is not applied", async () => {
-  const { core } = await accountsCore();
-  const place = { namespace: "root", accessor: "old", kind: "lent", name: "robot" };
-  const kind = { name: "lent", isLeased: true, apply: async () => {} } as const;
-  const entry = { connection: "main", changedAtWallMs: 1, current: "known" };
-  const { transactor } = core.thread;
-  const repeated = { ...entry, next: "known", repeatAtMs: 1 };
-  await core.node.turns.during(
-    transactor.run((now) => now.write(credentialRecord, credentialKey(place), repeated)),
-  );
-  const { result } = await core.node.turns.during(
-    transactor.run(async (now) => {
-      for await (const step of recoverCredentials(now, { ...place, engine: { credentials: [kind] } }))
-        step(now);
-      return now.read(credentialRecord, credentialKey(place));
-    }),
-  );
-  assert.deepEqual(result, entry);
-});
+for (const pending of [{ next: "known", repeatAtMs: 1 }, { next: "borrowed" }])
+  test(`a leased password that was pending in the snapshot is not applied: ${pending.next}`, async () => {
+    const { core } = await accountsCore();
+    const place = { namespace: "root", accessor: "old", kind: "lent", name: "robot" };
+    const kind = { name: "lent", isLeased: true, apply: async () => {} } as const;
+    const entry = { connection: "main", changedAtWallMs: 1, current: "known" };
+    const { transactor } = core.thread;
+    const repeated = { ...entry, ...pending };
+    await core.node.turns.during(
+      transactor.run((now) => now.write(credentialRecord, credentialKey(place), repeated)),
+    );
+    const { result } = await core.node.turns.during(
+      transactor.run(async (now) => {
+        for await (const step of recoverCredentials(now, { ...place, engine: { credentials: [kind] } }))
+          step(now);
+        return now.read(credentialRecord, credentialKey(place));
+      }),
+    );
+    assert.deepEqual(result, entry);
+  });

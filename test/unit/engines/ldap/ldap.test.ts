@@ -1,6 +1,7 @@
 // Accounts of a real directory: made on demand, with passwords that change by themselves, and lent.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
+import { setTimeout } from "node:timers/promises";
 import { ldapSecretsEngine } from "#engines/ldap/ldap-secrets-engine.ts";
 import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { asTimePasses } from "#test/core-harness/as-time-passes.ts";
@@ -292,6 +293,25 @@ describe("ldap", { skip: slapdMissing() }, () => {
     await restored.node.turns.during(restored.clock.pause(1500));
     return restored;
   }
+
+  test("a restore does not set the password of a check-out that was in progress", async () => {
+    const original = await configured();
+    await original.post("ldap/library/pending", { service_account_names: "shared1" });
+    await original.post("ldap/library/pending/check-out");
+    await original.post("ldap/library/pending/check-in");
+    const stores: TestCore["store"][] = [];
+    let isWatching = true;
+    original.node.turns.onTurn(async () => {
+      const key = original.store.allKeys("outside/").find((one) => one.includes("/work/"));
+      if (isWatching && key) stores.push(original.store.restored());
+      await setTimeout(1);
+    });
+    const { data } = (await original.post("ldap/library/pending/check-out")).body;
+    isWatching = false;
+    const core = await restoredFrom(original, stores[0] ?? assert.fail("no change was pending"));
+    assert.ok(!(await isPassword("shared1", data.password)));
+    await stopped(core);
+  });
 
   test("revoking a check-out right after a restore rotates its password", async () => {
     const original = await configured();
