@@ -7,6 +7,7 @@ import { jsonRecord } from "#sdk/logical/record.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import { ABANDONED_AFTER_MS, LATE_MS, markRecord, workKey } from "../model/external-work.ts";
 import type { Transaction } from "../state/transaction.ts";
+import { lateAfterRestoreMs } from "./effects-owner.ts";
 
 export interface CredentialEntry extends Connection {
   current?: string;
@@ -38,8 +39,11 @@ export function isRepetition({ current, next, isRestored, repeatAtMs }: Credenti
  * Whether the first attempt at a rotation is running or about to start, possibly after a wait for late
  * statements. Callers do not wait for later attempts, because the server may be gone.
  */
-export function isAboutToRotate(entry: CredentialEntry, nowMs: number): boolean {
+export function isAboutToRotate(entry: CredentialEntry, transaction: Transaction): boolean {
+  const { nowMs } = transaction;
   const { dueAtMs = Number.POSITIVE_INFINITY, refusals: rejections, isDoubtful } = entry;
+  // Every attempt after a restore is doubtful, so a deadline limits this wait.
+  if (entry.isRestored) return rejections === undefined && nowMs < lateAfterRestoreMs(transaction);
   if (rejections !== undefined || isDoubtful || isRepetition(entry)) return false;
   return dueAtMs >= nowMs - ABANDONED_AFTER_MS && dueAtMs <= nowMs + LATE_MS;
 }

@@ -197,7 +197,7 @@ function isRotationDue(credentials: MountCredentials, work: ExternalWork, entry:
   return dueMs !== undefined && dueMs <= views.wallMs + EARLY_MS;
 }
 
-/** Whether a password whose lease was revoked is about to be rotated. */
+/** Whether a leased password is about to be rotated, after a revocation or a restore. */
 export async function isRotatingLeased(
   transaction: Transaction,
   { namespace = ROOT_NAMESPACE, accessor }: MountEntry,
@@ -207,7 +207,7 @@ export async function isRotatingLeased(
     for await (const keys of transaction.allKeys(`${credentialPrefix(namespace)}${accessor}/${name}/`))
       for (const key of keys) {
         const entry = transaction.peek(credentialRecord, key);
-        if (entry && isAboutToRotate(entry, transaction.nowMs)) return true;
+        if (entry && isAboutToRotate(entry, transaction)) return true;
       }
   return false;
 }

@@ -55,12 +55,13 @@ export class Effects implements EffectService {
   }
 
   credentials(transaction: Transaction, namespace: string, mount: OpenMount): Credentials {
-    const { wallMs, logTimeMs } = this.#options;
+    const { wallMs, logTimeMs, effectsOwner } = this.#options;
     return new MountCredentials({
       transaction,
       namespace,
       mount,
       wallMs: wallMs(),
+      isJustRestored: () => effectsOwner.isRestored && effectsOwner.holdReason() === undefined,
       waitWhile: (name, isBusy) =>
         this.#waitWhile({ namespace, mount, name }, isBusy, () => transaction.nowMs + WAIT_MS - logTimeMs()),
     });

@@ -29,6 +29,8 @@ export interface MountCredentialsOptions {
   wallMs: number;
   /** The error that makes a request wait until `isBusy` is false, and run again. Absent: nothing waits. */
   waitWhile?(name: string, isBusy: (latest: MountCredentials) => boolean): VaultError;
+  /** Whether the leader is about to queue the passwords of a restored snapshot. Absent: no. */
+  isJustRestored?(): boolean;
 }
 
 export class MountCredentials implements Credentials {
@@ -88,10 +90,15 @@ export class MountCredentials implements Credentials {
     return `the last change of the password of ${JSON.stringify(name)} did not complete: the account has either the last password read from Coffer or an unknown new one. Reset it in the external system`;
   }
 
+  isRestored(kind: string, name: string): boolean {
+    return this.entry(kind, name)?.isRestored === true || this.#options.isJustRestored?.() === true;
+  }
+
   awaitRotation(kind: string, name: string): void {
     const isBusy = (credentials: MountCredentials): boolean => {
       const entry = credentials.entry(kind, name);
-      return entry !== undefined && isAboutToRotate(entry, credentials.nowMs);
+      if (entry === undefined) return false;
+      return this.#options.isJustRestored?.() || isAboutToRotate(entry, credentials.#options.transaction);
     };
     const wait = isBusy(this) && this.#options.waitWhile?.(name, isBusy);
     if (wait) throw wait;

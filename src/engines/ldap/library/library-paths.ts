@@ -186,7 +186,8 @@ function forget(call: WriteCall<LibraryFields>, usernames: readonly string[]): R
   const { cachedStorage, credentials, fields } = call;
   const warnings: string[] = [];
   for (const username of usernames) {
-    if (isBorrowed(readAccount(cachedStorage, username), credentials.find(LENT, username)?.current)) {
+    const current = credentials.find(LENT, username)?.current;
+    if (isBorrowed(readAccount(cachedStorage, username), current) || credentials.isRestored(LENT, username)) {
       credentials.awaitRotation(LENT, username);
       warnings.push(
         `the password of ${JSON.stringify(username)} could not be rotated after its last check-out, so the borrower may still know it. Reset it in the directory`,

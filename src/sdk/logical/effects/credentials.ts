@@ -39,6 +39,8 @@ export interface Credentials extends ReadCredentials {
    * @throws VaultError not_executed during a rotation
    */
   release(kind: string, name: string): string | undefined;
+  /** Whether the account may still have a password that was set after the snapshot of the last restore. */
+  isRestored(kind: string, name: string): boolean;
   /**
    * If the first attempt at a rotation is pending, the handler runs again after it.
    * @throws VaultError not_executed, which the handler must pass on

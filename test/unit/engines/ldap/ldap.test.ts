@@ -313,6 +313,20 @@ describe("ldap", { skip: slapdMissing() }, () => {
     await stopped(core);
   });
 
+  test("deleting a set right after a restore waits until a later borrower has lost access", async () => {
+    const original = await configured();
+    await original.post("ldap/library/later", { service_account_names: "shared1" });
+    await original.post("ldap/library/later/check-out");
+    await original.post("ldap/library/later/check-in");
+    const store = original.store.restored();
+    const { data } = (await original.post("ldap/library/later/check-out")).body;
+    const core = await restoredEngineCore(original, store);
+    core.startLeaderTasks();
+    assert.equal((await core.delete("ldap/library/later")).status, 204);
+    assert.ok(!(await isPassword("shared1", data.password)));
+    await stopped(core);
+  });
+
   test("revoking a check-out right after a restore rotates its password", async () => {
     const original = await configured();
     await original.post("ldap/library/restored", { service_account_names: "shared1" });
