@@ -159,6 +159,11 @@ export class Transaction {
     return stored && kind.decode(this.#barrier.decrypt(key, stored.value));
   }
 
+  /** The stored version, without a check. 0: no record. */
+  peekVersion(key: string): number {
+    return this.#store.get(key)?.version ?? 0;
+  }
+
   /** Adds a check for a record that was read from a cache. */
   require(key: string, version: number): void {
     this.#reads++;

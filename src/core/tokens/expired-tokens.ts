@@ -71,6 +71,8 @@ export class ExpiredTokens implements ExpiryHandler {
     const sinceMs = entry.lastRenewalAtMs || entry.createdAtMs;
     const restoredMs = restoredAtMs(nowMs);
     if (!entry.renewable || entry.isLastUse || sinceMs >= restoredMs) return false;
+    // On hold, the time of the restore is always now.
+    if (!records.isFromSnapshot(transaction, entry)) return false;
     const role = entry.role
       ? transaction.read(tokenRoleRecord, tokenRoleKey(entry.namespace, entry.role))
       : undefined;

@@ -4,6 +4,7 @@ import { utf8 } from "#lib/base/bytes.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import { clusterKey, storageKey } from "#storage/key-areas.ts";
+import { CLUSTER_KEY } from "../state/cluster-record.ts";
 import { expiryKey } from "../state/expiry.ts";
 import { heldRequestKey } from "../state/held-request.ts";
 import { recountLease } from "../state/lease-counts.ts";
@@ -96,6 +97,12 @@ export class TokenRecords {
   /** The entry of a token by its stored name. The transaction then depends on it. */
   byName(transaction: Transaction, name: string): TokenEntry | undefined {
     return transaction.read(tokenRecord, tokenKey(name));
+  }
+
+  /** A restore gives all records one version, and a token's accessor record is never rewritten. */
+  isFromSnapshot(transaction: Transaction, { namespace, accessor }: TokenEntry): boolean {
+    const version = transaction.peekVersion(this.#accessorKey(namespace, accessor));
+    return version <= transaction.peekVersion(CLUSTER_KEY);
   }
 
   nameOfAccessor(transaction: Transaction, namespace: string, accessor: string): string | undefined {

@@ -110,3 +110,13 @@ test("the extra TTL of an unexpired lease and token counts from the restore", as
   assert.equal((await core.post("auth/token/lookup", { token })).status, 403);
   await core.node.turns.during(core.stopLeaderTasks());
 });
+
+test("on hold, a token that was created after the restore expires", async () => {
+  const { core, token: restored } = await restoredAfter(0, "new");
+  const login = { policies: ["default"], ttl: "20m" };
+  const { client_token: token } = (await core.post("auth/token/create", login)).auth;
+  await passes(core, 1300);
+  assert.equal((await core.post("auth/token/lookup", { token })).status, 403);
+  assert.equal((await core.post("auth/token/lookup", { token: restored })).status, 200);
+  await core.node.turns.during(core.stopLeaderTasks());
+});
