@@ -16,7 +16,7 @@ import {
 } from "../model/external-work.ts";
 import type { OpenMount } from "../model/route.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
-import { decideTtl } from "../model/ttl.ts";
+import { decideTtl, extraTtlStartMs } from "../model/ttl.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 import { viewsOfMount } from "../state/mount-view.ts";
@@ -170,9 +170,10 @@ export class LeaseRenewal {
     const incrementSeconds = Math.ceil((entry.expiresAtMs - sinceMs) / 1000);
     const renewed = unlessRejected(() => this.#granted(transaction, { lease, mount, incrementSeconds }));
     if (!renewed) return false;
-    const expiresAtMs = Math.min(renewed.after.expiresAtMs, restoredMs + incrementSeconds * 1000);
+    const startMs = extraTtlStartMs(entry.expiresAtMs, restoredMs, nowMs);
+    const expiresAtMs = Math.min(renewed.after.expiresAtMs, startMs + incrementSeconds * 1000);
     if (expiresAtMs <= nowMs) return false;
-    const after = { ...renewed.after, expiresAtMs, lastRenewalAtMs: restoredMs };
+    const after = { ...renewed.after, expiresAtMs, lastRenewalAtMs: startMs };
     // Queues the new expiry for the external system too.
     changeLease(transaction, lease, { ...after, ...(entry.server && { dueAtMs: nowMs }) });
     return true;

@@ -1,6 +1,6 @@
 // Revokes expired tokens with their descendants; tokens without children are removed many at a time.
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
-import { decideTtl } from "../model/ttl.ts";
+import { decideTtl, extraTtlStartMs } from "../model/ttl.ts";
 import { postponedRevocationMs } from "../state/effects-owner-record.ts";
 import type { Expiring, ExpiryHandler } from "../state/expiry.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
@@ -86,9 +86,10 @@ export class ExpiredTokens implements ExpiryHandler {
     const terms = termsOf(entry, role, { ...limits, maxTtlSeconds });
     const ttl = decideTtl({ ...terms, nowMs, issuedAtMs: entry.createdAtMs, requestedSeconds });
     if (ttl.kind === "past-max") return false;
-    const expiresAtMs = Math.min(nowMs + ttl.seconds * 1000, restoredMs + requestedSeconds * 1000);
+    const startMs = extraTtlStartMs(entry.expiresAtMs, restoredMs, nowMs);
+    const expiresAtMs = Math.min(nowMs + ttl.seconds * 1000, startMs + requestedSeconds * 1000);
     if (expiresAtMs <= nowMs) return false;
-    records.change(transaction, entry, { ...entry, expiresAtMs, lastRenewalAtMs: restoredMs });
+    records.change(transaction, entry, { ...entry, expiresAtMs, lastRenewalAtMs: startMs });
     return true;
   }
 }

@@ -106,7 +106,7 @@ test("the extra TTL of an unexpired lease and token counts from the restore", as
   await passes(core, 300);
   await passes(core, 260);
   assert.equal((await core.post("auth/token/lookup", { token })).status, 200);
-  await passes(core, 30);
+  await passes(core, 70);
   assert.equal((await core.post("auth/token/lookup", { token })).status, 403);
   await core.node.turns.during(core.stopLeaderTasks());
 });
@@ -118,5 +118,16 @@ test("on hold, a token that was created after the restore expires", async () => 
   await passes(core, 1300);
   assert.equal((await core.post("auth/token/lookup", { token })).status, 403);
   assert.equal((await core.post("auth/token/lookup", { token: restored })).status, 200);
+  await core.node.turns.during(core.stopLeaderTasks());
+});
+
+test("a late expiry sweep does not use up the extra TTL", async () => {
+  const { core, server, token } = await restoredAfter(300);
+  await passes(core, 1500);
+  assert.equal(server.accounts.size, 1);
+  assert.equal((await core.post("auth/token/lookup", { token })).status, 200);
+  await passes(core, 330);
+  assert.equal(server.accounts.size, 0);
+  assert.equal((await core.post("auth/token/lookup", { token })).status, 403);
   await core.node.turns.during(core.stopLeaderTasks());
 });
