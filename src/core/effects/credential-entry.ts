@@ -93,6 +93,7 @@ export function shownCredential(entry: CredentialEntry): Credential {
     width,
     current: secret(entry.current),
     next: secret(entry.next),
+    ...(isRepetition(entry) && entry.refusals !== undefined && { isReplaceable: true }),
     previous: secret(entry.previous),
     changedAtWallMs,
     nextChangeWallMs,

@@ -37,8 +37,9 @@ export const accountCredential = defineCredential<GcpMount>({
     const google = mount.google(externalCall);
     const before = stateOf(current);
     const spec = specOf(next);
+    const isRestored = spec.id === "";
     if (spec.wish === "have")
-      return secretOf(await changed({ mount, google, externalCall }, before, spec.wanted));
+      return secretOf(await changed({ mount, google, externalCall, isRestored }, before, spec.wanted));
     const left = spec.wish === "end" && before.account ? [wholeOf(before.account)] : [];
     for (const remainder of [...before.remainders, ...left]) await remove(google, remainder, externalCall);
     return secretOf({
@@ -67,10 +68,12 @@ interface Work {
   readonly mount: GcpMount;
   readonly google: GoogleApi;
   readonly externalCall: ExternalCall;
+  /** The stored state is that of a snapshot, so the account may have lost its roles since. */
+  readonly isRestored: boolean;
 }
 
 async function changed(work: Work, before: AccountState, wanted: DesiredAccount): Promise<AccountState> {
-  const { google, externalCall } = work;
+  const { google, externalCall, isRestored } = work;
   const { own, bindings } = wanted;
   if (own) await explained("creating a service account", createAccount(google, own, externalCall.signal));
   const found = own
@@ -78,10 +81,11 @@ async function changed(work: Work, before: AccountState, wanted: DesiredAccount)
     : await explained("finding the service account", findAccount(google, wanted.email, externalCall.signal));
   const kept = before.account?.email === found.email ? before.account : undefined;
   try {
-    const added = kept ? without(bindings, kept.bindings) : bindings;
+    const added = kept && !isRestored ? without(bindings, kept.bindings) : bindings;
+    const change = { email: found.email, added, skipsAbsent: isRestored };
     await explained(
       "binding roles",
-      soon(work, () => changeGrants(google, { email: found.email, added }, externalCall.signal)),
+      soon(work, () => changeGrants(google, change, externalCall.signal)),
     );
     const key = wanted.needsKey
       ? await explained(
@@ -149,13 +153,15 @@ interface Change {
   readonly email: string;
   readonly added?: Bindings;
   readonly removed?: Bindings;
+  /** Whether to skip the added roles of deleted resources. */
+  readonly skipsAbsent?: boolean;
 }
 
 const ATTEMPTS = 10;
 
 async function changeGrants(
   google: GoogleApi,
-  { email, added = {}, removed = {} }: Change,
+  { email, added = {}, removed = {}, skipsAbsent = false }: Change,
   signal: AbortSignal,
 ): Promise<void> {
   const member = `serviceAccount:${email}`;
@@ -168,7 +174,7 @@ async function changeGrants(
       });
     } catch (error) {
       // A deleted resource has no roles to revoke.
-      if (more.length > 0 || !isAbsent(error)) throw error;
+      if ((more.length > 0 && !skipsAbsent) || !isAbsent(error)) throw error;
     }
   }
 }

@@ -90,7 +90,8 @@ export function accountChange(
   name: string,
   spec: { wish: "have"; wanted: DesiredAccount } | { wish: "end" },
 ): CredentialChange {
-  if (credentials.find(ACCOUNT, name)?.next) {
+  const credential = credentials.find(ACCOUNT, name);
+  if (credential?.next && !credential.isReplaceable) {
     throw new VaultError(
       "not_executed",
       "not executed: a change to this service account is in progress, try again soon",

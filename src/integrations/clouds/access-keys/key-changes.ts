@@ -17,7 +17,7 @@ export function newIntent({ wallMs }: Pick<MountContext, "wallMs">, wish: KeyInt
 
 /** Concurrent changes would delete each other's keys. @throws VaultError not_executed */
 export function requireIdle(credential: Credential | undefined): void {
-  if (!credential?.next) return;
+  if (!credential?.next || credential.isReplaceable) return;
   throw new VaultError(
     "not_executed",
     "not executed: a change to this access key is in progress, try again soon",

@@ -8,6 +8,8 @@ export interface Credential extends Connection {
   readonly current: Secret | undefined;
   /** Set during a rotation, and may already be valid. No other rotation starts meanwhile. */
   readonly next: Secret | undefined;
+  /** `next` only reapplies `current` after a restore, and was rejected. A new change replaces it. */
+  readonly isReplaceable?: boolean;
   /** For a server that was restored or failed over to a stale replica. */
   readonly previous: Secret | undefined;
   /** 0: never. */

@@ -8,6 +8,7 @@ import { EgressError, type EgressExchangeRequest } from "#sdk/logical/egress.ts"
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
 import { asTimePasses, whileTimePasses } from "#test/core-harness/as-time-passes.ts";
+import { restoredEngineCore } from "#test/core-harness/engine-core.ts";
 import { standIn } from "#test/core-harness/stand-in.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { stopped } from "#test/databases/postgresql-core.ts";
@@ -73,6 +74,41 @@ test("a role set has an account with its roles, gives tokens of it, and leaves n
   await asTimePasses(core, 0, async () => (await core.delete("gcp/roleset/web")).status === 204);
   assert.deepEqual([...iam.accounts], [COFFER, ROBOT]);
   assert.equal((await core.get("gcp/roleset/web")).status, 404);
+  await stopped(core);
+});
+
+async function restoredFrom(core: TestCore, store: TestCore["store"]): Promise<TestCore> {
+  const restored = await restoredEngineCore(core, store);
+  restored.startLeaderTasks();
+  return restored;
+}
+
+test("a restore grants the roles of a roleset that was deleted since", async () => {
+  const original = await configured();
+  original.startLeaderTasks();
+  await slowly(original, "gcp/roleset/web", { project: "web", bindings: PUBLISHER, token_scopes: SCOPE });
+  const { service_account_email: email } = (await original.get("gcp/roleset/web")).body.data;
+  const store = original.store.restored();
+  await original.delete("gcp/roleset/web");
+  const core = await restoredFrom(original, store);
+  await asTimePasses(core, 1, () => Object.keys(iam.rolesOf(email)).length > 0);
+  assert.deepEqual(iam.rolesOf(email), { [PLACE]: ["roles/pubsub.publisher"] });
+  await asTimePasses(core, 20, async () => (await core.delete("gcp/roleset/web")).status === 204);
+  await stopped(core);
+});
+
+test("after a restore, a static account can be deleted although its service account is gone", async (t) => {
+  const original = await configured();
+  original.startLeaderTasks();
+  const path = "gcp/static-account/robot";
+  await slowly(original, path, { service_account_email: ROBOT, token_scopes: SCOPE });
+  const store = original.store.restored();
+  await original.delete(path);
+  iam.accounts.delete(ROBOT);
+  t.after(() => iam.accounts.add(ROBOT));
+  const core = await restoredFrom(original, store);
+  await core.node.turns.during(core.clock.pause(1500));
+  await asTimePasses(core, 1, async () => (await core.delete(path)).status === 204);
   await stopped(core);
 });
 
