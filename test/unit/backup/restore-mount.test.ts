@@ -9,6 +9,7 @@ import { eventOfRequest } from "#core/state/event-record.ts";
 import { jobKey, recordJob } from "#core/state/job-record.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { VaultError } from "#lib/base/vault-error.ts";
 import type { CredentialKind } from "#sdk/logical/effects/credential-kind.ts";
 import { type AccountsCore, accountsCore } from "#test/effects/accounts-core.ts";
 
@@ -68,6 +69,20 @@ test("a mount stays disabled if the caller loses access during its recovery", as
   await assert.rejects(recovered({ core, server, restart }, {}, authorizeAgain), /permission denied/);
   await core.until(() => core.store.allKeys("job/").length === 0, "the copied data is deleted");
   assert.equal((await core.get("app/static/robot")).status, 404);
+  await core.node.turns.during(core.stopLeaderTasks());
+});
+
+test("a recovery that sealing interrupted is cleaned up in the same term", async (t) => {
+  const { core, server, restart } = await accountsCore();
+  const sealed = new VaultError("sealed", "Vault is sealed");
+  const authorizeAgain = (): never => {
+    t.mock.method(core.thread.transactor, "run", () => Promise.reject(sealed));
+    throw sealed;
+  };
+  await assert.rejects(recovered({ core, server, restart }, {}, authorizeAgain), /sealed/);
+  t.mock.restoreAll();
+  await core.node.turns.during(core.clock.pause(7000));
+  assert.deepEqual(core.store.allKeys("job/"), []);
   await core.node.turns.during(core.stopLeaderTasks());
 });
 
