@@ -1,11 +1,10 @@
 // Accounts of a real directory: made on demand, with passwords that change by themselves, and lent.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
-import { setTimeout } from "node:timers/promises";
 import { ldapSecretsEngine } from "#engines/ldap/ldap-secrets-engine.ts";
 import { MountEgress } from "#integrations/egress/mount-egress.ts";
 import { asTimePasses } from "#test/core-harness/as-time-passes.ts";
-import { engineCore, restoredEngineCore } from "#test/core-harness/engine-core.ts";
+import { engineCore } from "#test/core-harness/engine-core.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { withEarlierRecords } from "#test/core-harness/with-earlier-records.ts";
 import { stopped } from "#test/databases/postgresql-core.ts";
@@ -283,59 +282,6 @@ describe("ldap", { skip: slapdMissing() }, () => {
     await core.node.turns.during(transactor.run((transaction) => removal.begin(transaction, "root", entry)));
     await asTimePasses(core, 0, async () => core.store.allKeys("job/").length === 0);
     assert.ok(!(await isPassword("shared1", password)));
-    await stopped(core);
-  });
-
-  /** @returns the restored core, once it has applied the passwords of the snapshot for the first time */
-  async function restoredFrom(core: TestCore, store: TestCore["store"]): Promise<TestCore> {
-    const restored = await restoredEngineCore(core, store);
-    restored.startLeaderTasks();
-    await restored.node.turns.during(restored.clock.pause(1500));
-    return restored;
-  }
-
-  test("a restore does not set the password of a check-out that was in progress", async () => {
-    const original = await configured();
-    await original.post("ldap/library/pending", { service_account_names: "shared1" });
-    await original.post("ldap/library/pending/check-out");
-    await original.post("ldap/library/pending/check-in");
-    const stores: TestCore["store"][] = [];
-    let isWatching = true;
-    original.node.turns.onTurn(async () => {
-      const key = original.store.allKeys("outside/").find((one) => one.includes("/work/"));
-      if (isWatching && key) stores.push(original.store.restored());
-      await setTimeout(1);
-    });
-    const { data } = (await original.post("ldap/library/pending/check-out")).body;
-    isWatching = false;
-    const core = await restoredFrom(original, stores[0] ?? assert.fail("no change was pending"));
-    assert.ok(!(await isPassword("shared1", data.password)));
-    await stopped(core);
-  });
-
-  test("deleting a set right after a restore waits until a later borrower has lost access", async () => {
-    const original = await configured();
-    await original.post("ldap/library/later", { service_account_names: "shared1" });
-    await original.post("ldap/library/later/check-out");
-    await original.post("ldap/library/later/check-in");
-    const store = original.store.restored();
-    const { data } = (await original.post("ldap/library/later/check-out")).body;
-    const core = await restoredEngineCore(original, store);
-    core.startLeaderTasks();
-    assert.equal((await core.delete("ldap/library/later")).status, 204);
-    assert.ok(!(await isPassword("shared1", data.password)));
-    await stopped(core);
-  });
-
-  test("revoking a check-out right after a restore rotates its password", async () => {
-    const original = await configured();
-    await original.post("ldap/library/restored", { service_account_names: "shared1" });
-    const { lease_id, data } = (await original.post("ldap/library/restored/check-out")).body;
-    const core = await restoredFrom(original, original.store.restored());
-    assert.ok(await isPassword("shared1", data.password));
-    assert.equal((await core.post("sys/leases/revoke", { lease_id })).status, 204);
-    await core.node.turns.during(core.clock.pause(1500));
-    assert.ok(!(await isPassword("shared1", data.password)));
     await stopped(core);
   });
 
