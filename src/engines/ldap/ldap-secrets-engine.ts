@@ -16,7 +16,15 @@ import { roleFields, rolePath } from "./dynamic/role-path.ts";
 import { LdapMount, ownCredential, ownerOf, readConfig, take } from "./ldap-mount.ts";
 import { LIBRARIES, libraryPath, libraryRecord, statusPath } from "./library/library-paths.ts";
 import { checkInPaths, checkOutPath } from "./library/loan-paths.ts";
-import { accountKey, accountRecord, digestOf, LENT, libraryCredential, loan } from "./library/loans.ts";
+import {
+  accountKey,
+  accountRecord,
+  digestOf,
+  LENT,
+  libraryCredential,
+  loan,
+  revokeLoan,
+} from "./library/loans.ts";
 import { STATIC, staticCredential, staticPaths } from "./static/static-paths.ts";
 
 const rotateRootPath = rotateBindPath(ownCredential, readConfig, {
@@ -59,6 +67,13 @@ const vaultImport: VaultImport = {
       },
       server: { connection: DIRECTORY, account: account.Username },
     };
+  },
+  async repeatRevocations(leases, change) {
+    // The old server keeps a lease after its check-in, so only the newest one belongs to the check-out.
+    const loans = leases.filter(({ secret }) => secret === loan.name);
+    const newest = new Map(loans.map((one) => [one.internal.username, one]));
+    for (const { internal, isRevoked } of newest.values())
+      if (isRevoked) await change((views) => revokeLoan(internal, views));
   },
 };
 

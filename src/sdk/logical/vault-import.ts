@@ -72,6 +72,12 @@ interface ImportedLease {
   readonly server?: { readonly connection: string; readonly account: string };
 }
 
+/** A lease that the old server still has. */
+export interface RemainingLease extends ImportedLease {
+  /** This cluster has revoked it since an earlier import. */
+  readonly isRevoked: boolean;
+}
+
 /** What Vault stores about the login that issued a token. */
 export interface VaultLogin {
   /** The name by which the method knows the caller. */
@@ -137,6 +143,11 @@ export interface VaultImport<Rules = unknown> {
   fill(mount: ImportedMount<Rules>): Promise<void>;
   /** @param type Vault's name for the kind of secret; `undefined`: Coffer cannot revoke it */
   lease?(type: string, internal: VaultRecord, lease: VaultLease): ImportedLease | undefined;
+  /**
+   * Runs after `-since` has imported the leases. For mount data that only a revocation releases, because
+   * `fill` restores such data although the lease stays revoked. @param leases oldest first
+   */
+  repeatRevocations?(leases: readonly RemainingLease[], change: ImportedMount["change"]): Promise<void>;
   /** The data for renewing the token; `undefined`: it works until it expires but cannot be renewed. */
   login?(login: VaultLogin): JsonObject | undefined;
 }

@@ -3,10 +3,12 @@ import { type LeaseEntry, leaseKey } from "#core/leases/lease-entry.ts";
 import { addLease, changeLease, findLease, removeLease } from "#core/leases/lease-records.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import type { AnyEngine } from "#sdk/logical/engine.ts";
+import type { RemainingLease } from "#sdk/logical/vault-import.ts";
 import { secondsOf, timeMsOf } from "#sdk/vault-format/values.ts";
-import type { StoredJson } from "#vault-import/reader/stored-vault.ts";
+import { jsonOf, type StoredJson } from "#vault-import/reader/stored-vault.ts";
 import { type ImportPart, withLastRenewal } from "./import-part.ts";
 import { LeaseOwners } from "./lease-owners.ts";
+import { changeStorage } from "./mount-access.ts";
 
 export interface LeaseImportOptions extends ImportPart {
   /** The ancestor namespaces, whose tokens can have leases in this one. */
@@ -18,30 +20,15 @@ export interface LeaseImportOptions extends ImportPart {
 }
 
 export async function importLeases(options: LeaseImportOptions): Promise<void> {
-  const { core, vault, report, mountAt, engineOf } = options;
+  const { core, vault, report, mountAt } = options;
   const owners = new LeaseOwners(options);
   for await (const { name } of vault.changes("sys/expire/id/")) {
     const stored = vault.json(`sys/expire/id/${name}`);
     const former = vault.before?.json(`sys/expire/id/${name}`);
     if (!stored && former?.secret) await forget(options, former);
-    const secret = stored?.secret;
-    if (!stored || !secret) continue;
+    if (!stored?.secret) continue;
     const mount = mountAt(stored.path);
-    const { secret_type: type, ...internal } = secret.internal_data ?? {};
-    const terms = {
-      renewable: secret.renewable === true,
-      ttlSeconds: secondsOf(secret.lease),
-      maxTtlSeconds: secondsOf(secret.max_ttl),
-    };
-    const lease = {
-      ...terms,
-      id: stored.lease_id,
-      path: String(stored.path).slice(mount?.oldPath.length),
-      data: stored.data,
-      internalData: secret.internal_data,
-      issuedAtMs: timeMsOf(stored.issue_time),
-    };
-    const converted = mount && engineOf(mount.entry)?.vaultImport?.lease?.(type, internal, lease);
+    const converted = mount && convert(options, mount, stored);
     if (!converted) {
       report.left(
         `the lease ${stored.lease_id}`,
@@ -58,7 +45,7 @@ export async function importLeases(options: LeaseImportOptions): Promise<void> {
       issuedAtMs: timeMsOf(stored.issue_time),
       expiresAtMs: timeMsOf(stored.expire_time),
       lastRenewalAtMs: timeMsOf(stored.last_renewal_time),
-      ...terms,
+      ...termsOf(stored),
       ...owners.of(stored),
     };
     const { result: isImported } = await core.run((transaction) => {
@@ -75,6 +62,50 @@ export async function importLeases(options: LeaseImportOptions): Promise<void> {
     await owners.note(id, entry);
   }
   await owners.expireOrphans();
+}
+
+function termsOf({ secret }: StoredJson) {
+  return {
+    renewable: secret.renewable === true,
+    ttlSeconds: secondsOf(secret.lease),
+    maxTtlSeconds: secondsOf(secret.max_ttl),
+  };
+}
+
+function convert({ engineOf }: LeaseImportOptions, { entry, oldPath }: OldMount, stored: StoredJson) {
+  const { secret_type: type, ...internal } = stored.secret.internal_data ?? {};
+  return engineOf(entry)?.vaultImport?.lease?.(type, internal, {
+    ...termsOf(stored),
+    id: stored.lease_id,
+    path: String(stored.path).slice(oldPath.length),
+    data: stored.data,
+    internalData: stored.secret.internal_data,
+    issuedAtMs: timeMsOf(stored.issue_time),
+  });
+}
+
+/** Lets an engine release the imported data of leases that stay revoked. Call after `importLeases`. */
+export async function repeatRevocations(options: LeaseImportOptions, mount: OldMount): Promise<void> {
+  const { core, vault, engineOf } = options;
+  const importer = engineOf(mount.entry)?.vaultImport;
+  if (!vault.isIncremental || !importer?.repeatRevocations) return;
+  const leases: (RemainingLease & { issuedAtMs: number })[] = [];
+  for await (const [, value] of vault.entries(`sys/expire/id/${mount.oldPath}`)) {
+    const stored = jsonOf(value);
+    const converted = stored.secret && convert(options, mount, stored);
+    if (!converted) continue;
+    const id = newId(mount, stored.lease_id);
+    const { result: present } = await core.run((transaction) => findLease(transaction, core.namespace, id));
+    leases.push({
+      ...converted,
+      isRevoked: present?.state !== "live",
+      issuedAtMs: timeMsOf(stored.issue_time),
+    });
+  }
+  leases.sort((a, b) => a.issuedAtMs - b.issuedAtMs);
+  await importer.repeatRevocations(leases, (work) => changeStorage(core, mount.entry, work));
+  // These writes keep this cluster's changes, so the next item must not list them.
+  core.takeOverwritten();
 }
 
 /** The old server revoked the mount's leases when it disabled or moved the mount. */

@@ -70,3 +70,45 @@ test("-since respects what this cluster has revoked", { skip: archivesMissing },
     (await disabling).expect(204);
   });
 });
+
+test("-since does not restore a revoked LDAP check-out", { skip: archivesMissing }, async () => {
+  const vault = await OldVault.open();
+  const folder = "logical/made-logical-openldap/";
+  const accounts = ["kept", "reborrowed", "revoked"];
+  const checkOut = (account: string, id: string, issuedAtMs: number): void => {
+    vault.put(`${folder}password/${account}`, `password-of-${id}`);
+    vault.put(`${folder}checkout/${account}`, { is_available: false });
+    const path = "directory/library/team/check-out";
+    vault.put(`sys/expire/id/${path}/${id}`, {
+      lease_id: `${path}/${id}`,
+      path,
+      client_token: "s.borrower",
+      secret: { internal_data: { secret_type: "checkout-creds", service_account_name: account } },
+      issue_time: new Date(issuedAtMs).toISOString(),
+      expire_time: IN_AN_HOUR,
+    });
+  };
+  const LDAP = { url: "ldap://127.0.0.1:1", binddn: "cn=admin", bindpass: "first" };
+  const records = { config: { LDAP }, "library/team": { service_account_names: accounts } };
+  vault.mount("core/mounts", "openldap", records, "directory");
+  addToken(vault, "s.borrower");
+  for (const account of accounts) checkOut(account, account, Date.now() - 60_000);
+  await using server = await UnsealedServer.start({ tls: false });
+  const { root } = server;
+  await bringEntries(server, vault.entries);
+  for (const id of ["reborrowed", "revoked"])
+    (await root.put(`/v1/sys/leases/revoke/directory/library/team/check-out/${id}`, {})).expect(204);
+  checkOut("reborrowed", "later", Date.now());
+
+  for (const ttl of [3.6e12, 7.2e12]) {
+    vault.put(`${folder}library/team`, { service_account_names: accounts, ttl });
+    await bringEntries(server, vault.entries, { since: true });
+    const status = (await root.get("/v1/directory/library/team/status")).data;
+    const available = accounts.filter((account) => status[account].available);
+    const rows: { name: string; kind: string; next_change: string | null }[] = (
+      await root.get("/v1/sys/internal/ui/credentials")
+    ).data.credentials;
+    const due = rows.filter((row) => row.kind === "lent" && row.next_change).map(({ name }) => name);
+    assert.deepEqual({ available, due }, { available: ["revoked"], due: ["revoked"] });
+  }
+});

@@ -1,11 +1,12 @@
 // Library accounts. A check-out gets a new password, and a check-in rotates it to an undisclosed one.
 import { utf8Text } from "#lib/base/bytes.ts";
+import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { setPassword } from "#sdk/framework/directory/password.ts";
 import { defineCredential } from "#sdk/logical/effects/credential-kind.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
-import { defineStoredSecret } from "#sdk/logical/effects/leased-secret.ts";
+import { defineStoredSecret, type RevocationViews } from "#sdk/logical/effects/leased-secret.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { findAccount, type LdapMount, ownerOf } from "../ldap-mount.ts";
@@ -82,11 +83,16 @@ function isUnset(current: Secret | undefined): boolean {
 
 export const loan = defineStoredSecret<LdapMount>({
   name: "loan",
-  revoke(_mount, { username, id }, { cachedStorage, credentials }) {
-    const account = readAccount(cachedStorage, String(username));
-    // It may have been checked in and out again.
-    if (account?.loan?.id !== id || !account) return;
-    cachedStorage.write(accountRecord, accountKey(String(username)), { knownDigest: account.knownDigest });
-    credentials.reschedule(LENT, String(username));
-  },
+  revoke: (_mount, internal, views) => revokeLoan(internal, views),
 });
+
+export function revokeLoan(
+  { username, id }: JsonObject,
+  { cachedStorage, credentials }: RevocationViews,
+): void {
+  const account = readAccount(cachedStorage, String(username));
+  // It may have been checked in and out again.
+  if (account?.loan?.id !== id || !account) return;
+  cachedStorage.write(accountRecord, accountKey(String(username)), { knownDigest: account.knownDigest });
+  credentials.reschedule(LENT, String(username));
+}

@@ -15,7 +15,7 @@ export interface LeaseTerms {
   readonly maxTtlSeconds: number;
 }
 
-interface RevocationViews extends MountViews {
+export interface RevocationViews extends MountViews {
   /** For a checked-out password: `reschedule` rotates it when its `nextChange` is due. */
   readonly credentials: Credentials;
 }
