@@ -1,5 +1,5 @@
 // Rotates passwords that are due, and completes changes that a request or a former leader left unfinished. An
-// unfinished change keeps its new value, since that may already be active.
+// unfinished change keeps its new value, since that may already be active, unless the value is stuck.
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import type { Credential } from "#sdk/logical/effects/credentials.ts";
@@ -101,10 +101,10 @@ export class CredentialWork implements ExternalWorker {
       const started =
         entry.next === undefined
           ? await this.#next(credentials, work, entry)
-          : { ...entry, isDoubtful: true };
+          : await this.#retry(credentials, work, entry);
       if (started?.next === undefined) return undefined;
       // Only this write stores the new password: the new primary can repeat the later ones.
-      if (entry.next === undefined)
+      if (started.next !== entry.next)
         transaction.note?.attributeRotation(
           mount.entry,
           credentials.kindOf(kind)?.describedAt?.(name)[0] ?? "",
@@ -140,6 +140,27 @@ export class CredentialWork implements ExternalWorker {
       // For example, the password policy was deleted.
       this.#postpone(credentials, work, entry, rejectionIn(error));
       return undefined;
+    }
+  }
+
+  /** The next attempt at an unfinished change. */
+  async #retry(
+    credentials: MountCredentials,
+    work: ExternalWork,
+    entry: CredentialEntry,
+  ): Promise<CredentialEntry | undefined> {
+    const [kind, name] = placeOf(work);
+    const { makeNext } = credentials.kindOf(kind) ?? {};
+    const again = { ...entry, isDoubtful: true };
+    // Clients use the value of a repetition, so only a rotation that is due replaces it.
+    if (!makeNext || entry.next === entry.current || !credentials.isStuck(kind, name, entry)) return again;
+    try {
+      const next = textOf(await makeNext(credentials.instance, name, credentials.views));
+      // The replaced value may still reach the server.
+      return { ...again, next, repeatAtMs: credentials.nowMs + ABANDONED_AFTER_MS + LATE_MS };
+    } catch {
+      // Without a new value, as when the password policy was deleted, the old one may still succeed.
+      return again;
     }
   }
 

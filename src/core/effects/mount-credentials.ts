@@ -127,10 +127,23 @@ export class MountCredentials implements Credentials {
     return next !== undefined && !isDisturbed && dueAtMs > this.nowMs;
   }
 
-  /** Records that the outcome of the change to `value` is unknown, so that it is sent again. */
-  doubt(kind: string, name: string, value: string): void {
+  /** Records that the outcome of the change to `value` is unknown, so that it is retried. */
+  doubt(kind: string, name: string, value: string, isRejected = false): void {
     const entry = this.entry(kind, name);
-    if (entry?.next === value && !entry.isDoubtful) this.#write(kind, name, { ...entry, isDoubtful: true });
+    if (entry?.next !== value) return;
+    // Each request that joins a change postpones the leader, which might never see the rejection itself.
+    if (isRejected && this.#isResettable(kind, name))
+      this.#write(kind, name, { ...entry, isDoubtful: true, refusals: entry.refusals ?? 1 });
+    else if (!entry.isDoubtful) this.#write(kind, name, { ...entry, isDoubtful: true });
+  }
+
+  /** Whether to replace the pending value. A password history that has accepted it rejects it forever. */
+  isStuck(kind: string, name: string, { next, refusals: rejections }: CredentialEntry): boolean {
+    return next !== undefined && rejections !== undefined && this.#isResettable(kind, name);
+  }
+
+  #isResettable(kind: string, name: string): boolean {
+    return this.kindOf(kind)?.isResettable?.(name, this.views) === true;
   }
 
   /**
@@ -140,9 +153,7 @@ export class MountCredentials implements Credentials {
   begin(kind: string, { name, next, connection, width }: CredentialChange): CredentialEntry {
     const { nowMs } = this.#options.transaction;
     const stored = this.entry(kind, name);
-    // A password history would reject a value that it has already accepted forever.
-    const isStuck =
-      stored?.next !== undefined && stored.refusals !== undefined && this.kindOf(kind)?.isResettable;
+    const isStuck = stored && !isRepetition(stored) && this.isStuck(kind, name, stored);
     const before = stored && (isStuck || isRepetition(stored)) ? this.withoutRepetition(stored) : stored;
     const dueAtMs = nowMs + ABANDONED_AFTER_MS;
     if (before?.next !== undefined) {
@@ -157,7 +168,9 @@ export class MountCredentials implements Credentials {
       throw new VaultError("not_executed", reason);
     }
     const place = { connection, ...(width !== undefined && { width }) };
-    const entry = { changedAtWallMs: 0, ...before, ...place, next: textOf(next), dueAtMs };
+    // The stuck value may be active, so the change that replaces it must not be withdrawn.
+    const doubt = isStuck && { isDoubtful: true };
+    const entry = { changedAtWallMs: 0, ...before, ...place, ...doubt, next: textOf(next), dueAtMs };
     this.#write(kind, name, entry);
     return entry;
   }

@@ -86,16 +86,16 @@ export class NewPassword implements StartedEffect {
     } catch (failure) {
       this.#options.logger.warn("retrying a rejected password", { kind, error: String(failure) });
     }
-    if (!isForgotten) await this.#doubt();
+    if (!isForgotten) await this.#doubt(error instanceof RejectedCallError);
     return isForgotten;
   }
 
   /** Lets the leader or the next request retry the change without waiting. The client may be gone. */
-  async #doubt(): Promise<void> {
+  async #doubt(isRejected = false): Promise<void> {
     const { kind, change, entry } = this.#started;
     try {
       await this.#options.transactor.run((now) =>
-        this.#credentials(now).doubt(kind, change.name, entry.next ?? ""),
+        this.#credentials(now).doubt(kind, change.name, entry.next ?? "", isRejected),
       );
     } catch (error) {
       this.#options.logger.debug("the next change of a password waits for this one", {

@@ -59,11 +59,11 @@ async function applySome(
 
 function dueAgain(
   entry: CredentialEntry,
-  { isResettable }: Pick<CredentialKind<unknown>, "isResettable">,
+  { isLeased }: Pick<CredentialKind<unknown>, "isLeased">,
   nowMs: number,
 ): CredentialEntry | undefined {
-  // After the snapshot, a pending value may have reached a borrower or a password history.
-  const next = (isResettable && entry.current) || entry.next || entry.current;
+  // After the snapshot, a pending value may have reached a borrower.
+  const next = (isLeased && entry.current) || entry.next || entry.current;
   // Empty means unknown. Setting an empty password would lock the account, or leave it unprotected.
   return next ? { ...entry, next, isRestored: true, dueAtMs: nowMs } : undefined;
 }

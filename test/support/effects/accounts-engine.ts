@@ -38,6 +38,8 @@ export interface AccountsSubject {
   random?: () => string;
   /** How often passwords change automatically. Default: never. */
   periodMs?: number;
+  /** Whether a rejected password may be replaced. Default: no. */
+  isResettable?: boolean;
   /** Whether notes cannot be revoked. */
   keepsNotes?: () => boolean;
   /** Throws to deny the renewal of accounts. */
@@ -67,6 +69,7 @@ export function accountsEngine(subject: AccountsSubject): AnyEngine {
   const password = defineCredential<AccountsPort>({
     name: "static",
     apply: (server, role, { next }) => server.setPassword(role, next ? utf8Text(next.reveal()) : ""),
+    isResettable: () => subject.isResettable === true,
     makeNext: () => Secret.ofText(random()),
     nextChange: (_engine, _role, { changedAtWallMs }) =>
       periodMs === undefined ? undefined : changedAtWallMs + periodMs,

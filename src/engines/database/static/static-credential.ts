@@ -37,6 +37,13 @@ export const staticCredential = defineCredential<DatabaseMount>({
     path: `rotate-role/${name}`,
     dataPath: `static-creds/${name}`,
   }),
+  isResettable(name, { cachedStorage }) {
+    const role = staticRoles.find(cachedStorage, name);
+    const connection = role && readConnection(cachedStorage, role.connection);
+    if (!connection || isSelfManaged(connection)) return false;
+    // A role can also name the account that the connection logs in with.
+    return String(connection.details.username ?? "").toLowerCase() !== role.username.toLowerCase();
+  },
   async apply(mount, name, credential, externalCall) {
     const { next } = credential;
     const role = staticRoles.find(externalCall.cachedStorage, name);

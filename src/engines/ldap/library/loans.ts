@@ -43,7 +43,7 @@ export function digestOf(value: Secret): string {
 export const libraryCredential = defineCredential<LdapMount>({
   name: LENT,
   isLeased: true,
-  isResettable: true,
+  isResettable: () => true,
   async apply(mount, username, { next, current }, externalCall) {
     if (!next) throw new RejectedCallError("refused", "there is no new password");
     const { cachedStorage } = externalCall;

@@ -54,7 +54,7 @@ function readStaticRole(cachedStorage: ReadStorageView, name: string): StaticRol
 
 export const staticCredential = defineCredential<LdapMount>({
   name: STATIC,
-  isResettable: true,
+  isResettable: () => true,
   describedAt: (name) => [`static-role/${name}`, `static-cred/${name}`],
   event: (name) => ({ type: "ldap/rotate", path: `rotate-role/${name}`, dataPath: `static-cred/${name}` }),
   async apply(mount, name, { next }, externalCall) {

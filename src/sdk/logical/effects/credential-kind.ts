@@ -32,8 +32,8 @@ export interface CredentialKind<E> {
   readonly isOwnLogin?: true;
   /** Clients get it under a lease. A recovered mount has no leases, so it does not apply it again. */
   readonly isLeased?: true;
-  /** Another account sets it, so a pending value can be discarded without losing access. */
-  readonly isResettable?: true;
+  /** Whether another account sets it, so that replacing a rejected value cannot lose access. Absent: no. */
+  isResettable?(name: string, views: CredentialViews): boolean;
   /**
    * Sets the password to `credential.next`. Must be idempotent: it is retried with the same value until it
    * succeeds. @throws RejectedCallError

@@ -1,6 +1,7 @@
 // Passwords that change on a real PostgreSQL: of the account with which the engine works, and of static roles.
 import assert from "node:assert/strict";
 import { after, before, describe, test } from "node:test";
+import { credentialKey, credentialRecord } from "#core/effects/credential-entry.ts";
 import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
 import { coreWithPostgresql, ROLE, stopped } from "#test/databases/postgresql-core.ts";
 import { until } from "#test/until.ts";
@@ -66,6 +67,43 @@ describe("passwords of PostgreSQL", { skip: postgresqlMissing() }, () => {
     await assert.rejects(server.query("SELECT 1", login), /password authentication failed/);
     await server.query("DROP ROLE modest");
   });
+
+  for (const [username, isSelfManaged, isReplaced] of [
+    ["managed", false, true],
+    ["connected", false, false],
+    ["independent", true, false],
+  ] as const)
+    test(`a rejected pending password of the ${username} account is ${isReplaced ? "replaced" : "kept"}`, async () => {
+      const core = await withDatabase();
+      await server.query(`CREATE ROLE ${username} SUPERUSER LOGIN PASSWORD 'known'`);
+      await server.query(`CREATE TABLE sent_${username} (password text)`);
+      const { username: _, password: __, ...address } = server.config;
+      const login = username === "connected" ? { username, password: "known" } : server.config;
+      const config = { ...address, allowed_roles: "*", ...(isSelfManaged ? { self_managed: true } : login) };
+      assert.equal((await core.post("database/config/history", config)).status, 204);
+      const created = await core.post("database/static-roles/app", {
+        db_name: "history",
+        username,
+        password: "known",
+        skip_import_rotation: true,
+        rotation_period: "1h",
+        rotation_statements: [`INSERT INTO sent_${username} VALUES ('{{password}}'); COMMIT; SELECT 1/0`],
+      });
+      assert.equal(created.status, 204, created.errors.join());
+      const accessor = core.thread.mounts.at("root", "database/")?.accessor ?? "";
+      const key = credentialKey({ namespace: "root", accessor, kind: "static", name: "app" });
+      await core.node.turns.during(
+        core.thread.transactor.run((now) => {
+          const entry = now.read(credentialRecord, key) ?? assert.fail("no credential");
+          now.write(credentialRecord, key, { ...entry, next: "pending", isDoubtful: true });
+        }),
+      );
+      for (let attempt = 0; attempt < 2; attempt++)
+        assert.equal((await core.post("database/rotate-role/app")).status, 409);
+      const sent = await server.query(`SELECT DISTINCT password FROM sent_${username}`);
+      assert.equal(sent.length, isReplaced ? 2 : 1);
+      await server.query(`DROP ROLE ${username}`);
+    });
 
   test("a static role can log in as its own account, without another one", async () => {
     const core = await withDatabase();
