@@ -12,15 +12,12 @@ import { recoverQuotas } from "#core/quotas/mount-quotas.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { STEP_BYTES, type Transaction } from "#core/state/transaction.ts";
 import { loginKey } from "#core/tokens/token-records.ts";
-import { VaultError } from "#lib/base/vault-error.ts";
 import { type Check, MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { Write } from "#storage/kv-store.ts";
 import type { LevelStore } from "#storage/level/level-store.ts";
 import { decodeStored } from "#storage/state/stored-value.ts";
 import { type ProposalNeeds, proposeConfirmed } from "../propose-confirmed.ts";
-
-const SEALED_RETRY_MS = 1000;
 
 export interface RestoreMountOptions {
   readonly thread: ProposalNeeds & Pick<CoreResources, "transactor">;
@@ -34,7 +31,7 @@ export interface RestoreMountOptions {
 
 /**
  * The records are written before the mount entry, so clients never see a partial mount. After an interruption
- * the next leader deletes them. @returns warnings that say what differs from the snapshot @throws VaultError
+ * the removal job deletes them. @returns warnings that say what differs from the snapshot @throws VaultError
  */
 export async function restoreMount(
   options: RestoreMountOptions,
@@ -88,21 +85,13 @@ export async function restoreMount(
       ? [...warnings, `quotas whose names are in use were recovered with the suffix -${entry.accessor}`]
       : warnings;
   } catch (error) {
-    await cancel(options, entry, { key, version });
+    // If this fails, the job cleans up after the next unseal or leader change.
+    await transactor
+      .run((transaction) => {
+        if (transaction.peekVersion(key) === version) removal.giveUpReturn(transaction, entry);
+      })
+      .catch(() => undefined);
     throw error;
-  }
-}
-
-/** If this fails, the next leader cleans up. A single node keeps its term while sealed, so it retries. */
-async function cancel(options: RestoreMountOptions, entry: MountEntry, job: Check): Promise<void> {
-  const { thread, removal } = options;
-  try {
-    await thread.transactor.run((transaction) => {
-      if (transaction.peekVersion(job.key) === job.version) removal.giveUpReturn(transaction, entry);
-    });
-  } catch (error) {
-    if (thread.barrier.isSealed || (error instanceof VaultError && error.code === "sealed"))
-      void thread.pause(SEALED_RETRY_MS).then(() => cancel(options, entry, job));
   }
 }
 

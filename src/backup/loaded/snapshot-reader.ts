@@ -10,7 +10,7 @@ import { namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
 import type { StateCache } from "#core/state/state-cache.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import { throwInvalid } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
@@ -37,6 +37,7 @@ export class SnapshotReader implements DataSource, AsyncDisposable {
   readonly #options: SnapshotReaderOptions;
   readonly #store: LevelStore;
   readonly #core: StagedCore;
+  #isClosed = false;
 
   private constructor(options: SnapshotReaderOptions, store: LevelStore, core: StagedCore) {
     this.id = options.id;
@@ -101,15 +102,25 @@ export class SnapshotReader implements DataSource, AsyncDisposable {
     const { removal, identity } = live();
     const { mount } =
       this.findRoute(namespace, entry.path) ?? throwInvalid(`the snapshot has no ${entry.path}`);
-    if (entry.type === "kmip") await requireFreePorts(this.#core.thread, entry);
-    return await restoreMount(
-      { thread, removal, identity, by, snapshot: this.#store, reader: this.transaction() },
-      namespace,
-      mount,
-    );
+    const { epoch } = thread.barrier;
+    try {
+      if (entry.type === "kmip") await requireFreePorts(this.#core.thread, entry);
+      return await restoreMount(
+        { thread, removal, identity, by, snapshot: this.#store, reader: this.transaction() },
+        namespace,
+        mount,
+      );
+    } catch (error) {
+      // Sealing and unloading close the store while the recovery reads it.
+      if (!this.#isClosed || error instanceof VaultError) throw error;
+      if (thread.barrier.isSealed || thread.barrier.epoch !== epoch)
+        throw new VaultError("sealed", "Vault is sealed", { cause: error });
+      throwInvalid("not recovered: the snapshot was unloaded during the recovery, so load it again");
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#isClosed = true;
     this.#core.thread.cache.clear();
     await this.#store[Symbol.asyncDispose]();
   }

@@ -32,6 +32,8 @@ type Removal = RemovalState & {
    * data.
    */
   returningIn?: number;
+  /** The seal epoch of that recovery. Sealing interrupts it too, and a single node keeps its term. */
+  sealEpoch?: number;
 };
 
 export interface MountRemovalOptions {
@@ -43,6 +45,7 @@ export interface MountRemovalOptions {
   /** Records that a mount keeps when it moves. */
   belongings: readonly MountDependents[];
   leaderTerm(): number | undefined;
+  sealEpoch(): number;
   /** Whether passwords of its revoked leases are still being rotated. Absent: never. */
   isRotating?(transaction: Transaction, entry: MountEntry): Promise<boolean>;
   /** Runs after the last lease and before the mount is gone, perhaps several times. Absent: nothing. */
@@ -95,21 +98,26 @@ export class MountRemoval implements JobKind<Removal> {
    * @throws VaultError while its former data is being deleted, or a recovery is in progress
    */
   async beginReturn(transaction: Transaction, namespace: string, entry: MountEntry): Promise<string> {
-    const { mounts, jobs, leaderTerm } = this.#options;
+    const { mounts, jobs, leaderTerm, sealEpoch } = this.#options;
     await mounts.requireGone(transaction, namespace, entry);
     const { uuid, path, accessor } = entry;
-    const state = { namespace, uuid, path, accessor, returningIn: leaderTerm() ?? 0 };
+    const state = { namespace, uuid, path, accessor, returningIn: leaderTerm() ?? 0, sealEpoch: sealEpoch() };
     const id = mountRemovalId(entry.uuid);
     if (!jobs.begin<Removal>(transaction, { id, kind: this.name, state }))
       throw new VaultError("not_executed", "this mount's data is being deleted or recovered: try again soon");
     return jobKey(id);
   }
 
-  /** @throws VaultError when the recovered records are being deleted, because the leader has changed */
+  /** @throws VaultError when the recovered records are being deleted, after an interruption */
   requireReturning(transaction: Transaction, entry: MountEntry): void {
     const key = mountRemovalKey(entry.uuid);
-    if (transaction.read(jobRecord, key)?.state.returningIn !== this.#options.leaderTerm())
-      throw new VaultError("not_executed", "interrupted by a change of the leader: try again");
+    if (!this.#isReturning(transaction.read(jobRecord, key)?.state ?? {}))
+      throw new VaultError("not_executed", "interrupted by a leader change or by sealing: try again");
+  }
+
+  #isReturning({ returningIn, sealEpoch }: Partial<Removal>): boolean {
+    if (returningIn === undefined) return false;
+    return returningIn === this.#options.leaderTerm() && sealEpoch === this.#options.sealEpoch();
   }
 
   /** Completes the recovery, once all records are written. @throws as `requireReturning` */
@@ -133,8 +141,7 @@ export class MountRemoval implements JobKind<Removal> {
 
   async step({ state }: JobEntry<Removal>, transaction: Transaction): Promise<Removal | undefined> {
     const { namespace, uuid, accessor, returningIn } = state;
-    if (returningIn !== undefined && returningIn === this.#options.leaderTerm())
-      throw new JobPostponed("the mount is coming back");
+    if (this.#isReturning(state)) throw new JobPostponed("the mount is coming back");
     if (returningIn !== undefined) return withoutReturn(state);
     if (state.leasesAfter !== undefined) return this.#close(transaction, state, state.leasesAfter);
     if (!(await this.endDependents(transaction, state))) return state;
@@ -185,6 +192,6 @@ export class MountRemoval implements JobKind<Removal> {
   }
 }
 
-function withoutReturn({ returningIn: _, ...state }: Removal): Removal {
+function withoutReturn({ returningIn: _, sealEpoch: __, ...state }: Removal): Removal {
   return state;
 }

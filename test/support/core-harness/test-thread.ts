@@ -159,6 +159,7 @@ export class TestThread {
     const { transactor, tokens, effectServices, mounts, jobs } = this;
     const { leases } = effectServices;
     this.removal = new MountRemoval({
+      sealEpoch: () => status.get("sealEpoch"),
       leaderTerm: () => status.openLeaderTerm,
       mounts,
       jobs,

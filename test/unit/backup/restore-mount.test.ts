@@ -81,6 +81,8 @@ test("a recovery that sealing interrupted is cleaned up in the same term", async
   };
   await assert.rejects(recovered({ core, server, restart }, {}, authorizeAgain), /sealed/);
   t.mock.restoreAll();
+  // Sealing and unsealing each start an epoch.
+  core.node.status.set("sealEpoch", core.node.status.get("sealEpoch") + 2);
   await core.node.turns.during(core.clock.pause(7000));
   assert.deepEqual(core.store.allKeys("job/"), []);
   await core.node.turns.during(core.stopLeaderTasks());

@@ -182,6 +182,7 @@ function mountJobs(
       isRotatingLeased(transaction, entry, mounts.engineOfMount(entry)?.credentials),
     cleanUp: lastCleanup(thread, plugins),
     leaderTerm: () => thread.status.openLeaderTerm,
+    sealEpoch: () => thread.barrier.epoch,
   });
   const logger = thread.logger.named("mounts");
   const move = new MountMove({ mounts, jobs, removal, leases, logger });
