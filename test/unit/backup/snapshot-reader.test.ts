@@ -38,12 +38,12 @@ test("a snapshot of another cluster, a cut one and one without room are not load
 });
 
 test("a snapshot that the cluster cannot record any more leaves no copy on the disk", async () => {
-  const { thread, clock } = await aCore();
+  const { thread, clock, store } = await aCore();
   const data = join(folder, "deposed");
   mkdirSync(data);
   const run = () => Promise.reject(new VaultError("standby", "another node leads"));
   const loaded = new LoadedSnapshots({
-    thread: { ...thread, clock, transactor: { run } } as unknown as CoreResources,
+    thread: { ...thread, clock, store, transactor: { run } } as unknown as CoreResources,
     assemble: () => assert.fail("nothing is read"),
     requireFreePorts: () => assert.fail("nothing is recovered"),
     live: () => assert.fail("nothing is recovered"),
