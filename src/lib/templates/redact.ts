@@ -1,10 +1,14 @@
 // Removes values of secrets from messages, since the error of a function may contain its argument.
+import { REDACTED } from "./function-error.ts";
 import { fromBytes } from "./text/byte-text.ts";
 import { textOf } from "./values/kinds.ts";
 import { Dict, List, type Value } from "./values/value.ts";
 import type { VaultResponse } from "./vault/dependency.ts";
 
-const MARK = "[redacted]";
+/** Stands for `REDACTED` until the last step, so that no value matches inside an earlier replacement. */
+const MARK = "\uffff";
+/** The message is searched once for each value. */
+const MAX_MESSAGE = 16_384;
 /** Shorter values may be part of other words, so they are replaced only in quotes and as separate words. */
 const MIN_BARE = 5;
 
@@ -13,6 +17,8 @@ export interface FailedInput {
   readonly values: readonly Value[];
   /** The template's text, whose own strings are not secret. */
   readonly source: string;
+  /** The message without the numbers, lists and maps that it prints. */
+  readonly withoutValues: string;
 }
 
 /** The closing quote is optional, which keeps the search linear. */
@@ -21,17 +27,32 @@ const QUOTED = /"([^"\\]*(?:\\.[^"\\]*)*)"?|`([^`]*)`?/gs;
 export function redact(message: string, responses: readonly VaultResponse[], input: FailedInput): string {
   const stored = responses.flatMap((response) => [...textsOf(response)]);
   if (stored.length === 0) return message;
-  const { source } = input;
+  if (input.withoutValues.length > MAX_MESSAGE)
+    return `${REDACTED} (the message is too long to check for secrets)`;
+  return marked(stored, input).replaceAll(MARK, REDACTED);
+}
+
+function marked(stored: readonly string[], input: FailedInput): string {
+  const { source, withoutValues: message } = input;
   const seen = new Set<Value>();
   const given = input.values.flatMap((value) => [...leavesOf(value, seen)]);
-  const values = new Set([...stored, ...given.filter((value) => !source.includes(value))]);
-  const longestFirst = [...values].filter((value) => value !== "").sort((a, b) => b.length - a.length);
+  const values = new Set([
+    ...stored,
+    ...given.filter((value) => isIn(message, value) && !source.includes(value)),
+  ]);
+  const longestFirst = [...values]
+    .filter((value) => isIn(message, value))
+    .sort((a, b) => b.length - a.length);
   const hidden = longestFirst.reduce(hide, message);
   if (!input.values.some((value) => textOf(value) !== undefined)) return hidden;
   // A function may quote only a part of a string, or escape it differently.
   return hidden.replace(QUOTED, (whole, quoted?: string, raw?: string) =>
     source.includes(quoted ?? raw ?? "") ? whole : `"${MARK}"`,
   );
+}
+
+function isIn(message: string, value: string): boolean {
+  return value !== "" && (message.includes(value) || message.includes(JSON.stringify(value).slice(1, -1)));
 }
 
 function hide(message: string, value: string): string {
@@ -47,8 +68,8 @@ function hide(message: string, value: string): string {
  */
 function withoutWord(message: string, value: string): string {
   const reasonAt = message.lastIndexOf(">: ") + 1;
-  const end = /\d/.test(value) ? "(?!\\S)" : "$";
-  const word = new RegExp(`(?<!\\S)${RegExp.escape(value)}${end}`, "g");
+  const text = RegExp.escape(value);
+  const word = new RegExp(/\d/.test(value) ? `(?<!\\w)${text}(?!\\w)` : `(?<!\\S)${text}$`, "g");
   return message.slice(0, reasonAt) + message.slice(reasonAt).replace(word, MARK);
 }
 

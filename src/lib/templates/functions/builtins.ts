@@ -1,5 +1,5 @@
 // The built-in functions of Go's text/template (https://pkg.go.dev/text/template, "Functions").
-import { FunctionError } from "../function-error.ts";
+import { errorWithValues, FunctionError } from "../function-error.ts";
 import { printf } from "../print/printf.ts";
 import { printAll, printLine } from "../print/values.ts";
 import { ofCode, runeAt } from "../text/byte-text.ts";
@@ -71,7 +71,8 @@ function positionOf(index: Value, length: number): number {
     const isNothing = index === undefined || index === null;
     throw new FunctionError(`cannot index slice/array with ${isNothing ? "nil" : `type ${typeName(index)}`}`);
   }
-  if (position < 0n || position > BigInt(length)) throw new FunctionError(`index out of range: ${position}`);
+  if (position < 0n || position > BigInt(length))
+    throw errorWithValues((show) => `index out of range: ${show(String(position))}`);
   return Number(position);
 }
 

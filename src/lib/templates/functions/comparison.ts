@@ -1,5 +1,5 @@
 // eq, ne, lt, le, gt, ge: comparing values of different kinds is an error, as in Go's text/template.
-import { FunctionError } from "../function-error.ts";
+import { errorWithValues, FunctionError } from "../function-error.ts";
 import { printValue } from "../print/values.ts";
 import { integerOf, type Kind, kindOf, textOf, typeName } from "../values/kinds.ts";
 import type { Value } from "../values/value.ts";
@@ -25,10 +25,14 @@ function isEqual(a: Value, b: Value): boolean {
   if (BASIC.has(x) || BASIC.has(y)) throw incompatible(a, b);
   if (x !== y) {
     const [first, second] = [printValue(a, "s", {}), printValue(b, "v", {})];
-    throw new FunctionError(`non-comparable types ${first}: ${typeName(a)}, ${typeName(b)}: ${second}`);
+    throw errorWithValues(
+      (show) => `non-comparable types ${show(first)}: ${typeName(a)}, ${typeName(b)}: ${show(second)}`,
+    );
   }
-  if (x === "slice" || x === "map")
-    throw new FunctionError(`non-comparable type ${printValue(b, "s", {})}: ${typeName(b)}`);
+  if (x === "slice" || x === "map") {
+    const printed = printValue(b, "s", {});
+    throw errorWithValues((show) => `non-comparable type ${show(printed)}: ${typeName(b)}`);
+  }
   return a === b;
 }
 

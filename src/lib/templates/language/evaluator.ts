@@ -66,15 +66,19 @@ export class Evaluator {
     this.#node = node;
   }
 
-  /** @param values that the message may quote */
-  fail(message: string, values: readonly Value[] = []): never {
+  /** @param values that the message may quote @param withoutValues as in `FunctionError` */
+  fail(message: string, values: readonly Value[] = [], withoutValues = message): never {
     const { name, text } = this.#options.templates.get(this.#part)?.source ?? { name: this.#part, text: "" };
     const before = text.slice(0, this.#node?.position ?? 0);
     const line = before.split("\n").length;
     const column = before.length - before.lastIndexOf("\n") - 1;
     const place = `template: ${name}:${line}:${column}: executing ${quote(this.#part)}`;
     const context = this.#node ? ` at <${describe(this.#node)}>` : "";
-    const reason = this.#options.redact(fromBytes(message), { values, source: fromBytes(text) });
+    const reason = this.#options.redact(fromBytes(message), {
+      values,
+      source: fromBytes(text),
+      withoutValues: fromBytes(withoutValues),
+    });
     throw new TemplateError(`execute: ${fromBytes(place + context)}: ${reason}`, { line, column });
   }
 
@@ -271,7 +275,9 @@ export class Evaluator {
       this.at(call.node);
       // A nested template's error is already redacted, and the message of `fail` is meant to be shown.
       const isShown = error instanceof TemplateError || /^(?:sprig_)?fail$/.test(call.name);
-      return this.fail(`error calling ${call.name}: ${message}`, isShown ? [] : values);
+      const start = `error calling ${call.name}: `;
+      const withoutValues = error instanceof FunctionError ? error.withoutValues : message;
+      return this.fail(start + message, isShown ? [] : values, start + withoutValues);
     }
   }
 

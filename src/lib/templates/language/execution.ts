@@ -1,5 +1,5 @@
 // Runs a template: executes its statements and writes their output.
-import { FunctionError } from "../function-error.ts";
+import { errorWithValues, FunctionError } from "../function-error.ts";
 import { PLAIN } from "../print/flags.ts";
 import { printValue } from "../print/values.ts";
 import { quote } from "../text/quoted.ts";
@@ -40,7 +40,7 @@ class Execution {
       this.#walk(this.#options.templates.get(this.#name)?.statements ?? [], this.#dot);
       this.#options.budget.leave();
     } catch (error) {
-      if (error instanceof FunctionError) this.#evaluator.fail(error.message);
+      if (error instanceof FunctionError) this.#evaluator.fail(error.message, [], error.withoutValues);
       // V8 throws this for a stack overflow or a string that is too long.
       if (error instanceof RangeError) this.#evaluator.fail(`too deep or too large (${error.message})`);
       throw error;
@@ -149,9 +149,9 @@ class Execution {
     const end = integerOf(value);
     // The value of a pointer is printed, as for `range secret "…"`.
     const text = printValue(value, "v", PLAIN).replace(value instanceof Struct ? /^&/ : "", "");
-    if (end === undefined) return this.#evaluator.fail(`range can't iterate over ${text}`, [value]);
+    if (end === undefined) throw errorWithValues((show) => `range can't iterate over ${show(text)}`);
     if (node.pipeline.variables.length > 1) {
-      return this.#evaluator.fail(`can't use ${text} to iterate over more than one variable`);
+      throw errorWithValues((show) => `can't use ${show(text)} to iterate over more than one variable`);
     }
     return numbered(
       counted(0n, end, (number) => (value instanceof Integer ? new Integer(value.type, number) : number)),

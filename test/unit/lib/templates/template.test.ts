@@ -84,6 +84,32 @@ test("an error hides parts of a secret, and values computed from it", () => {
   assert.throws(failing('sprig_fail (printf "%s is missing" "port")'), /port is missing$/);
 });
 
+test("an error hides the numbers, lists and maps that it would print", () => {
+  const data = { pin: "4821", word: "hunt", json: '{"pin":482199,"password":"\u00adhunter2"}' };
+  const ports = portsWith({ "vault.read(kv/db)": secretResponse(JSON.stringify(data)) });
+  for (const action of [
+    'range secret "kv/db" }}{{ end',
+    "eq . .",
+    "eq (sprig_list .word) .",
+    "add 1 (parseJSON .json)",
+    "range (parseJSON .json).pin }}{{ end",
+    "range $i, $v := sprig_int (parseJSON .json).pin }}{{ end",
+    'index "a" (sprig_int (parseJSON .json).pin)',
+    'sprig_fail (printf "pin=%s" .pin)',
+  ]) {
+    const template = new Template(`{{ with (secret "kv/db").Data }}{{ ${action} }}{{ end }}`);
+    assert.throws(() => template.render(ports), /^(?!.*(?:4821|hunt)).*\[redacted\]/s, action);
+  }
+});
+
+test("redaction does not search a long message, or its own replacements", () => {
+  const ports = portsWith({ "vault.read(kv/db)": secretResponse('{"a":"hunter2hunter2","b":"redacted"}') });
+  const failing = (action: string) => () =>
+    new Template(`{{ with (secret "kv/db").Data }}{{ ${action} }}{{ end }}`).render(ports);
+  assert.throws(failing("sprig_fail .a"), /sprig_fail: \[redacted\]$/);
+  assert.throws(failing("sprig_fail (sprig_repeat 5000 .a)"), /too long to check for secrets\)$/);
+});
+
 describe("a folder as one map", () => {
   const ports = portsWith({
     "vault.list(app/shop)": { kind: "names", names: ["db", "gone", "old/", "web"], folder: "app/data/shop/" },
