@@ -3,6 +3,7 @@
 // continues.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { MountDependents, MountLeases } from "../model/lease.ts";
 import type { JobService } from "../model/services.ts";
@@ -50,6 +51,16 @@ export interface MountRemovalOptions {
   isRotating?(transaction: Transaction, entry: MountEntry): Promise<boolean>;
   /** Runs after the last lease and before the mount is gone, perhaps several times. Absent: nothing. */
   cleanUp?(entry: MountEntry): Promise<void>;
+}
+
+/** Deletes records until the step is full, because names can be long. @returns whether none were left */
+export function deleteSome(transaction: Transaction, keys: readonly string[]): boolean {
+  transaction.extraBytes = MAX_EXTRA_BYTES;
+  for (const key of keys) {
+    if (transaction.isStepFull) return false;
+    transaction.delete(key);
+  }
+  return true;
 }
 
 export class MountRemoval implements JobKind<Removal> {
@@ -158,7 +169,7 @@ export class MountRemoval implements JobKind<Removal> {
     ];
     for (const prefix of prefixes) {
       const keys = await transaction.keys(prefix, left);
-      for (const key of keys) transaction.delete(key);
+      if (!deleteSome(transaction, keys)) return state;
       left -= keys.length;
       if (left === 0) return state;
     }

@@ -1,6 +1,7 @@
 // Converts the stored data of a mount when its options change (kv v1 to v2), as a durable job.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import type { JobService } from "../model/services.ts";
 import { type JobEntry, type JobKind, jobKey, jobRecord, recordJob } from "../state/job-record.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
@@ -61,6 +62,8 @@ export class MountUpgrade implements JobKind<UpgradeState> {
   async step({ state }: JobEntry<UpgradeState>, transaction: Transaction): Promise<UpgradeState | undefined> {
     const upgrade = this.#mounts.engineOf(state.kind, state.type)?.upgrade;
     if (!upgrade) return undefined;
+    // A converted record is larger, and the mount is unavailable until all are converted.
+    transaction.extraBytes = MAX_EXTRA_BYTES;
     const isLast = await upgrade.step(viewsOfMount(transaction, state));
     return isLast ? undefined : state;
   }

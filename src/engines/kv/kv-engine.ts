@@ -6,7 +6,7 @@ import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBytes, secureRandom } from "#lib/crypto/secure-random.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
-import { scanNames } from "#sdk/framework/list-names.ts";
+import { fittingStep, scanNames } from "#sdk/framework/list-names.ts";
 import { defineEngine, type MountOptions, type OptionsChange } from "#sdk/logical/engine.ts";
 import type { MountViews, StorageView } from "#sdk/logical/storage-view.ts";
 import type { ImportedMount, VaultImport } from "#sdk/logical/vault-import.ts";
@@ -77,7 +77,7 @@ const upgrade = {
     if (!progress) return true;
     const { startedAtMs, after } = progress;
     const paths = await scanNames(storage, valueKey(""), { after, limit: MAX_VALUES });
-    const turned = turnSome(storage, paths, nowMs);
+    const turned = turnSome(storage, fittingStep(paths, String), nowMs);
     if (turned !== undefined) writeUpgrade(cachedStorage, { startedAtMs, after: turned });
     // Starts once more from the beginning, to be sure that nothing is left.
     else writeUpgrade(cachedStorage, after === undefined ? undefined : { startedAtMs });

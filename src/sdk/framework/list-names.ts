@@ -1,4 +1,5 @@
 // Helpers for "list", which returns one folder, and "scan", which returns names at any depth.
+import { utf8 } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { integer, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, type ReadCall, reads } from "#sdk/logical/path.ts";
@@ -72,4 +73,17 @@ export async function scanNames(
   const found = await storage.scan(folder, { after: last, limit: most });
   if (found.length > MAX_NAMES) throwInvalid(`more than ${MAX_NAMES} names: scan one prefix at a time`);
   return found;
+}
+
+/** A log entry can repeat a name in its checks, writes and events. */
+const NAME_BYTES_PER_STEP = 64 * 1024;
+
+/** The first items whose names fit into one step of background work; at least one, if there are any. */
+export function fittingStep<T>(items: readonly T[], nameOf: (item: T) => string): readonly T[] {
+  let bytes = 0;
+  const end = items.findIndex((item) => {
+    bytes += utf8(nameOf(item)).length;
+    return bytes > NAME_BYTES_PER_STEP;
+  });
+  return end < 0 ? items : items.slice(0, Math.max(1, end));
 }

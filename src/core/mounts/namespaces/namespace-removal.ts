@@ -8,7 +8,7 @@ import { type JobEntry, type JobKind, JobPostponed } from "../../state/job-recor
 import { MOUNTS_GENERATION_KEY } from "../../state/mount-entry.ts";
 import { type NamespaceRecord, namespaceKey, namespaceRecord } from "../../state/namespace-record.ts";
 import type { Transaction } from "../../state/transaction.ts";
-import type { MountRemoval } from "../mount-removal.ts";
+import { deleteSome, type MountRemoval } from "../mount-removal.ts";
 import type { Mounts } from "../mounts.ts";
 import { bumpMountsGeneration } from "../write-mount.ts";
 import { FIRST_PATHS } from "./first-mounts.ts";
@@ -86,7 +86,7 @@ export class NamespaceRemoval implements JobKind<NamespaceRemovalState> {
 async function deleteRecords(transaction: Transaction, id: string): Promise<boolean> {
   for (const prefix of keysOfNamespace(id)) {
     const keys = await transaction.keys(prefix, RECORDS_AT_ONCE);
-    for (const key of keys) transaction.delete(key);
+    deleteSome(transaction, keys);
     if (keys.length > 0) return true;
   }
   return false;

@@ -1,7 +1,7 @@
 // <mount>/scope/:scope: objects shared by the scope's roles. They are stored under a unique ID, so a
 // recreated scope starts empty.
 import { throwInvalid } from "#lib/base/vault-error.ts";
-import { namesPath } from "#sdk/framework/list-names.ts";
+import { fittingStep, namesPath } from "#sdk/framework/list-names.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -101,7 +101,8 @@ export async function deleteOldData({ storage }: MountViews): Promise<boolean> {
   if (id === undefined) return false;
   const folder = folderOf(id);
   const names = await storage.scan(folder, { after: "", limit: AT_ONCE });
-  for (const name of names) storage.delete(folder + name);
-  if (names.length < AT_ONCE) storage.delete(DELETED + id);
+  const deleted = fittingStep(names, String);
+  for (const name of deleted) storage.delete(folder + name);
+  if (deleted.length === names.length && names.length < AT_ONCE) storage.delete(DELETED + id);
   return true;
 }

@@ -1,6 +1,7 @@
 // What the expiry index is for: the next expiration of a mount, and the periodic task that sends events and
 // adds the secrets that an earlier release wrote.
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { fittingStep } from "#sdk/framework/list-names.ts";
 import type { TaskViews } from "#sdk/logical/engine.ts";
 import type { MountViews, ReadStorageView } from "#sdk/logical/storage-view.ts";
 import {
@@ -86,8 +87,9 @@ export async function expiryStep(mount: KvMount, views: TaskViews, given: string
   }
   if (progress.missing.length > 0) {
     // A separate step, so that writes of the checked secrets cause no conflict.
-    for (const [path, seconds] of progress.missing) addEntry(views.storage, path, seconds);
-    return JSON.stringify({ ...progress, missing: [] });
+    const added = fittingStep(progress.missing, ([path]) => path);
+    for (const [path, seconds] of added) addEntry(views.storage, path, seconds);
+    return JSON.stringify({ ...progress, missing: progress.missing.slice(added.length) });
   }
   memory.set("after", progress.after);
   return JSON.stringify(await checkSome(views, progress.after, progress.steps));
@@ -110,7 +112,8 @@ async function notifySome(views: TaskViews, nowSeconds: number): Promise<boolean
   if (!(await hasEntries(views))) return false;
   for (const stage of STAGES) {
     let hasChanged = false;
-    for (const entry of await firstEntries(views.storage, stage, ENTRIES_A_STEP)) {
+    const entries = await firstEntries(views.storage, stage, ENTRIES_A_STEP);
+    for (const entry of fittingStep(entries, ({ path }) => path)) {
       if (!advance(views, entry, stageAt(entry.seconds - nowSeconds))) break;
       hasChanged = true;
     }

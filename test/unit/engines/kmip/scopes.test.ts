@@ -97,6 +97,24 @@ test("a scope with keys is deleted only by force, with all that it had; a new on
   assert.equal(findAll(await ask(next, "locate", []), "uniqueIdentifier").length, 0);
 });
 
+test("a scope's objects with long identifiers are deleted in steps that fit a log entry", async () => {
+  const client = await aClient();
+  const { core } = client;
+  const object = item.structure("opaqueObject", item.bytes("data", new Uint8Array(8)));
+  for (let at = 0; at < 200; at++)
+    await ask(client, "import", [id(`${at}${"€".repeat(250)}`), item.enumeration("objectType", 8), object]);
+  let most = 0;
+  core.consensus.intercept(({ writes }) => {
+    most = Math.max(most, writes.map(({ key }) => key).join("").length);
+    return undefined;
+  });
+  await done(core.request({ method: "DELETE", path: "kmip/scope/storage", query: { force: "true" } }));
+  core.startLeaderTasks();
+  await core.until(() => core.store.allKeys("logical/").length === 0, "the scope's data is deleted");
+  await core.stopLeaderTasks();
+  assert.ok(most < 256 * 1024, `${most} bytes of keys`);
+});
+
 test("nobody but a listener may speak for a client, not even with the root token", async () => {
   const { core, certificate } = await aClient();
   const query = { message: "" };

@@ -192,3 +192,18 @@ test("the list of expiring secrets shows only those that the caller may list and
   const second = await page(first.next);
   assert.deepEqual([second.mounts["secret/"].keys, second.next], [["app/b"], undefined]);
 });
+
+test("notices for secrets with long names are sent in steps that fit a log entry", async () => {
+  const core = await withKv();
+  const notices = noticesOf(core);
+  let most = 0;
+  core.consensus.intercept(({ events }) => {
+    most = Math.max(most, events?.length ?? 0);
+    return undefined;
+  });
+  for (let at = 0; at < 40; at++) await expiring(core, `${at}${"a".repeat(20_000)}`, "2001-01-01");
+  core.startLeaderTasks();
+  await core.until(() => notices.length === 40, "all notices are sent");
+  await core.stopLeaderTasks();
+  assert.ok(most < 256 * 1024, `${most} bytes of events`);
+});
