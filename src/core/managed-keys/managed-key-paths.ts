@@ -16,6 +16,7 @@ import {
   systemWrites,
 } from "../model/system-path.ts";
 import { allowedManagedKeys, type MountEntry } from "../state/mount-entry.ts";
+import { TransactionView } from "../state/mount-view.ts";
 import type { Transaction } from "../state/transaction.ts";
 import {
   changedTarget,
@@ -85,10 +86,8 @@ async function listKeys({
   fields,
 }: SystemReadCall<{ type: typeof type }>): Promise<Response | undefined> {
   requireType(fields.type);
-  const prefix = managedKeyKey(request.namespace, "");
-  const names = (await Array.fromAsync(transaction.allKeys(prefix)))
-    .flat()
-    .map((key) => key.slice(prefix.length));
+  const keys = new TransactionView(transaction, managedKeyKey(request.namespace, ""));
+  const names = await keys.scan("", { after: "", limit: Number.POSITIVE_INFINITY });
   return names.length > 0 ? { data: { keys: names } } : undefined;
 }
 

@@ -9,6 +9,7 @@ import {
   systemReads,
   systemWrites,
 } from "../model/system-path.ts";
+import { TransactionView } from "../state/mount-view.ts";
 import { ROLE_FIELDS, withRoleFields } from "./token-role-fields.ts";
 import {
   NEW_ROLE,
@@ -54,8 +55,8 @@ function find(roles: TokenRoles, call: ReadRole): TokenRole | undefined {
 }
 
 async function list({ transaction, request }: SystemReadCall): Promise<Response> {
-  const pages = await Array.fromAsync(transaction.allChildren(tokenRoleKey(request.namespace, "")));
-  return { data: { keys: pages.flat() } };
+  const roles = new TransactionView(transaction, tokenRoleKey(request.namespace, ""));
+  return { data: { keys: await roles.list("") } };
 }
 
 function read(role: TokenRole | undefined): Response | undefined {

@@ -40,3 +40,9 @@ test("a namespace with long names is deleted", async () => {
   (await send("DELETE", "sys/namespaces/team")).expect(200);
   await eventually("sys/namespaces/team", 404);
 });
+
+test("the list of token roles is rejected if its long names are too large", async () => {
+  for (let at = 0; at < 1150; at++)
+    (await send("POST", `auth/token/roles/${at}${"a".repeat(30_000)}`, {})).expect(204);
+  (await send("GET", "auth/token/roles?list=true")).expect(400);
+});

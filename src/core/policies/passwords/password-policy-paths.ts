@@ -13,6 +13,7 @@ import {
   systemReads,
   systemWrites,
 } from "../../model/system-path.ts";
+import { TransactionView } from "../../state/mount-view.ts";
 import { textOrBase64 } from "../document/decode-policy.ts";
 import { passwordPolicyPrefix, passwordPolicyRecord } from "./password-policies.ts";
 
@@ -56,11 +57,8 @@ export function passwordPolicyPaths(): AnyPath<unknown>[] {
 }
 
 async function listPolicies({ transaction, request }: SystemReadCall): Promise<Response | undefined> {
-  const prefix = passwordPolicyPrefix(request.namespace);
-  const names: string[] = [];
-  for await (const page of transaction.allKeys(prefix)) {
-    for (const key of page) names.push(key.slice(prefix.length));
-  }
+  const policies = new TransactionView(transaction, passwordPolicyPrefix(request.namespace));
+  const names = await policies.scan("", { after: "", limit: Number.POSITIVE_INFINITY });
   return names.length > 0 ? { data: { keys: names } } : undefined;
 }
 
