@@ -112,11 +112,22 @@ function withMarkers(
 ): { readonly head: RequestHead; readonly fillings: readonly Filling[] } {
   if (fillings.length < 2) return { head: original, fillings };
   let head = original;
-  const marked = fillings.map(({ service, credential }) => {
+  const markers = new Map<string, string>();
+  // A placeholder can be part of a longer one.
+  const longestFirst = fillings.toSorted(
+    (a, b) => b.service.placeholder.length - a.service.placeholder.length,
+  );
+  const marked = longestFirst.map(({ service, credential }) => {
     if (typeof credential !== "string") return { service, credential };
     const placeholder = randomBase62(MARKER_LENGTH);
-    head = { ...head, ...withCredential(head, service, placeholder) };
-    return { service: { ...service, placeholder }, credential };
+    const isInPath = service.place === "path";
+    // The format of a path can name another service's placeholder as a segment.
+    const placeFormat = isInPath
+      ? service.placeFormat.replace(/[^/,]+/g, (segment) => markers.get(segment) ?? segment)
+      : service.placeFormat;
+    head = { ...head, ...withCredential(head, { ...service, placeFormat }, placeholder) };
+    if (isInPath) markers.set(service.placeholder, placeholder);
+    return { service: { ...service, placeholder, ...(isInPath && { placeFormat: "" }) }, credential };
   });
   return { head, fillings: marked };
 }

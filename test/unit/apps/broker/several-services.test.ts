@@ -31,6 +31,23 @@ test("a placeholder is not replaced inside another service's credential", async 
   assert.equal(target, "/hooks/a-guess-z/other");
 });
 
+test("a placeholder is not replaced inside a longer one", async () => {
+  const { headers } = await filled("/", { "x-key": "PLACEHOLDER" }, [
+    filling("short", { placeholder: "PLACE", placeName: "x-key" }),
+    filling("long", { placeholder: "PLACEHOLDER", placeName: "x-key" }),
+  ]);
+  assert.equal(headers["x-key"], "long");
+});
+
+test("the format of a path can name another service's placeholder", async () => {
+  const pair = [
+    filling("7", { placeholder: "ACCOUNT", place: "path", placeFormat: "/v1/{credential}/" }),
+    filling("key", { placeholder: "API-KEY", place: "path", placeFormat: "/v1/ACCOUNT/{credential}" }),
+  ];
+  for (const fillings of [pair, pair.toReversed()])
+    assert.equal((await filled("/v1/ACCOUNT/API-KEY", {}, fillings)).target, "/v1/7/key");
+});
+
 test("a placeholder is not replaced inside an AWS session token", async () => {
   const authorization = "AWS4-HMAC-SHA256 Credential=A/1/r/sts/aws4_request, SignedHeaders=host, Signature=0";
   const { headers } = await filled("/", { authorization, "x-key": "guess" }, [
