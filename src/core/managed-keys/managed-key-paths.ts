@@ -16,7 +16,7 @@ import {
   systemWrites,
 } from "../model/system-path.ts";
 import { allowedManagedKeys, type MountEntry } from "../state/mount-entry.ts";
-import { TransactionView } from "../state/mount-view.ts";
+import { namesUnder } from "../state/name-lists.ts";
 import type { Transaction } from "../state/transaction.ts";
 import {
   changedTarget,
@@ -86,8 +86,7 @@ async function listKeys({
   fields,
 }: SystemReadCall<{ type: typeof type }>): Promise<Response | undefined> {
   requireType(fields.type);
-  const keys = new TransactionView(transaction, managedKeyKey(request.namespace, ""));
-  const names = await keys.scan("", { after: "", limit: Number.POSITIVE_INFINITY });
+  const names = await namesUnder(transaction, managedKeyKey(request.namespace, ""));
   return names.length > 0 ? { data: { keys: names } } : undefined;
 }
 

@@ -1,38 +1,10 @@
 // An engine's storage view, which confines every key to the prefix of its mount.
-import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { RecordKind } from "#sdk/logical/record.ts";
 import type { ListOptions, MountViews, StorageView } from "#sdk/logical/storage-view.ts";
 import { storageKey } from "#storage/key-areas.ts";
+import { childNames, namesUnder } from "./name-lists.ts";
 import type { StateCache } from "./state-cache.ts";
 import type { Transaction } from "./transaction.ts";
-
-/** A name can have 32 KiB, so one page never exceeds the limit for long names. */
-const LIST_PAGE = 1000;
-/** Shorter names do not count, so that a mount with millions of serial numbers or IDs stays listable. */
-const LONG_NAME = 128;
-const MAX_LONG_NAMES_MIB = 32;
-
-/** @throws VaultError invalid_request */
-async function pagedNames(
-  after: string,
-  most: number,
-  read: (after: string, limit: number) => Promise<string[]>,
-): Promise<string[]> {
-  const names: string[] = [];
-  let longLength = 0;
-  while (names.length < most) {
-    const limit = Math.min(LIST_PAGE, most - names.length);
-    const page = await read(names.at(-1) ?? after, limit);
-    for (const name of page) if (name.length > LONG_NAME) longLength += name.length;
-    if (longLength > MAX_LONG_NAMES_MIB * 2 ** 20)
-      throwInvalid(
-        `the list's names of more than ${LONG_NAME} characters exceed ${MAX_LONG_NAMES_MIB} MiB in total`,
-      );
-    names.push(...page);
-    if (page.length < limit) break;
-  }
-  return names;
-}
 
 export class TransactionView implements StorageView {
   protected readonly transaction: Transaction;
@@ -81,18 +53,15 @@ export class TransactionView implements StorageView {
   }
 
   /** All names, page by page, unless the caller gives a limit. */
-  list(prefix: string, { after = "", limit: most = 0 }: ListOptions = {}): Promise<string[]> {
-    return pagedNames(after, most > 0 ? most : Number.POSITIVE_INFINITY, (last, limit) =>
-      this.transaction.children(this.prefix + prefix, { limit, ...(last && { after: last }) }),
-    );
+  list(prefix: string, { after, limit = 0 }: ListOptions = {}): Promise<string[]> {
+    return childNames(this.transaction, this.prefix + prefix, {
+      after,
+      limit: limit > 0 ? limit : undefined,
+    });
   }
 
-  scan(prefix: string, { after, limit: most }: { after: string; limit: number }): Promise<string[]> {
-    const folder = this.prefix + prefix;
-    return pagedNames(after, most, async (last, limit) => {
-      const keys = await this.transaction.keys(folder, limit, folder + last);
-      return keys.map((key) => key.slice(folder.length));
-    });
+  scan(prefix: string, range: { after: string; limit: number }): Promise<string[]> {
+    return namesUnder(this.transaction, this.prefix + prefix, range);
   }
 
   below(prefix: string): StorageView {

@@ -9,7 +9,7 @@ import {
   systemReads,
   systemWrites,
 } from "../model/system-path.ts";
-import { TransactionView } from "../state/mount-view.ts";
+import { childNames } from "../state/name-lists.ts";
 import { ROLE_FIELDS, withRoleFields } from "./token-role-fields.ts";
 import {
   NEW_ROLE,
@@ -55,8 +55,7 @@ function find(roles: TokenRoles, call: ReadRole): TokenRole | undefined {
 }
 
 async function list({ transaction, request }: SystemReadCall): Promise<Response> {
-  const roles = new TransactionView(transaction, tokenRoleKey(request.namespace, ""));
-  return { data: { keys: await roles.list("") } };
+  return { data: { keys: await childNames(transaction, tokenRoleKey(request.namespace, "")) } };
 }
 
 function read(role: TokenRole | undefined): Response | undefined {

@@ -1,10 +1,10 @@
 // An importer's access to the old server's data of a mount, and to the storage of the new mount.
+import type { MountEntry } from "#core/state/mount-entry.ts";
 import { viewsOfMount } from "#core/state/mount-view.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import type { ImportViews, VaultImport, VaultMountData, VaultRecord } from "#sdk/logical/vault-import.ts";
 import { decompressed } from "#sdk/vault-format/compression.ts";
 import { jsonOf, type StoredVault } from "#vault-import/reader/stored-vault.ts";
-import type { CopiedMount } from "./copy-mounts.ts";
 import type { ImportPart } from "./import-part.ts";
 
 export interface RecordVisitor {
@@ -69,7 +69,7 @@ export function mountData(vault: StoredVault, prefix: string, visitor: RecordVis
 
 export async function changeStorage<T>(
   core: ImportPart["core"],
-  entry: CopiedMount["entry"],
+  entry: MountEntry,
   work: (views: ImportViews) => T,
 ) {
   const { result } = await core.run((transaction) => {

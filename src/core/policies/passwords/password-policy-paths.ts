@@ -13,7 +13,7 @@ import {
   systemReads,
   systemWrites,
 } from "../../model/system-path.ts";
-import { TransactionView } from "../../state/mount-view.ts";
+import { namesUnder } from "../../state/name-lists.ts";
 import { textOrBase64 } from "../document/decode-policy.ts";
 import { passwordPolicyPrefix, passwordPolicyRecord } from "./password-policies.ts";
 
@@ -57,8 +57,7 @@ export function passwordPolicyPaths(): AnyPath<unknown>[] {
 }
 
 async function listPolicies({ transaction, request }: SystemReadCall): Promise<Response | undefined> {
-  const policies = new TransactionView(transaction, passwordPolicyPrefix(request.namespace));
-  const names = await policies.scan("", { after: "", limit: Number.POSITIVE_INFINITY });
+  const names = await namesUnder(transaction, passwordPolicyPrefix(request.namespace));
   return names.length > 0 ? { data: { keys: names } } : undefined;
 }
 
