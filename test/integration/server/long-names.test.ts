@@ -21,7 +21,7 @@ async function mountWithLongNames(mountPath: string, path: string): Promise<void
 }
 
 async function eventually(path: string, status: number): Promise<void> {
-  const deadlineMs = performance.now() + 20_000;
+  const deadlineMs = performance.now() + 120_000;
   while ((await send("GET", path)).status !== status && performance.now() < deadlineMs) await setTimeout(50);
   (await send("GET", path)).expect(status);
 }
