@@ -18,7 +18,7 @@ import type {
 } from "../model/lease.ts";
 import type { AccountLeases, JobService, LeaseOrigin, TokenService } from "../model/services.ts";
 import type { SystemWriteCall } from "../model/system-path.ts";
-import { postponedRevocationMs } from "../state/effects-owner-record.ts";
+import { isPostponed, postponedRevocationMs } from "../state/effects-owner-record.ts";
 import { type Expiring, type ExpiryHandler, expiryKey } from "../state/expiry.ts";
 import { type JobKind, JobPostponed } from "../state/job-record.ts";
 import { TransactionView } from "../state/mount-view.ts";
@@ -213,13 +213,13 @@ export class Leases implements AccountLeases, LeaseSource, TokenLeaseRevoker, Mo
 
   /** Revokes expired leases. A renewed lease has a later key in the index. */
   async expire(transaction: Transaction, due: readonly Expiring[]): Promise<number> {
-    for (const [count, { key, namespace, id }] of due.entries()) {
+    for (const [count, { key, namespace, id, atMs: keyAtMs }] of due.entries()) {
       if (transaction.isStepFull) return count;
       const entry = findLease(transaction, namespace, id);
       const lease = entry && { namespace, id, entry };
       if (!lease || (expiryOf(entry) ?? Number.POSITIVE_INFINITY) > transaction.nowMs)
         transaction.delete(key);
-      else if (!this.#renewal.renewRestored(transaction, lease)) {
+      else if (isPostponed(entry, keyAtMs) || !this.#renewal.renewRestored(transaction, lease)) {
         const atMs = entry.state === "live" ? postponedRevocationMs(transaction, entry) : undefined;
         // The key of a postponed revocation is not among the indexes of the lease.
         transaction.delete(key);

@@ -1,7 +1,7 @@
 // Revokes expired tokens with their descendants; tokens without children are removed many at a time.
 import type { MountLimits } from "#sdk/logical/mount-context.ts";
 import { decideTtl, extraTtlStartMs } from "../model/ttl.ts";
-import { postponedRevocationMs } from "../state/effects-owner-record.ts";
+import { isPostponed, postponedRevocationMs } from "../state/effects-owner-record.ts";
 import type { Expiring, ExpiryHandler } from "../state/expiry.ts";
 import type { TokenEntry } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -44,7 +44,7 @@ export class ExpiredTokens implements ExpiryHandler {
     const entry = records.byName(transaction, due.id);
     // A token that is being revoked already has a job, or its parent has one.
     const isDue = entry && !entry.revoking && (isExpired(entry, transaction.nowMs) || entry.isLastUse);
-    if (isDue && (this.#renewRestored(transaction, entry) || this.#postpone(transaction, entry)))
+    if (isDue && (this.#renewRestored(transaction, entry, due) || this.#postpone(transaction, entry)))
       budget.tokens--;
     else if (isDue) await revocation.begin(transaction, entry, { mode: "tree", budget });
     else {
@@ -65,12 +65,13 @@ export class ExpiredTokens implements ExpiryHandler {
    * As with leases, the client may have renewed the token between a snapshot and its restore, so it is
    * renewed once, as of the restore. @returns whether it was renewed
    */
-  #renewRestored(transaction: Transaction, entry: TokenEntry): boolean {
+  #renewRestored(transaction: Transaction, entry: TokenEntry, due: Expiring): boolean {
     const { nowMs } = transaction;
     const { records, limitsOf, restoredAtMs } = this.#options;
     const sinceMs = entry.lastRenewalAtMs || entry.createdAtMs;
     const restoredMs = restoredAtMs(nowMs);
     if (!entry.renewable || entry.isLastUse || sinceMs >= restoredMs) return false;
+    if (isPostponed(entry, due.atMs)) return false;
     // On hold, the time of the restore is always now.
     if (!records.isFromSnapshot(transaction, entry)) return false;
     const role = entry.role

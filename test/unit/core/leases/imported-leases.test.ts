@@ -8,7 +8,7 @@ import { accountsCore } from "#test/effects/accounts-core.ts";
 
 /** A token and its lease, both imported and expired. */
 async function expiredAfterImport(t: TestContext) {
-  const { core, server } = await accountsCore();
+  const { core, server, restart } = await accountsCore();
   const run = async <T>(work: (transaction: Transaction) => T | Promise<T>): Promise<T> =>
     (await core.node.turns.during(core.thread.transactor.run(work))).result;
   const login = { policies: ["default"], ttl: "20m" };
@@ -32,7 +32,7 @@ async function expiredAfterImport(t: TestContext) {
   };
   await pass(2000);
   const stored = () => run((reading) => [reading.has(key), reading.read(leaseRecord, lease)?.state]);
-  return { core, server, token, pass, stored };
+  return { core, server, restart, token, pass, stored };
 }
 
 test("an expired imported token is rejected, but kept with its lease until the release", async (t) => {
@@ -49,4 +49,18 @@ test("without a release, they are revoked after 32 days", async (t) => {
   const { pass, stored } = await expiredAfterImport(t);
   await pass(32 * 86_400);
   assert.deepEqual(await stored(), [false, "ending"]);
+});
+
+test("a restore does not renew what had expired before the snapshot", async (t) => {
+  const { core, server, restart, token } = await expiredAfterImport(t);
+  await core.post("sys/leases/release");
+  core.node.disk.store = core.store.restored();
+  const restored = await restart(core);
+  restored.startLeaderTasks();
+  await restored.node.turns.during(restored.clock.pause(3000));
+  restored.clock.advanceSeconds(900);
+  await restored.node.turns.during(restored.clock.pause(3000));
+  assert.equal((await restored.get("auth/token/lookup-self", token)).status, 403);
+  assert.equal(server.accounts.size, 0);
+  await restored.node.turns.during(restored.stopLeaderTasks());
 });
