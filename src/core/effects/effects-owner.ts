@@ -15,7 +15,11 @@ const copyRecord = jsonRecord<{ readonly isReleased: boolean }>("restored-copy",
 
 /** Names the cluster whose last restore was of its own snapshot. Version 0.1.0 ignores it. */
 const ORIGINAL_KEY = clusterKey("core", "restored-original");
-const originalRecord = jsonRecord<{ readonly clusterId: string }>("restored-original", 1);
+const originalRecord = jsonRecord<{
+  readonly clusterId: string;
+  /** Log time of that restore, if the snapshot named no owner. */
+  readonly restoredAtMs?: number;
+}>("restored-original", 1);
 
 /** Releasing a hold, or completing a restore without one, changes one of these keys. */
 export const HOLD_KEYS: readonly string[] = [OWNER_KEY, COPY_KEY, ORIGINAL_KEY];
@@ -99,7 +103,17 @@ export class EffectsOwner {
 
   #noteOwnSnapshot(transaction: Transaction): void {
     if (transaction.has(COPY_KEY)) transaction.delete(COPY_KEY);
-    transaction.write(originalRecord, ORIGINAL_KEY, { clusterId: this.#options.clusterId() ?? "" });
+    transaction.write(originalRecord, ORIGINAL_KEY, {
+      clusterId: this.#options.clusterId() ?? "",
+      ...(!transaction.has(OWNER_KEY) && { restoredAtMs: transaction.nowMs }),
+    });
+  }
+
+  /** When this cluster restored its own snapshot, if that named no owner and was the last restore. */
+  #ownerlessRestoreMs(): number | undefined {
+    const { cache, oldestVersion } = this.#options;
+    const { value, version } = cache.read(originalRecord, ORIGINAL_KEY);
+    return version > oldestVersion() ? value?.restoredAtMs : undefined;
   }
 
   get #isOwner(): boolean {
@@ -116,7 +130,9 @@ export class EffectsOwner {
 
   /** Log time of the last restore, or of its release in another cluster; until then, now. 0: none. */
   restoredAtMs(nowMs: number): number {
-    const { lateUntilMs = LATE_MS } = this.#read() ?? {};
+    const owner = this.#read();
+    if (!owner) return this.copyReason() === undefined ? (this.#ownerlessRestoreMs() ?? 0) : nowMs;
+    const { lateUntilMs = LATE_MS } = owner;
     return this.isRestored ? nowMs : lateUntilMs - LATE_MS;
   }
 
@@ -145,12 +161,14 @@ export class EffectsOwner {
     const { clusterId, wasRestored } = this.#options;
     // A snapshot from before the first effect has no owner record.
     const isRestored = this.#read() ? this.isRestored : wasRestored();
+    // The first effect can come long after such a restore.
+    const restoredMs = (this.#read() ? undefined : this.#ownerlessRestoreMs()) ?? transaction.nowMs;
     if (this.copyReason() !== undefined || transaction.has(COPY_KEY))
       transaction.write(copyRecord, COPY_KEY, { isReleased: true });
     transaction.write(ownerRecord, OWNER_KEY, {
       clusterId: clusterId() ?? "",
       versionOffset: 0,
-      ...(isRestored && { lateUntilMs: transaction.nowMs + LATE_MS }),
+      ...(isRestored && { lateUntilMs: restoredMs + LATE_MS }),
     });
   }
 

@@ -210,3 +210,34 @@ test("a rotation right after a restore keeps the previous password", async () =>
   assert.equal(result?.previous, password);
   await requireRotated();
 });
+
+for (const isOwn of [true, false])
+  test(`a snapshot without an owner counts from ${isOwn ? "its restore" : "the release"}`, async () => {
+    const { thread, node, clock } = await aCore();
+    const { cache, transactor } = thread;
+    const owner = new EffectsOwner({
+      cache,
+      clusterId: () => "production",
+      oldestVersion: () => 0,
+      wasRestored: () => true,
+      isRestorePending: () => false,
+      replacedDataId: () => (isOwn ? "data" : "other"),
+    });
+    const timeOf = async (step: (now: Transaction) => void): Promise<number> => {
+      const { result } = await node.turns.during(
+        transactor.run((now) => {
+          step(now);
+          return now.nowMs;
+        }),
+      );
+      cache.refresh();
+      return result;
+    };
+    await timeOf((now) => now.write(clusterRecord, CLUSTER_KEY, { name: "a", id: "data" }));
+    const restoreMs = await timeOf((now) => owner.noteRestore(now));
+    const laterMs = restoreMs + 86_400_000;
+    assert.equal(owner.restoredAtMs(laterMs), isOwn ? restoreMs : laterMs);
+    clock.advanceSeconds(3600);
+    const releaseMs = await timeOf((now) => owner.release(now));
+    assert.equal(owner.restoredAtMs(laterMs), isOwn ? restoreMs : releaseMs);
+  });
