@@ -94,6 +94,7 @@ export function shownCredential(entry: CredentialEntry): Credential {
     current: secret(entry.current),
     next: secret(entry.next),
     ...(isRepetition(entry) && entry.refusals !== undefined && { isReplaceable: true }),
+    ...(entry.next !== undefined && entry.refusals !== undefined && { isRejected: true }),
     previous: secret(entry.previous),
     changedAtWallMs,
     nextChangeWallMs,

@@ -150,11 +150,12 @@ export class MountCredentials implements Credentials {
    * Stores the next value, or joins an unfinished change. Joining a repetition would change nothing.
    * @throws VaultError not_executed: a late statement may arrive
    */
-  begin(kind: string, { name, next, connection, width }: CredentialChange): CredentialEntry {
+  begin(kind: string, { name, next, connection, width, isDeletion }: CredentialChange): CredentialEntry {
     const { nowMs } = this.#options.transaction;
     const stored = this.entry(kind, name);
     const isStuck = stored && !isRepetition(stored) && this.isStuck(kind, name, stored);
-    const before = stored && (isStuck || isRepetition(stored)) ? this.withoutRepetition(stored) : stored;
+    const isReplaced = isStuck || (isDeletion && stored?.refusals !== undefined);
+    const before = stored && (isReplaced || isRepetition(stored)) ? this.withoutRepetition(stored) : stored;
     const dueAtMs = nowMs + ABANDONED_AFTER_MS;
     if (before?.next !== undefined) {
       const joined = { ...before, isDoubtful: true, dueAtMs };

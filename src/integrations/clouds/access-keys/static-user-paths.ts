@@ -135,8 +135,8 @@ function endKeys(
   const { name = "" } = call.fields;
   const credential = call.credentials.find(STATIC, name);
   if (!staticRoles.find(call.cachedStorage, name)) return undefined;
-  requireIdle(credential);
-  return { name, connection, next: newIntent(context, "end") };
+  if (!credential?.isRejected) requireIdle(credential);
+  return { name, connection, next: newIntent(context, "end"), isDeletion: true };
 }
 
 function forgetRole(

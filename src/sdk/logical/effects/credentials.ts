@@ -10,6 +10,8 @@ export interface Credential extends Connection {
   readonly next: Secret | undefined;
   /** `next` only reapplies `current` after a restore, and was rejected. A new change replaces it. */
   readonly isReplaceable?: boolean;
+  /** The external system has rejected `next`. */
+  readonly isRejected?: boolean;
   /** For a server that was restored or failed over to a stale replica. */
   readonly previous: Secret | undefined;
   /** 0: never. */

@@ -26,6 +26,8 @@ export interface CredentialChange extends Connection {
   readonly name: string;
   /** Ignored while another change is running, which is then completed instead. */
   readonly next: Secret;
+  /** Replaces a rejected change, which may never complete. */
+  readonly isDeletion?: true;
 }
 
 /** When a secret expires by the external system's clock, plus a few seconds. */

@@ -149,3 +149,14 @@ test("a user is made although IAM hears of him a little late", async () => {
   assert.equal((await whileTimePasses(core, () => making)).status, 200);
   await stopped(core);
 });
+
+test("a static role can be deleted after its rotation failed because its user is gone", async () => {
+  const cloud = new FailingAws("robot");
+  const core = await started(cloud);
+  await core.post("aws/static-roles/robot", { username: "robot", rotation_period: "1m" });
+  cloud.users.delete("robot");
+  await secondsPass(core, 2 * MINUTE);
+  await asTimePasses(core, 5, async () => (await core.delete("aws/static-roles/robot")).status === 204);
+  assert.equal((await core.get("aws/static-roles/robot")).status, 404);
+  await stopped(core);
+});
