@@ -1,5 +1,7 @@
 // Turns the nodes' reports into findings and advice.
+
 import type { Check, CheckStatus } from "#lib/base/check.ts";
+import { isOutsideKeyring } from "#storage/key-areas.ts";
 import type { ComparedAccounts, Found } from "../state/compared-accounts.ts";
 import type { CheckedMember } from "./missing-reports.ts";
 import type { NodeReport, Verification } from "./verification-record.ts";
@@ -42,7 +44,9 @@ const KEEP_NODE =
   "No node has reported intact data, so do not empty any data directory yet. Restore a good snapshot to a new cluster.";
 
 export function evaluate(verification: Verification, facts: ClusterFacts): readonly Check[] {
-  const reports = Object.entries(verification.reports).filter(([node]) => facts.members.has(node));
+  const reports = Object.entries(verification.reports)
+    .filter(([node]) => facts.members.has(node))
+    .map(([node, report]): [string, NodeReport] => [node, withoutFalseDamage(report)]);
   const hasIntactCopy = reports.some(([, { damaged, isWhole }]) => isWhole && damaged.length === 0);
   const repair = hasIntactCopy ? REPLACE_NODE : KEEP_NODE;
   return [
@@ -53,6 +57,13 @@ export function evaluate(verification: Verification, facts: ClusterFacts): reado
     ...ofCluster(facts),
     ...(verification.accounts ?? []).flatMap(ofAccounts),
   ];
+}
+
+/** Version 0.1.0 tries to decrypt the site keys with the keyring, which does not encrypt them. */
+function withoutFalseDamage(report: NodeReport): NodeReport {
+  if (report.version !== "0.1.0" || !report.isWhole) return report;
+  const isSiteKey = (key: string): boolean => key.startsWith("site/") && isOutsideKeyring(key);
+  return { ...report, damaged: report.damaged.filter((key) => !isSiteKey(key)) };
 }
 
 function found(status: CheckStatus, name: string, message: string, advice: string): Check {

@@ -204,3 +204,11 @@ test("a node with a corrupt table does not shorten the deadline of the others", 
   const check = { id: "1", startedAtMs: NOW_MS - 60_000, reports };
   assert.deepEqual(awaitedMembers(check, facts), ["two", "three"]);
 });
+
+test("site keys that version 0.1.0 cannot decrypt are not reported as damaged", () => {
+  const damaged = ["site/root/failover-keys"];
+  const isDamaged = (report: Partial<NodeReport>) => judged({ one: report }).join().includes("damaged");
+  assert.ok(!isDamaged({ damaged, version: "0.1.0" }));
+  assert.ok(isDamaged({ damaged, version: "0.1.0", isWhole: false }));
+  assert.ok(isDamaged({ damaged }));
+});
