@@ -1,5 +1,4 @@
 // Turns the nodes' reports into findings and advice.
-
 import type { Check, CheckStatus } from "#lib/base/check.ts";
 import { isOutsideKeyring } from "#storage/key-areas.ts";
 import type { ComparedAccounts, Found } from "../state/compared-accounts.ts";
