@@ -230,8 +230,13 @@ test("an unedited policy is not reported as saved after another user changed it"
     put("sys/policies/acl/app", { policy: `path "${path}" { policy = "read" }` });
   await write("first");
   await open("policies/app");
+  await page().getByRole("button", { name: "Save", exact: true }).waitFor();
+  // Saving reads the policy before and after. If the second read saw their text, the editor would show it.
+  let reads = 0;
+  const reloaded = page().waitForResponse((one) => one.url().endsWith("/acl/app") && ++reads === 2);
   await press("Save");
   await shown("Saved.");
+  await reloaded;
   await write("theirs");
   await press("Save");
   await shown("Another user changed this policy");
