@@ -116,8 +116,8 @@ function sliceOf(value: Value, ...indexes: Value[]): Value {
   const [start = 0, end = sequence.length, most = end] = indexes.map((index) =>
     positionOf(index, sequence.length),
   );
-  if (start > end) throw new FunctionError(`invalid slice index: ${start} > ${end}`);
-  if (end > most) throw new FunctionError(`invalid slice index: ${end} > ${most}`);
+  if (start > end) throw errorWithValues((show) => `invalid slice index: ${show(`${start} > ${end}`)}`);
+  if (end > most) throw errorWithValues((show) => `invalid slice index: ${show(`${end} > ${most}`)}`);
   const part = sequence.slice(start, end);
   if (value instanceof List) return new List(value.itemType, part as Value[]);
   return value instanceof JsonNumber ? new JsonNumber(part as string) : (part as string);

@@ -122,6 +122,7 @@ export function prefixed<T>(name: string, run: () => T): T {
   try {
     return run();
   } catch (error) {
-    throw error instanceof FunctionError ? new FunctionError(`${name}: ${error.message}`) : error;
+    if (!(error instanceof FunctionError)) throw error;
+    throw new FunctionError(`${name}: ${error.message}`, `${name}: ${error.withoutValues}`);
   }
 }

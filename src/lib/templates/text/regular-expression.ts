@@ -2,7 +2,7 @@
 // with the rules of Go's package `regexp` for empty matches and for `$name` in a replacement.
 import { type Matcher, RE2JS } from "re2js";
 import { compileRegex, RegexBudget, RegexLimitError } from "#lib/base/regex-limits.ts";
-import { FunctionError } from "../function-error.ts";
+import { FunctionError, REDACTED } from "../function-error.ts";
 import { fromBytes, toBytes } from "./byte-text.ts";
 
 /** Templates use the same few patterns repeatedly. */
@@ -144,7 +144,9 @@ function compile(pattern: string): Compiled {
 
 function functionErrorOf(error: unknown): FunctionError {
   if (error instanceof RegexLimitError) return new PatternLimitError(error.message);
-  return new FunctionError(toBytes(error instanceof Error ? error.message : "error parsing regexp"));
+  const message = toBytes(error instanceof Error ? error.message : "error parsing regexp");
+  // The library puts a part of the pattern in backticks, and does not escape backticks within it.
+  return new FunctionError(message, message.replace(/`.*/s, REDACTED));
 }
 
 export const quoteMeta = (text: string): string => text.replace(/[\\.+*?()|[\]{}^$]/g, "\\$&");

@@ -102,6 +102,21 @@ test("an error hides the numbers, lists and maps that it would print", () => {
   }
 });
 
+test("an error hides the part of a pattern or index that it would print", () => {
+  const data = { password: "k[7`hunter2", range: "1.2 || hunter2!", json: '{"pin":4821}' };
+  const ports = portsWith({ "vault.read(kv/db)": secretResponse(JSON.stringify(data)) });
+  for (const action of [
+    'regexReplaceAll .password "***" "a"',
+    'sprig_regexReplaceAll .password "a" "***"',
+    'sprig_semverCompare .range "1.0.0"',
+    'sprig_substr (sprig_int (parseJSON .json).pin) 2 "abc"',
+    'slice (sprig_repeat 5000 "a") (sprig_int (parseJSON .json).pin) 1',
+  ]) {
+    const template = new Template(`{{ with (secret "kv/db").Data }}{{ ${action} }}{{ end }}`);
+    assert.throws(() => template.render(ports), /^(?!.*(?:4821|hunt)).*\[redacted\]/s, action);
+  }
+});
+
 test("redaction does not search a long message, or its own replacements", () => {
   const ports = portsWith({ "vault.read(kv/db)": secretResponse('{"a":"hunter2hunter2","b":"redacted"}') });
   const failing = (action: string) => () =>

@@ -1,5 +1,5 @@
 // sprig's semver and semverCompare (https://semver.org, https://masterminds.github.io/sprig/semver.html).
-import { FunctionError } from "../../function-error.ts";
+import { errorWithValues, FunctionError } from "../../function-error.ts";
 import { compareTexts } from "../../values/order.ts";
 import { Integer, Struct, type TemplateFunction, type Value } from "../../values/value.ts";
 import { define, type Functions } from "../define.ts";
@@ -60,7 +60,8 @@ function parseConstraints(text: string): Constraint[][] {
   return spelled.split("||").map((alternative) => {
     const whole = new RegExp(`^\\s*${CONSTRAINT}\\s*(?:(?:\\s|,\\s*)${CONSTRAINT}\\s*)*$`);
     if (alternative.trim() === "") return [{ operator: "", version: parseVersion("0"), named: 0 }];
-    if (!whole.test(alternative)) throw new FunctionError(`improper constraint: ${alternative}`);
+    if (!whole.test(alternative))
+      throw errorWithValues((show) => `improper constraint: ${show(alternative)}`);
     return Array.from(alternative.matchAll(new RegExp(CONSTRAINT, "g")), constraintOf);
   });
 }
