@@ -12,11 +12,12 @@ import type {
 import { storedNames } from "#core/policies/policy-store.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { viewsOfMount } from "#core/state/mount-view.ts";
+import { childNames } from "#core/state/name-lists.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { givesPolicy } from "#core/tokens/token-policies.ts";
 import { tokenRoleKey, tokenRoleRecord } from "#core/tokens/token-roles.ts";
 import type { Tokens } from "#core/tokens/tokens.ts";
-import { filterInSlices } from "#sdk/framework/time-slices.ts";
+import { filterInSlices, timeSlices } from "#sdk/framework/time-slices.ts";
 import { DEFAULT_POLICY } from "#sdk/logical/policy-names.ts";
 import { type Login, LoginPolicies, namesIn, sharedBy, USERS } from "./login-policies.ts";
 
@@ -156,10 +157,12 @@ function hasAlias({ aliases }: Entity, { mountAccessor, name }: Login): boolean 
 
 /** A token can have any subset of its role's policies, so one policy's deny rule does not bind the others. */
 async function* tokenRoles(transaction: Transaction, namespace: string): AsyncIterable<KnownSubject> {
-  const names = (await Array.fromAsync(transaction.allChildren(tokenRoleKey(namespace, "")))).flat();
+  const names = await childNames(transaction, tokenRoleKey(namespace, ""));
   if (names.length === 0) return;
   const policies = [...new Set([...(await storedNames(transaction, namespace, "")), DEFAULT_POLICY])];
+  const pause = timeSlices();
   for (const name of names) {
+    await pause();
     const role = transaction.read(tokenRoleRecord, tokenRoleKey(namespace, name));
     const path = `auth/token/roles/${name}`;
     for (const policy of role ? await filterInSlices(policies, (one) => givesPolicy(role, one)) : [])
