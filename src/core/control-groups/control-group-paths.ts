@@ -4,11 +4,12 @@ import { PERMISSION_DENIED, permissionDenied } from "#lib/base/permission-denied
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { objectOf } from "#sdk/framework/json/body-object.ts";
+import { ListDetails } from "#sdk/framework/list-details.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { narrowing } from "#sdk/logical/fields/field.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
-import { namesWithInfo, type Response } from "#sdk/logical/response.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import {
   type SystemReadCall,
   type SystemWriteCall,
@@ -94,16 +95,20 @@ async function show(groups: ControlGroups, call: Call): Promise<Response> {
 }
 
 async function list(groups: ControlGroups, call: Call): Promise<Response | undefined> {
-  const shown: [string, JsonObject][] = [];
+  const keys: string[] = [];
+  const details = new ListDetails();
   const pause = timeSlices();
   for await (const review of groups.all(call.transaction, call.request.namespace)) {
     await pause();
     if (!review.factors || !maySee(call, review)) continue;
-    if (shown.length === MAX_LISTED)
-      return { ...namesWithInfo(shown), warnings: [`only ${MAX_LISTED} requests are listed`] };
-    shown.push([review.token.accessor, describe(call, review)]);
+    if (keys.length === MAX_LISTED) {
+      const { warnings = [], ...response } = details.response(keys);
+      return { ...response, warnings: [`only ${MAX_LISTED} requests are listed`, ...warnings] };
+    }
+    keys.push(review.token.accessor);
+    details.add(review.token.accessor, describe(call, review));
   }
-  return namesWithInfo(shown);
+  return keys.length > 0 ? details.response(keys) : undefined;
 }
 
 async function approve(groups: ControlGroups, call: SystemWriteCall<typeof FIELDS>): Promise<Response> {

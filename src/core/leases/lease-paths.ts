@@ -5,6 +5,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { withoutLastSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { ListDetails } from "#sdk/framework/list-details.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { defaultTrue, ignored, integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath, Effect } from "#sdk/logical/path.ts";
@@ -45,7 +46,7 @@ async function scanLeases(
   const range = { prefix, after, limit: limit > 0 ? Math.min(limit, MAX_SCANNED) : MAX_SCANNED };
   const { namespace } = request;
   const keys: string[] = [];
-  const key_info: Record<string, JsonObject> = Object.create(null);
+  const details = new ListDetails();
   const ownerOf = ({ token }: Lease): JsonObject => {
     const owner = token === undefined ? undefined : transaction.peek(tokenRecord, tokenKey(token));
     return { display_name: owner?.displayName ?? "", entity_id: owner?.entityId ?? "" };
@@ -61,16 +62,16 @@ async function scanLeases(
       const paths = [path, path.slice(0, path.lastIndexOf("/") + 1)];
       if (others.firstDenied((denies) => paths.find((one) => denies(one))) !== undefined) continue;
       const { issuedAtMs, expiresAtMs, renewable, revokeError } = lease;
-      key_info[name] = {
+      details.add(name, {
         ...ownerOf(lease),
         issue_time: formatRfc3339(issuedAtMs),
         expire_time: formatRfc3339(expiresAtMs),
         renewable,
         ...(revokeError !== undefined && { revoke_error: revokeError }),
-      };
+      });
     }
   }
-  return { data: { keys, key_info } };
+  return details.response(keys);
 }
 
 const BY_ID = {

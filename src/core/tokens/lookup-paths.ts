@@ -4,6 +4,7 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
+import { ListDetails } from "#sdk/framework/list-details.ts";
 import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -166,7 +167,7 @@ async function list(
   const most = isDetailed ? Math.min(maximum, MAX_DETAILED) : maximum;
   const prefix = accessorKey(request.namespace, "");
   const keys: string[] = [];
-  const key_info: Record<string, JsonObject> = Object.create(null);
+  const details = new ListDetails();
   let after = last === "" ? undefined : finder.accessorKeyOf(request.namespace, last);
   const pause = timeSlices();
   for (let size = PAGE; size === PAGE && keys.length < most; ) {
@@ -181,13 +182,13 @@ async function list(
       const entry = isDetailed && transaction.peek(tokenRecord, tokenKey(index.token));
       if (entry && finder.isValid(entry, transaction.nowMs) && mayLookUp(requests, index.accessor)) {
         const use = transaction.peek(lastUseRecord, lastUseKey(index.token));
-        key_info[index.accessor] = describe(entry, use?.atMs);
+        details.add(index.accessor, describe(entry, use?.atMs));
       }
     }
     size = page.length;
     after = page.at(-1)?.[0];
   }
-  return { data: isDetailed ? { keys, key_info } : { keys } };
+  return isDetailed ? details.response(keys) : { data: { keys } };
 }
 
 /** @param usedAtMs up to five minutes old; `undefined`: no use is known */

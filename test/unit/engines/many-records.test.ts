@@ -6,6 +6,7 @@ import { Transaction } from "#core/state/transaction.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
 import { approleCore, newSecretId, ROLE } from "../auth/approle/approle-core.ts";
 import { login, saveRole, withCert } from "../auth/cert/cert-stage.ts";
+import { identityCore } from "../core/identity/stage/identity-core.ts";
 import { done, withRole } from "./pki/pki-stage.ts";
 import { withSsh } from "./ssh/ssh-stage.ts";
 
@@ -39,6 +40,29 @@ for (const path of ["pki/certs/detailed", "pki/certs/expiring"])
     for (let at = 0; at < RECORDS; at++)
       await done(core.post("pki/issue/web", { common_name: "www.example.org" }));
     await requireTurns(t, () => core.list(path));
+  });
+
+test("lists of tokens and certificates omit large details above a limit", async () => {
+  const core = await withRole({ ttl: "1h" });
+  const create = () => core.post("auth/token/create", { display_name: "a".repeat(900_000) });
+  for (let at = 0; at < RECORDS; at++) {
+    const token = (await create()).auth.client_token;
+    await done(core.post("pki/issue/web", { common_name: "www.example.org" }, token));
+  }
+  for (const { data, warnings } of [
+    await core.request({ method: "LIST", path: "auth/token/accessors", body: { detailed: true } }),
+    await core.list("pki/certs/expiring"),
+  ]) {
+    assert.ok(data.keys.length >= RECORDS && Object.keys(data.key_info).length < RECORDS);
+    assert.match(String(warnings), /key_info is incomplete.*16 MiB/);
+  }
+});
+
+for (const path of ["identity/oidc/client", "identity/oidc/provider/default/.well-known/keys"])
+  test(`${path} yields between clients`, async (t) => {
+    const core = await identityCore({});
+    for (let at = 0; at < RECORDS; at++) await core.post(`identity/oidc/client/c${at}`, {});
+    await requireTurns(t, () => (path.endsWith("keys") ? core.get(path) : core.list(path)));
   });
 
 test("a list of secret IDs yields between them", async (t) => {

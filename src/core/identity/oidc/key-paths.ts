@@ -1,6 +1,7 @@
 // identity/oidc/key and identity/oidc/role: the keys and roles of identity tokens.
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
+import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";
 import { seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -144,7 +145,10 @@ async function removeKey({ storage, fields }: SystemWriteCall<typeof KEY_FIELDS>
   const { name = "" } = fields;
   const key = readKey(storage, name);
   if (!key) return undefined;
-  const roles = (await storage.list(ROLES)).filter((role) => readRole(storage, role)?.key === name);
+  const roles = await filterInSlices(
+    await storage.list(ROLES),
+    (role) => readRole(storage, role)?.key === name,
+  );
   requireUnreferenced(`key ${JSON.stringify(name)}`, "roles", roles);
   const users = await clients.namesWhere(storage, (client) => client.key === name);
   requireUnreferenced(`key ${JSON.stringify(name)}`, "clients", users);

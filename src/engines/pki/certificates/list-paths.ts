@@ -5,6 +5,7 @@ import { readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { nameText, readName } from "#lib/crypto/x509/name.ts";
 import { shapeOf } from "#lib/crypto/x509/signer.ts";
 import { sequence } from "#lib/crypto/x509/write-der.ts";
+import { ListDetails } from "#sdk/framework/list-details.ts";
 import { listFields, namesPath } from "#sdk/framework/list-names.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { integer, seconds, text } from "#sdk/logical/fields/scalars.ts";
@@ -74,14 +75,15 @@ async function listDetailed(
   { storage, fields }: ReadCall<typeof listFields>,
 ): Promise<Response> {
   const names = await listCertificates(storage, pageFrom(fields));
-  const infos = await mapInSlices(names, (name) => {
+  const details = new ListDetails();
+  const keys = await mapInSlices(names, (name) => {
+    const key = serialOfKey(name);
     const stored = findCertificate(storage, plainSerial(name) ?? "");
     const info = stored && describe(stored.der);
-    return info ? [[serialOfKey(name), info]] : [];
+    if (info) details.add(key, info);
+    return key;
   });
-  return {
-    data: { keys: await mapInSlices(names, serialOfKey), key_info: Object.fromEntries(infos.flat()) },
-  };
+  return details.response(keys);
 }
 
 function describe(der: Uint8Array): JsonObject | undefined {
@@ -111,13 +113,15 @@ async function showExpiring(mount: PkiMount, call: ReadCall<typeof expiryFields>
     limit: limit > 0 ? limit : USUAL_PAGE,
     ...(last !== undefined && { afterSerial: last }),
   });
-  const infos = await mapInSlices(ending, (one) => [
-    serialWithColons(one.serial),
-    {
+  const details = new ListDetails();
+  const keys = await mapInSlices(ending, (one) => {
+    const key = serialWithColons(one.serial);
+    details.add(key, {
       ...requesterOf(storage, one),
       not_after: formatRfc3339(one.notAfterMs),
       is_revoked: findRevocation(storage, one.serial) !== undefined,
-    },
-  ]);
-  return { data: { keys: infos.map(([serial]) => String(serial)), key_info: Object.fromEntries(infos) } };
+    });
+    return key;
+  });
+  return details.response(keys);
 }

@@ -1,4 +1,5 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { ListDetails } from "#sdk/framework/list-details.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import { systemPath, systemReads } from "../../../model/system-path.ts";
 import type { NamedRecords } from "./provider-records.ts";
@@ -10,11 +11,14 @@ export function listPath<T>(
   describe?: (value: T, name: string) => JsonObject,
 ): AnyPath<unknown> {
   const list = systemReads(async ({ storage }) => {
-    const all = await records.all(storage);
-    if (all.length === 0) return undefined;
-    const keys = all.map(([name]) => name);
-    const info = describe && all.map(([name, value]) => [name, describe(value, name)] as const);
-    return { data: { keys, ...(info && { key_info: Object.fromEntries(info) }) } };
+    const keys: string[] = [];
+    const details = new ListDetails();
+    for await (const [name, value] of records.all(storage)) {
+      keys.push(name);
+      if (describe) details.add(name, describe(value, name));
+    }
+    if (keys.length === 0) return undefined;
+    return describe ? details.response(keys) : { data: { keys } };
   });
   return systemPath({ pattern, summary: "List the names.", operations: { list } });
 }

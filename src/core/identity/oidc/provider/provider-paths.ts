@@ -1,6 +1,7 @@
 // identity/oidc/provider: OIDC providers, and what clients read about them without a token.
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { ListDetails } from "#sdk/framework/list-details.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { allowing } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
@@ -69,10 +70,14 @@ export function providerPaths(apiAddress: ApiAddress): AnyPath<unknown>[] {
       operations: {
         list: systemReads(async ({ storage, fields, request }) => {
           const { allowed_client_id: id = "" } = fields;
-          const all = await providers.all(storage);
-          const found = all.filter(([, provider]) => id === "" || allowsClient(provider, id));
-          const info = found.map(([name, provider]) => [name, describe(provider, name, request)] as const);
-          return { data: { keys: found.map(([name]) => name), key_info: Object.fromEntries(info) } };
+          const keys: string[] = [];
+          const details = new ListDetails();
+          for await (const [name, provider] of providers.all(storage)) {
+            if (id !== "" && !allowsClient(provider, id)) continue;
+            keys.push(name);
+            details.add(name, describe(provider, name, request));
+          }
+          return details.response(keys);
         }),
       },
     }),
@@ -161,9 +166,10 @@ function publicPaths(apiAddress: ApiAddress): AnyPath<unknown>[] {
 
 /** Keys of all clients that may use the provider. */
 async function keysResponse(storage: ReadStorageView, provider: Provider, nowMs: number): Promise<Response> {
-  const allowed = (await clients.all(storage)).filter(([, { clientId }]) => allowsClient(provider, clientId));
-  const names = [...new Set(allowed.map(([, { key }]) => key))];
-  const keys = names.flatMap((name) => readKey(storage, name) ?? []);
+  const names = new Set<string>();
+  for await (const [, { clientId, key }] of clients.all(storage))
+    if (allowsClient(provider, clientId)) names.add(key);
+  const keys = [...names].flatMap((name) => readKey(storage, name) ?? []);
   const seconds = keys.length > 0 ? secondsUntilRotation(keys, nowMs) : 0;
   return { data: jwkSet(keys, nowMs), bare: true, headers: mayKeep(seconds) };
 }

@@ -1,6 +1,7 @@
 // Stored records of the OIDC provider: applications (clients), who may log in to them (assignments), and the
 // claims that they may read (scopes).
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 
@@ -78,17 +79,21 @@ export class NamedRecords<T> {
     return [...new Set([...stored, ...Object.keys(this.#defaults)])].sort();
   }
 
-  async all(storage: ReadStorageView): Promise<[name: string, value: T][]> {
-    const names = await this.names(storage);
-    return names.flatMap((name) => {
+  /** One at a time, because each record can be as large as a log entry. */
+  async *all(storage: ReadStorageView): AsyncIterable<[name: string, value: T]> {
+    const pause = timeSlices();
+    for (const name of await this.names(storage)) {
+      await pause();
       const value = this.read(storage, name);
-      return value === undefined ? [] : [[name, value]];
-    });
+      if (value !== undefined) yield [name, value];
+    }
   }
 
   /** Names of the records for which `uses` is true. */
   async namesWhere(storage: ReadStorageView, uses: (value: T) => boolean): Promise<string[]> {
-    return (await this.all(storage)).filter(([, value]) => uses(value)).map(([name]) => name);
+    const names: string[] = [];
+    for await (const [name, value] of this.all(storage)) if (uses(value)) names.push(name);
+    return names;
   }
 }
 
