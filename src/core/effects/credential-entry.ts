@@ -22,6 +22,8 @@ export interface CredentialEntry extends Connection {
   /** No other change begins before this log time. */
   quietUntilMs?: number;
   refusals?: number;
+  /** Until this log time, the leader may be retrying the rejected change. */
+  retryingUntilMs?: number;
   /** The data was restored from a snapshot, and this password has not been applied again yet. */
   isRestored?: boolean;
   /** After a restore: when the password is applied again, as late statements may have replaced it. */

@@ -110,7 +110,9 @@ export class CredentialWork implements ExternalWorker {
           credentials.kindOf(kind)?.describedAt?.(name)[0] ?? "",
         );
       // Due again, in case this node fails in the meantime.
-      const running = { ...started, dueAtMs: transaction.nowMs + ABANDONED_AFTER_MS };
+      const dueAtMs = transaction.nowMs + ABANDONED_AFTER_MS;
+      const retry = started.refusals !== undefined && { retryingUntilMs: dueAtMs };
+      const running = { ...started, ...retry, dueAtMs };
       credentials.change(kind, name, running);
       const mayBeLate = entry.isDoubtful === true || (entry.isRestored === true && !entry.refusals);
       return { mount, credential: shownCredential(running), next: started.next, mayBeLate };
@@ -186,7 +188,8 @@ export class CredentialWork implements ExternalWorker {
     const retryMs = isRepetition(entry) ? Math.min(backoffMs, rotationMs) : backoffMs;
     const fields = { kind, name, refusals: rejections, reason };
     this.#options.logger.warn("could not change a password; will retry", fields);
-    credentials.change(kind, name, { ...entry, refusals: rejections, dueAtMs: credentials.nowMs + retryMs });
+    const { retryingUntilMs: _, ...idle } = entry;
+    credentials.change(kind, name, { ...idle, refusals: rejections, dueAtMs: credentials.nowMs + retryMs });
   }
 
   /** `undefined` when the mount is gone. */

@@ -155,6 +155,9 @@ export class MountCredentials implements Credentials {
     const stored = this.entry(kind, name);
     const isStuck = stored && !isRepetition(stored) && this.isStuck(kind, name, stored);
     const isReplaced = isStuck || (isDeletion && stored?.refusals !== undefined);
+    // The running attempt could finish last, and overwrite the password or create a key for a deleted role.
+    if (isReplaced && (stored?.retryingUntilMs ?? 0) > nowMs)
+      throw new VaultError("not_executed", "not executed: a rotation is in progress, try again soon");
     const before = stored && (isReplaced || isRepetition(stored)) ? this.withoutRepetition(stored) : stored;
     const dueAtMs = nowMs + ABANDONED_AFTER_MS;
     if (before?.next !== undefined) {
@@ -178,7 +181,7 @@ export class MountCredentials implements Credentials {
 
   /** The entry for a new change. Its value is applied twice if the old one may still reach the server. */
   withoutRepetition(entry: CredentialEntry): CredentialEntry {
-    const { next: _, isRestored, isDoubtful, refusals: rejections, ...rest } = entry;
+    const { next: _, retryingUntilMs: __, isRestored, isDoubtful, refusals: rejections, ...rest } = entry;
     const mayBeLate = isDoubtful || (isRestored && rejections === undefined);
     const repeatAtMs = mayBeLate
       ? this.nowMs + ABANDONED_AFTER_MS + LATE_MS
@@ -195,7 +198,7 @@ export class MountCredentials implements Credentials {
     // Another request or the leader may have completed the same change.
     if (before?.next !== wanted) return before?.current === value;
     const { transaction, wallMs } = this.#options;
-    const { refusals: ___, ...accepted } = before;
+    const { refusals: ___, retryingUntilMs: ____, ...accepted } = before;
     const { isRestored, repeatAtMs: repetitionMs = lateAfterRestoreMs(transaction), ...applied } = accepted;
     const repeatAtMs = isRestored ? transaction.nowMs + LATE_MS : repetitionMs;
     if (repeatAtMs > transaction.nowMs) {

@@ -73,3 +73,29 @@ test("a password that the account sets itself is never replaced", async () => {
     assert.equal((await core.post("app/static/robot")).status, 409);
   assert.equal(new Set(sent).size, 1);
 });
+
+test("a request does not replace a rejected value while the leader is retrying it", async () => {
+  const { core, server, isKnown, runLeader } = await interruptedRotation(true);
+  assert.equal((await core.post("app/static/robot")).status, 409);
+  const setPassword = server.setPassword.bind(server);
+  const { promise: isSlowOver, resolve: finish } = Promise.withResolvers<void>();
+  let isRetrying = false;
+  server.setPassword = async (name, next) => {
+    server.setPassword = setPassword;
+    isRetrying = true;
+    await isSlowOver;
+    await setPassword(name, next);
+  };
+  core.startLeaderTasks();
+  for (let step = 0; step < 10 && !isRetrying; step++) {
+    core.clock.advanceSeconds(19);
+    await core.node.turns.during(core.clock.pause(1000));
+  }
+  assert.ok(isRetrying);
+  const { status } = await core.post("app/static/robot");
+  finish();
+  await core.node.turns.during(core.stopLeaderTasks());
+  await runLeader(3);
+  assert.ok(await isKnown());
+  assert.equal(status, 503);
+});
