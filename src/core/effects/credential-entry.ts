@@ -37,6 +37,11 @@ export function isRepetition({ current, next, isRestored, repeatAtMs }: Credenti
   return next !== undefined && next === current && (isRestored === true || repeatAtMs !== undefined);
 }
 
+/** Whether an earlier statement for this account may still reach the server. */
+export function mayArriveLate({ isDoubtful, isRestored, refusals: rejections }: CredentialEntry): boolean {
+  return isDoubtful === true || (isRestored === true && rejections === undefined);
+}
+
 /**
  * Whether the first attempt at a rotation is running or about to start, possibly after a wait for late
  * statements. Callers do not wait for later attempts, because the server may be gone.

@@ -26,6 +26,7 @@ import {
   credentialRecord,
   isAboutToRotate,
   isRepetition,
+  mayArriveLate,
   shownCredential,
   textOf,
   writeCredential,
@@ -114,7 +115,7 @@ export class CredentialWork implements ExternalWorker {
       const retry = started.refusals !== undefined && { retryingUntilMs: dueAtMs };
       const running = { ...started, ...retry, dueAtMs };
       credentials.change(kind, name, running);
-      const mayBeLate = entry.isDoubtful === true || (entry.isRestored === true && !entry.refusals);
+      const mayBeLate = mayArriveLate(entry);
       return { mount, credential: shownCredential(running), next: started.next, mayBeLate };
     });
   }

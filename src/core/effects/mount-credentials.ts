@@ -16,6 +16,7 @@ import {
   credentialRecord,
   isAboutToRotate,
   isRepetition,
+  mayArriveLate,
   shownCredential,
   textOf,
   writeCredential,
@@ -181,9 +182,15 @@ export class MountCredentials implements Credentials {
 
   /** The entry for a new change. Its value is applied twice if the old one may still reach the server. */
   withoutRepetition(entry: CredentialEntry): CredentialEntry {
-    const { next: _, retryingUntilMs: __, isRestored, isDoubtful, refusals: rejections, ...rest } = entry;
-    const mayBeLate = isDoubtful || (isRestored && rejections === undefined);
-    const repeatAtMs = mayBeLate
+    const {
+      next: _,
+      retryingUntilMs: __,
+      isRestored: ___,
+      isDoubtful: ____,
+      refusals: _____,
+      ...rest
+    } = entry;
+    const repeatAtMs = mayArriveLate(entry)
       ? this.nowMs + ABANDONED_AFTER_MS + LATE_MS
       : (entry.repeatAtMs ?? lateAfterRestoreMs(this.#options.transaction));
     return { ...rest, repeatAtMs };

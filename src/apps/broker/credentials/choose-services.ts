@@ -31,7 +31,7 @@ export function overrideFor(
   chosen: readonly Service[],
   head: RequestHead,
 ): string | undefined {
-  // Whoever can write that service's source chooses a part of the path.
+  // A user who can write that service's source chooses a part of the path.
   const inPath = chosen.find((other) => other !== service && other.place === "path");
   return inPath ? `the credential of ${inPath.name} in the path` : overrideIn(head);
 }
