@@ -1,8 +1,10 @@
 // The approle auth method: applications log in with a role ID and a secret ID.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { areWithin, inBoth, isWithin } from "#sdk/framework/bound-cidrs.ts";
 import { grantedRoles } from "#sdk/framework/granted-roles.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { settingsAt } from "#sdk/framework/token-settings.ts";
 import { defineEngine } from "#sdk/logical/engine.ts";
 import { secret, text } from "#sdk/logical/fields/scalars.ts";
@@ -141,7 +143,7 @@ async function tidySome(
   if (folder === undefined) return undefined;
   const prefix = `${SECRET_IDS}${folder}/`;
   const names = await views.storage.list(prefix, { limit: PAGE, after: nameBefore });
-  for (const name of names) removeIfDead(views, folder, prefix + name);
+  await mapInSlices(names, (name) => removeIfDead(views, folder, prefix + name));
   const last = names.at(-1);
   if (last !== undefined && names.length === PAGE) return prefix + last;
   const next = await nextFolder(views, folder);

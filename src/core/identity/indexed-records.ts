@@ -1,4 +1,5 @@
 // Records of one kind with their index keys. Both are always written and removed together.
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { jsonRecord, type RecordKind } from "#sdk/logical/record.ts";
 import type { Transaction } from "../state/transaction.ts";
 
@@ -53,8 +54,10 @@ export class IndexedRecords<T extends { readonly id: string }> {
   /** All records in applied state, without conditions for later writes. */
   async *all(): AsyncIterable<T> {
     const { record, keyOf } = this.#kind;
+    const pause = timeSlices();
     for await (const page of this.#transaction.allKeys(keyOf(""))) {
       for (const key of page) {
+        await pause();
         const value = this.#transaction.peek(record, key);
         if (value) yield value;
       }

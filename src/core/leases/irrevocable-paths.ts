@@ -1,6 +1,8 @@
 // sys/leases, sys/leases/count and sys/leases/tidy: leases that cannot be revoked. sys/leases/release:
 // releases the hold on changes to external systems after a restore.
+
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
 import type { Response } from "#sdk/logical/response.ts";
@@ -76,8 +78,10 @@ async function show(
   const counts: Record<string, number> = {};
   let count = 0;
   const prefix = irrevocableKey(request.namespace, "");
+  const pause = timeSlices();
   for await (const page of transaction.allKeys(prefix)) {
     for (const key of page) {
+      await pause();
       const id = key.slice(prefix.length);
       const entry = findLease(transaction, request.namespace, id);
       if (!entry) continue;

@@ -25,7 +25,7 @@ import {
 import { mountKey } from "../state/mount-entry.ts";
 import { namespaceKey } from "../state/namespace-record.ts";
 import { foldLoginName, wasRevoked } from "../state/revoked-paths.ts";
-import { tokenKey, tokenRecord } from "../state/token-entry.ts";
+import { shortDisplayName, tokenKey, tokenRecord } from "../state/token-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
 
 const SCAN_FIELDS = {
@@ -49,7 +49,7 @@ async function scanLeases(
   const details = new ListDetails();
   const ownerOf = ({ token }: Lease): JsonObject => {
     const owner = token === undefined ? undefined : transaction.peek(tokenRecord, tokenKey(token));
-    return { display_name: owner?.displayName ?? "", entity_id: owner?.entityId ?? "" };
+    return { display_name: owner ? shortDisplayName(owner) : "", entity_id: owner?.entityId ?? "" };
   };
   const pause = timeSlices();
   for (const source of sources) {

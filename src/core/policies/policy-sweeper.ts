@@ -1,4 +1,5 @@
 // Deletes expired policies, which have no effect but would stay in storage forever.
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { KeyArea } from "#storage/key-areas.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import type { Transaction } from "../state/transaction.ts";
@@ -51,8 +52,10 @@ export class PolicySweeper {
   async #scan(transaction: Transaction): Promise<Scan> {
     const namespaces = new Set<string>();
     let nextExpiryMs = NEVER;
+    const pause = timeSlices();
     for await (const keys of transaction.allKeys(POLICY_AREA)) {
       for (const key of keys) {
+        await pause();
         const namespace = key.slice(POLICY_AREA.length, key.indexOf("/", POLICY_AREA.length));
         const prefix = policyPrefix(namespace);
         if (!key.startsWith(prefix)) continue;

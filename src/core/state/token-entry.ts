@@ -1,5 +1,7 @@
 // A token. Service tokens are stored under the keyed hash of their id; the id itself is never stored.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
+import { truncated } from "#lib/base/truncated.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { TokenCreator } from "#sdk/logical/token-origin.ts";
 import { clusterKey } from "#storage/key-areas.ts";
@@ -86,4 +88,11 @@ export interface LeaseOwner {
   token?: string;
   /** A batch token is not stored, so this tells whether a prefix revocation covers it. */
   batchToken?: Pick<TokenEntry, "namespace" | "path" | "createdAtMs" | "expiresAtMs" | "revocationStamp">;
+}
+
+const MAX_COPIED_NAME = 1024;
+
+/** The display name for other records and lists, which can repeat it thousands of times. */
+export function shortDisplayName({ displayName }: Pick<TokenEntry, "displayName">): string {
+  return truncated(displayName, MAX_COPIED_NAME);
 }

@@ -1,5 +1,7 @@
 // Delegation for handlers: describes the caller as a delegator, and reads with a delegator's permissions.
+
 import { permissionDenied } from "#lib/base/permission-denied.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import type { Delegator, Scope } from "#sdk/logical/delegator.ts";
 import type { TokenCreator } from "#sdk/logical/token-origin.ts";
 import type { Delegate, Delegation, Reach } from "../model/delegation.ts";
@@ -56,8 +58,10 @@ class EarlierDelegators {
   async #search(transaction: Transaction, delegator: Delegator): Promise<Delegator> {
     const { finder, delegations } = this.#options;
     let oldest: TokenEntry | undefined;
+    const pause = timeSlices();
     for await (const page of transaction.allKeys(tokenKey(""))) {
       for (const key of page) {
+        await pause();
         const entry = transaction.peek(tokenRecord, key);
         if (!entry || !isLike(entry, delegator) || !finder.isValid(entry, transaction.nowMs)) continue;
         if (!oldest || entry.createdAtMs < oldest.createdAtMs) oldest = entry;

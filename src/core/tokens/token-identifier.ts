@@ -16,7 +16,7 @@ import { parseTemplateExpression } from "../model/template-expression.ts";
 import type { CoreThread } from "../state/core-thread.ts";
 import { namespaceKey, namespaceRecord } from "../state/namespace-record.ts";
 import type { CachedRecord } from "../state/state-cache.ts";
-import { type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
+import { shortDisplayName, type TokenEntry, tokenKey, tokenRecord } from "../state/token-entry.ts";
 import type { Delegations } from "./delegations.ts";
 import { inheritedPolicies } from "./identity-limit.ts";
 import { readBatchToken } from "./read-batch-token.ts";
@@ -339,7 +339,7 @@ function bytesPerToken({ authPreconditions, policies }: CallerIdentity): number 
 function callerOf(entry: TokenEntry, identity: CallerIdentity | undefined): Caller {
   return {
     accessor: entry.accessor,
-    displayName: entry.displayName,
+    displayName: shortDisplayName(entry),
     policies: identity
       ? withIdentityPolicies(entry.policies, inheritedPolicies(entry, identity.policies))
       : entry.policies,

@@ -1,6 +1,8 @@
 // Deletes expired records from a storage folder, in steps that each fit a transaction.
+
 import type { RecordKind } from "#sdk/logical/record.ts";
 import type { StorageView } from "#sdk/logical/storage-view.ts";
+import { timeSlices } from "./time-slices.ts";
 
 const NAMES_A_STEP = 256;
 
@@ -17,7 +19,9 @@ export async function removeExpired<T>(
   isOver: (stored: T) => boolean,
 ): Promise<string | undefined> {
   const names = await storage.list(folder, { after, limit: NAMES_A_STEP });
+  const pause = timeSlices();
   for (const name of names) {
+    await pause();
     const stored = storage.read(record, folder + name);
     if (stored && isOver(stored)) storage.delete(folder + name);
   }

@@ -96,6 +96,7 @@ interface RecoverySource {
 export interface Caller {
   /** "" for a batch token. */
   accessor: string;
+  /** Truncated if it is very long. */
   displayName: string;
   /** Policies of the token and its identity. */
   policies: readonly string[];

@@ -4,6 +4,7 @@ import { type TestContext, test } from "node:test";
 import { StateCache } from "#core/state/state-cache.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import { TestAuthority } from "#test/certificates/test-authority.ts";
+import type { TestResponse } from "#test/core-harness/test-response.ts";
 import { approleCore, newSecretId, ROLE } from "../auth/approle/approle-core.ts";
 import { login, saveRole, withCert } from "../auth/cert/cert-stage.ts";
 import { identityCore } from "../core/identity/stage/identity-core.ts";
@@ -16,20 +17,17 @@ const RECORDS = 40;
 async function requireTurns(t: TestContext, request: () => Promise<{ status: number }>): Promise<void> {
   let [nowMs, all, inTurn, most] = [performance.now(), 0, 0, 0];
   t.mock.method(performance, "now", () => nowMs);
-  const stores: readonly { read(...given: never[]): unknown }[] = [
-    Transaction.prototype,
-    StateCache.prototype,
-  ];
-  for (const store of stores) {
-    const { read } = store;
-    t.mock.method(store, "read", function (this: unknown, ...given: never[]) {
+  const slow = (read: (...given: never[]) => unknown) =>
+    function (this: unknown, ...given: never[]) {
       nowMs += 20;
       all++;
       if (inTurn === 0) setImmediate(() => (inTurn = 0));
       most = Math.max(most, ++inTurn);
       return read.apply(this, given);
-    });
-  }
+    };
+  t.mock.method(Transaction.prototype, "read", slow(Transaction.prototype.read));
+  t.mock.method(Transaction.prototype, "peek", slow(Transaction.prototype.peek));
+  t.mock.method(StateCache.prototype, "read", slow(StateCache.prototype.read));
   assert.equal((await request()).status, 200);
   assert.ok(all >= RECORDS && most < RECORDS / 2, `${most} of ${all} reads ran in one turn`);
 }
@@ -42,20 +40,52 @@ for (const path of ["pki/certs/detailed", "pki/certs/expiring"])
     await requireTurns(t, () => core.list(path));
   });
 
-test("lists of tokens and certificates omit large details above a limit", async () => {
-  const core = await withRole({ ttl: "1h" });
-  const create = () => core.post("auth/token/create", { display_name: "a".repeat(900_000) });
-  for (let at = 0; at < RECORDS; at++) {
-    const token = (await create()).auth.client_token;
-    await done(core.post("pki/issue/web", { common_name: "www.example.org" }, token));
-  }
-  for (const { data, warnings } of [
+const LONG = "a".repeat(900_000);
+
+function requireOmitted({ data, warnings }: TestResponse): void {
+  assert.ok(data.keys.length >= RECORDS && Object.keys(data.key_info).length < RECORDS);
+  assert.match(String(warnings), /key_info is incomplete.*16 MiB/);
+}
+
+test("a list of tokens omits large details above a limit", async () => {
+  const core = await identityCore({});
+  for (let at = 0; at < RECORDS; at++) await core.post("auth/token/create", { display_name: LONG });
+  requireOmitted(
     await core.request({ method: "LIST", path: "auth/token/accessors", body: { detailed: true } }),
-    await core.list("pki/certs/expiring"),
-  ]) {
-    assert.ok(data.keys.length >= RECORDS && Object.keys(data.key_info).length < RECORDS);
-    assert.match(String(warnings), /key_info is incomplete.*16 MiB/);
-  }
+  );
+});
+
+test("a list of SSH roles omits large details above a limit", async () => {
+  const core = await withSsh();
+  const role = { key_type: "ca", allow_user_certificates: true, issuer_ref: LONG };
+  for (let at = 0; at < RECORDS; at++) await core.post(`ssh/roles/r${at}`, role);
+  requireOmitted(await core.list("ssh/roles"));
+});
+
+test("other records get a truncated display name, and the token keeps its own", async () => {
+  const core = await withRole({ ttl: "1h" });
+  const token = (await core.post("auth/token/create", { display_name: LONG })).auth.client_token;
+  await done(core.post("pki/issue/web", { common_name: "www.example.org" }, token));
+  const rows = Object.values<{ role: string; requested_by: string }>(
+    (await core.list("pki/certs/expiring")).data.key_info,
+  );
+  assert.deepEqual(
+    rows.filter(({ role }) => role === "web").map((row) => row.requested_by),
+    [`${`token-${LONG}`.slice(0, 1024)}…`],
+  );
+  assert.equal((await core.post("auth/token/lookup", { token })).data.display_name, `token-${LONG}`);
+});
+
+test("the unauthenticated list of identity token keys yields between keys", async (t) => {
+  const core = await identityCore({});
+  for (let at = 0; at < RECORDS; at++) await core.post(`identity/oidc/key/k${at}`, { algorithm: "EdDSA" });
+  await requireTurns(t, () => core.get("identity/oidc/.well-known/keys"));
+});
+
+test("a list of entities yields between them", async (t) => {
+  const core = await identityCore({});
+  for (let at = 0; at < RECORDS; at++) await core.post("identity/entity", { name: `e${at}` });
+  await requireTurns(t, () => core.list("identity/entity/id"));
 });
 
 for (const path of ["identity/oidc/client", "identity/oidc/provider/default/.well-known/keys"])

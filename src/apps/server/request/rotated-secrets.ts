@@ -6,7 +6,7 @@ import type { Mounts } from "#core/mounts/mounts.ts";
 import { ROTATION_KEY, readKeyring, rotationRecord } from "#core/sealing/rotation.ts";
 import { SEAL_CONFIG_KEY, sealConfigRecord } from "#core/sealing/seal-records.ts";
 import { viewsOfMount } from "#core/state/mount-view.ts";
-import { tokenRecord } from "#core/state/token-entry.ts";
+import { shortDisplayName, tokenRecord } from "#core/state/token-entry.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { mayLookUp } from "#core/tokens/lookup-paths.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
@@ -108,9 +108,9 @@ async function addEndlessTokens(
       await pause();
       const entry = transaction.peek(tokenRecord, key);
       if (entry?.expiresAtMs !== 0 || !mayLookUp(requests, entry.accessor)) continue;
-      const { displayName, accessor, createdAtMs } = entry;
+      const { accessor, createdAtMs } = entry;
       const renew = commandLine("vault token revoke -accessor", { namespace: namespacePath }, accessor);
-      found.push({ kind: "token", name: displayName, changedMs: createdAtMs, renew });
+      found.push({ kind: "token", name: shortDisplayName(entry), changedMs: createdAtMs, renew });
     }
     seen += page.length;
     if (seen >= MAX_TOKENS) return false;

@@ -1,8 +1,10 @@
 // auth/<mount>/config/certificate: custom certificates for identity documents, added to those of AWS regions.
+
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type Certificate, readCertificate } from "#lib/crypto/x509/certificate.ts";
 import { namesPath } from "#sdk/framework/list-names.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { holdingPem } from "#sdk/logical/fields/field.ts";
 import { text } from "#sdk/logical/fields/scalars.ts";
 import { type AnyPath, definePath, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -23,8 +25,11 @@ const CERTIFICATES = "config/certificate/";
 
 export async function ownCertificates(storage: ReadStorageView, use: CertificateUse): Promise<Certificate[]> {
   const names = await storage.list(CERTIFICATES);
-  const stored = names.map((name) => storage.read(certificateRecord, CERTIFICATES + name));
-  return stored.flatMap((one) => (one?.use === use ? (readCertificate(one.pem) ?? []) : []));
+  const found = await mapInSlices(names, (name) => {
+    const stored = storage.read(certificateRecord, CERTIFICATES + name);
+    return stored?.use === use ? (readCertificate(stored.pem) ?? []) : [];
+  });
+  return found.flat();
 }
 
 const fields = {

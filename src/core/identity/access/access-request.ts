@@ -1,9 +1,11 @@
 // Access requests and their decisions. All requests of one user in a namespace are one record, so concurrent
 // requests cannot exceed the limits.
+
 import { encodeHex } from "#lib/base/bytes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import { removeExpired } from "#sdk/framework/remove-over.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import type { Capability } from "#sdk/logical/operation.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
@@ -98,10 +100,11 @@ export function requesterOf(storage: ReadStorageView, id: string): Requester | u
 
 export async function allRequests(storage: ReadStorageView): Promise<FoundRequest[]> {
   const keys = await storage.list(REQUEST_FOLDER, { limit: MAX_USERS });
-  return keys.flatMap((key) => {
+  const ofUsers = await mapInSlices(keys, (key) => {
     const known = readAt(storage, key);
     return known ? known.requests.map((request) => ({ person: known.person, request })) : [];
   });
+  return ofUsers.flat();
 }
 
 /**

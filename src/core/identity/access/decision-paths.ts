@@ -1,6 +1,8 @@
 // identity/access/request: lists, reads and decides the access requests of all users.
+
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { isCreatedBy } from "#sdk/framework/created-by.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { caseless } from "#sdk/logical/fields/field.ts";
 import { boolean, seconds, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath } from "#sdk/logical/path.ts";
@@ -51,7 +53,7 @@ export function decisionPaths(identity: Identity): AnyPath<unknown>[] {
           return responseOf(
             identity,
             call,
-            listed.map((asked) => withCurrentName(identity, call, asked)),
+            await mapInSlices(listed, (asked) => withCurrentName(identity, call, asked)),
           );
         }),
       },

@@ -1,7 +1,8 @@
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
-import { filterInSlices } from "#sdk/framework/time-slices.ts";
-import { namesWithInfo, type Response } from "#sdk/logical/response.ts";
+import { ListDetails } from "#sdk/framework/list-details.ts";
+import { filterInSlices, mapInSlices } from "#sdk/framework/time-slices.ts";
+import type { Response } from "#sdk/logical/response.ts";
 import type { SystemReadCall } from "../../model/system-path.ts";
 import type { Identity } from "../identity.ts";
 import { type FoundRequest, isOpen } from "./access-request.ts";
@@ -47,5 +48,8 @@ export async function responseOf(
 ): Promise<Response | undefined> {
   const others = call.subRequests();
   const shown = await filterInSlices(all, ({ request }) => !others.denies(call.request.path + request.id));
-  return namesWithInfo(shown.map((asked) => [asked.request.id, describeRequest(identity, call, asked)]));
+  if (shown.length === 0) return undefined;
+  const details = new ListDetails();
+  await mapInSlices(shown, (asked) => details.add(asked.request.id, describeRequest(identity, call, asked)));
+  return details.response(shown.map(({ request }) => request.id));
 }

@@ -1,8 +1,10 @@
 // A named key that signs identity tokens and rotates automatically. The next key is published before it
 // signs, since verifiers cache public keys; former keys stay published until their tokens expire.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import type { KeyWork } from "#sdk/logical/mount-context.ts";
 import { bytesRecord, jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
@@ -40,7 +42,7 @@ export function readKey(storage: ReadStorageView, name: string): SigningKey | un
 
 export async function allKeys(storage: ReadStorageView): Promise<SigningKey[]> {
   const names = await storage.list(KEYS);
-  return names.flatMap((name) => readKey(storage, name) ?? []);
+  return (await mapInSlices(names, (name) => readKey(storage, name) ?? [])).flat();
 }
 
 export type KeySettings = Omit<SigningKey, "current" | "next" | "former" | "rotatesAtMs">;

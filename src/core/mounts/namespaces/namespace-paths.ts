@@ -1,10 +1,12 @@
 // sys/namespaces: parts of the cluster with their own mounts, policies, tokens and identities.
+
 import { type JsonObject, RawJson } from "#lib/base/json/raw-json.ts";
 import { commandLine } from "#lib/base/shell-word.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomBase62 } from "#lib/crypto/random-text.ts";
 import { MemberEncoder } from "#sdk/framework/encoded-members.ts";
+import { timeSlices } from "#sdk/framework/time-slices.ts";
 import { object } from "#sdk/logical/fields/collections.ts";
 import { boolean, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import type { AnyPath, ListedItem } from "#sdk/logical/path.ts";
@@ -165,8 +167,10 @@ async function list(
   const encoder = new MemberEncoder("namespaces");
   // Keys are sorted, so a namespace's descendants follow it directly.
   let locked: string | undefined;
+  const pause = timeSlices();
   for await (const page of transaction.allKeys(folder)) {
     for (const key of page) {
+      await pause();
       const name = key.slice(folder.length);
       const isDirect = name.indexOf("/") === name.length - 1;
       const found = name === "" || !(isDeep || isDirect) ? undefined : cache.read(namespaceRecord, key).value;

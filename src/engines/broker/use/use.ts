@@ -1,7 +1,9 @@
 // An application's use of a service, and whether the service allows it.
+
 import { SERVICES_METADATA } from "#lib/base/broker-policies.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { allowsRequest, matchesHost, pathProblem, pathToCheck } from "#lib/base/request-pattern.ts";
+import { truncated } from "#lib/base/truncated.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import type { Caller } from "#sdk/logical/request.ts";
 import type { Settings } from "../services/service.ts";
@@ -43,13 +45,9 @@ export function selectionOf(caller: Caller | undefined): (service: string) => bo
   return (service) => names.has(service);
 }
 
+/** For stored uses and approvals, which are listed 1,000 at a time. */
 export function displayNameOf({ displayName }: Pick<Caller, "displayName">): string {
   return truncated(displayName, 256);
-}
-
-/** For stored uses and approvals, which are listed 1,000 at a time. */
-export function truncated(value: string, maxLength: number): string {
-  return value.length > maxLength ? `${value.slice(0, maxLength).toWellFormed()}…` : value;
 }
 
 export function rememberedSeconds({ expiresAtMs }: Caller, nowMs: number): number {

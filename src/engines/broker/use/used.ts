@@ -1,11 +1,13 @@
 // The last use per application and day, for operators. The audit log has every use.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { formatRfc3339 } from "#lib/base/rfc3339.ts";
+import { truncated } from "#lib/base/truncated.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { Response } from "#sdk/logical/response.ts";
 import type { ReadStorageView, StorageView } from "#sdk/logical/storage-view.ts";
 import { MAX_NAME_LENGTH } from "../services/service.ts";
-import { type Program, truncated, type Use } from "./use.ts";
+import type { Program, Use } from "./use.ts";
 
 interface Used extends Use {
   readonly program: Program;

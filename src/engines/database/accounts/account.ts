@@ -1,8 +1,10 @@
 // A dynamic database account, dropped when its lease expires or is revoked.
+
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { renderName } from "#lib/templates/render-name.ts";
 import { isGeneratedName } from "#sdk/framework/generated-name.ts";
+import { filterInSlices } from "#sdk/framework/time-slices.ts";
 import { type ExternalCall, RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { defineExternalSecret } from "#sdk/logical/effects/leased-secret.ts";
 import {
@@ -93,7 +95,8 @@ export const account = defineExternalSecret<DatabaseMount>()({
   listing: {
     /** Only static accounts log in to a self-managed connection. */
     connections: async (cachedStorage) =>
-      (await cachedStorage.list(CONNECTIONS)).filter(
+      filterInSlices(
+        await cachedStorage.list(CONNECTIONS),
         (name) => !isSelfManaged(readConnection(cachedStorage, name)),
       ),
     names: (mount, connection, externalCall) =>

@@ -1,9 +1,11 @@
 // database/rotate-root/:name, reset/:name and reload/:plugin
+
 import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { nextRotationMs } from "#sdk/framework/rotation-schedule.ts";
+import { filterInSlices, mapInSlices } from "#sdk/framework/time-slices.ts";
 import { changesCredential, defineCredential } from "#sdk/logical/effects/credential-kind.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
@@ -120,8 +122,10 @@ async function reloadPlugin(
 ): Promise<Response> {
   const { names } = requirePlugin(fields.plugin ?? "", mount.context.databases);
   const all = await cachedStorage.list(CONNECTIONS);
-  const connections = all.filter((name) => names.includes(readConnection(cachedStorage, name)?.plugin ?? ""));
-  for (const name of connections) renew(mount, cachedStorage, name);
+  const connections = await filterInSlices(all, (name) =>
+    names.includes(readConnection(cachedStorage, name)?.plugin ?? ""),
+  );
+  await mapInSlices(connections, (name) => renew(mount, cachedStorage, name));
   emitEvent("database/reload", { metadata: { plugin_name: fields.plugin ?? "" } });
   return { data: { connections, count: connections.length } };
 }

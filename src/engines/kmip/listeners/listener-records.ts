@@ -1,5 +1,7 @@
 // Settings and storage of the named listeners. The mount's first listener is part of its config.
+
 import { type SettingsOf, setting, settingsOf } from "#sdk/framework/setting.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { nameList } from "#sdk/logical/fields/collections.ts";
 import { boolean, text } from "#sdk/logical/fields/scalars.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
@@ -37,5 +39,5 @@ export const FOLDER = "listener/";
 /** Excludes the listener in `config`. */
 export async function readListeners(cachedStorage: ReadStorageView): Promise<Listener[]> {
   const names = await cachedStorage.list(FOLDER);
-  return names.flatMap((name) => cachedStorage.read(listenerRecord, FOLDER + name) ?? []);
+  return (await mapInSlices(names, (name) => cachedStorage.read(listenerRecord, FOLDER + name) ?? [])).flat();
 }

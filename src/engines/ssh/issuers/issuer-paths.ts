@@ -1,9 +1,12 @@
 // <mount>/config/ca, config/issuers, issuers, issuers/import, issuer/:issuer_ref.
+
 import { sameBytes } from "#lib/base/bytes.ts";
 import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { AsymmetricKey, generateKeyBytes } from "#lib/crypto/asymmetric-key.ts";
+import { ListDetails } from "#sdk/framework/list-details.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
+import { mapInSlices } from "#sdk/framework/time-slices.ts";
 import { type FieldValues, holdingPem } from "#sdk/logical/fields/field.ts";
 import { boolean, integer, secretText, text } from "#sdk/logical/fields/scalars.ts";
 import { definePath, type ReadCall, reads, type WriteCall, writes } from "#sdk/logical/path.ts";
@@ -196,11 +199,12 @@ async function listAll(
 ): Promise<Response> {
   const keys = await listIssuers(cachedStorage, fields);
   const defaultId = defaultIssuerId(cachedStorage);
-  const infos = keys.map((id) => {
+  const details = new ListDetails();
+  await mapInSlices(keys, (id) => {
     const { name = "", publicKey = "" } = issuerById(cachedStorage, id) ?? {};
-    return [id, { issuer_name: name, is_default: id === defaultId, public_key: publicKey }];
+    details.add(id, { issuer_name: name, is_default: id === defaultId, public_key: publicKey });
   });
-  return { data: { keys, key_info: Object.fromEntries(infos) } };
+  return details.response(keys);
 }
 
 async function renameIssuer(_mount: SshMount, call: WriteCall<typeof referenceFields>): Promise<Response> {

@@ -2,6 +2,7 @@
 
 import { throwInvalid } from "#lib/base/vault-error.ts";
 import { parseCidrs } from "#sdk/framework/bound-cidrs.ts";
+import { ListDetails } from "#sdk/framework/list-details.ts";
 import { listFields } from "#sdk/framework/list-names.ts";
 import { withSent } from "#sdk/framework/setting.ts";
 import { mapInSlices } from "#sdk/framework/time-slices.ts";
@@ -148,14 +149,13 @@ async function listNames(
   { cachedStorage, fields }: ReadCall<typeof listFields>,
 ): Promise<Response> {
   const keys = await storedRoles.list(cachedStorage, fields);
-  const infos = await mapInSlices(keys, (name) => {
+  const details = new ListDetails();
+  await mapInSlices(keys, (name) => {
     const role = storedRoles.find(cachedStorage, name);
-    return [
-      name,
-      { key_type: role?.key_type, ...(role?.key_type === "ca" && { issuer_ref: role.issuer_ref }) },
-    ];
+    const issuer = role?.key_type === "ca" && { issuer_ref: role.issuer_ref };
+    if (role) details.add(name, { key_type: role.key_type, ...issuer });
   });
-  return { data: { keys, key_info: Object.fromEntries(infos) } };
+  return details.response(keys);
 }
 
 function showRole(_mount: SshMount, { cachedStorage, fields }: RoleCall): Response | undefined {
