@@ -126,6 +126,7 @@ test("the command shows what comes, and brings it once that is confirmed", {
 
   const plan = await runCommand(words("-plan"), { environment });
   assert.match(plan.stdout, /^secrets +7$/m);
+  assert.match(plan.stdout, /Where Coffer allows more/);
   (await server.root.get("/v1/secret/data/app/db")).expect(404);
   const selected = words("-yes", "-only=secret/", "-rename=secret/=old/");
   assert.equal((await runCommand(selected, { environment })).code, 0);

@@ -271,8 +271,13 @@ async function printPlan(call: ImportCall, plan: JsonObject): Promise<void> {
     call.terminal.out("\n");
     printTable(call, [["Not imported", "Reason"], ...left_behind.map(({ what, reason }) => [what, reason])]);
   }
+  call.terminal.out(`\n${DIFFERENCES}\n`);
   for (const warning of warnings) call.warn(`WARNING! ${warning}`);
 }
+
+const DIFFERENCES =
+  "The plan does not list every difference from the old server. Before the cutover,\n" +
+  'review "Where Coffer allows more" in docs/get-started/migrate-from-vault.md.';
 
 interface ShownPlan {
   readonly imported: Readonly<Record<string, number>>;
