@@ -22,7 +22,6 @@ import { SPRIG_UNSUPPORTED } from "./functions/unsupported.ts";
 import { Budget, DEFAULT_LIMITS } from "./language/budget.ts";
 import { execute } from "./language/execution.ts";
 import { joinTemplates, parseTemplate, type Templates } from "./language/parser.ts";
-import { redact } from "./redact.ts";
 import { ResultCache } from "./result-cache.ts";
 import { toBuffer, toBytes } from "./text/byte-text.ts";
 import type { TemplateFunction } from "./values/value.ts";
@@ -110,23 +109,13 @@ function rendered(
   { name, errorOnMissingKey }: Rendering,
 ): Uint8Array {
   const dot = typeof data === "string" ? readJson(toBytes(data)) : dictOf(data);
-  const secret = {
-    requestId: "",
-    leaseId: "",
-    leaseDurationSeconds: 0,
-    isRenewable: false,
-    data: dot instanceof Dict ? dot : undefined,
-    warnings: [],
-    auth: undefined,
-    wrapping: undefined,
-  };
   const output = execute(
     {
       templates,
       functions: FUNCTIONS,
       budget: new Budget(DEFAULT_LIMITS),
       failsOnMissingKey: errorOnMissingKey,
-      redact: (message, input) => redact(message, [{ kind: "secret", secret, isKv2: false }], input),
+      hasReadSecret: () => true,
     },
     name,
     dot,

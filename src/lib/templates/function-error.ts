@@ -1,24 +1,21 @@
-/** Thrown by a template function for invalid arguments. The message is a byte text. */
+/**
+ * Thrown by a template function for invalid arguments. The message is a byte text. It may contain values, so
+ * it is omitted once the template has read a secret.
+ */
 export class FunctionError extends Error {
-  /** Replaces the message once the template has read a secret. */
-  readonly withoutValues: string;
+  /** Shown in place of an omitted message. Only constants, type names and text of the template's source. */
+  readonly safeReason: string | undefined;
 
-  constructor(message: string, withoutValues = message) {
+  constructor(message: string, safeReason?: string) {
     super(message);
     this.name = "FunctionError";
-    this.withoutValues = withoutValues;
+    this.safeReason = safeReason;
   }
 }
 
-export const REDACTED = "[redacted]";
-
-/**
- * For a message that prints numbers, lists or maps, in which a search cannot find every secret.
- * @param describe passes each printed value through `show`
- */
-export function errorWithValues(describe: (show: (printed: string) => string) => string): FunctionError {
-  return new FunctionError(
-    describe((printed) => printed),
-    describe(() => REDACTED),
-  );
+/** An error whose message is always shown. It must meet the rule of `safeReason`. */
+export class SafeError extends FunctionError {
+  constructor(message: string) {
+    super(message, message);
+  }
 }

@@ -57,7 +57,7 @@ export class NameTemplate {
         functions: this.#functions,
         budget: new Budget({ ...LIMITS, outputBytes: maxBytes }),
         failsOnMissingKey: false,
-        redact: (message) => message,
+        hasReadSecret: () => false,
       },
       "template",
       new Struct("dbplugin.UsernameMetadata", fields),

@@ -1,7 +1,7 @@
 // Templates in the language of Vault Agent and consul-template. Rendering is synchronous: secrets that have
 // not been read yet are reported as missing, and the template is rendered again when they are available.
 import { matchesGlob } from "#lib/base/glob.ts";
-import { FunctionError } from "./function-error.ts";
+import { SafeError } from "./function-error.ts";
 import { FUNCTION_NAMES, functionsFor } from "./functions/all.ts";
 import { defineOpen } from "./functions/define.ts";
 import { Budget, DEFAULT_LIMITS, type Limits } from "./language/budget.ts";
@@ -9,13 +9,12 @@ import type { EvaluatorOptions } from "./language/evaluator.ts";
 import { execute } from "./language/execution.ts";
 import { parseTemplate, type Templates } from "./language/parser.ts";
 import type { TemplatePorts } from "./ports.ts";
-import { redact } from "./redact.ts";
 import { ofBuffer, toBuffer, toBytes } from "./text/byte-text.ts";
 import type { TemplateFunction } from "./values/value.ts";
 import { nameOfDependency, type VaultDependency, type VaultResponse } from "./vault/dependency.ts";
 
 const DENIED: TemplateFunction = defineOpen([], "any", () => {
-  throw new FunctionError("function is disabled");
+  throw new SafeError("function is disabled");
 });
 
 type FunctionsByName = Pick<ReadonlyMap<string, TemplateFunction>, "get">;
@@ -69,6 +68,11 @@ export class Template {
 
   /** @throws TemplateError with line and column; its message contains no value of a secret */
   render(ports: TemplatePorts): Rendering {
+    let hasReadSecret = false;
+    const noted = <T>(input: T): T => {
+      hasReadSecret ||= input !== undefined;
+      return input;
+    };
     const dependencies = new Map<
       string,
       { dependency: VaultDependency; response: VaultResponse | undefined }
@@ -77,12 +81,21 @@ export class Template {
       const name = nameOfDependency(dependency);
       const known = dependencies.get(name);
       if (known) return known.response;
-      const response = ports.vaultResponse(dependency);
+      const response = noted(ports.vaultResponse(dependency));
       dependencies.set(name, { dependency, response });
       return response;
     };
     const offered = functionsFor({
-      ports,
+      // Environment variables and files can also hold secrets.
+      ports: {
+        vaultResponse: findResponse,
+        environmentVariable: (name) => noted(ports.environmentVariable(name)),
+        files: {
+          read: (path) => noted(ports.files.read(path)),
+          write: (...given) => ports.files.write(...given),
+        },
+        nowMs: () => ports.nowMs(),
+      },
       findResponse,
       hasTemplate: (name) => this.#templates.has(name),
       runTemplate: (name, dot) => execute(execution, name, dot),
@@ -93,12 +106,7 @@ export class Template {
       functions,
       budget: new Budget({ ...DEFAULT_LIMITS, ...this.#options.limits }),
       failsOnMissingKey: this.#options.errorOnMissingKey ?? false,
-      redact: (message, input) =>
-        redact(
-          message,
-          [...dependencies.values()].flatMap(({ response }) => response ?? []),
-          input,
-        ),
+      hasReadSecret: () => hasReadSecret,
     };
     const output = toBuffer(execute(execution, this.#name, undefined));
     const missing = [...dependencies.values()].filter(({ response }) => response === undefined);

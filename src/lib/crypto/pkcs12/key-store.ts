@@ -35,6 +35,8 @@ const HASHES: Readonly<Record<string, HashName>> = {
 const contentOf = (value: DerValue | undefined): Uint8Array => required(value).content;
 const partsOf = (value: DerValue | undefined): readonly DerValue[] => [...derValues(contentOf(value))];
 
+export const WRONG_PASSWORD = "the password is wrong";
+
 /** @throws RangeError or OpenSSL's error when the file cannot be read with this password */
 export function readKeyStore(file: Uint8Array, password: string): KeyStore {
   const [, info, mac] = partsOf(derValue(derOf(file)));
@@ -69,7 +71,7 @@ function checkPassword(safe: Uint8Array, mac: DerValue, password: string): void 
   // Programs encode a missing password either as "" or as no bytes.
   const tried = password === "" ? [passwordBytes(""), new Uint8Array()] : [passwordBytes(password)];
   if (!tried.some((bytes) => sameBytes(macOf(safe, bytes, use), contentOf(expected))))
-    throw new RangeError("the password is wrong");
+    throw new RangeError(WRONG_PASSWORD);
 }
 
 interface Bag {

@@ -1,6 +1,6 @@
 // Writes a map as a `.env` file, joining nested keys with `_`: `database` → `url` becomes `DATABASE_URL`.
 import { dotenvValue } from "#lib/base/dotenv.ts";
-import { FunctionError } from "../function-error.ts";
+import { FunctionError, SafeError } from "../function-error.ts";
 import { PLAIN } from "../print/flags.ts";
 import { printValue } from "../print/values.ts";
 import { toUpper } from "../text/letters.ts";
@@ -12,10 +12,11 @@ import { writeJson } from "./json-writer.ts";
 
 /** @returns a byte text without a line end. @throws FunctionError if two values have one name */
 export function writeDotenv(value: Value): string {
-  if (!(value instanceof Dict)) throw new FunctionError(`expected a map, not ${typeName(value)}`);
+  if (!(value instanceof Dict)) throw new SafeError(`expected a map, not ${typeName(value)}`);
   const lines = new Map<string, string>();
   for (const [name, item] of flattened(value, "")) {
-    if (lines.has(name)) throw new FunctionError(`two values have the name ${quote(name)}`);
+    if (lines.has(name))
+      throw new FunctionError(`two values have the name ${quote(name)}`, "two values have the same name");
     lines.set(name, `${name}=${dotenvValue(textOfItem(item))}`);
   }
   return [...lines.values()].join("\n");

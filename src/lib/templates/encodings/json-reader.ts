@@ -1,5 +1,5 @@
 // Parses JSON (RFC 8259) with Go's error messages, which quote at most one character and never a value.
-import { FunctionError } from "../function-error.ts";
+import { FunctionError, SafeError } from "../function-error.ts";
 import { isUtf8, ofCode, runesOf } from "../text/byte-text.ts";
 import { quoteRune } from "../text/quoted.ts";
 import { anyDict, anyList, JsonNumber, type Value } from "../values/value.ts";
@@ -50,8 +50,11 @@ class JsonReader {
   }
 
   #fail(where: string): never {
-    if (this.#at >= this.#text.length) throw new FunctionError("unexpected end of JSON input");
-    throw new FunctionError(`invalid character ${quoteRune(this.#text.charCodeAt(this.#at))} ${where}`);
+    if (this.#at >= this.#text.length) throw new SafeError("unexpected end of JSON input");
+    throw new FunctionError(
+      `invalid character ${quoteRune(this.#text.charCodeAt(this.#at))} ${where}`,
+      "invalid JSON",
+    );
   }
 
   #match(pattern: RegExp): string {
@@ -77,7 +80,7 @@ class JsonReader {
   }
 
   #container(first: "{" | "["): Value {
-    if (++this.#depth > MAX_DEPTH) throw new FunctionError("exceeded max depth");
+    if (++this.#depth > MAX_DEPTH) throw new SafeError("exceeded max depth");
     this.#at++;
     const value = first === "{" ? this.#object() : this.#array();
     this.#depth--;
@@ -122,7 +125,10 @@ class JsonReader {
       if (character !== expected) {
         // Go reports a space at the end of the text.
         const shown = quoteRune(character === "" ? 0x20 : character.charCodeAt(0));
-        throw new FunctionError(`invalid character ${shown} in literal ${word} (expecting '${expected}')`);
+        throw new FunctionError(
+          `invalid character ${shown} in literal ${word} (expecting '${expected}')`,
+          "invalid JSON",
+        );
       }
       this.#at++;
     }
@@ -141,7 +147,7 @@ class JsonReader {
     if (this.#keepsNumbers) return new JsonNumber(digits);
     const value = Number(digits);
     if (Number.isFinite(value)) return value;
-    throw new FunctionError("json: cannot unmarshal number into Go value of type float64");
+    throw new SafeError("json: cannot unmarshal number into Go value of type float64");
   }
 
   #string(): string {

@@ -1,5 +1,5 @@
 // Values to JSON as Go's encoding/json writes them: with sorted keys, and HTML characters escaped by default.
-import { FunctionError } from "../function-error.ts";
+import { FunctionError, SafeError } from "../function-error.ts";
 import { fromBytes, isUtf8, runesOf, toBytes } from "../text/byte-text.ts";
 import { Instant } from "../values/instant.ts";
 import { typeName } from "../values/kinds.ts";
@@ -39,7 +39,7 @@ class JsonWriter {
     if (value instanceof List) return this.#list(value, lineEnd);
     if (value instanceof Dict) return this.#dict(value, lineEnd);
     if (value instanceof Instant) return this.#text(value.rfc3339);
-    if (value instanceof Count) throw new FunctionError(`json: unsupported type: ${typeName(value)}`);
+    if (value instanceof Count) throw new SafeError(`json: unsupported type: ${typeName(value)}`);
     return this.#struct(value, lineEnd);
   }
 
@@ -58,7 +58,7 @@ class JsonWriter {
 
   #dict(dict: Dict, lineEnd: string): string {
     if (dict.keyType !== "string" && dict.keyType !== "int") {
-      throw new FunctionError(`json: unsupported type: ${typeName(dict)}`);
+      throw new SafeError(`json: unsupported type: ${typeName(dict)}`);
     }
     if (dict.isNil) return "null";
     const members = [...dict.entries].map(([key, item]) => [String(key), item] as const);

@@ -1,5 +1,5 @@
 // Values to TOML as BurntSushi's encoder writes them: plain members first, tables indented by two spaces.
-import { FunctionError } from "../function-error.ts";
+import { SafeError } from "../function-error.ts";
 import { formatFloat } from "../text/float-text.ts";
 import { parseInteger } from "../text/number-text.ts";
 import { Instant } from "../values/instant.ts";
@@ -32,11 +32,9 @@ class TomlWriter {
 
   document(value: Value): string {
     if (value === undefined || value === null) {
-      throw new FunctionError(
-        "there is nothing to encode: reflect: call of reflect.Value.Type on zero Value",
-      );
+      throw new SafeError("there is nothing to encode: reflect: call of reflect.Value.Type on zero Value");
     }
-    if (isTableList(value)) throw new FunctionError("toml: top-level values must be Go maps or structs");
+    if (isTableList(value)) throw new SafeError("toml: top-level values must be Go maps or structs");
     this.#entry([], value);
     return this.#pieces.join("");
   }
@@ -85,7 +83,7 @@ const isTable = (value: Value): boolean => !isNothing(value) && membersOf(value)
 
 function isTableList(value: Value): boolean {
   if (!(value instanceof List) || value.items.length === 0) return false;
-  if (value.items.some(isNothing)) throw new FunctionError("toml: cannot encode array with nil element");
+  if (value.items.some(isNothing)) throw new SafeError("toml: cannot encode array with nil element");
   return value.items.every(isTable);
 }
 
@@ -98,8 +96,7 @@ function inOrder(members: Members): Members {
 function membersOf(value: Value): Members | undefined {
   if (value instanceof Struct && !(value instanceof Instant)) return [...value.fields];
   if (!(value instanceof Dict)) return undefined;
-  if (value.keyType !== "string")
-    throw new FunctionError("toml: cannot encode a map with non-string key type");
+  if (value.keyType !== "string") throw new SafeError("toml: cannot encode a map with non-string key type");
   const members = [...value.entries].map(([key, item]) => [String(key), item] as const);
   return members.sort(([a], [b]) => compareTexts(a, b));
 }
@@ -123,8 +120,8 @@ function element(value: Value): string {
   if (integer !== undefined) return String(integer);
   const members = membersOf(value);
   if (members) return inlineTable(members);
-  if (value instanceof Count) throw new FunctionError(`toml: unsupported type: ${typeName(value)}`);
-  throw new FunctionError("toml: cannot encode array with nil element");
+  if (value instanceof Count) throw new SafeError(`toml: unsupported type: ${typeName(value)}`);
+  throw new SafeError("toml: cannot encode array with nil element");
 }
 
 function inlineTable(members: Members): string {

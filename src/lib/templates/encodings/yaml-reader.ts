@@ -1,6 +1,6 @@
 // YAML to values as go-yaml v2 gives them: keys of any type, YAML 1.1's words for true and false.
 import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type Pair, type Scalar } from "yaml";
-import { FunctionError } from "../function-error.ts";
+import { FunctionError, SafeError } from "../function-error.ts";
 import { fromBytes, ofBuffer, toBytes } from "../text/byte-text.ts";
 import { typeName } from "../values/kinds.ts";
 import { ANY, anyList, Dict, type Key, type Value } from "../values/value.ts";
@@ -24,7 +24,10 @@ export function* readYamlDocuments(text: string): Generator<Value> {
   const openEnd = source.endsWith("\n") ? undefined : source.length;
   for (const { document, fault } of documentsOf(source)) {
     if (fault)
-      throw new FunctionError(`yaml: ${fault.line > 0 ? `line ${fault.line}: ` : ""}${fault.reason}`);
+      throw new FunctionError(
+        `yaml: ${fault.line > 0 ? `line ${fault.line}: ` : ""}${fault.reason}`,
+        "invalid YAML",
+      );
     yield new YamlReader(document, openEnd).value(document.contents);
   }
 }
@@ -43,7 +46,7 @@ class YamlReader {
   }
 
   value(node: unknown): Value {
-    if (++this.#values > MAX_VALUES) throw new FunctionError("yaml: document contains excessive aliasing");
+    if (++this.#values > MAX_VALUES) throw new SafeError("yaml: document contains excessive aliasing");
     if (isAlias(node)) return this.#aliased(this.#resolved(node.resolve(this.#document)));
     if (isMap(node)) return this.#map(node.items as Pair[]);
     if (isSeq(node)) return anyList(node.items.map((item) => this.value(item)));
@@ -51,7 +54,7 @@ class YamlReader {
   }
 
   #aliased(node: Node): Value {
-    if (this.#open.has(node)) throw new FunctionError("yaml: an anchor's value contains itself");
+    if (this.#open.has(node)) throw new SafeError("yaml: an anchor's value contains itself");
     this.#open.add(node);
     const value = this.value(node);
     this.#open.delete(node);
@@ -67,7 +70,7 @@ class YamlReader {
 
   #resolved(node: Node | undefined): Node {
     if (node) return node;
-    throw new FunctionError("yaml: unknown anchor");
+    throw new SafeError("yaml: unknown anchor");
   }
 
   #map(pairs: readonly Pair[]): Dict {
@@ -88,7 +91,7 @@ class YamlReader {
     }
     const merged = this.value(source);
     if (!(merged instanceof Dict))
-      throw new FunctionError("yaml: map merge requires map or sequence of maps as the value");
+      throw new SafeError("yaml: map merge requires map or sequence of maps as the value");
     for (const [key, value] of merged.entries) dict.entries.set(key, value);
   }
 }
@@ -96,7 +99,7 @@ class YamlReader {
 function keyOf(value: Value): Key {
   if (value === undefined) return null;
   if (typeof value !== "object" || value === null) return value;
-  throw new FunctionError(`yaml: invalid map key of type ${typeName(value)}`);
+  throw new SafeError(`yaml: invalid map key of type ${typeName(value)}`);
 }
 
 function scalarValue(node: Scalar): Value {

@@ -1,5 +1,5 @@
 // Values to YAML as go-yaml v2 writes them.
-import { FunctionError } from "../function-error.ts";
+import { SafeError } from "../function-error.ts";
 import { fromBytes, isUtf8, toBuffer, toBytes } from "../text/byte-text.ts";
 import { formatFloat } from "../text/float-text.ts";
 import { isDigit, isLetter } from "../text/letters.ts";
@@ -115,7 +115,7 @@ const isPlainStruct = (value: Value): value is Struct =>
 function scalarOf(value: Value): Scalar {
   if (typeof value === "string") return textScalar(value);
   if (value instanceof JsonNumber) return numberScalar(value.text);
-  if (value instanceof Count) throw new FunctionError(`cannot marshal type: ${typeName(value)}`);
+  if (value instanceof Count) throw new SafeError(`cannot marshal type: ${typeName(value)}`);
   return { text: plainText(value), style: "plain" };
 }
 

@@ -1,4 +1,4 @@
-import { FunctionError } from "../function-error.ts";
+import { FunctionError, SafeError } from "../function-error.ts";
 import type { TemplatePorts } from "../ports.ts";
 import { quote } from "../text/quoted.ts";
 import type { TemplateFunction, Value } from "../values/value.ts";
@@ -80,12 +80,15 @@ export function functionsFor(
 function executeTemplate({ hasTemplate, runTemplate }: FunctionDependencies): TemplateFunction {
   return defineOpen(["string"], "any", (name, ...data) => {
     if (data.length > 1) {
-      throw new FunctionError(
+      throw new SafeError(
         `executeTemplate: wrong number of arguments, expected 1 or 2, but got ${data.length + 1}`,
       );
     }
     if (hasTemplate(name)) return runTemplate(name, data[0] ?? undefined);
-    throw new FunctionError(`template: no template ${quote(name)} associated with template ""`);
+    throw new FunctionError(
+      `template: no template ${quote(name)} associated with template ""`,
+      "no such template",
+    );
   });
 }
 

@@ -1,5 +1,5 @@
 // consul-template's arithmetic. The last argument is the left operand: `{{ 5 | subtract 2 }}` is 3.
-import { errorWithValues, FunctionError } from "../function-error.ts";
+import { FunctionError, SafeError } from "../function-error.ts";
 import { printValue } from "../print/values.ts";
 import { integerOf, typeName } from "../values/kinds.ts";
 import { Integer, int64, type Value } from "../values/value.ts";
@@ -16,10 +16,10 @@ const isUnsigned = (value: Value): boolean => value instanceof Integer && value.
 const numberOf = (value: Value): number => (typeof value === "number" ? value : Number(integerOf(value)));
 
 function unknown(name: string, value: Value): FunctionError {
-  const describe = (printed: string): string => `${name}: unknown type for ${printed} (${typeName(value)})`;
-  if (value === undefined || value === null) return new FunctionError(describe("<invalid reflect.Value>"));
-  const printed = printValue(value, "q", {});
-  return errorWithValues((show) => describe(show(printed)));
+  const printed =
+    value === undefined || value === null ? "<invalid reflect.Value>" : printValue(value, "q", {});
+  const type = typeName(value);
+  return new FunctionError(`${name}: unknown type for ${printed} (${type})`, `${name}: unknown type ${type}`);
 }
 
 function calculate(name: string, { integers, floats }: Operation, [a, b]: readonly [Value, Value]): Value {
@@ -33,7 +33,7 @@ function calculate(name: string, { integers, floats }: Operation, [a, b]: readon
 
 /** @throws FunctionError */
 export function nonZero(divisor: bigint): bigint {
-  if (divisor === 0n) throw new FunctionError("runtime error: integer divide by zero");
+  if (divisor === 0n) throw new SafeError("runtime error: integer divide by zero");
   return divisor;
 }
 

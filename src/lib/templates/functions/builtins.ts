@@ -1,5 +1,5 @@
 // The built-in functions of Go's text/template (https://pkg.go.dev/text/template, "Functions").
-import { errorWithValues, FunctionError } from "../function-error.ts";
+import { FunctionError, SafeError } from "../function-error.ts";
 import { printf } from "../print/printf.ts";
 import { printAll, printLine } from "../print/values.ts";
 import { ofCode, runeAt } from "../text/byte-text.ts";
@@ -61,32 +61,29 @@ function lengthOf(value: Value): bigint {
   if (value instanceof Dict) return BigInt(value.entries.size);
   if (value instanceof Count) return 0n;
   if (kindOf(value) === "invalid" || (value instanceof Struct && value.isNil))
-    throw new FunctionError("len of nil pointer");
-  throw new FunctionError(`len of type ${pointedTypeName(value)}`);
+    throw new SafeError("len of nil pointer");
+  throw new SafeError(`len of type ${pointedTypeName(value)}`);
 }
 
 function positionOf(index: Value, length: number): number {
   const position = integerOf(index);
   if (position === undefined) {
     const isNothing = index === undefined || index === null;
-    throw new FunctionError(`cannot index slice/array with ${isNothing ? "nil" : `type ${typeName(index)}`}`);
+    throw new SafeError(`cannot index slice/array with ${isNothing ? "nil" : `type ${typeName(index)}`}`);
   }
   if (position < 0n || position > BigInt(length))
-    throw errorWithValues((show) => `index out of range: ${show(String(position))}`);
+    throw new FunctionError(`index out of range: ${position}`, "index out of range");
   return Number(position);
 }
 
 function itemAt(container: Value, index: Value): Value {
-  if (container === undefined || container === null) throw new FunctionError("index of nil pointer");
+  if (container === undefined || container === null) throw new SafeError("index of nil pointer");
   if (container instanceof Dict) return entryOf(container, index);
   const sequence = container instanceof List ? container.items : textOf(container);
-  if (sequence === undefined)
-    throw new FunctionError(`can't index item of type ${pointedTypeName(container)}`);
+  if (sequence === undefined) throw new SafeError(`can't index item of type ${pointedTypeName(container)}`);
   const position = positionOf(index, sequence.length);
   if (position === sequence.length) {
-    throw new FunctionError(
-      `reflect: ${typeof sequence === "string" ? "string" : "slice"} index out of range`,
-    );
+    throw new SafeError(`reflect: ${typeof sequence === "string" ? "string" : "slice"} index out of range`);
   }
   return typeof sequence === "string"
     ? new Integer("uint8", BigInt(sequence.charCodeAt(position)))
@@ -100,24 +97,24 @@ function entryOf(dict: Dict, index: Value): Value {
     const given = isNothing
       ? "value is nil; should be of type"
       : `value has type ${typeName(index)}; should be`;
-    throw new FunctionError(`${given} ${dict.keyType}`);
+    throw new SafeError(`${given} ${dict.keyType}`);
   }
   const key = (index ?? null) as Key;
   return dict.entries.has(key) ? (dict.entries.get(key) ?? null) : zeroOf(dict.valueType);
 }
 
 function sliceOf(value: Value, ...indexes: Value[]): Value {
-  if (value === undefined || value === null) throw new FunctionError("slice of untyped nil");
-  if (indexes.length > 3) throw new FunctionError(`too many slice indexes: ${indexes.length}`);
+  if (value === undefined || value === null) throw new SafeError("slice of untyped nil");
+  if (indexes.length > 3) throw new SafeError(`too many slice indexes: ${indexes.length}`);
   const text = textOf(value);
-  if (text !== undefined && indexes.length === 3) throw new FunctionError("cannot 3-index slice a string");
+  if (text !== undefined && indexes.length === 3) throw new SafeError("cannot 3-index slice a string");
   const sequence = value instanceof List ? value.items : text;
-  if (sequence === undefined) throw new FunctionError(`can't slice item of type ${pointedTypeName(value)}`);
+  if (sequence === undefined) throw new SafeError(`can't slice item of type ${pointedTypeName(value)}`);
   const [start = 0, end = sequence.length, most = end] = indexes.map((index) =>
     positionOf(index, sequence.length),
   );
-  if (start > end) throw errorWithValues((show) => `invalid slice index: ${show(`${start} > ${end}`)}`);
-  if (end > most) throw errorWithValues((show) => `invalid slice index: ${show(`${end} > ${most}`)}`);
+  if (start > end) throw new FunctionError(`invalid slice index: ${start} > ${end}`, "invalid slice index");
+  if (end > most) throw new FunctionError(`invalid slice index: ${end} > ${most}`, "invalid slice index");
   const part = sequence.slice(start, end);
   if (value instanceof List) return new List(value.itemType, part as Value[]);
   return value instanceof JsonNumber ? new JsonNumber(part as string) : (part as string);
@@ -131,13 +128,13 @@ export const BUILTINS: Functions = {
   not: define(["value"], (value) => !isTrue(value)),
   len: define(["value"], lengthOf),
   index: defineOpen(["value"], "value", (container, ...indexes) => {
-    if (container === undefined || container === null) throw new FunctionError("index of untyped nil");
+    if (container === undefined || container === null) throw new SafeError("index of untyped nil");
     return indexes.reduce(itemAt, container);
   }),
   slice: defineOpen(["value"], "value", sliceOf),
   call: defineOpen(["value"], "value", (called) => {
     const isNothing = called === undefined || called === null;
-    throw new FunctionError(isNothing ? "call of nil" : `non-function of type ${typeName(called)}`);
+    throw new SafeError(isNothing ? "call of nil" : `non-function of type ${typeName(called)}`);
   }),
   print: defineOpen([], "any", (...values) => printAll(values)),
   printf: defineOpen(["string"], "any", (format, ...values) => printf(format, values)),

@@ -2,13 +2,13 @@
 import { sameBytes } from "#lib/base/bytes.ts";
 import { pemBlocks, pemOf, readPem } from "#lib/base/pem.ts";
 import { AsymmetricKey } from "#lib/crypto/asymmetric-key.ts";
-import { readKeyStore, writeKeyStore } from "#lib/crypto/pkcs12/key-store.ts";
+import { readKeyStore, WRONG_PASSWORD, writeKeyStore } from "#lib/crypto/pkcs12/key-store.ts";
 import { RsaSizeError } from "#lib/crypto/rsa/key-size.ts";
 import { decryptOaepSync } from "#lib/crypto/rsa/oaep.ts";
 import { type Certificate, readCertificates } from "#lib/crypto/x509/certificate.ts";
 import { subjectNamesOf } from "#lib/crypto/x509/general-names.ts";
 import { addressText } from "#lib/crypto/x509/ip-address.ts";
-import { FunctionError } from "../function-error.ts";
+import { FunctionError, SafeError } from "../function-error.ts";
 import { fromBytes, ofBuffer, toBuffer, toBytes } from "../text/byte-text.ts";
 import { List } from "../values/value.ts";
 import { define, type Functions } from "./define.ts";
@@ -17,28 +17,30 @@ import { encodeBase64 } from "./texts.ts";
 const pemText = (label: string, ders: readonly Uint8Array[]): string =>
   ders.map((der) => `${pemOf(label, der)}\n`).join("");
 
-/** OpenSSL's errors, which contain no data, become errors of the template. */
+const UNREADABLE = "it cannot be read";
+
+/** Reports OpenSSL's errors as template errors. @param what a constant */
 function attempt<T>(what: string, run: () => T): T {
   try {
     return run();
   } catch (error) {
-    const reason =
-      error instanceof RangeError || error instanceof RsaSizeError ? error.message : "it cannot be read";
-    throw new FunctionError(toBytes(`${what}: ${reason}`));
+    const reason = error instanceof RangeError || error instanceof RsaSizeError ? error.message : UNREADABLE;
+    if (reason === WRONG_PASSWORD) throw new SafeError(`${what}: ${WRONG_PASSWORD}`);
+    if (reason === UNREADABLE) throw new SafeError(`${what}: ${UNREADABLE}`);
+    throw new FunctionError(toBytes(`${what}: ${reason}`), `${what}: ${UNREADABLE}`);
   }
 }
 
 function certificatesIn(pem: string): readonly [Certificate, ...Certificate[]] {
   const [first, ...others] = readCertificates(toBuffer(pem));
   const isWhole = (one: Certificate | undefined): one is Certificate => one !== undefined;
-  if (!first || !others.every(isWhole))
-    throw new FunctionError("the text does not contain certificates in PEM");
+  if (!first || !others.every(isWhole)) throw new SafeError("the text does not contain certificates in PEM");
   return [first, ...others];
 }
 
 function filterPem(type: string, text: string): string {
   const blocks = readPem(toBuffer(text));
-  if (blocks.length === 0 && text !== "") throw new FunctionError("filterPEM: the text contains no PEM");
+  if (blocks.length === 0 && text !== "") throw new SafeError("filterPEM: the text contains no PEM");
   const wanted = pemBlocks(toBuffer(text)).filter(({ label }) => label.toLowerCase() === type.toLowerCase());
   return wanted.map(({ label, der, headers }) => `${pemOf(label, der, headers)}\n`).join("");
 }
@@ -63,7 +65,7 @@ function chainOf(certificates: readonly Certificate[]): readonly Certificate[] |
 
 function filterChain(type: string, pem: string): string {
   const chain = chainOf(certificatesIn(pem));
-  if (!chain) throw new FunctionError("filterCertChain: the certificates are not a single chain");
+  if (!chain) throw new SafeError("filterCertChain: the certificates are not a single chain");
   const wanted = chain.filter((one, at) => {
     if (type === "root") return isRoot(one) && at === chain.length - 1;
     return !isRoot(one) && (type === "leaf" ? at === 0 : type === "intermediate" && at > 0);
@@ -81,7 +83,7 @@ function namesOf({ extensions, dnsNames, emailAddresses, uris }: Certificate): L
 
 function keyOfStore(password: string, file: string): string {
   const { key } = attempt("PKCS #12", () => readKeyStore(toBuffer(file), fromBytes(password)));
-  if (!key) throw new FunctionError("the PKCS #12 file has no private key");
+  if (!key) throw new SafeError("the PKCS #12 file has no private key");
   return pemText("PRIVATE KEY", [key.toBytes().secret]);
 }
 
@@ -113,7 +115,7 @@ const OAEP_HASHES: Readonly<Record<string, "sha1" | "sha512">> = { SHA1: "sha1",
 
 function decrypt(scheme: string, hash: string, data: string, keyPem: string): string {
   if (scheme === "None") return data;
-  if (scheme !== "RSA-OAEP") throw new FunctionError("rsaDecrypt: the scheme must be RSA-OAEP or None");
+  if (scheme !== "RSA-OAEP") throw new SafeError("rsaDecrypt: the scheme must be RSA-OAEP or None");
   return attempt("rsaDecrypt", () => {
     const key = AsymmetricKey.ofSecretPem(toBuffer(keyPem));
     return ofBuffer(decryptOaepSync(key, toBuffer(data), OAEP_HASHES[hash] ?? "sha256"));

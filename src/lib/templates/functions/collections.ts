@@ -1,6 +1,6 @@
 // consul-template's functions for lists and maps.
 import { containsText } from "#lib/base/text-search.ts";
-import { FunctionError } from "../function-error.ts";
+import { FunctionError, SafeError } from "../function-error.ts";
 import { quote } from "../text/quoted.ts";
 import { integerOf, kindOf, textOf, typeName } from "../values/kinds.ts";
 import { compareKeys } from "../values/order.ts";
@@ -15,9 +15,7 @@ function isIn(container: Value, value: Value): boolean {
   const isNothing = value === undefined || value === null;
   const holdsTexts = container instanceof List && container.items.some((item) => kindOf(item) === "string");
   if (isNothing && (text !== undefined || holdsTexts)) {
-    throw new FunctionError(
-      "there is nothing to look for: reflect: call of reflect.Value.Type on zero Value",
-    );
+    throw new SafeError("there is nothing to look for: reflect: call of reflect.Value.Type on zero Value");
   }
   if (text !== undefined)
     return typeName(container) === typeName(value) && containsText(text, textOf(value) ?? "");
@@ -52,7 +50,10 @@ function branchOf(parent: Dict, name: string, key: string): Dict {
   const known = parent.entries.get(name);
   if (known instanceof Dict) return known;
   if (parent.entries.has(name)) {
-    throw new FunctionError(`explodeMap: not a map: ${quote(key)}: ${quote(name)} already has value`);
+    throw new FunctionError(
+      `explodeMap: not a map: ${quote(key)}: ${quote(name)} already has value`,
+      "a key is both a value and a map",
+    );
   }
   const branch = anyDict();
   parent.entries.set(name, branch);
@@ -63,7 +64,7 @@ function boundOf(value: Value): bigint {
   // Numbers in secrets are strings.
   const text = textOf(value);
   const integer = integerOf(value) ?? (text === undefined ? undefined : parseInt64(text).value);
-  if (integer === undefined) throw new FunctionError(`loop: bad argument type: ${typeName(value)}`);
+  if (integer === undefined) throw new SafeError(`loop: bad argument type: ${typeName(value)}`);
   return integer;
 }
 
@@ -79,7 +80,7 @@ export const COLLECTION_FUNCTIONS: Functions = {
   mergeMapWithOverride: define(["map", "map"], (target, source) => mergeInto(target, source, true)),
   loop: defineOpen([], "any", (...bounds) => {
     if (bounds.length !== 1 && bounds.length !== 2) {
-      throw new FunctionError(`loop: wrong number of arguments, expected 1 or 2, but got ${bounds.length}`);
+      throw new SafeError(`loop: wrong number of arguments, expected 1 or 2, but got ${bounds.length}`);
     }
     return new Count(bounds.length === 1 ? 0n : boundOf(bounds[0]), boundOf(bounds.at(-1)));
   }),

@@ -1,5 +1,5 @@
 // eq, ne, lt, le, gt, ge: comparing values of different kinds is an error, as in Go's text/template.
-import { errorWithValues, FunctionError } from "../function-error.ts";
+import { FunctionError, SafeError } from "../function-error.ts";
 import { printValue } from "../print/values.ts";
 import { integerOf, type Kind, kindOf, textOf, typeName } from "../values/kinds.ts";
 import type { Value } from "../values/value.ts";
@@ -15,7 +15,7 @@ const isInteger = (kind: Kind): boolean => kind === "int" || kind === "uint";
 const isAlike = (a: Kind, b: Kind): boolean => a === b || (isInteger(a) && isInteger(b));
 
 function incompatible(a: Value, b: Value): FunctionError {
-  return new FunctionError(`incompatible types for comparison: ${typeName(a)} and ${typeName(b)}`);
+  return new SafeError(`incompatible types for comparison: ${typeName(a)} and ${typeName(b)}`);
 }
 
 function isEqual(a: Value, b: Value): boolean {
@@ -25,22 +25,26 @@ function isEqual(a: Value, b: Value): boolean {
   if (BASIC.has(x) || BASIC.has(y)) throw incompatible(a, b);
   if (x !== y) {
     const [first, second] = [printValue(a, "s", {}), printValue(b, "v", {})];
-    throw errorWithValues(
-      (show) => `non-comparable types ${show(first)}: ${typeName(a)}, ${typeName(b)}: ${show(second)}`,
+    throw new FunctionError(
+      `non-comparable types ${first}: ${typeName(a)}, ${typeName(b)}: ${second}`,
+      `non-comparable types ${typeName(a)} and ${typeName(b)}`,
     );
   }
   if (x === "slice" || x === "map") {
     const printed = printValue(b, "s", {});
-    throw errorWithValues((show) => `non-comparable type ${show(printed)}: ${typeName(b)}`);
+    throw new FunctionError(
+      `non-comparable type ${printed}: ${typeName(b)}`,
+      `non-comparable type ${typeName(b)}`,
+    );
   }
   return a === b;
 }
 
 function isLess(a: Value, b: Value): boolean {
   const [x, y] = [kindOf(a), kindOf(b)];
-  if (!BASIC.has(x) || !BASIC.has(y)) throw new FunctionError("invalid type for comparison");
+  if (!BASIC.has(x) || !BASIC.has(y)) throw new SafeError("invalid type for comparison");
   if (!isAlike(x, y)) throw incompatible(a, b);
-  if (x === "bool") throw new FunctionError("invalid type for comparison");
+  if (x === "bool") throw new SafeError("invalid type for comparison");
   return comparable(a) < comparable(b);
 }
 
@@ -48,7 +52,7 @@ const isAtMost = (a: Value, b: Value): boolean => isLess(a, b) || isEqual(a, b);
 
 export const COMPARISONS: Functions = {
   eq: defineOpen(["value"], "value", (first, ...others) => {
-    if (others.length === 0) throw new FunctionError("missing argument for comparison");
+    if (others.length === 0) throw new SafeError("missing argument for comparison");
     return others.some((other) => isEqual(first, other));
   }),
   ne: define(["value", "value"], (a, b) => !isEqual(a, b)),

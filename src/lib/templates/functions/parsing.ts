@@ -16,7 +16,7 @@ import { prefixed } from "./texts.ts";
 
 function parsed<T>(name: string, text: string, value: T | NumberFault): Exclude<T, NumberFault> {
   if (typeof value !== "string") return value as Exclude<T, NumberFault>;
-  throw new FunctionError(`parse${name}: strconv.Parse${name}: parsing ${quote(text)}: ${value}`);
+  throw new FunctionError(`parse${name}: strconv.Parse${name}: parsing ${quote(text)}: ${value}`, value);
 }
 
 /** @throws FunctionError */

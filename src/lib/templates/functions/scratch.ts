@@ -22,7 +22,7 @@ function methodsOf(values: Map<string, Value>): Functions {
     if (!values.has(key)) values.set(key, known);
     if (known instanceof Dict && known.valueType === "interface {}" && known.keyType === "string")
       return known;
-    throw new FunctionError(`${quote(key)} is not a map`);
+    throw new FunctionError(`${quote(key)} is not a map`, "the value is not a map");
   };
   return {
     Key: define(["string"], (key) => values.has(key)),

@@ -1,5 +1,6 @@
 // Functions that use the environment, files and the clock.
-import { FunctionError } from "../function-error.ts";
+import { constants } from "node:os";
+import { FunctionError, SafeError } from "../function-error.ts";
 import type { TemplateFiles, TemplatePorts } from "../ports.ts";
 import { fromBytes, ofBuffer, toBuffer, toBytes } from "../text/byte-text.ts";
 import { trimSpace } from "../text/letters.ts";
@@ -18,7 +19,10 @@ export function systemFunctions(ports: TemplatePorts): Functions {
     mustEnv: define(["string"], (name) => {
       const value = variable(name);
       if (value) return value;
-      throw new FunctionError(`required environment variable ${name} is empty`);
+      throw new FunctionError(
+        `required environment variable ${name} is empty`,
+        "the environment variable is empty",
+      );
     }),
     envOrDefault: define(["string", "string"], (name, otherwise) => variable(name) ?? otherwise),
     file: define(["string"], (name) => {
@@ -28,7 +32,7 @@ export function systemFunctions(ports: TemplatePorts): Functions {
     }),
     timestamp: defineOpen([], "string", (...layouts) => {
       if (layouts.length > 1) {
-        throw new FunctionError(
+        throw new SafeError(
           `timestamp: wrong number of arguments, expected 0 or 1, but got ${layouts.length}`,
         );
       }
@@ -47,9 +51,9 @@ function writeFile(files: TemplateFiles, texts: readonly string[]): void {
   const [path = "", user = "", group = "", permissions = ""] = texts;
   const content = texts.length > 4 ? texts.at(-1) : undefined;
   const flags = texts.length === 6 ? (texts[4] ?? "") : "";
-  if (content === undefined) throw new FunctionError("writeToFile: the content is missing");
+  if (content === undefined) throw new SafeError("writeToFile: the content is missing");
   if (!/^[0-7]{1,11}$/.test(permissions)) {
-    throw new FunctionError('writeToFile: the permissions must be octal, such as "0640"');
+    throw new SafeError('writeToFile: the permissions must be octal, such as "0640"');
   }
   const text = flags.includes("newline") ? `${content}\n` : content;
   const options = {
@@ -66,6 +70,8 @@ function attempt<T>(run: () => T): T {
   try {
     return run();
   } catch (error) {
-    throw new FunctionError(toBytes(error instanceof Error ? error.message : String(error)));
+    const { code } = error as NodeJS.ErrnoException;
+    const reason = code && Object.hasOwn(constants.errno, code) ? `file error ${code}` : undefined;
+    throw new FunctionError(toBytes(error instanceof Error ? error.message : String(error)), reason);
   }
 }

@@ -2,7 +2,7 @@
 // (https://github.com/hashicorp/consul-template/blob/main/docs/templating-language.md).
 import { indexOfText, splitAtText } from "#lib/base/text-search.ts";
 import { digestOf, hmacOf, md5Of } from "#lib/crypto/hash-function.ts";
-import { FunctionError } from "../function-error.ts";
+import { FunctionError, SafeError } from "../function-error.ts";
 import { fromBytes, ofBuffer, toBuffer, toBytes } from "../text/byte-text.ts";
 import { titleOfWords, toLower, toUpper, trimSpace } from "../text/letters.ts";
 import { RegularExpression } from "../text/regular-expression.ts";
@@ -28,7 +28,10 @@ export function encodeBase64(text: string, alphabet: Alphabet = "base64"): strin
 export function decodeBase64(text: string, alphabet: Alphabet = "base64"): string {
   const letters = text.replace(/[\r\n]/g, "");
   if (BASE64[alphabet].test(letters)) return ofBuffer(Buffer.from(letters, alphabet));
-  throw new FunctionError(`illegal base64 data at input byte ${firstFault(text, alphabet)}`);
+  throw new FunctionError(
+    `illegal base64 data at input byte ${firstFault(text, alphabet)}`,
+    "illegal base64 data",
+  );
 }
 
 /** The position of the first error. For an incomplete group of four it is the start of the group. */
@@ -85,7 +88,7 @@ export const TEXT_FUNCTIONS: Functions = {
     hex(hmacOf("sha2-256", toBuffer(key), toBuffer(message))),
   ),
   indent: define(["int", "string"], (spaces, text) => {
-    if (spaces < 0n) throw new FunctionError("indent value must be a positive integer");
+    if (spaces < 0n) throw new SafeError("indent value must be a positive integer");
     const margin = repeatText(" ", Number(spaces));
     checkSize(margin.length * text.split("\n").length);
     return text.replace(/(^|\n)(?=[^\n])/g, `$1${margin}`);
@@ -123,6 +126,6 @@ export function prefixed<T>(name: string, run: () => T): T {
     return run();
   } catch (error) {
     if (!(error instanceof FunctionError)) throw error;
-    throw new FunctionError(`${name}: ${error.message}`, `${name}: ${error.withoutValues}`);
+    throw new FunctionError(`${name}: ${error.message}`, error.safeReason && `${name}: ${error.safeReason}`);
   }
 }

@@ -1,5 +1,5 @@
 // consul-template functions that need Consul or Nomad, or run programs. Calling one fails with the reason.
-import { FunctionError } from "../function-error.ts";
+import { SafeError } from "../function-error.ts";
 import { defineOpen, type Functions } from "./define.ts";
 
 const REASONS: Readonly<Record<string, readonly string[]>> = {
@@ -50,6 +50,6 @@ function rejections(reasons: Readonly<Record<string, readonly string[]>>, prefix
 
 function rejecting(name: string, reason: string): Functions[string] {
   return defineOpen([], "any", () => {
-    throw new FunctionError(`${name} is not supported: ${reason}`);
+    throw new SafeError(`${name} is not supported: ${reason}`);
   });
 }

@@ -47,7 +47,7 @@ function pairsOf(arguments_: readonly string[]): Record<string, string> {
     .filter((text) => text !== "")
     .map((text) => {
       const at = text.indexOf("=");
-      if (at < 0) throw new FunctionError(`not k=v pair ${quote(text)}`);
+      if (at < 0) throw new FunctionError(`not k=v pair ${quote(text)}`, "not k=v pair");
       return [text.slice(0, at), text.slice(at + 1)].map((part) =>
         Buffer.from(trimSpace(part), "latin1").toString(),
       );

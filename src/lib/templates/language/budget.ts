@@ -1,6 +1,6 @@
 // Limits of one rendering, so that no template runs forever or uses all memory. They are far above what
 // configuration files need: 16 MiB of output can contain a hundred thousand secrets.
-import { FunctionError } from "../function-error.ts";
+import { SafeError } from "../function-error.ts";
 import { MAX_TEXT_BYTES } from "../text/size.ts";
 import { Dict, List, type Value } from "../values/value.ts";
 
@@ -39,7 +39,7 @@ export class Budget {
   step(count = 1): void {
     this.#steps += count;
     if (this.#steps > this.#limits.steps) {
-      throw new FunctionError(`the template takes more than ${this.#limits.steps} steps`);
+      throw new SafeError(`the template takes more than ${this.#limits.steps} steps`);
     }
   }
 
@@ -51,7 +51,7 @@ export class Budget {
   /** Counts the steps that creating a value took. */
   made(value: Value): void {
     if (typeof value === "string" && value.length > this.#limits.textBytes) {
-      throw new FunctionError(`a string is longer than ${this.#limits.textBytes} bytes`);
+      throw new SafeError(`a string is longer than ${this.#limits.textBytes} bytes`);
     }
     this.step(1 + Math.floor(sizeOf(value) / SIZE_OF_STEP));
   }
@@ -59,13 +59,13 @@ export class Budget {
   wrote(bytes: number): void {
     this.#outputBytes += bytes;
     if (this.#outputBytes > this.#limits.outputBytes) {
-      throw new FunctionError(`the output is longer than ${this.#limits.outputBytes} bytes`);
+      throw new SafeError(`the output is longer than ${this.#limits.outputBytes} bytes`);
     }
   }
 
   enter(): void {
     if (++this.#depth > this.#limits.depth) {
-      throw new FunctionError(`exceeded maximum template depth (${this.#limits.depth})`);
+      throw new SafeError(`exceeded maximum template depth (${this.#limits.depth})`);
     }
   }
 

@@ -1,6 +1,5 @@
 // Evaluates pipelines: variables, fields and calls. Errors and their positions match Go's text/template.
 import { FunctionError } from "../function-error.ts";
-import type { FailedInput } from "../redact.ts";
 import { fromBytes, toBytes } from "../text/byte-text.ts";
 import { quote } from "../text/quoted.ts";
 import { isTrue, typeName, zeroOf } from "../values/kinds.ts";
@@ -23,9 +22,13 @@ export interface EvaluatorOptions {
   functions: Pick<ReadonlyMap<string, TemplateFunction>, "get">;
   budget: Budget;
   failsOnMissingKey: boolean;
-  /** Removes the values of secrets from a message. */
-  redact: (message: string, input: FailedInput) => string;
+  /** Once this is true, errors contain only constants and text of the template's source. */
+  hasReadSecret: () => boolean;
 }
+
+export const OMITTED = "(details are omitted because they could contain a secret)";
+
+const isLiteral = ({ kind }: Operand): boolean => ["string", "boolean", "nil", "number"].includes(kind);
 
 /** There is no piped value. */
 const ABSENT: unique symbol = Symbol("absent");
@@ -38,6 +41,7 @@ interface Call {
   node: Node;
   operands: readonly Operand[];
   piped: Piped;
+  isPipedLiteral?: boolean;
 }
 
 interface Variable {
@@ -66,20 +70,21 @@ export class Evaluator {
     this.#node = node;
   }
 
-  /** @param values that the message may quote @param withoutValues as in `FunctionError` */
-  fail(message: string, values: readonly Value[] = [], withoutValues = message): never {
+  /** The part of an error's message that may be shown. */
+  reasonOf({ message, safeReason }: FunctionError): string {
+    if (!this.#options.hasReadSecret() || safeReason === message) return message;
+    return `${safeReason ?? "failed"} ${OMITTED}`;
+  }
+
+  /** @param reason always shown, so it must contain no value or come from `reasonOf` */
+  fail(reason: string): never {
     const { name, text } = this.#options.templates.get(this.#part)?.source ?? { name: this.#part, text: "" };
     const before = text.slice(0, this.#node?.position ?? 0);
     const line = before.split("\n").length;
     const column = before.length - before.lastIndexOf("\n") - 1;
     const place = `template: ${name}:${line}:${column}: executing ${quote(this.#part)}`;
     const context = this.#node ? ` at <${describe(this.#node)}>` : "";
-    const reason = this.#options.redact(fromBytes(message), {
-      values,
-      source: fromBytes(text),
-      withoutValues: fromBytes(withoutValues),
-    });
-    throw new TemplateError(`execute: ${fromBytes(place + context)}: ${reason}`, { line, column });
+    throw new TemplateError(`execute: ${fromBytes(place + context)}: ${fromBytes(reason)}`, { line, column });
   }
 
   /** How many variables there are, for `forget`. */
@@ -102,11 +107,13 @@ export class Evaluator {
   pipeline(dot: Value, node: PipelineNode): Value {
     this.at(node);
     let piped: Piped = ABSENT;
+    let isPipedLiteral = false;
     for (const command of node.commands) {
       this.#guarded(
         () => void this.#options.budget.operands(command.operands.length, this.#variables.length),
       );
-      const value: Value = this.#command(dot, command, piped);
+      const value: Value = this.#command(dot, command, { piped, isPipedLiteral });
+      isPipedLiteral = isLiteral(command.operands[0]);
       piped = value === null ? undefined : value;
     }
     const value = piped === ABSENT ? undefined : piped;
@@ -117,12 +124,13 @@ export class Evaluator {
     return value;
   }
 
-  #command(dot: Value, command: CommandNode, piped: Piped): Value {
+  #command(dot: Value, command: CommandNode, input: Pick<Call, "piped" | "isPipedLiteral">): Value {
+    const { piped } = input;
     const [first, ...operands] = command.operands;
     switch (first.kind) {
       case "identifier":
         this.at(first);
-        return this.#function(dot, { name: first.name, node: command, operands, piped });
+        return this.#function(dot, { name: first.name, node: command, operands, ...input });
       case "field":
         this.at(first);
         return this.#fields(dot, dot, { fields: first.fields, node: first, operands, piped });
@@ -271,20 +279,22 @@ export class Evaluator {
       return value;
     } catch (error) {
       if (!(error instanceof FunctionError || error instanceof TemplateError)) throw error;
-      const message = error instanceof TemplateError ? toBytes(error.message) : error.message;
       this.at(call.node);
-      // A nested template's error is already redacted, and the message of `fail` is meant to be shown.
-      const isShown = error instanceof TemplateError || /^(?:sprig_)?fail$/.test(call.name);
-      const start = `error calling ${call.name}: `;
-      const withoutValues = error instanceof FunctionError ? error.withoutValues : message;
-      return this.fail(start + message, isShown ? [] : values, start + withoutValues);
+      return this.fail(`error calling ${call.name}: ${this.#reasonOfCall(error, call)}`);
     }
+  }
+
+  #reasonOfCall(error: FunctionError | TemplateError, { operands, piped, isPipedLiteral }: Call): string {
+    // A nested template has already applied the rule.
+    if (error instanceof TemplateError) return toBytes(error.message);
+    // A function's error quotes only its arguments, and literals are part of the source.
+    const hasOnlyLiterals = operands.every(isLiteral) && (piped === ABSENT || isPipedLiteral);
+    return hasOnlyLiterals ? error.message : this.reasonOf(error);
   }
 
   #argument(dot: Value, node: Operand, type: TemplateFunction["parameters"][number]): Value {
     this.at(node);
-    const isLiteral = ["string", "boolean", "nil", "number"].includes(node.kind);
-    if (isLiteral) return this.#guarded(() => fitLiteral(node, type));
+    if (isLiteral(node)) return this.#guarded(() => fitLiteral(node, type));
     const value = this.#operand(dot, node);
     return this.#guarded(() => fit(value, type));
   }
@@ -314,7 +324,7 @@ export class Evaluator {
     try {
       return evaluate();
     } catch (error) {
-      if (error instanceof FunctionError) return this.fail(error.message);
+      if (error instanceof FunctionError) return this.fail(this.reasonOf(error));
       throw error;
     }
   }

@@ -1,13 +1,14 @@
 // Runs a template: executes its statements and writes their output.
-import { errorWithValues, FunctionError } from "../function-error.ts";
+import { FunctionError } from "../function-error.ts";
 import { PLAIN } from "../print/flags.ts";
 import { printValue } from "../print/values.ts";
 import { quote } from "../text/quoted.ts";
 import { integerOf, isTrue, typeName } from "../values/kinds.ts";
 import { sortedEntries } from "../values/order.ts";
 import { ANY, Count, Dict, Integer, int64, List, Struct, type Value } from "../values/value.ts";
-import { Evaluator, type EvaluatorOptions } from "./evaluator.ts";
+import { Evaluator, type EvaluatorOptions, OMITTED } from "./evaluator.ts";
 import { type ActionNode, type BranchNode, describe, type Statement, type TemplateNode } from "./node.ts";
+import { TemplateError } from "./template-error.ts";
 
 /** `break` or `continue` until it reaches its loop. */
 type Jump = "break" | "continue" | undefined;
@@ -40,9 +41,17 @@ class Execution {
       this.#walk(this.#options.templates.get(this.#name)?.statements ?? [], this.#dot);
       this.#options.budget.leave();
     } catch (error) {
-      if (error instanceof FunctionError) this.#evaluator.fail(error.message, [], error.withoutValues);
+      if (error instanceof TemplateError) throw error;
+      if (error instanceof FunctionError) this.#evaluator.fail(this.#evaluator.reasonOf(error));
       // V8 throws this for a stack overflow or a string that is too long.
-      if (error instanceof RangeError) this.#evaluator.fail(`too deep or too large (${error.message})`);
+      if (error instanceof RangeError) {
+        const reason = "too deep or too large";
+        this.#evaluator.fail(
+          this.#evaluator.reasonOf(new FunctionError(`${reason} (${error.message})`, reason)),
+        );
+      }
+      // Errors of the runtime and of libraries can also quote a value.
+      if (this.#options.hasReadSecret()) this.#evaluator.fail(`internal error ${OMITTED}`);
       throw error;
     }
   }
@@ -149,9 +158,16 @@ class Execution {
     const end = integerOf(value);
     // The value of a pointer is printed, as for `range secret "…"`.
     const text = printValue(value, "v", PLAIN).replace(value instanceof Struct ? /^&/ : "", "");
-    if (end === undefined) throw errorWithValues((show) => `range can't iterate over ${show(text)}`);
+    if (end === undefined)
+      throw new FunctionError(
+        `range can't iterate over ${text}`,
+        `range can't iterate over type ${typeName(value)}`,
+      );
     if (node.pipeline.variables.length > 1) {
-      throw errorWithValues((show) => `can't use ${show(text)} to iterate over more than one variable`);
+      throw new FunctionError(
+        `can't use ${text} to iterate over more than one variable`,
+        "can't use an integer to iterate over more than one variable",
+      );
     }
     return numbered(
       counted(0n, end, (number) => (value instanceof Integer ? new Integer(value.type, number) : number)),

@@ -1,5 +1,5 @@
 // Checks whether a value or literal fits a function's parameter, by Go's types.
-import { FunctionError } from "../function-error.ts";
+import { SafeError } from "../function-error.ts";
 import { typeName } from "../values/kinds.ts";
 import { ANY, Dict, Integer, List, type ParameterType, Struct, type Value } from "../values/value.ts";
 import { describe, type Operand } from "./node.ts";
@@ -45,11 +45,11 @@ export function fit(value: Value, type: ParameterType): Value {
   const { goType, accepts, nothing } = PARAMETERS[type];
   if (value === undefined) {
     if (nothing) return nothing();
-    throw new FunctionError(`invalid value; expected ${goType}`);
+    throw new SafeError(`invalid value; expected ${goType}`);
   }
   if (accepts(value)) return value;
   const given = value === null ? ANY : typeName(value);
-  throw new FunctionError(`wrong type for value; expected ${goType}; got ${given}`);
+  throw new SafeError(`wrong type for value; expected ${goType}; got ${given}`);
 }
 
 /** A literal is converted to the type of the parameter. @throws FunctionError */
@@ -63,21 +63,21 @@ export function fitLiteral(node: Operand, type: ParameterType): Value {
     case "bool": {
       const expected = type === "bool" ? "boolean" : type;
       if (node.kind === expected) return node.value;
-      throw new FunctionError(`expected ${type}; found ${describe(node)}`);
+      throw new SafeError(`expected ${type}; found ${describe(node)}`);
     }
     case "int":
     case "uint32":
     case "float64":
       return fitNumber(node, type);
     default:
-      throw new FunctionError(`can't handle ${describe(node)} for arg of type ${PARAMETERS[type].goType}`);
+      throw new SafeError(`can't handle ${describe(node)} for arg of type ${PARAMETERS[type].goType}`);
   }
 }
 
 function nothingFor(type: ParameterType): Value {
   const { goType, nothing } = PARAMETERS[type];
   if (nothing) return nothing() ?? null;
-  throw new FunctionError(`cannot assign nil to ${goType}`);
+  throw new SafeError(`cannot assign nil to ${goType}`);
 }
 
 function fitNumber(node: Operand, type: "int" | "uint32" | "float64"): Value {
@@ -87,15 +87,15 @@ function fitNumber(node: Operand, type: "int" | "uint32" | "float64"): Value {
     if (type === "uint32" && node.unsigned !== undefined) return new Integer("uint32", node.unsigned);
   }
   const expected = { int: "integer", uint32: "unsigned integer", float64: "float" }[type];
-  throw new FunctionError(`expected ${expected}; found ${describe(node)}`);
+  throw new SafeError(`expected ${expected}; found ${describe(node)}`);
 }
 
 /** The value of a literal without an expected type. */
 export function literalValue(node: Operand): Value {
   if (node.kind === "string" || node.kind === "boolean") return node.value;
-  if (node.kind !== "number") throw new FunctionError(`can't evaluate command ${describe(node)}`);
+  if (node.kind !== "number") throw new SafeError(`can't evaluate command ${describe(node)}`);
   const isFloat = /[.eEpP]/.test(node.text) && !/^[+-]?0[xX][^pP]*$|^'/.test(node.text);
   if (isFloat) return node.float;
   if (node.integer !== undefined) return node.integer;
-  throw new FunctionError(`${node.text} overflows int`);
+  throw new SafeError(`${node.text} overflows int`);
 }

@@ -2,7 +2,7 @@
 // with the rules of Go's package `regexp` for empty matches and for `$name` in a replacement.
 import { type Matcher, RE2JS } from "re2js";
 import { compileRegex, RegexBudget, RegexLimitError } from "#lib/base/regex-limits.ts";
-import { FunctionError, REDACTED } from "../function-error.ts";
+import { FunctionError } from "../function-error.ts";
 import { fromBytes, toBytes } from "./byte-text.ts";
 
 /** Templates use the same few patterns repeatedly. */
@@ -143,10 +143,10 @@ function compile(pattern: string): Compiled {
 }
 
 function functionErrorOf(error: unknown): FunctionError {
-  if (error instanceof RegexLimitError) return new PatternLimitError(error.message);
+  if (error instanceof RegexLimitError)
+    return new PatternLimitError(error.message, "the regular expression exceeds a limit");
   const message = toBytes(error instanceof Error ? error.message : "error parsing regexp");
-  // The library puts a part of the pattern in backticks, and does not escape backticks within it.
-  return new FunctionError(message, message.replace(/`.*/s, REDACTED));
+  return new FunctionError(message, "invalid regular expression");
 }
 
 export const quoteMeta = (text: string): string => text.replace(/[\\.+*?()|[\]{}^$]/g, "\\$&");

@@ -1,6 +1,6 @@
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { digestOf } from "#lib/crypto/hash-function.ts";
-import { FunctionError } from "../function-error.ts";
+import { FunctionError, SafeError } from "../function-error.ts";
 import { fromBytes } from "../text/byte-text.ts";
 import { trimSpace } from "../text/letters.ts";
 import { quote } from "../text/quoted.ts";
@@ -88,7 +88,8 @@ function queryName(query: string): string {
 /** @param path a byte text. @throws FunctionError */
 export function cleanPath(path: string, what: "read" | "write" | "list"): string {
   const clean = withoutSlashes(trimSpace(path));
-  if (clean === "") throw new FunctionError(`vault.${what}: invalid format: ${quote(clean)}`);
+  if (clean === "")
+    throw new FunctionError(`vault.${what}: invalid format: ${quote(clean)}`, "the path is empty");
   return fromBytes(clean);
 }
 
@@ -100,6 +101,6 @@ export function readDependency(path: string): VaultDependency & { kind: "read" }
   try {
     return { kind: "read", path: decodeURIComponent(encoded), query: query.join("?") };
   } catch {
-    throw new FunctionError("vault.read: invalid URL escape in the path; write % as %25");
+    throw new SafeError("vault.read: invalid URL escape in the path; write % as %25");
   }
 }

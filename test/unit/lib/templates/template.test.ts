@@ -46,83 +46,12 @@ describe("a template that reads secrets", () => {
       const template = new Template(
         `{{ with secret "kv/db" }}{{ index .Data.data.list ${index} | parseInt }}{{ end }}`,
       );
-      assert.throws(() => template.render(ports), /parsing "\[redacted\]": invalid syntax$/);
+      assert.throws(
+        () => template.render(ports),
+        /parseInt: invalid syntax \(details are omitted [a-z ]+\)$/,
+      );
     }
   });
-});
-
-test("a short value is hidden where it stands alone, and not within the words of an error", () => {
-  const ports = portsWith({ "vault.read(kv/db)": secretResponse('{"pin":1234,"a":"a","word":"over"}') });
-  const failing = (loop: string) => () =>
-    new Template(`{{ with secret "kv/db" }}{{ range ${loop} }}{{ end }}{{ end }}`).render(ports);
-  assert.throws(failing(".Data.pin"), /range can't iterate over \[redacted\]$/);
-  assert.throws(failing(".Data.word"), /range can't iterate over \[redacted\]$/);
-});
-
-test("an error hides parts of a secret, and values computed from it", () => {
-  const data = {
-    url: "postgres://app:hunter2%zz@db/orders",
-    invisible: "hunter2\u200b",
-    encoded: btoa("hunter2"),
-    json: '{"password":"hunter2"}',
-    pattern: "a(?P<hunter2!>b)",
-  };
-  const ports = portsWith({ "vault.read(kv/db)": secretResponse(JSON.stringify(data)) });
-  const failing = (action: string) => () =>
-    new Template(`{{ with (secret "kv/db").Data }}{{ ${action} }}{{ end }}`).render(ports);
-  for (const action of [
-    "sprig_urlParse .url",
-    "parseInt .invisible",
-    'regexMatch .pattern "a"',
-    ".encoded | base64Decode | parseInt",
-    ".encoded | base64Decode | mustEnv",
-    "range (parseJSON .json).password }}{{ end",
-    "eq (parseJSON .json) (parseJSON .json)",
-  ])
-    assert.throws(failing(action), /^(?!.*hunter2).*\[redacted\]/s, action);
-  assert.throws(failing('parseInt "ten"'), /parsing "ten"/);
-  assert.throws(failing('sprig_fail (printf "%s is missing" "port")'), /port is missing$/);
-});
-
-test("an error hides the numbers, lists and maps that it would print", () => {
-  const data = { pin: "4821", word: "hunt", json: '{"pin":482199,"password":"\u00adhunter2"}' };
-  const ports = portsWith({ "vault.read(kv/db)": secretResponse(JSON.stringify(data)) });
-  for (const action of [
-    'range secret "kv/db" }}{{ end',
-    "eq . .",
-    "eq (sprig_list .word) .",
-    "add 1 (parseJSON .json)",
-    "range (parseJSON .json).pin }}{{ end",
-    "range $i, $v := sprig_int (parseJSON .json).pin }}{{ end",
-    'index "a" (sprig_int (parseJSON .json).pin)',
-    'sprig_fail (printf "pin=%s" .pin)',
-  ]) {
-    const template = new Template(`{{ with (secret "kv/db").Data }}{{ ${action} }}{{ end }}`);
-    assert.throws(() => template.render(ports), /^(?!.*(?:4821|hunt)).*\[redacted\]/s, action);
-  }
-});
-
-test("an error hides the part of a pattern or index that it would print", () => {
-  const data = { password: "k[7`hunter2", range: "1.2 || hunter2!", json: '{"pin":4821}' };
-  const ports = portsWith({ "vault.read(kv/db)": secretResponse(JSON.stringify(data)) });
-  for (const action of [
-    'regexReplaceAll .password "***" "a"',
-    'sprig_regexReplaceAll .password "a" "***"',
-    'sprig_semverCompare .range "1.0.0"',
-    'sprig_substr (sprig_int (parseJSON .json).pin) 2 "abc"',
-    'slice (sprig_repeat 5000 "a") (sprig_int (parseJSON .json).pin) 1',
-  ]) {
-    const template = new Template(`{{ with (secret "kv/db").Data }}{{ ${action} }}{{ end }}`);
-    assert.throws(() => template.render(ports), /^(?!.*(?:4821|hunt)).*\[redacted\]/s, action);
-  }
-});
-
-test("redaction does not search a long message, or its own replacements", () => {
-  const ports = portsWith({ "vault.read(kv/db)": secretResponse('{"a":"hunter2hunter2","b":"redacted"}') });
-  const failing = (action: string) => () =>
-    new Template(`{{ with (secret "kv/db").Data }}{{ ${action} }}{{ end }}`).render(ports);
-  assert.throws(failing("sprig_fail .a"), /sprig_fail: \[redacted\]$/);
-  assert.throws(failing("sprig_fail (sprig_repeat 5000 .a)"), /too long to check for secrets\)$/);
 });
 
 describe("a folder as one map", () => {

@@ -35,7 +35,8 @@ function roundDuration(ms: number): string {
 
 export function later(duration: string, date: Instant): Instant {
   const ms = signedDuration(fromBytes(duration));
-  if (ms === undefined) throw new FunctionError(`time: invalid duration ${quote(duration)}`);
+  if (ms === undefined)
+    throw new FunctionError(`time: invalid duration ${quote(duration)}`, "invalid duration");
   const { nanosecond } = date;
   return new Instant(date.ms + ms, date.zone, ms % SECOND === 0 ? nanosecond : undefined);
 }
@@ -61,7 +62,10 @@ export function sprigDates(nowMs: () => number): Functions {
     mustToDate: define(["string", "string"], (layout, text) => {
       const date = dateOf(layout, text);
       if (date) return date;
-      throw new FunctionError(`parsing time ${quote(text)} as ${quote(layout)}: cannot parse`);
+      throw new FunctionError(
+        `parsing time ${quote(text)} as ${quote(layout)}: cannot parse`,
+        "the time does not match the layout",
+      );
     }),
     must_date_modify: define(["string", "time"], later),
     mustDateModify: define(["string", "time"], later),

@@ -1,5 +1,5 @@
 // sprig's functions for maps (https://masterminds.github.io/sprig/dicts.html). Keys and values are sorted.
-import { FunctionError } from "../../function-error.ts";
+import { SafeError } from "../../function-error.ts";
 import { copyOf } from "../../values/copy.ts";
 import { sortedEntries } from "../../values/order.ts";
 import { anyDict, anyList, Dict, textList, type Value } from "../../values/value.ts";
@@ -22,12 +22,12 @@ function filtered(dict: Dict, keeps: (key: string) => boolean): Dict {
 
 /** The last argument is the map, the one before it the default value. */
 function dig(values: readonly Value[]): Value {
-  if (values.length < 3) throw new FunctionError("dig needs at least three arguments");
+  if (values.length < 3) throw new SafeError("dig needs at least three arguments");
   const path = values.slice(0, -2);
   let value: Value = values.at(-1);
   for (const key of path) {
     if (!(value instanceof Dict) || typeof key !== "string") {
-      throw new FunctionError("dig: the keys must be strings, and all values except the last must be maps");
+      throw new SafeError("dig: the keys must be strings, and all values except the last must be maps");
     }
     if (!value.entries.has(key)) return values.at(-2);
     value = value.entries.get(key);

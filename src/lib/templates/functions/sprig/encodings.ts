@@ -88,7 +88,7 @@ function compileWithPattern(pattern: string): RegularExpression {
   } catch (error) {
     if (!(error instanceof FunctionError)) throw error;
     const shown = printText(pattern, "q", { sharp: true });
-    throw new FunctionError(`regexp: Compile(${shown}): ${error.message}`, error.withoutValues);
+    throw new FunctionError(`regexp: Compile(${shown}): ${error.message}`, error.safeReason);
   }
 }
 

@@ -1,6 +1,6 @@
 // sprig's functions for lists (https://masterminds.github.io/sprig/lists.html). Those with the prefix `must`
 // are the same: here every function reports errors.
-import { FunctionError } from "../../function-error.ts";
+import { SafeError } from "../../function-error.ts";
 import { printValue } from "../../print/values.ts";
 import { isSame } from "../../values/copy.ts";
 import { isTrue } from "../../values/kinds.ts";
@@ -10,7 +10,7 @@ import { integerFrom, kindName } from "./text-of-value.ts";
 
 function itemsOf(value: Value, verb: string): Value[] {
   if (value instanceof List) return value.items;
-  throw new FunctionError(`Cannot ${verb} type ${kindName(value)}`);
+  throw new SafeError(`Cannot ${verb} type ${kindName(value)}`);
 }
 
 const isAmong = (items: readonly Value[], value: Value): boolean => items.some((item) => isSame(value, item));
@@ -29,7 +29,7 @@ function distinct(items: readonly Value[]): Value[] {
 }
 
 function chunk(size: number, items: readonly Value[]): List {
-  if (size <= 0) throw new FunctionError("chunk: the size must be above 0");
+  if (size <= 0) throw new SafeError("chunk: the size must be above 0");
   const chunks: Value[] = [];
   for (let at = 0; at < items.length; at += size) chunks.push(anyList(items.slice(at, at + size)));
   return new List(`[]${ANY}`, chunks);
@@ -37,11 +37,11 @@ function chunk(size: number, items: readonly Value[]): List {
 
 function sliceOf(list: Value, indexes: readonly Value[]): Value {
   if (!(list instanceof List))
-    throw new FunctionError(`list should be type of slice or array but ${kindName(list)}`);
+    throw new SafeError(`list should be type of slice or array but ${kindName(list)}`);
   if (list.items.length === 0) return null;
   const [start = 0, end = list.items.length] = indexes.map((index) => Number(integerFrom(index)));
   if (start < 0 || start > end || end > list.items.length)
-    throw new FunctionError("reflect.Value.Slice: slice index out of bounds");
+    throw new SafeError("reflect.Value.Slice: slice index out of bounds");
   return new List(list.itemType, list.items.slice(start, end));
 }
 
@@ -78,7 +78,7 @@ export const SPRIG_LISTS: Functions = {
   concat: defineOpen([], "any", (...lists) => {
     const items = lists.flatMap((list) => {
       if (list instanceof List) return list.items;
-      throw new FunctionError(`Cannot concat type ${kindName(list)} as list`);
+      throw new SafeError(`Cannot concat type ${kindName(list)} as list`);
     });
     return items.length === 0 ? nothing() : anyList(items);
   }),

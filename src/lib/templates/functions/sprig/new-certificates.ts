@@ -16,7 +16,7 @@ import { ATTRIBUTES, writeName } from "#lib/crypto/x509/name.ts";
 import { signCertificateSync } from "#lib/crypto/x509/sign-certificate.ts";
 import { keyIdOf } from "#lib/crypto/x509/signer.ts";
 import { sequence } from "#lib/crypto/x509/write-der.ts";
-import { FunctionError } from "../../function-error.ts";
+import { SafeError } from "../../function-error.ts";
 import { fromBytes, ofBuffer, toBuffer, toBytes } from "../../text/byte-text.ts";
 import { List, Struct, type Value } from "../../values/value.ts";
 import { define, type Functions } from "../define.ts";
@@ -39,21 +39,21 @@ const pair = (certificate: string, key: string): Struct =>
 function newKey(type = "ecdsa"): AsymmetricKey {
   const key = type === "ecdsa" ? AsymmetricKey.ofCurve("prime256v1") : undefined;
   if (key) return key;
-  throw new FunctionError('genPrivateKey generates only "ecdsa" keys; use the pki engine for other types');
+  throw new SafeError('genPrivateKey generates only "ecdsa" keys; use the pki engine for other types');
 }
 
 function keyOf(pem: string): AsymmetricKey {
   try {
     return AsymmetricKey.ofSecretPem(toBuffer(pem));
   } catch {
-    throw new FunctionError("the private key cannot be read");
+    throw new SafeError("the private key cannot be read");
   }
 }
 
 function issuerOf(value: Value) {
   const fields = value instanceof Struct ? new Map(value.fields) : new Map<string, Value>();
   const certificate = readCertificate(String(fields.get("Cert") ?? ""));
-  if (!certificate) throw new FunctionError("the issuer must come from genCA or buildCustomCert");
+  if (!certificate) throw new SafeError("the issuer must come from genCA or buildCustomCert");
   return { certificate, key: keyOf(String(fields.get("Key") ?? "")) };
 }
 

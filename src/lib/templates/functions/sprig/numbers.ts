@@ -1,5 +1,5 @@
 // sprig's functions for numbers (https://masterminds.github.io/sprig/math.html). Strings become numbers.
-import { FunctionError } from "../../function-error.ts";
+import { SafeError } from "../../function-error.ts";
 import { printValue } from "../../print/values.ts";
 import { parseInteger } from "../../text/number-text.ts";
 import { int64, List, type Value } from "../../values/value.ts";
@@ -28,7 +28,7 @@ const decimals = (operation: DecimalOperation): Functions[string] =>
 function decimalOf(operation: DecimalOperation, first: number, others: readonly Value[]): number {
   return others.map(floatFrom).reduce((result, value) => {
     const next = calculateDecimal(operation, result, value);
-    if (next === undefined) throw new FunctionError("decimal division by 0");
+    if (next === undefined) throw new SafeError("decimal division by 0");
     return next;
   }, first);
 }
@@ -36,8 +36,7 @@ function decimalOf(operation: DecimalOperation, first: number, others: readonly 
 function range(start: bigint, stop: bigint, step: bigint): bigint[] {
   const numbers: bigint[] = [];
   if (step === 0n || step > 0n !== stop > start) return numbers;
-  if ((stop - start) / step > BigInt(MAX_NUMBERS))
-    throw new FunctionError(`more than ${MAX_NUMBERS} numbers`);
+  if ((stop - start) / step > BigInt(MAX_NUMBERS)) throw new SafeError(`more than ${MAX_NUMBERS} numbers`);
   for (let number = start; step > 0n ? number < stop : number > stop; number += step) numbers.push(number);
   return numbers;
 }

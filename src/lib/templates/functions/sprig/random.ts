@@ -1,6 +1,6 @@
 import { randomBelow, randomUuid } from "#lib/crypto/random-text.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
-import { FunctionError } from "../../function-error.ts";
+import { SafeError } from "../../function-error.ts";
 import { ofBuffer } from "../../text/byte-text.ts";
 import { define, type Functions } from "../define.ts";
 import { encodeBase64, splitText } from "../texts.ts";
@@ -12,7 +12,7 @@ const PRINTABLE = String.fromCharCode(...Array.from({ length: 95 }, (_, at) => 3
 
 function countOf(count: bigint): number {
   if (count >= 0n && count <= MAX_LETTERS) return Number(count);
-  throw new FunctionError(`the length must be from 0 to ${MAX_LETTERS}`);
+  throw new SafeError(`the length must be from 0 to ${MAX_LETTERS}`);
 }
 
 const lettersOf = (letters: string): Functions[string] =>
@@ -37,7 +37,7 @@ export const SPRIG_RANDOM: Functions = {
   randBytes: define(["int"], (count) => encodeBase64(ofBuffer(randomBytes(countOf(count))))),
   randInt: define(["int", "int"], (least, limit) => {
     if (limit <= least || limit - least >= 2n ** 48n)
-      throw new FunctionError("randInt: the second number must be above the first");
+      throw new SafeError("randInt: the second number must be above the first");
     return least + BigInt(randomBelow(Number(limit - least)));
   }),
   shuffle: define(["string"], shuffled),

@@ -1,6 +1,6 @@
 // sprig's string functions (https://masterminds.github.io/sprig/strings.html).
 import { containsText } from "#lib/base/text-search.ts";
-import { errorWithValues, type FunctionError } from "../../function-error.ts";
+import { FunctionError } from "../../function-error.ts";
 import { printf } from "../../print/printf.ts";
 import { printValue } from "../../print/values.ts";
 import { toBytes } from "../../text/byte-text.ts";
@@ -28,7 +28,7 @@ function truncate(length: number, text: string): string {
 }
 
 const outOfRange = (bounds: string): FunctionError =>
-  errorWithValues((show) => `runtime error: slice bounds out of range ${show(bounds)}`);
+  new FunctionError(`runtime error: slice bounds out of range ${bounds}`, "slice bounds out of range");
 
 function substring(start: number, end: number, text: string): string {
   const isOpen = end < 0 || end > text.length;

@@ -1,5 +1,5 @@
 // sprig's urlParse and urlJoin: a URL as a map of its parts (RFC 3986).
-import { FunctionError } from "../../function-error.ts";
+import { FunctionError, SafeError } from "../../function-error.ts";
 import { quote } from "../../text/quoted.ts";
 import { anyDict, type Dict } from "../../values/value.ts";
 import { define, type Functions } from "../define.ts";
@@ -9,7 +9,10 @@ const HOST_NAME = /^(?:\[([\da-fA-F:.%\w]*)\]|((?:%[89a-fA-F][\da-fA-F]|[^\s%:"<
 
 function decodePart(text: string): string {
   if (/%(?![\da-fA-F]{2})/.test(text))
-    throw new FunctionError(`unable to parse url: invalid URL escape in ${quote(text)}`);
+    throw new FunctionError(
+      `unable to parse url: invalid URL escape in ${quote(text)}`,
+      "invalid URL escape",
+    );
   return text.replace(/%([\da-fA-F]{2})/g, (_, digits: string) =>
     String.fromCharCode(Number.parseInt(digits, 16)),
   );
@@ -22,7 +25,8 @@ const encodePart = (text: string, kept: RegExp): string =>
 
 /** `user:password`, each escaped again. */
 function userInfo(text: string, failure: string): string {
-  if (/[^\w.~:!$&'()*+,;=%@-]/.test(text)) throw new FunctionError(`${failure}: net/url: invalid userinfo`);
+  if (/[^\w.~:!$&'()*+,;=%@-]/.test(text))
+    throw new FunctionError(`${failure}: net/url: invalid userinfo`, "invalid userinfo");
   const [, name = "", password] = /^([^:]*)(?::(.*))?$/s.exec(text) ?? [];
   const escaped = (part: string): string => encodePart(decodePart(part), /[$&+,;=]/);
   return escaped(name) + (password === undefined ? "" : `:${escaped(password)}`);
@@ -30,13 +34,16 @@ function userInfo(text: string, failure: string): string {
 
 function parseUrl(text: string): Dict {
   if (/[^ -~\u0080-\u00ff]/.test(text))
-    throw new FunctionError("unable to parse url: net/url: invalid control character in URL");
+    throw new SafeError("unable to parse url: net/url: invalid control character in URL");
   const [, scheme = "", authority, path = "", query = "", fragment = ""] = URL_PARTS.exec(text) ?? [];
   const at = (authority ?? "").lastIndexOf("@");
   const host = (authority ?? "").slice(at + 1);
   const [, address, name = address ?? ""] = HOST_NAME.exec(host) ?? [];
   if (!HOST_NAME.test(host))
-    throw new FunctionError(`unable to parse url: invalid host or port in ${quote(text)}`);
+    throw new FunctionError(
+      `unable to parse url: invalid host or port in ${quote(text)}`,
+      "invalid host or port",
+    );
   const isOpaque = scheme !== "" && authority === undefined && !path.startsWith("/");
   return anyDict(
     Object.entries({
@@ -56,7 +63,7 @@ function joinUrl(parts: Dict): string {
   const part = (name: string): string => {
     const value = parts.entries.get(name) ?? "";
     if (typeof value === "string") return value;
-    throw new FunctionError(`unable to parse ${name} key, must be of type string`);
+    throw new SafeError(`unable to parse ${name} key, must be of type string`);
   };
   const [scheme, host, path] = [part("scheme"), part("host"), part("path")];
   const user = userInfo(part("userinfo"), "unable to parse userinfo in dict");

@@ -1,5 +1,5 @@
 // sprig's semver and semverCompare (https://semver.org, https://masterminds.github.io/sprig/semver.html).
-import { errorWithValues, FunctionError } from "../../function-error.ts";
+import { FunctionError, SafeError } from "../../function-error.ts";
 import { compareTexts } from "../../values/order.ts";
 import { Integer, Struct, type TemplateFunction, type Value } from "../../values/value.ts";
 import { define, type Functions } from "../define.ts";
@@ -28,9 +28,9 @@ const RANGE = new RegExp(
 
 function parseVersion(text: string): Version {
   const [, major, minor = "0", patch = "0", prerelease = "", metadata = ""] = VERSION.exec(text) ?? [];
-  if (major === undefined) throw new FunctionError("Invalid Semantic Version");
+  if (major === undefined) throw new SafeError("Invalid Semantic Version");
   const hasZero = prerelease.split(".").some((part) => /^0\d+$/.test(part));
-  if (hasZero) throw new FunctionError("Version segment starts with 0");
+  if (hasZero) throw new SafeError("Version segment starts with 0");
   return { numbers: [BigInt(major), BigInt(minor), BigInt(patch)], prerelease, metadata };
 }
 
@@ -61,7 +61,7 @@ function parseConstraints(text: string): Constraint[][] {
     const whole = new RegExp(`^\\s*${CONSTRAINT}\\s*(?:(?:\\s|,\\s*)${CONSTRAINT}\\s*)*$`);
     if (alternative.trim() === "") return [{ operator: "", version: parseVersion("0"), named: 0 }];
     if (!whole.test(alternative))
-      throw errorWithValues((show) => `improper constraint: ${show(alternative)}`);
+      throw new FunctionError(`improper constraint: ${alternative}`, "improper constraint");
     return Array.from(alternative.matchAll(new RegExp(CONSTRAINT, "g")), constraintOf);
   });
 }
