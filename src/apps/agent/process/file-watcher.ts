@@ -13,7 +13,8 @@ export class FileWatcher implements Disposable {
   }
 
   watch(paths: readonly string[]): void {
-    const next = new Set(paths);
+    // For a null byte, Node.js throws an error that quotes the path, which may be computed from a secret.
+    const next = new Set(paths.filter((path) => !path.includes("\0")));
     for (const path of this.#paths) if (!next.has(path)) unwatchFile(path, this.#onChange);
     for (const path of next) {
       if (!this.#paths.has(path))
