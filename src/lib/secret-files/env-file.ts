@@ -116,7 +116,10 @@ function valueAt(text: string, from: number, head: string, escapes: boolean): Va
   // `NAME = #abc` is as likely a password as an empty value with a comment.
   if (/^\s+#+[^\s#]/.test(rest)) return { text: undefined, end };
   const comment = rest.search(/\s#/);
+  const written = comment < 0 ? rest : rest.slice(0, comment + 1);
   const value = (comment < 0 ? rest : rest.slice(0, comment)).trim();
+  // JavaScript trims U+FEFF as whitespace, while shells and other dotenv libraries keep it.
+  if (written.replace(value, "").includes("\ufeff")) return { text: undefined, end };
   const next = text.slice(end + 1, endOfLine(text, end + 1));
   const isShellCode = EXPORT.test(head) ? SHELL_SYNTAX.test(value) : /; ?export /.test(value);
   const isCut = comment >= 0 && isCutByComment(value, rest.slice(comment));

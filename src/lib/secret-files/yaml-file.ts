@@ -23,7 +23,11 @@ export async function parseYaml(
   const { Composer, isAlias, isMap, isScalar, LineCounter, Parser } = await import("yaml");
   const lineCounter = new LineCounter();
   // The library's check for duplicate keys and its alias lookup take quadratic time.
-  const composer = new Composer({ schema: "failsafe", uniqueKeys: false });
+  const composer = new Composer({
+    schema: "failsafe",
+    uniqueKeys: false,
+    keepSourceTokens: content === "secrets",
+  });
   const documents = composer.compose(new Parser(lineCounter.addNewLine).parse(text), true, text.length);
   // Tools such as Helm write empty documents around the real one.
   const isEmpty = ({ errors, contents }: Document.Parsed): boolean =>
@@ -41,6 +45,8 @@ export async function parseYaml(
   }
   const converter = new Converter({ isAlias, isMap, isScalar }, lineCounter, content);
   const data = converter.document(first?.contents ?? null);
+  if (content === "secrets")
+    for (const node of converter.multiline) rejectLostWhitespace(node, text, lineCounter);
   const comment = /[ \t]+#/y;
   for (const { range } of converter.commented) {
     // The library also attaches comments from the following lines.
@@ -60,6 +66,37 @@ function rejectUnicodeLineBreaks(text: string): void {
     "not valid",
     `line ${line} has U+${code}, which must be \\u${code} in double quotes`,
   );
+}
+
+/** The library drops whitespace in two forms in which libyaml keeps it. */
+function rejectLostWhitespace(node: Scalar.Parsed, text: string, lines: LineCounter): void {
+  const reject = (reason: string): never => {
+    throw new UnreadableFile("not valid", `the value on line ${lines.linePos(node.range[0]).line} ${reason}`);
+  };
+  if (node.type === "QUOTE_DOUBLE") {
+    const written = text.slice(node.range[0], node.range[1]).replaceAll("\\\\", "");
+    if (/\\\r?\n[ \t]*\r?\n/.test(written)) reject("has an empty line after a backslash; write it as \\n");
+  } else if (losesSpaces(node, text)) reject("ends with a line of spaces; write it in double quotes");
+}
+
+/** Whether a block with an indentation indicator ends with more lines of spaces than its value. */
+function losesSpaces({ srcToken, range: [start, end], source }: Scalar.Parsed, text: string): boolean {
+  const [, indicator] = /^[|>][+-]?(\d)/.exec(text.slice(start, start + 3)) ?? [];
+  if (indicator === undefined || srcToken?.type !== "block-scalar") return false;
+  // The node's range may exclude these lines.
+  const following = /[ \r\n]*/y;
+  following.lastIndex = end;
+  const rest = following.exec(text)?.[0] ?? "";
+  const isLast = end + rest.length === text.length;
+  const written = text.slice(start, end) + (isLast ? rest : rest.slice(0, rest.lastIndexOf("\n") + 1));
+  return finalSpaceLines(written, srcToken.indent + Number(indicator)) > finalSpaceLines(source, 0);
+}
+
+/** Counts the lines after the last text that have more than `indent` spaces. */
+function finalSpaceLines(text: string, indent: number): number {
+  const lines = text.split(/\r?\n/);
+  const lastText = lines.findLastIndex((line) => /[^ ]/.test(line));
+  return lines.slice(lastText + 1).filter((line) => line.length > indent).length;
 }
 
 /** Stops early, because a file can have a million documents. */
@@ -89,6 +126,8 @@ function isNull({ type, source, tag }: Scalar.Parsed): boolean {
 class Converter {
   /** Unquoted values that have a comment. */
   readonly commented = new Set<Scalar.Parsed>();
+  /** Blocks and double-quoted strings. */
+  readonly multiline = new Set<Scalar.Parsed>();
   readonly #yaml: Yaml;
   readonly #lines: LineCounter;
   readonly #isSettings: boolean;
@@ -145,6 +184,7 @@ class Converter {
     if (node.type === "PLAIN" && node.source === "" && /^\S/.test(node.comment ?? ""))
       this.#reject("needs quotes", node);
     if (node.type === "PLAIN" && node.source !== "" && node.comment) this.commented.add(node);
+    if (node.type !== "PLAIN" && node.type !== "QUOTE_SINGLE") this.multiline.add(node);
     this.#characters += node.source.length;
     checkLimit(this.#characters, LIMITS.text);
     return node.source;

@@ -78,6 +78,25 @@ test("a line break of YAML 1.1 must be escaped", async () => {
   assert.deepEqual(await dataOf("a.yaml", 'p: "a\\u2028b"'), { p: "a\u2028b" });
 });
 
+test("YAML whitespace that parsers read differently is rejected", async () => {
+  for (const block of ["|2\n   \n", ">2-\n    a\n   \nq: b\n", "|-2\r\n   \r\n\r\n"])
+    await assert.rejects(dataOf("a.yaml", `p: ${block}`), /line 1 ends with a line of spaces/);
+  await assert.rejects(dataOf("a.yaml", 'p: "a\\\n\n  b"'), /line 1 has an empty line after a backslash/);
+  for (const [written, p] of [
+    ["|2\n   a\n  \n", " a\n"],
+    ["|2\n  a\n   \n", "a\n \n"],
+    ['"a\\\n  b"', "ab"],
+    ['"a\\\\\n\n  b"', "a\\\nb"],
+  ])
+    assert.deepEqual(await dataOf("a.yaml", `p: ${written}`), { p });
+});
+
+test("an unquoted .env value with an outer U+FEFF is rejected", async () => {
+  for (const value of ["\ufeffa", "a\ufeff", "a\ufeff # b", "a\ufeff#b", "\ufeff"])
+    await assert.rejects(dataOf("a.env", `P=${value}\n`), { fault: "needs quotes" });
+  assert.deepEqual(await dataOf("a.env", "\ufeffP='\ufeffa'\nQ=a\ufeffb\n"), { P: "\ufeffa", Q: "a\ufeffb" });
+});
+
 test("malformed parts of Kubernetes objects are rejected", async () => {
   const secret = "apiVersion: v1\nkind: Secret\n";
   for (const part of ["data", "stringData"])
