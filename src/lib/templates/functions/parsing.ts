@@ -16,7 +16,8 @@ import { prefixed } from "./texts.ts";
 
 function parsed<T>(name: string, text: string, value: T | NumberFault): Exclude<T, NumberFault> {
   if (typeof value !== "string") return value as Exclude<T, NumberFault>;
-  throw new FunctionError(`parse${name}: strconv.Parse${name}: parsing ${quote(text)}: ${value}`, value);
+  const start = `parse${name}: strconv.Parse${name}: parsing`;
+  throw new FunctionError(`${start} ${quote(text)}: ${value}`, `${start} "[redacted]": ${value}`);
 }
 
 /** @throws FunctionError */

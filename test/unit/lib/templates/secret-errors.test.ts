@@ -138,7 +138,7 @@ test("errors still explain common mistakes after a secret was read", () => {
     ["$s.port", "can't evaluate field port in type string"],
     ["eq $s 1", "incompatible types for comparison: string and int"],
     ["sprig_repeat 2000000000 $s", " bytes"],
-    ["parseInt $s", `parseInt: invalid syntax${OMITTED}`],
+    ["parseInt $s", `parsing "[redacted]": invalid syntax${OMITTED}`],
     ["parseJSON $s", `invalid JSON${OMITTED}`],
     ["file $s", `file error ENOENT${OMITTED}`],
   ] as const) {

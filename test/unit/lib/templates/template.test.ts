@@ -46,10 +46,7 @@ describe("a template that reads secrets", () => {
       const template = new Template(
         `{{ with secret "kv/db" }}{{ index .Data.data.list ${index} | parseInt }}{{ end }}`,
       );
-      assert.throws(
-        () => template.render(ports),
-        /parseInt: invalid syntax \(details are omitted [a-z ]+\)$/,
-      );
+      assert.throws(() => template.render(ports), /parsing "\[redacted\]": invalid syntax/);
     }
   });
 });
