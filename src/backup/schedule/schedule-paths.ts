@@ -117,7 +117,12 @@ export function schedulePaths(dataDirectory: string, loaded: Loaded): AnyPath<un
         delete: systemWrites(
           ({ fields, transaction }) => {
             transaction.delete(keyOf(fields));
-            transaction.delete(statusKey(fields.name ?? ""));
+            const key = statusKey(fields.name ?? "");
+            const { failedUploadsMs = [] } = transaction.read(statusRecord, key) ?? {};
+            // A new schedule with this name inherits the objects, and must know which are unverified.
+            if (failedUploadsMs.length > 0)
+              transaction.write(statusRecord, key, { ...NO_STATUS, failedUploadsMs });
+            else transaction.delete(key);
           },
           { summary: "Delete a schedule. Its snapshots remain." },
         ),

@@ -191,7 +191,8 @@ test("failed uploads do not count toward retain, and are deleted with the snapsh
     azure_container_name: "backups",
   };
   const core = await scheduling();
-  await core.post(`${CONFIG}/daily`, { interval: "1h", retain: 3, storage_type: "azure-blob", ...bucket });
+  const schedule = { interval: "1h", retain: 3, storage_type: "azure-blob", ...bucket };
+  await core.post(`${CONFIG}/daily`, schedule);
   await runs(core, 2);
   const good = store.names;
   store.isUnreadable = true;
@@ -200,6 +201,11 @@ test("failed uploads do not count toward retain, and are deleted with the snapsh
   store.isUnreadable = false;
   await runs(core, 1);
   assert.deepEqual(store.names.slice(0, 2), good);
-  await runs(core, 2);
+  await core.delete(`${CONFIG}/daily`);
+  await core.post(`${CONFIG}/daily`, { ...schedule, retain: 4 });
+  await runs(core, 1);
+  assert.deepEqual(store.names.slice(0, 2), good, "a re-created schedule knows the failed uploads");
+  await core.post(`${CONFIG}/daily`, schedule);
+  await runs(core, 1);
   assert.equal(store.names.length, 3);
 });
