@@ -155,7 +155,13 @@ function showCredential(
 ): Response | undefined {
   const role = staticRoles.find(cachedStorage, name);
   if (!role) return undefined;
-  const ring = ringOf(credentials.find(STATIC, name)?.current);
+  const stored = credentials.find(STATIC, name)?.current;
+  const ring = ringOf(stored);
+  if (stored && !ring.current && !ring.candidate)
+    throw new VaultError(
+      "not_found",
+      "an interrupted deletion removed the access keys of this role: delete the role again",
+    );
   if (!ring.current)
     throw new VaultError(
       "not_found",

@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { awsEngine } from "#engines/aws/aws-engine.ts";
 import { kvEngine } from "#engines/kv/kv-engine.ts";
+import { EgressError } from "#sdk/logical/egress.ts";
 import { FailingAws } from "#test/aws/failing-aws.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { asTimePasses, whileTimePasses } from "#test/core-harness/as-time-passes.ts";
@@ -159,4 +160,27 @@ test("a static role can be deleted after its rotation failed because its user is
   await asTimePasses(core, 5, async () => (await core.delete("aws/static-roles/robot")).status === 204);
   assert.equal((await core.get("aws/static-roles/robot")).status, 404);
   await stopped(core);
+});
+
+test("after an interrupted deletion of a static role, its credentials say to repeat it", async (t) => {
+  const cloud = new FailingAws("robot");
+  let isLosing = false;
+  const egress = cloud.egress();
+  cloud.egress = () => ({
+    ...egress,
+    async exchange(request) {
+      const response = await egress.exchange(request);
+      if (isLosing) throw new EgressError("unusable answer", "closed");
+      return response;
+    },
+  });
+  const core = await started(cloud);
+  t.after(() => stopped(core));
+  await core.post("aws/static-roles/robot", { username: "robot", rotation_period: "24h" });
+  isLosing = true;
+  assert.equal((await whileTimePasses(core, () => core.delete("aws/static-roles/robot"))).status, 409);
+  isLosing = false;
+  await asTimePasses(core, 10, async () => (await core.get("aws/static-creds/robot")).status !== 200);
+  assert.match((await core.get("aws/static-creds/robot")).errors.join(), /delete the role again/);
+  await asTimePasses(core, 10, async () => (await core.delete("aws/static-roles/robot")).status === 204);
 });
