@@ -43,7 +43,8 @@ export class MountCredentials implements Credentials {
 
   find(kind: string, name: string): Credential | undefined {
     const entry = this.entry(kind, name);
-    return entry && shownCredential(entry);
+    const isRetrying = entry?.retryingUntilMs !== undefined && entry.retryingUntilMs > this.nowMs;
+    return entry && { ...shownCredential(entry), ...(isRetrying && { isRetrying }) };
   }
 
   put(kind: string, name: string, { value, connection, width, ...given }: CredentialInForce): void {

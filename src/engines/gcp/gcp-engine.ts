@@ -39,6 +39,7 @@ import {
   STATIC_ACCOUNTS,
   secretOf,
   TOKEN,
+  whyNoAccount,
 } from "./accounts/account-state.ts";
 import type { Bindings } from "./bindings.ts";
 import { configPath, GCP, GcpMount, readConfig, rootCredential } from "./gcp-mount.ts";
@@ -222,7 +223,7 @@ function requireAccount(
   const account = findAccount(credentials, owner)?.email;
   return account
     ? { owner, account }
-    : throwInvalid(`${kind} "${name}" has no service account yet: try again soon`);
+    : throwInvalid(`${kind} "${name}" has no service account: ${whyNoAccount(credentials, owner)}`);
 }
 
 async function endKey(

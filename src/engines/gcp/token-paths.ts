@@ -9,7 +9,14 @@ import { throwInvalid } from "#lib/base/vault-error.ts";
 import { queriesExternal } from "#sdk/logical/effects/query.ts";
 import { type AnyPath, definePath, type ReadCall } from "#sdk/logical/path.ts";
 import { type NameFields, nameFields } from "./accounts/account-operations.ts";
-import { findAccount, ROLESETS, readAccount, STATIC_ACCOUNTS, TOKEN } from "./accounts/account-state.ts";
+import {
+  findAccount,
+  ROLESETS,
+  readAccount,
+  STATIC_ACCOUNTS,
+  TOKEN,
+  whyNoAccount,
+} from "./accounts/account-state.ts";
 import type { GcpMount } from "./gcp-mount.ts";
 
 /** `token/:name` is an old name for `roleset/:name/token`. */
@@ -65,5 +72,7 @@ function requireKey(
   if (secretType !== TOKEN)
     throwInvalid(`${kind} '${name}' cannot generate access tokens (has secret type ${secretType})`);
   const key = findAccount(credentials, folder + name)?.key;
-  return key ? { file: key.file, scopes } : throwInvalid(`${kind} '${name}' has no key yet: try again soon`);
+  return key
+    ? { file: key.file, scopes }
+    : throwInvalid(`${kind} '${name}' has no key: ${whyNoAccount(credentials, folder + name)}`);
 }

@@ -27,6 +27,7 @@ import {
   secretOf,
   specOf,
   stateOf,
+  unusedBy,
 } from "./account-state.ts";
 
 export const accountCredential = defineCredential<GcpMount>({
@@ -94,7 +95,8 @@ async function changed(work: Work, before: AccountState, wanted: DesiredAccount)
         )
       : undefined;
     const account: Account = { ...found, isOwn: own !== undefined, bindings, ...(key && { key }) };
-    return { account, remainders: [...before.remainders, ...leftBy(before.account, account)] };
+    const earlier = before.remainders.map((remainder) => unusedBy(account, remainder));
+    return { account, remainders: [...earlier, ...leftBy(before.account, account)] };
   } catch (error) {
     // A call without a response may still take effect: the leader completes it.
     const isUnsent = error instanceof EgressError && UNSENT_FAILURES.has(error.failure);
@@ -135,8 +137,9 @@ function wholeOf({ email, bindings, key, isOwn }: Account): Remainder {
 }
 
 async function remove(google: GoogleApi, remainder: Remainder, { signal }: ExternalCall): Promise<void> {
-  const { email, bindings, keyId, isWholeAccount } = remainder;
-  await explained("removing roles", changeGrants(google, { email, removed: bindings }, signal));
+  const { email, bindings, keyId, isWholeAccount, isUnconfirmed = false } = remainder;
+  const change = { email, removed: bindings, skipsUnreadable: isUnconfirmed };
+  await explained("removing roles", changeGrants(google, change, signal));
   if (isWholeAccount) await explained("deleting a service account", deleteAccount(google, email, signal));
   else if (keyId !== undefined)
     await explained("deleting a key", deleteKey(google, { account: email, id: keyId }, signal));
@@ -155,13 +158,15 @@ interface Change {
   readonly removed?: Bindings;
   /** Whether to skip the added roles of deleted resources. */
   readonly skipsAbsent?: boolean;
+  /** Whether to skip policies that cannot be read. Google returns 403 for a project that does not exist. */
+  readonly skipsUnreadable?: boolean;
 }
 
 const ATTEMPTS = 10;
 
 async function changeGrants(
   google: GoogleApi,
-  { email, added = {}, removed = {}, skipsAbsent = false }: Change,
+  { email, added = {}, removed = {}, skipsAbsent = false, skipsUnreadable = false }: Change,
   signal: AbortSignal,
 ): Promise<void> {
   const member = `serviceAccount:${email}`;
@@ -170,6 +175,7 @@ async function changeGrants(
     try {
       await changePolicy(google, resource, {
         signal,
+        skipsUnreadable,
         change: (bindings) => changedPolicy(bindings, member, { more, less }),
       });
     } catch (error) {
@@ -185,11 +191,21 @@ async function changePolicy(
   {
     change,
     signal,
-  }: { change: (bindings: readonly Binding[]) => Binding[] | undefined; signal: AbortSignal },
+    skipsUnreadable,
+  }: {
+    change: (bindings: readonly Binding[]) => Binding[] | undefined;
+    signal: AbortSignal;
+    skipsUnreadable: boolean;
+  },
 ): Promise<void> {
   const { read, write } = callsOf(resource);
   for (let attempt = 1; ; attempt++) {
-    const policy = await google.call({ ...read, signal });
+    const policy = await google.call({ ...read, signal }).catch((error: unknown) => {
+      const isUnreadable =
+        error instanceof ServiceRejection && (error.status === 400 || error.status === 403);
+      if (!skipsUnreadable || !isUnreadable) throw error;
+    });
+    if (!policy) return;
     const bindings = change((policy.bindings ?? []) as Binding[]);
     if (!bindings) return;
     try {

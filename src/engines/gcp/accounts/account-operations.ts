@@ -13,9 +13,11 @@ import {
   type Account,
   accountChange,
   accountRecord,
+  cancelRejected,
   changedRecord,
   type DesiredAccount,
   findAccount,
+  pendingChange,
   readAccount,
   TOKEN,
 } from "./account-state.ts";
@@ -67,6 +69,9 @@ export function savesAccount<W extends SentAccount>(
       const bindings = sent.bindings ? parseBindings(sent.bindings) : (kept ?? {});
       const wanted = wantedOf(sent, bindings, account);
       if (account && isSame(bindings, account.bindings)) {
+        const pending = pendingChange(credentials, name);
+        const isReverted = pending?.wish === "have" && !isSame(bindings, pending.wanted.bindings);
+        if (isReverted && sent.bindings !== undefined) cancelRejected(credentials, name);
         cachedStorage.write(accountRecord, name, record);
         return undefined;
       }
@@ -84,7 +89,7 @@ export function savesAccount<W extends SentAccount>(
     },
     undo(_mount: GcpMount, { cachedStorage, credentials, fields: sent }: Call<W>): void {
       const name = folder + (sent.name ?? "");
-      if (!findAccount(credentials, name)) cachedStorage.delete(name);
+      if (!credentials.find(accountCredential.name, name)) cachedStorage.delete(name);
     },
   };
 }

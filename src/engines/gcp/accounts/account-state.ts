@@ -4,11 +4,11 @@ import type { JsonObject } from "#lib/base/json/raw-json.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
-import type { ReadCredentials } from "#sdk/logical/effects/credentials.ts";
+import type { Credentials, ReadCredentials } from "#sdk/logical/effects/credentials.ts";
 import type { CredentialChange } from "#sdk/logical/effects/intent.ts";
 import { jsonRecord } from "#sdk/logical/record.ts";
 import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
-import type { Bindings } from "../bindings.ts";
+import { type Bindings, without } from "../bindings.ts";
 import { GCP } from "../gcp-mount.ts";
 
 /** Credentials of this kind are named like the paths of their accounts: `roleset/web`. */
@@ -36,6 +36,8 @@ export interface Remainder {
   readonly bindings: Bindings;
   readonly keyId?: string | undefined;
   readonly isWholeAccount: boolean;
+  /** Of a canceled change, which may not have granted these roles. */
+  readonly isUnconfirmed?: true;
 }
 
 export interface AccountState {
@@ -84,19 +86,65 @@ export function findAccount(credentials: ReadCredentials, name: string): Account
   return stateOf(credentials.find(ACCOUNT, name)?.current).account;
 }
 
+/** The pending change, unless it only reapplies the current state. */
+export function pendingChange(credentials: ReadCredentials, name: string): AccountSpec | undefined {
+  const next = credentials.find(ACCOUNT, name)?.next;
+  const spec = next && specOf(next);
+  return spec?.id ? spec : undefined;
+}
+
+/** Why `name` has no service account, for error messages. */
+export function whyNoAccount(credentials: ReadCredentials, name: string): string {
+  return pendingChange(credentials, name)?.wish === "have"
+    ? "its creation is in progress, try again soon"
+    : "its deletion or creation did not complete, repeat that request";
+}
+
+/** The part of `remainder` that `account` does not use. */
+export function unusedBy(account: Account | undefined, remainder: Remainder): Remainder {
+  if (account?.email !== remainder.email) return remainder;
+  return { ...remainder, bindings: without(remainder.bindings, account.bindings), isWholeAccount: false };
+}
+
+/**
+ * Cancels a rejected change, which may never complete. What it may have created is stored for removal, so it
+ * is not lost if the next change fails too. @throws VaultError not_executed during a retry
+ */
+export function cancelRejected(credentials: Credentials, name: string): void {
+  const credential = credentials.find(ACCOUNT, name);
+  const pending = pendingChange(credentials, name);
+  if (!credential?.isRejected || !pending) return;
+  if (credential.isRetrying) throwInProgress();
+  const state = stateOf(credential.current);
+  const remainders = [...state.remainders];
+  if (pending.wish === "have") {
+    const { email, bindings, own } = pending.wanted;
+    const isWholeAccount = own !== undefined;
+    remainders.push(unusedBy(state.account, { email, bindings, isWholeAccount, isUnconfirmed: true }));
+  }
+  const value = secretOf({ ...state, remainders });
+  credentials.put(ACCOUNT, name, { connection: GCP, value, changedAtWallMs: credential.changedAtWallMs });
+}
+
+function throwInProgress(advice = "try again soon"): never {
+  throw new VaultError(
+    "not_executed",
+    `not executed: a change to this service account is in progress, ${advice}`,
+  );
+}
+
 /** @throws VaultError not_executed while another change is under way */
 export function accountChange(
-  credentials: ReadCredentials,
+  credentials: Credentials,
   name: string,
   spec: { wish: "have"; wanted: DesiredAccount } | { wish: "end" },
 ): CredentialChange {
+  // An unfinished deletion may have removed roles that the stored state still lists.
+  if (spec.wish === "have" && pendingChange(credentials, name)?.wish === "end")
+    throwInProgress("repeat its deletion first");
+  cancelRejected(credentials, name);
   const credential = credentials.find(ACCOUNT, name);
-  if (credential?.next && !credential.isReplaceable) {
-    throw new VaultError(
-      "not_executed",
-      "not executed: a change to this service account is in progress, try again soon",
-    );
-  }
+  if (credential?.next && !credential.isReplaceable) throwInProgress();
   return { name, connection: GCP, next: secretOf({ ...spec, id: randomUuid() }) };
 }
 
