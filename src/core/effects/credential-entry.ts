@@ -28,6 +28,8 @@ export interface CredentialEntry extends Connection {
   isRestored?: boolean;
   /** After a restore: when the password is applied again, as late statements may have replaced it. */
   repeatAtMs?: number;
+  /** The server has accepted the value that is about to be repeated. */
+  isAccepted?: boolean;
 }
 
 export const credentialRecord = jsonRecord<CredentialEntry>("outside-credential", 1);
@@ -35,6 +37,12 @@ export const credentialRecord = jsonRecord<CredentialEntry>("outside-credential"
 /** Whether the only pending work is to apply the current password again, as after a restore. */
 export function isRepetition({ current, next, isRestored, repeatAtMs }: CredentialEntry): boolean {
   return next !== undefined && next === current && (isRestored === true || repeatAtMs !== undefined);
+}
+
+/** Whether a change was rejected. A password history also rejects the repetition of a working password. */
+export function isFailing(entry: CredentialEntry): boolean {
+  const isWorking = isRepetition(entry) && entry.isAccepted && !entry.isRestored;
+  return (entry.refusals ?? 0) > 0 && !isWorking;
 }
 
 /** Whether an earlier statement for this account may still reach the server. */

@@ -11,7 +11,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import { type SystemReadCall, systemPath, systemReads } from "../model/system-path.ts";
 import type { MountEntry } from "../state/mount-entry.ts";
 import type { Transaction } from "../state/transaction.ts";
-import { credentialPrefix, credentialRecord } from "./credential-entry.ts";
+import { credentialPrefix, credentialRecord, isFailing } from "./credential-entry.ts";
 
 type MountOf = (transaction: Transaction, namespace: string, accessor: string) => MountEntry | undefined;
 
@@ -51,7 +51,7 @@ async function describeAll(options: CredentialPathsOptions, call: SystemReadCall
       if (!mount || !isVisible(call, mount, declared?.describedAt?.(name) ?? [])) continue;
       const entry = transaction.peek(credentialRecord, key);
       if (!entry) continue;
-      const { changedAtWallMs, nextChangeWallMs, refusals: rejections = 0 } = entry;
+      const { changedAtWallMs, nextChangeWallMs } = entry;
       credentials.push({
         mount: mount.path,
         mount_type: mount.type,
@@ -59,7 +59,7 @@ async function describeAll(options: CredentialPathsOptions, call: SystemReadCall
         name,
         changed: changedAtWallMs > 0 ? formatRfc3339(changedAtWallMs) : null,
         next_change: nextChangeWallMs === undefined ? null : formatRfc3339(nextChangeWallMs),
-        is_refused: rejections > 0,
+        is_refused: isFailing(entry),
         renew: renewal(mount, declared?.event?.(name).path, request.namespacePath),
       });
     }

@@ -189,6 +189,7 @@ export class MountCredentials implements Credentials {
       isRestored: ___,
       isDoubtful: ____,
       refusals: _____,
+      isAccepted: ______,
       ...rest
     } = entry;
     const repeatAtMs = mayArriveLate(entry)
@@ -206,14 +207,15 @@ export class MountCredentials implements Credentials {
     // Another request or the leader may have completed the same change.
     if (before?.next !== wanted) return before?.current === value;
     const { transaction, wallMs } = this.#options;
-    const { refusals: ___, retryingUntilMs: ____, ...accepted } = before;
+    const { refusals: ___, retryingUntilMs: ____, isAccepted: _____, ...accepted } = before;
     const { isRestored, repeatAtMs: repetitionMs = lateAfterRestoreMs(transaction), ...applied } = accepted;
     const repeatAtMs = isRestored ? transaction.nowMs + LATE_MS : repetitionMs;
     if (repeatAtMs > transaction.nowMs) {
       const replaced = applied.current !== undefined && { previous: applied.current };
       const changed = { ...applied, ...replaced, current: value, changedAtWallMs: wallMs };
       const known = applied.current === value ? applied : this.#scheduled(kind, name, changed);
-      this.#write(kind, name, { ...known, next: value, current: value, repeatAtMs, dueAtMs: repeatAtMs });
+      const repetition = { next: value, current: value, isAccepted: true, repeatAtMs, dueAtMs: repeatAtMs };
+      this.#write(kind, name, { ...known, ...repetition });
       if (applied.current !== value) this.#emitEvent(kind, name);
       return true;
     }

@@ -1,6 +1,8 @@
 // Changes whose response was lost, on a server that rejects a password that it has accepted before.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { credentialPrefix, credentialRecord, isFailing } from "#core/effects/credential-entry.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
 import { RejectedCallError } from "#sdk/logical/effects/external-call.ts";
 import { EgressError } from "#sdk/logical/egress.ts";
 import { accountsCore } from "#test/effects/accounts-core.ts";
@@ -57,6 +59,25 @@ test("the leader replaces a rejected value once", async () => {
   await runLeader(10);
   assert.ok(await isKnown());
   assert.equal(new Set(sent).size, 2);
+});
+
+test("a working password is not reported as failing when its repetition is rejected", async () => {
+  const { core, server, runLeader } = await interruptedRotation(true);
+  const stored = async () => {
+    const { result } = await core.thread.transactor.run(async (transaction) => {
+      const [key = ""] = await transaction.keys(credentialPrefix(ROOT_NAMESPACE), 1);
+      return transaction.peek(credentialRecord, key);
+    });
+    return result ?? assert.fail();
+  };
+  server.mood = "refuses";
+  await runLeader(3);
+  assert.equal(isFailing(await stored()), true);
+  server.mood = "well";
+  await runLeader(10);
+  assert.ok((await stored()).refusals);
+  assert.equal(isFailing(await stored()), false);
+  assert.equal(isFailing({ ...(await stored()), isRestored: true }), true);
 });
 
 test("replacing values keeps the backoff", async () => {
