@@ -376,6 +376,7 @@ for (const [kind, bindings, roles] of [
     await setTimeout(200);
     await untilDone(() => core.post(path, { bindings }));
     await asTimePasses(core, 10, () => JSON.stringify(iam.rolesOf(email)) === JSON.stringify(roles));
+    await untilDone(() => core.post(`${path}/rotate-key`, {}));
     assert.equal((await core.get(`${path}/token`)).status, 200);
   });
 
