@@ -1,6 +1,7 @@
 // listener "tcp", listener "unix": the addresses of the HTTP API and how it is served there.
 import { type HostPort, isLoopbackHost, overlap } from "#lib/address/host-port.ts";
-import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";
+import { type HclBlock, MISSING_LABEL } from "#lib/base/hcl/hcl-block.ts";
+import { typedBlocks } from "#lib/base/hcl/typed-blocks.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";
 import {
   ignored,
@@ -69,6 +70,9 @@ const AGENT_ONLY = "it applies only to listeners of an agent or proxy";
 const CORS = "use sys/config/cors, which applies to all nodes";
 
 const OWN_KEYS = {
+  type: used('"tcp" or "unix". Overrides the label, which can then be any name.', {
+    defaultValue: "the label",
+  }),
   address: used("host:port, or a template such as `{{ GetPrivateIP }}:8200`.", {
     defaultValue: '"127.0.0.1:8200"',
   }),
@@ -151,14 +155,14 @@ type Root = Stanza<"listener">;
 const MAX_LISTENERS = 64;
 
 export function readListeners(root: Root, defaults: ListenerDefaults): readonly ListenerOptions[] {
-  const blocks = root.blocks("listener", 1);
+  const blocks = typedBlocks(root.blocks("listener"));
   if (blocks.length > MAX_LISTENERS) {
     root.error("listener", `is given more than ${MAX_LISTENERS} times`);
     return [];
   }
   const listeners: ListenerOptions[] = [];
   for (const [index, block] of blocks.entries()) {
-    const type = block.labels[0]?.toLowerCase() ?? "";
+    const type = block.labels[0] ?? "";
     if (type !== "tcp" && type !== "unix") {
       rejectType(root, block, type);
       continue;
@@ -231,6 +235,7 @@ function readServing(
   stanza: Stanza<ListenerKey>,
   defaults: ListenerDefaults,
 ): Pick<ListenerOptions, "timeouts" | "limits" | "responseHeaders" | "access" | "redaction"> {
+  stanza.word("type");
   return {
     timeouts: readHttpTimeouts(stanza),
     limits: readRequestLimits(stanza, defaults.maxRequestDurationMs),
@@ -257,11 +262,8 @@ function onePortUp({ host, port }: HostPort): HostPort {
 }
 
 function rejectType(root: Root, block: HclBlock, type: string): void {
-  root.context.problems.error(
-    block.position,
-    "listener",
-    `type ${JSON.stringify(type.slice(0, 32))} is rejected: only "tcp" and "unix" are supported`,
-  );
+  const reason = `type ${JSON.stringify(type.slice(0, 32))} is rejected: only "tcp" and "unix" are supported`;
+  root.context.problems.error(block.position, "listener", type === "" ? MISSING_LABEL : reason);
 }
 
 function rejectOverlap(

@@ -1,7 +1,8 @@
 // The response of sys/config/state/sanitized: Vault's keys with the configured values, without secrets. It
 // contains only known keys, so a secret under an unknown key is left out too.
 import type { HclItem, HclObject, HclValue } from "#lib/base/hcl/ast.ts";
-import { blocksOf } from "#lib/base/hcl/hcl-block.ts";
+import { HclReader } from "#lib/base/hcl/hcl-block.ts";
+import { typedBlocks } from "#lib/base/hcl/typed-blocks.ts";
 import type { JsonObject, JsonValue } from "#lib/base/json/raw-json.ts";
 import type { KeyRule, KeyTable } from "#lib/config-reader/key-table.ts";
 import type { Settings, SettingValue } from "#lib/config-reader/read-context.ts";
@@ -199,13 +200,10 @@ function audits({ auditDevices }: ServerConfig): JsonObject {
 
 /** The listeners' settings as written in the file, as in Vault. */
 function listeners(tree: HclObject): JsonValue {
-  return tree.items
-    .filter((item) => item.keys[0].name === "listener")
-    .flatMap((item) => blocksOf(item, 1))
-    .map(({ labels: [type = ""], object }) => ({
-      type: type.toLowerCase(),
-      config: publicMembers(object, { ...TCP_LISTENER.keys, ...UNIX_LISTENER.keys }),
-    }));
+  return typedBlocks(new HclReader(tree).blocks("listener")).map(({ labels: [type = ""], object }) => ({
+    type,
+    config: publicMembers(object, { ...TCP_LISTENER.keys, ...UNIX_LISTENER.keys }),
+  }));
 }
 
 function publicMembers(object: HclObject, keys: KeyTable): JsonObject {

@@ -1,5 +1,7 @@
 // user_lockout: after how many failed logins a user is locked out, and for how long.
 import { CATALOG } from "#config/builtins/catalog.ts";
+import { MISSING_LABEL } from "#lib/base/hcl/hcl-block.ts";
+import { typedBlocks } from "#lib/base/hcl/typed-blocks.ts";
 import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 
@@ -20,6 +22,7 @@ export const USER_LOCKOUT = {
   title: 'user_lockout "all"',
   description: `Also ${LOCKOUT_METHODS.map((method) => `"${method}"`).join(", ")}: each takes precedence over "all".`,
   keys: {
+    type: used('The auth method, or "all". Overrides the label.', { defaultValue: "the label" }),
     lockout_threshold: used("Failed logins before a lockout.", {
       defaultValue: "5",
     }),
@@ -44,11 +47,11 @@ type PartialOptions = { [Name in keyof UserLockoutOptions]?: UserLockoutOptions[
 
 export function readUserLockouts(root: Root): UserLockouts {
   const given = new Map<string, PartialOptions>();
-  for (const block of root.blocks("user_lockout", 1)) {
-    const method = block.labels[0]?.toLowerCase() ?? "";
+  for (const block of typedBlocks(root.blocks("user_lockout"))) {
+    const method = block.labels[0] ?? "";
     if (method !== "all" && !LOCKOUT_METHODS.some((known) => known === method)) {
       const reason = `${JSON.stringify(method.slice(0, 32))} is not supported: use all, ${LOCKOUT_METHODS.join(", ")}`;
-      root.context.problems.error(block.position, "user_lockout", reason);
+      root.context.problems.error(block.position, "user_lockout", method === "" ? MISSING_LABEL : reason);
       continue;
     }
     const location = { block, name: `user_lockout.${method}`, field: `user_lockout.${method}` };
@@ -75,6 +78,7 @@ function overlay(all: PartialOptions, own: PartialOptions, disabledHere: boolean
 }
 
 function readOptions(stanza: Stanza<keyof (typeof USER_LOCKOUT)["keys"]>): PartialOptions {
+  stanza.word("type");
   return {
     threshold: stanza.integer("lockout_threshold", { min: 1, max: 1_000_000 }),
     durationMs: stanza.durationMs("lockout_duration", { min: 1000, max: MAX_MS }),

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import type { ListenerOptions } from "#config/listener.ts";
+import { sanitizedConfig } from "#config/sanitized.ts";
 import { accept, decide, lines } from "./decide.ts";
 
 function listener(body: string, more = ""): ListenerOptions {
@@ -212,4 +213,24 @@ test("a socket takes the settings of Vault, and the node's addresses follow from
   assert.deepEqual(listeners[0]?.socket, place);
   assert.equal(addresses.apiAddr, "http://127.0.0.1:9200");
   assert.equal(accept(`storage "inmem" {}\n${socket}`).addresses.apiAddr, "http://127.0.0.1:8200");
+});
+
+test("a type key replaces or overrides the label of a listener or lockout", () => {
+  const tcp = { type: "tcp", address: "127.0.0.1:9200", tls_disable: true };
+  const json = (listener: unknown): string => JSON.stringify({ storage: { inmem: {} }, listener });
+  const hcl = (label: string): string =>
+    `storage "inmem" {}\nlistener ${label} { type = "tcp" address = "127.0.0.1:9200" ${PLAIN} }`;
+  for (const text of [json({ default: tcp }), json([tcp]), json(tcp), hcl(""), hcl('"main"')]) {
+    const decision = decide(text);
+    assert.deepEqual(lines([...decision.errors, ...decision.warnings]), [], text);
+    assert.ok(decision.config);
+    assert.equal(decision.config.listeners[0]?.address.port, 9200);
+    assert.match(JSON.stringify(sanitizedConfig(decision.config, decision).listeners), /^\[\{"type":"tcp"/);
+  }
+  const both = accept(json({ default: tcp, local: { type: "unix", address: "/run/a.sock" } }));
+  assert.equal(both.listeners[1]?.socket?.socketPath, "/run/a.sock");
+  const lockouts = accept(text(PLAIN, 'user_lockout { type = "ldap" lockout_threshold = 2 }')).userLockouts;
+  assert.deepEqual([lockouts.ldap?.threshold, lockouts.userpass?.threshold], [2, 5]);
+  for (const untyped of [{ address: "127.0.0.1:9200" }, { tcp: ["a"] }, { default: {} }])
+    assert.match(lines(decide(json(untyped)).errors).join(), /with a name in quotes|only "tcp" and "unix"/);
 });

@@ -6,13 +6,13 @@ import {
 import { AWS_CREDENTIAL_KEYS, readAwsCredentials } from "#integrations/cloud-config/aws-credentials.ts";
 import type { CloudCredentials } from "#integrations/clouds/login-proof.ts";
 import { blocksOf, type HclBlock } from "#lib/base/hcl/hcl-block.ts";
+import { typedBlocks } from "#lib/base/hcl/typed-blocks.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { toFileMode } from "#lib/config-reader/convert-value.ts";
 import { ignored, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 import { AGENT_METHODS, type AgentMethod } from "./method-config.ts";
 import { readOne } from "./read-one.ts";
-import { typedBlocks } from "./typed-blocks.ts";
 
 export interface AutoAuthSettings {
   readonly method: LoginSettings;

@@ -3,13 +3,13 @@ import { readTls, TLS_KEYS } from "#config/listener/tls.ts";
 import { TLS_ISSUER_KEYS } from "#config/listener/tls-issuer.ts";
 import { type HostPort, parseHostPort } from "#lib/address/host-port.ts";
 import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";
+import { typedBlocks } from "#lib/base/hcl/typed-blocks.ts";
 import { toFileMode } from "#lib/config-reader/convert-value.ts";
 import { ignored, type KeyTable, rejected, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 import type { TlsFiles } from "#lib/http/tls-options.ts";
 import type { SocketPlace } from "#lib/http/unix-socket.ts";
 import { readOne } from "./read-one.ts";
-import { typedBlocks } from "./typed-blocks.ts";
 
 export interface AgentListenerSettings {
   readonly place: HostPort | SocketPlace;

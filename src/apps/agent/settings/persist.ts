@@ -1,9 +1,9 @@
 // cache.persist: the file with which the agent of an init container passes its token and leases on to the
 // permanent agent.
 import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";
+import { typedBlocks } from "#lib/base/hcl/typed-blocks.ts";
 import { type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
-import { typedBlocks } from "./typed-blocks.ts";
 
 /** Kubernetes mounts the token of the pod's service account here. */
 const SERVICE_ACCOUNT_TOKEN = "/var/run/secrets/kubernetes.io/serviceaccount/token";

@@ -99,18 +99,22 @@ export const ENV_TEMPLATE = {
 } satisfies StanzaShape;
 
 export function readTemplates(root: Stanza<"template">): readonly TemplateSettings[] {
-  const blocks = root.blocks("template").map(withoutLabel);
+  const blocks = root.blocks("template").flatMap(withoutLabels);
   return blocks.flatMap((block, index) => {
     const place = { block, name: `template[${index}]`, field: "template" };
     return root.child(TEMPLATE, place, readTemplate) ?? [];
   });
 }
 
-/** Vault Agent ignores a label, as in `template "db" {}`. */
-function withoutLabel(block: HclBlock): HclBlock {
-  const [only, second] = block.object.items;
-  const isLabel = only?.assigned === false && !second && !Object.hasOwn(TEMPLATE.keys, only.keys[0].name);
-  return isLabel && only.value.kind === "object" ? { ...block, object: only.value } : block;
+/** Vault Agent ignores labels, as in `template "db" {}` or `{"template": {"db": {}, "cache": {}}}`. */
+function withoutLabels(block: HclBlock): HclBlock[] {
+  const { items } = block.object;
+  const labeled = items.flatMap(({ keys, assigned, value }) =>
+    !assigned && value.kind === "object" && !Object.hasOwn(TEMPLATE.keys, keys[0].name)
+      ? [{ ...block, object: value }]
+      : [],
+  );
+  return labeled.length > 0 && labeled.length === items.length ? labeled : [block];
 }
 
 type TemplateStanza = Stanza<keyof (typeof TEMPLATE)["keys"]>;
@@ -178,7 +182,9 @@ function rejectionOf(name: string, seen: ReadonlySet<string>): string | undefine
 
 function readText(stanza: Stanza<keyof typeof TEXT_KEYS>): TemplateText {
   const source = stanza.word("source");
-  const contents = stanza.text("contents");
+  const written = stanza.text("contents");
+  // Generated configurations often set both, and leave one empty.
+  const contents = source !== undefined && written === "" ? undefined : written;
   if (source === undefined && contents === undefined && !stanza.isWrong("contents"))
     stanza.error("contents", "is missing: set contents to the template, or source to its file");
   if (source !== undefined && contents !== undefined)

@@ -17,6 +17,8 @@ export interface HclBlock {
   readonly position: HclPosition;
 }
 
+export const MISSING_LABEL = "must be a block with a name in quotes after it";
+
 export function emptyBlock(position: HclPosition, labels: readonly string[] = []): HclBlock {
   return { labels, object: { kind: "object", items: [], position }, position };
 }
@@ -52,7 +54,7 @@ function collect(found: Found, labelCount: number): HclBlock[] {
 
 function descend(found: Found, item: HclItem, labelCount: number): HclBlock[] {
   const isBlock = item.value.kind === "object" || item.value.kind === "list";
-  if (!isBlock) throw new HclError("value", found.position, "must be a block with a name in quotes after it");
+  if (!isBlock) throw new HclError("value", found.position, MISSING_LABEL);
   const labels = [...found.labels, ...item.keys];
   return collect({ labels, value: item.value, position: found.position }, labelCount);
 }

@@ -266,3 +266,30 @@ test("max_connections_per_host = 0 uses the default", () => {
   const { settings } = load(`${LOGIN} template_config { max_connections_per_host = 0 }`);
   assert.deepEqual(settings, load(LOGIN).settings);
 });
+
+test("blocks may be named, typed in any case, and have empty contents beside a source", () => {
+  const { settings, errors, warnings } = load(
+    JSON.stringify({
+      auto_auth: {
+        method: { main: { type: "kubernetes", config: { role: "app" } } },
+        sink: { File: { config: { path: "/a" } }, other: { type: "file", config: { path: "/b" } } },
+      },
+      listener: { default: { type: "tcp", tls_disable: true } },
+      template: {
+        db: { source: "db.ctmpl", contents: "", destination: "/out/db" },
+        cache: { contents: "a", destination: "/out/cache" },
+      },
+    }),
+    {},
+    "agent.json",
+  );
+  assert.deepEqual([...errors, ...warnings], []);
+  assert.deepEqual([settings?.autoAuth?.sinks.length, settings?.listeners.length], [2, 1]);
+  assert.deepEqual(
+    settings?.templates.map(({ source, contents }) => [source, contents]),
+    [
+      ["db.ctmpl", undefined],
+      [undefined, "a"],
+    ],
+  );
+});

@@ -4,6 +4,7 @@ import { nodeFiles } from "#config/files/file-access.ts";
 import type { HclObject, HclValue } from "#lib/base/hcl/ast.ts";
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { HclReader } from "#lib/base/hcl/hcl-block.ts";
+import { typedBlocks } from "#lib/base/hcl/typed-blocks.ts";
 import { formatProblem, ProblemList } from "#lib/config-reader/config-problem.ts";
 import { CliError } from "../../cli-error.ts";
 import type { StorageSettings } from "./storages/storage-settings.ts";
@@ -45,10 +46,9 @@ function configIn(object: HclObject): OldConfig {
   const ttls = [...textsIn(object)].filter(([name]) => /^(?:default|max)_lease_ttl$/.test(name));
   const lockouts = new Map<string, Record<string, string>>();
   for (const {
-    labels: [label = ""],
+    labels: [method = ""],
     object: block,
-  } of reader.blocks("user_lockout", 1)) {
-    const method = label.toLowerCase();
+  } of typedBlocks(reader.blocks("user_lockout"))) {
     lockouts.set(method, { ...lockouts.get(method), ...Object.fromEntries(textsIn(block)) });
   }
   return {

@@ -29,6 +29,7 @@ seal "transit" {
   disabled   = true
 }
 listener "unix" {
+  type         = "unix"
   address      = "/run/coffer/api.sock"
   socket_mode  = "0660"
   socket_user  = "coffer"

@@ -144,6 +144,7 @@ service_registration "kubernetes" {
 }
 
 user_lockout "all" {
+  type                  = "all"
   lockout_threshold     = 3
   lockout_duration      = "5m"
   lockout_counter_reset = "6m"
