@@ -14,7 +14,9 @@ import fs, {
 import { dirname, relative, resolve } from "node:path";
 import { ownerIds } from "#lib/base/id-table.ts";
 import { makeDirectories } from "#lib/base/make-directories.ts";
+import { FunctionError } from "./function-error.ts";
 import type { FileOptions, TemplateFiles } from "./ports.ts";
+import { toBytes } from "./text/byte-text.ts";
 
 /** Larger than any configuration file. */
 const MAX_FILE_BYTES = 16 * 1024 * 1024;
@@ -32,7 +34,7 @@ export class LocalFiles implements TemplateFiles {
   read(path: string): Uint8Array {
     const file = this.#readable(resolve(this.#folder, path));
     const { size } = statSync(file);
-    if (size > MAX_FILE_BYTES) throw new Error(`${path} is larger than ${MAX_FILE_BYTES} bytes`);
+    if (size > MAX_FILE_BYTES) throw pathError(path, `is larger than ${MAX_FILE_BYTES} bytes`);
     return readFileSync(file);
   }
 
@@ -41,7 +43,7 @@ export class LocalFiles implements TemplateFiles {
     if (this.#sandbox === undefined) return file;
     const real = realpathSync(file);
     const inside = relative(realpathSync(this.#sandbox), real);
-    if (inside === ".." || inside.startsWith("../")) throw new Error(`'${file}' is outside of sandbox`);
+    if (inside === ".." || inside.startsWith("../")) throw pathError(`'${file}'`, "is outside of sandbox");
     return real;
   }
 
@@ -51,8 +53,8 @@ export class LocalFiles implements TemplateFiles {
     const folder = dirname(file);
     makeDirectories(fs, folder);
     if (lstatSync(folder).isSymbolicLink())
-      throw new Error(`${path} is in a directory that is a symbolic link`);
-    const { uid, gid } = ownerIds(options, (table) => readFileSync(table, "utf8"));
+      throw pathError(path, "is in a directory that is a symbolic link");
+    const { uid, gid } = ownerOf(options);
     const end = options.appends ? constants.O_APPEND : constants.O_TRUNC;
     const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_NOFOLLOW | end;
     const descriptor = openSync(file, flags, options.permissions);
@@ -65,5 +67,17 @@ export class LocalFiles implements TemplateFiles {
     } finally {
       closeSync(descriptor);
     }
+  }
+}
+
+function pathError(path: string, problem: string): FunctionError {
+  return new FunctionError(toBytes(`${path} ${problem}`), `the file ${problem}`);
+}
+
+function ownerOf(options: FileOptions): ReturnType<typeof ownerIds> {
+  try {
+    return ownerIds(options, (table) => readFileSync(table, "utf8"));
+  } catch (error) {
+    throw new FunctionError(toBytes((error as Error).message), "unknown user or group");
   }
 }

@@ -70,6 +70,7 @@ function attempt<T>(run: () => T): T {
   try {
     return run();
   } catch (error) {
+    if (error instanceof FunctionError) throw error;
     const { code } = error as NodeJS.ErrnoException;
     const reason = code && Object.hasOwn(constants.errno, code) ? `file error ${code}` : undefined;
     throw new FunctionError(toBytes(error instanceof Error ? error.message : String(error)), reason);

@@ -13,6 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, describe, test } from "node:test";
 import { LocalFiles } from "#lib/templates/local-files.ts";
+import { Template } from "#lib/templates/template.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "coffer-files-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -60,4 +61,17 @@ describe("files of templates", () => {
     assert.throws(() => boxed.read("box/out"), /outside of sandbox/);
     assert.throws(() => boxed.read("box/../target"), /outside of sandbox/);
   });
+});
+
+test("file errors keep their reason after a secret was read", () => {
+  mkdirSync(join(folder, "sandbox"));
+  symlinkSync(join(folder, "sandbox"), join(folder, "linked"));
+  const files = new LocalFiles(folder, join(folder, "sandbox"));
+  const ports = { files, environmentVariable: () => ".", vaultResponse: () => undefined, nowMs: () => 0 };
+  for (const [call, reason] of [
+    ['writeToFile "linked/a" "" "" "0600"', "the file is in a directory that is a symbolic link"],
+    ['writeToFile "a" "no-such-user" "" "0600"', "unknown user or group"],
+    ["file", "the file is outside of sandbox"],
+  ])
+    assert.throws(() => new Template(`{{ env "A" | ${call} }}`).render(ports), new RegExp(`: ${reason} \\(`));
 });
