@@ -5,6 +5,7 @@ import { quote } from "../text/quoted.ts";
 import { isTrue, typeName, zeroOf } from "../values/kinds.ts";
 import { ANY, Dict, Struct, type TemplateFunction, type Value } from "../values/value.ts";
 import type { Budget } from "./budget.ts";
+import { methodOf } from "./methods.ts";
 import {
   type ChainNode,
   type CommandNode,
@@ -212,12 +213,11 @@ export class Evaluator {
       return undefined;
     }
     if (value === null) return this.fail(`nil pointer evaluating ${ANY}.${name}`);
-    if (value instanceof Struct) {
-      if (value.isNil) return this.fail(`nil pointer evaluating ${typeName(value)}.${name}`);
-      const method = value.methods.get(name);
-      if (method) return this.#call(dot, method, call);
-      if (value.fields.has(name)) return this.#structField(value, call);
-    }
+    if (value instanceof Struct && value.isNil)
+      return this.fail(`nil pointer evaluating ${typeName(value)}.${name}`);
+    const method = methodOf(value, name);
+    if (method) return this.#call(dot, method, call);
+    if (value instanceof Struct && value.fields.has(name)) return this.#structField(value, call);
     if (value instanceof Dict && (value.keyType === "string" || value.keyType === ANY))
       return this.#entry(value, call);
     return this.fail(`can't evaluate field ${name} in type ${type}`);

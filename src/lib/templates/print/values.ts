@@ -1,7 +1,17 @@
 // Formats any value by any verb of `printf`, with Go's error text if they do not match.
 import { integerOf, typeName } from "../values/kinds.ts";
 import { sortedEntries } from "../values/order.ts";
-import { ANY, Count, Dict, Integer, JsonNumber, List, Struct, type Value } from "../values/value.ts";
+import {
+  ANY,
+  Count,
+  Dict,
+  Integer,
+  JsonNumber,
+  List,
+  NamedInteger,
+  Struct,
+  type Value,
+} from "../values/value.ts";
 import { type Flags, PLAIN, pad } from "./flags.ts";
 import { printFloat, printInteger } from "./numbers.ts";
 import { printText } from "./texts.ts";
@@ -52,6 +62,9 @@ function printScalar(
   if (value instanceof JsonNumber) return printText(value.text, verb, flags);
   if (typeof value === "number") return printFloat(value, verb, flags);
   if (typeof value === "boolean") return verb === "v" || verb === "t" ? pad(String(value), flags) : undefined;
+  const name =
+    value instanceof NamedInteger && !flags.sharpV ? printText(value.name, verb, flags) : undefined;
+  if (name !== undefined) return name;
   return printInteger(integerOf(value) ?? 0n, verb, flags, value instanceof Integer && value.isUnsigned);
 }
 

@@ -1,25 +1,12 @@
 // Go's time.Time.
 import { fromBytes, toBytes } from "../text/byte-text.ts";
 import { type CivilTime, formatTime, MONTHS, UTC, WEEKDAYS, type Zone } from "./time-layout.ts";
-import { int64, Struct, type TemplateFunction, type Value } from "./value.ts";
+import { int64, NamedInteger, Struct, type TemplateFunction, type Value } from "./value.ts";
 
 /** January 1 of the year 1, Go's zero time, in milliseconds. */
 export const ZERO_TIME_MS = -62_135_596_800_000;
 const DAY_MS = 86_400_000;
 const RFC3339_NANO = "2006-01-02T15:04:05.999999999Z07:00";
-
-class Name extends Struct {
-  readonly #text: string;
-
-  constructor(typeName: string, text: string) {
-    super(typeName, {});
-    this.#text = text;
-  }
-
-  override get text(): string {
-    return this.#text;
-  }
-}
 
 export class Instant extends Struct {
   readonly ms: number;
@@ -89,12 +76,12 @@ function methodsOf(time: CivilTime, ms: number): Record<string, TemplateFunction
     UnixMilli: read(() => int64(BigInt(ms))),
     UnixNano: read(() => int64(seconds * 1_000_000_000n + BigInt(nanosecond))),
     Year: whole("year"),
-    Month: read(() => new Name("time.Month", MONTHS[month - 1] ?? "")),
+    Month: read(() => new NamedInteger("time.Month", month, MONTHS[month - 1] ?? "")),
     Day: whole("day"),
     Hour: whole("hour"),
     Minute: whole("minute"),
     Second: whole("second"),
     YearDay: whole("dayOfYear"),
-    Weekday: read(() => new Name("time.Weekday", WEEKDAYS[weekday] ?? "")),
+    Weekday: read(() => new NamedInteger("time.Weekday", weekday, WEEKDAYS[weekday] ?? "")),
   };
 }

@@ -27,7 +27,9 @@ export type IntegerType =
   | "uint8"
   | "uint16"
   | "uint32"
-  | "uint64";
+  | "uint64"
+  | "time.Month"
+  | "time.Weekday";
 
 /** An integer with a type other than int. */
 export class Integer {
@@ -43,6 +45,16 @@ export class Integer {
 
   get isUnsigned(): boolean {
     return this.type.startsWith("u");
+  }
+}
+
+/** An integer that prints as a name unless the format asks for a number, such as a month. */
+export class NamedInteger extends Integer {
+  readonly name: string;
+
+  constructor(type: IntegerType, value: number, name: string) {
+    super(type, BigInt(value));
+    this.name = name;
   }
 }
 

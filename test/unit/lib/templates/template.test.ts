@@ -207,3 +207,27 @@ describe("bytes that are no UTF-8 stay as they are", () => {
     });
   }
 });
+
+test("a secret's numbers have Go's methods, and months are numbers with names", () => {
+  const data = '{"port":5432,"ratio":3.898,"at":"2024-03-05"}';
+  const ports = portsWith({ "vault.read(kv/db)": secretResponse(data) });
+  const render = (action: string): string => {
+    const start = '{{ with (secret "kv/db").Data }}{{ $t := sprig_toDate "2006-01-02" .at }}';
+    return Buffer.from(new Template(`${start}{{ ${action} }}{{ end }}`).render(ports).output).toString();
+  };
+  for (const [action, expected] of [
+    [".port.Int64 | add 1", "5433"],
+    ["gt .port.Int64 1024", "true"],
+    [".port.String | base64Encode", "NTQzMg=="],
+    ['printf "%.1f" .ratio.Float64', "3.9"],
+    ['printf "%02d %s %v" $t.Month $t.Month $t.Weekday', "03 March Tuesday"],
+    ["$t.Month.String | toUpper", "MARCH"],
+    ["sprig_int $t.Month", "3"],
+    ["eq $t.Weekday 2", "true"],
+  ] as const)
+    assert.equal(render(action), expected, action);
+  assert.throws(
+    () => render(".ratio.Int64"),
+    /Int64: strconv.ParseInt: parsing "\[redacted\]": invalid syntax$/,
+  );
+});
