@@ -82,6 +82,15 @@ test("the unauthenticated list of identity token keys yields between keys", asyn
   await requireTurns(t, () => core.get("identity/oidc/.well-known/keys"));
 });
 
+test("an OIDC provider's key set yields between keys", async (t) => {
+  const core = await identityCore({});
+  for (let at = 0; at < RECORDS; at++) {
+    await core.post(`identity/oidc/key/k${at}`, { algorithm: "EdDSA", allowed_client_ids: ["*"] });
+    await core.post(`identity/oidc/client/c${at}`, { key: `k${at}` });
+  }
+  await requireTurns(t, () => core.get("identity/oidc/provider/default/.well-known/keys"));
+});
+
 test("a list of entities yields between them", async (t) => {
   const core = await identityCore({});
   for (let at = 0; at < RECORDS; at++) await core.post("identity/entity", { name: `e${at}` });

@@ -40,12 +40,27 @@ export function readKey(storage: ReadStorageView, name: string): SigningKey | un
   return storage.read(signingKeyRecord, KEYS + name);
 }
 
-export async function allKeys(storage: ReadStorageView): Promise<SigningKey[]> {
-  const names = await storage.list(KEYS);
-  return (await mapInSlices(names, (name) => readKey(storage, name) ?? [])).flat();
+/** Omits the settings, because `allowedClientIds` can be large. */
+type PublishedKey = Pick<SigningKey, "current" | "next" | "former" | "rotatesAtMs">;
+
+export async function publishedKeys(
+  storage: ReadStorageView,
+  names: readonly string[],
+): Promise<PublishedKey[]> {
+  const found = await mapInSlices(names, (name) => {
+    const key = readKey(storage, name);
+    return key
+      ? { current: key.current, next: key.next, former: key.former, rotatesAtMs: key.rotatesAtMs }
+      : [];
+  });
+  return found.flat();
 }
 
-export type KeySettings = Omit<SigningKey, "current" | "next" | "former" | "rotatesAtMs">;
+export async function allKeys(storage: ReadStorageView): Promise<PublishedKey[]> {
+  return publishedKeys(storage, await storage.list(KEYS));
+}
+
+export type KeySettings = Omit<SigningKey, keyof PublishedKey>;
 
 /** Exists implicitly. Its key pairs are generated when a role first uses it. */
 export const DEFAULT_KEY: KeySettings = {
@@ -166,12 +181,12 @@ export function signerOf(storage: ReadStorageView, { current }: SigningKey): Jwt
   return { id: current.id, algorithm: current.algorithm, key: AsymmetricKey.ofSecret(secret) };
 }
 
-function publishedOf({ current, next, former }: SigningKey, nowMs: number): PublicKey[] {
+function publishedOf({ current, next, former }: PublishedKey, nowMs: number): PublicKey[] {
   return [current, next, ...former.filter(({ endsAtMs }) => endsAtMs > nowMs)];
 }
 
 /** The public keys as a JWK set (RFC 7517 §5). */
-export function jwkSet(keys: readonly SigningKey[], nowMs: number): JsonObject {
+export function jwkSet(keys: readonly PublishedKey[], nowMs: number): JsonObject {
   const published = keys.flatMap((key) => publishedOf(key, nowMs));
   return {
     keys: published.map(({ id, algorithm, jwk }) => ({ use: "sig", kid: id, alg: algorithm, ...jwk })),
@@ -179,12 +194,16 @@ export function jwkSet(keys: readonly SigningKey[], nowMs: number): JsonObject {
 }
 
 /** How long the key set stays complete: the next key of each is already in it. */
-export function secondsUntilRotation(keys: readonly SigningKey[], nowMs: number): number {
+export function secondsUntilRotation(keys: readonly PublishedKey[], nowMs: number): number {
   const firstMs = Math.min(...keys.map(({ rotatesAtMs }) => rotatesAtMs));
   return Math.max(0, Math.floor((firstMs - nowMs) / 1000));
 }
 
-export function findPublished(keys: readonly SigningKey[], keyId: string, nowMs: number): JwtKey | undefined {
+export function findPublished(
+  keys: readonly PublishedKey[],
+  keyId: string,
+  nowMs: number,
+): JwtKey | undefined {
   const found = keys.flatMap((key) => publishedOf(key, nowMs)).find(({ id }) => id === keyId);
   return found && { id: keyId, algorithm: found.algorithm, key: AsymmetricKey.ofPublicJwk(found.jwk) };
 }

@@ -12,7 +12,7 @@ import type { ReadStorageView } from "#sdk/logical/storage-view.ts";
 import { type SystemWriteCall, systemPath, systemReads, systemWrites } from "../../../model/system-path.ts";
 import { isIssuer, mayKeep } from "../issuer.ts";
 import { ALGORITHM_NAMES } from "../jwt.ts";
-import { jwkSet, readKey, secondsUntilRotation } from "../signing-key.ts";
+import { jwkSet, publishedKeys, secondsUntilRotation } from "../signing-key.ts";
 import { conflictBetween } from "./claims.ts";
 import {
   allowsClient,
@@ -169,7 +169,7 @@ async function keysResponse(storage: ReadStorageView, provider: Provider, nowMs:
   const names = new Set<string>();
   for await (const [, { clientId, key }] of clients.all(storage))
     if (allowsClient(provider, clientId)) names.add(key);
-  const keys = [...names].flatMap((name) => readKey(storage, name) ?? []);
+  const keys = await publishedKeys(storage, [...names]);
   const seconds = keys.length > 0 ? secondsUntilRotation(keys, nowMs) : 0;
   return { data: jwkSet(keys, nowMs), bare: true, headers: mayKeep(seconds) };
 }
