@@ -1,6 +1,7 @@
 // Replicates an archive's state through the log, in pieces that are not read until the switch. A new restore
 // supersedes an earlier one, whose remaining pieces are rejected.
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import { SEAL_CONFIG_KEY } from "#core/state/seal-keys.ts";
 import { concatBytes, encodeHex, utf8 } from "#lib/base/bytes.ts";
 import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Check } from "#storage/consensus.ts";
@@ -130,17 +131,19 @@ export class ArchiveStaging {
 export async function stage(
   archive: AsyncIterable<Uint8Array>,
   staging: Pick<ArchiveStaging, "add">,
-): Promise<ReadArchive> {
+): Promise<ReadArchive & { readonly sealConfig: Uint8Array | undefined }> {
+  let sealConfig: Uint8Array | undefined;
   const content = new ContentReader();
   const read = await readArchive(archive, {
     meta: requireOwnMeta,
     state: async (part) => {
-      for (const { key } of content.take(part)) {
+      for (const { key, value } of content.take(part)) {
         if (!isArchived(key)) throw new ArchiveError("state.bin does not contain the data of a cluster");
+        if (key === SEAL_CONFIG_KEY) sealConfig = Uint8Array.from(value);
       }
       await staging.add(part);
     },
   });
   content.end();
-  return read;
+  return { ...read, sealConfig };
 }

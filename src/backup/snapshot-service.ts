@@ -8,6 +8,7 @@ import { nextTicket, proveRestoredMembers, wasIssued } from "#cluster/membership
 import type { EffectsOwner } from "#core/effects/effects-owner.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { nameOfDisk } from "#core/pipeline/space-for-writes.ts";
+import { keptSeal, NO_KEPT_SEAL } from "#core/sealing/kept-seal.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
@@ -132,12 +133,17 @@ export class SnapshotService implements SnapshotPort {
     const staging = await ArchiveStaging.begin({ ...thread, maxEntryBytes: data.maxEntryBytes });
     const owner = this.#options.effectsOwner();
     let id: string | undefined;
+    let seal = NO_KEPT_SEAL;
     try {
-      const { sums, sealedSums = "", stateBytes } = await stage(archive, staging);
-      const hasOwnKey = thread.barrier.withRootKey((key) => isSealOfSums(key, sums, sealedSums));
+      const { sums, sealedSums = "", stateBytes, sealConfig: archivedConfig } = await stage(archive, staging);
+      const isArchivedKey = (key: Uint8Array): boolean => isSealOfSums(key, sums, sealedSums);
+      const hasOwnKey = thread.barrier.withRootKey(isArchivedKey);
       if (!isForced && !hasOwnKey) throw ofOtherKeys();
       await this.#requireRoom(stateBytes);
       await staging.flush();
+      const sites = verifier.genuine.map(({ site }) => site);
+      if (archivedConfig)
+        seal = await keptSeal({ ...thread, isArchivedKey, archivedConfig, sites, isForced });
       authorizeAgain();
       id = hasOwnKey ? owner.originalDataId() : undefined;
       if (id === undefined) requireHoldSupport(membership.withoutHolds());
@@ -146,11 +152,8 @@ export class SnapshotService implements SnapshotPort {
       throw error instanceof ArchiveError ? rejectionOf(error) : error;
     }
     // The ID is stored with the switch, because another leader may complete the restore.
-    await staging.putInPlace(
-      "replaced",
-      [],
-      id === undefined ? [] : [{ key: REPLACED_ID_KEY, value: utf8(id) }],
-    );
+    const replacedId = id === undefined ? [] : [{ key: REPLACED_ID_KEY, value: utf8(id) }];
+    await staging.putInPlace("replaced", seal.checks, [...replacedId, ...seal.writes]);
     thread.logger.warn("restored a snapshot: all data was replaced", { forced: isForced });
     if (thread.barrier.isSealed) return;
     try {
