@@ -138,7 +138,8 @@ function wholeOf({ email, bindings, key, isOwn }: Account): Remainder {
 
 async function remove(google: GoogleApi, remainder: Remainder, { signal }: ExternalCall): Promise<void> {
   const { email, bindings, keyId, isWholeAccount, isUnconfirmed = false } = remainder;
-  const change = { email, removed: bindings, skipsUnreadable: isUnconfirmed };
+  // Deleting the account revokes its access, so one unreadable policy must not keep it alive.
+  const change = { email, removed: bindings, skipsUnreadable: isUnconfirmed || isWholeAccount };
   await explained("removing roles", changeGrants(google, change, signal));
   if (isWholeAccount) await explained("deleting a service account", deleteAccount(google, email, signal));
   else if (keyId !== undefined)

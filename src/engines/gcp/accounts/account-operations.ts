@@ -13,12 +13,13 @@ import {
   type Account,
   accountChange,
   accountRecord,
-  cancelRejected,
+  cancelPending,
   changedRecord,
   type DesiredAccount,
   findAccount,
   pendingChange,
   readAccount,
+  requireNoDeletion,
   TOKEN,
 } from "./account-state.ts";
 
@@ -69,9 +70,11 @@ export function savesAccount<W extends SentAccount>(
       const bindings = sent.bindings ? parseBindings(sent.bindings) : (kept ?? {});
       const wanted = wantedOf(sent, bindings, account);
       if (account && isSame(bindings, account.bindings)) {
+        // A pending change would undo this write when the leader retries it.
+        requireNoDeletion(credentials, name);
         const pending = pendingChange(credentials, name);
         const isReverted = pending?.wish === "have" && !isSame(bindings, pending.wanted.bindings);
-        if (isReverted && sent.bindings !== undefined) cancelRejected(credentials, name);
+        if (isReverted && sent.bindings !== undefined) cancelPending(credentials, name);
         cachedStorage.write(accountRecord, name, record);
         return undefined;
       }

@@ -108,13 +108,13 @@ export function unusedBy(account: Account | undefined, remainder: Remainder): Re
 
 /**
  * Cancels a rejected change, which may never complete. What it may have created is stored for removal, so it
- * is not lost if the next change fails too. @throws VaultError not_executed during a retry
+ * is not lost if the next change fails too. @throws VaultError not_executed while the change may succeed
  */
-export function cancelRejected(credentials: Credentials, name: string): void {
+export function cancelPending(credentials: Credentials, name: string): void {
   const credential = credentials.find(ACCOUNT, name);
   const pending = pendingChange(credentials, name);
-  if (!credential?.isRejected || !pending) return;
-  if (credential.isRetrying) throwInProgress();
+  if (!credential || !pending) return;
+  if (!credential.isRejected || credential.isRetrying) throwInProgress();
   const state = stateOf(credential.current);
   const remainders = [...state.remainders];
   if (pending.wish === "have") {
@@ -124,6 +124,11 @@ export function cancelRejected(credentials: Credentials, name: string): void {
   }
   const value = secretOf({ ...state, remainders });
   credentials.put(ACCOUNT, name, { connection: GCP, value, changedAtWallMs: credential.changedAtWallMs });
+}
+
+/** An unfinished deletion may have removed roles that the stored state still lists. @throws VaultError */
+export function requireNoDeletion(credentials: ReadCredentials, name: string): void {
+  if (pendingChange(credentials, name)?.wish === "end") throwInProgress("repeat its deletion first");
 }
 
 function throwInProgress(advice = "try again soon"): never {
@@ -139,10 +144,8 @@ export function accountChange(
   name: string,
   spec: { wish: "have"; wanted: DesiredAccount } | { wish: "end" },
 ): CredentialChange {
-  // An unfinished deletion may have removed roles that the stored state still lists.
-  if (spec.wish === "have" && pendingChange(credentials, name)?.wish === "end")
-    throwInProgress("repeat its deletion first");
-  cancelRejected(credentials, name);
+  if (spec.wish === "have") requireNoDeletion(credentials, name);
+  cancelPending(credentials, name);
   const credential = credentials.find(ACCOUNT, name);
   if (credential?.next && !credential.isReplaceable) throwInProgress();
   return { name, connection: GCP, next: secretOf({ ...spec, id: randomUuid() }) };

@@ -1,51 +1,14 @@
 // Role sets, static and impersonated accounts, with a fake that verifies signatures and refuses policies that are out of date.
 import assert from "node:assert/strict";
-import { after, test } from "node:test";
-import { setTimeout } from "node:timers/promises";
-import { leasePaths } from "#core/leases/lease-paths.ts";
-import { gcpEngine } from "#engines/gcp/gcp-engine.ts";
+import { test } from "node:test";
 import { EgressError, type EgressExchangeRequest } from "#sdk/logical/egress.ts";
-import type { AnyPath } from "#sdk/logical/path.ts";
-import { aCore, type CoreOptions } from "#test/core-harness/a-core.ts";
 import { asTimePasses, whileTimePasses } from "#test/core-harness/as-time-passes.ts";
 import { restoredEngineCore } from "#test/core-harness/engine-core.ts";
 import { standIn } from "#test/core-harness/stand-in.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { stopped } from "#test/databases/postgresql-core.ts";
-import { COFFER, FakeIam, ORIGINS, ROBOT } from "#test/gcp/fake-iam.ts";
-
-const iam = await FakeIam.start();
-after(() => iam[Symbol.asyncDispose]());
-
-const TOPIC = "//pubsub.googleapis.com/projects/web/topics/news";
-const PLACE = "pubsub.googleapis.com/v1/projects/web/topics/news";
-const PUBLISHER = `resource "${TOPIC}" { roles = ["roles/pubsub.publisher"] }`;
-const SCOPE = "https://www.googleapis.com/auth/cloud-platform";
-
-async function configured(options: CoreOptions = {}): Promise<TestCore> {
-  const paths: AnyPath<unknown>[] = [];
-  const system = { type: "system", kind: "secret", isBuiltIn: true, paths, open: () => undefined } as const;
-  const core = await aCore({
-    engines: [system, gcpEngine],
-    mounts: [
-      { path: "sys/", type: "system" },
-      { path: "gcp/", type: "gcp" },
-    ],
-    egress: () => standIn(ORIGINS, iam.address),
-    ...options,
-  });
-  const { tokens, effectServices } = core.thread;
-  paths.push(...leasePaths([effectServices.leases, tokens.leases]));
-  // A turn is a millisecond of the core's clock, and the fake needs real ones.
-  core.node.turns.onTurn(() => setTimeout(1));
-  core.clock.advanceMs(Date.now() - core.clock.wallMs());
-  const { status, errors } = await core.post("gcp/config", { credentials: iam.newKey(COFFER).file });
-  assert.equal(status, 204, errors.join());
-  return core;
-}
-
-const slowly = (core: TestCore, path: string, sent: object) =>
-  whileTimePasses(core, () => core.post(path, { ...sent }));
+import { COFFER, ORIGINS, ROBOT } from "#test/gcp/fake-iam.ts";
+import { configured, iam, PLACE, PUBLISHER, SCOPE, slowly, TOPIC } from "#test/gcp/gcp-core.ts";
 
 test("a role set has an account with its roles, gives tokens of it, and leaves nothing", async () => {
   const core = await configured();
@@ -301,94 +264,4 @@ test("the engine's own key is replaced, though the account may not look up itsel
   assert.ok(iam.keys.has(data.private_key_id) && data.private_key_id !== given);
   await asTimePasses(core, 10, () => !iam.keys.has(given ?? ""));
   await stopped(core);
-});
-
-const OTHER_PUBLISHER = PUBLISHER.replace("news", "other");
-const BOTH = `${PUBLISHER}\n${OTHER_PUBLISHER}`;
-
-/** A mount whose requests lose their responses, or get a status, if their URLs contain the given text. */
-async function unreliable() {
-  const faults: { lost?: string; rejected?: [text: string, status: number]; rejections: number } = {
-    rejections: 0,
-  };
-  const real = standIn(ORIGINS, iam.address);
-  const exchange = async (request: EgressExchangeRequest) => {
-    const url = String(request.url);
-    const [text, status = 0] = faults.rejected ?? [];
-    if (text && url.includes(text)) {
-      faults.rejections++;
-      return { status, headers: {}, bytes: Buffer.from("{}") };
-    }
-    const response = await real.exchange(request);
-    if (faults.lost && url.includes(faults.lost)) throw new EgressError("unusable answer", "closed");
-    return response;
-  };
-  const core = await configured({ egress: () => ({ ...real, exchange }) });
-  core.startLeaderTasks();
-  /** Interrupts a write after it has granted its roles. */
-  const interrupt = async (path: string, sent: object) => {
-    faults.lost = "/keys";
-    assert.equal((await slowly(core, path, sent)).status, 409);
-    faults.lost = "";
-  };
-  const untilDone = (request: () => Promise<{ status: number }>) =>
-    asTimePasses(core, 10, async () => (await whileTimePasses(core, request)).status === 204);
-  return { core, faults, interrupt, untilDone };
-}
-
-test("deleting a static account cancels a change whose service account is gone", async (t) => {
-  const { core, interrupt, untilDone } = await unreliable();
-  t.after(() => stopped(core));
-  const [path, email] = ["gcp/static-account/gone", "gone@web.iam.gserviceaccount.com"];
-  iam.accounts.add(email);
-  await slowly(core, path, { service_account_email: email, bindings: PUBLISHER, token_scopes: SCOPE });
-  await interrupt(path, { bindings: BOTH });
-  iam.accounts.delete(email);
-  await untilDone(() => core.delete(path));
-  assert.deepEqual([(await core.get(path)).status, iam.rolesOf(email)], [404, {}]);
-});
-
-test("deleting a roleset removes the service account of its rejected creation", async (t) => {
-  const { core, faults, interrupt, untilDone } = await unreliable();
-  t.after(() => stopped(core));
-  const made = () => [...iam.accounts].filter((email) => email.startsWith("coffer-stuck-"));
-  await interrupt("gcp/roleset/stuck", { project: "web", bindings: BOTH, token_scopes: SCOPE });
-  const [email = ""] = made();
-  faults.rejected = ["topics/other", 403];
-  await untilDone(() => core.delete("gcp/roleset/stuck"));
-  assert.deepEqual([made(), iam.rolesOf(email)[PLACE]], [[], undefined]);
-});
-
-for (const [kind, bindings, roles] of [
-  ["corrected", PUBLISHER, { [PLACE]: ["roles/pubsub.publisher"] }],
-  ["reverted", "", {}],
-] as const)
-  test(`${kind} bindings replace a rejected change of a static account`, async (t) => {
-    const { core, faults, interrupt, untilDone } = await unreliable();
-    t.after(() => stopped(core));
-    const [path, email] = ["gcp/static-account/a", `${kind}@web.iam.gserviceaccount.com`];
-    iam.accounts.add(email);
-    await slowly(core, path, { service_account_email: email, token_scopes: SCOPE });
-    await interrupt(path, { bindings: BOTH });
-    iam.policies.delete(PLACE.replace("news", "other"));
-    faults.rejected = ["topics/other", 403];
-    await asTimePasses(core, 10, () => faults.rejections > 0);
-    await setTimeout(200);
-    await untilDone(() => core.post(path, { bindings }));
-    await asTimePasses(core, 10, () => JSON.stringify(iam.rolesOf(email)) === JSON.stringify(roles));
-    await untilDone(() => core.post(`${path}/rotate-key`, {}));
-    assert.equal((await core.get(`${path}/token`)).status, 200);
-  });
-
-test("after an interrupted deletion, a token request says to repeat it", async (t) => {
-  const { core, faults, untilDone } = await unreliable();
-  t.after(() => stopped(core));
-  const path = "gcp/static-account/a";
-  await slowly(core, path, { service_account_email: ROBOT, token_scopes: SCOPE });
-  faults.lost = "/keys";
-  assert.equal((await whileTimePasses(core, () => core.delete(path))).status, 409);
-  faults.lost = "";
-  await asTimePasses(core, 10, async () => !(await core.get(path)).body.data.service_account_email);
-  assert.match((await core.get(`${path}/token`)).errors.join(), /repeat that request/);
-  await untilDone(() => core.delete(path));
 });
