@@ -14,7 +14,10 @@ test("the commands for keys and tokens of a namespace name that namespace", asyn
   const call = {
     request: { namespace: "abcde", namespacePath: "team/" },
     requests: { check: () => true, reaches: () => true },
-    transaction: { allKeys: () => [["t"]], peek: () => ({ expiresAtMs: 0, accessor: "a", createdAtMs: 1 }) },
+    transaction: {
+      allKeys: () => [["t"]],
+      peek: () => ({ expiresAtMs: 0, accessor: "a", displayName: "root", createdAtMs: 1 }),
+    },
   } as unknown as SystemReadCall;
   const { rows } = await rotatedSecrets({ mounts, store: { get: () => undefined } }, call);
   assert.deepEqual(
