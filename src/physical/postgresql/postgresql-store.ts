@@ -20,6 +20,7 @@ interface ServerLogin {
   readonly user: string | undefined;
   readonly password: string | undefined;
   readonly database: string | undefined;
+  readonly searchPath: string | undefined;
   /** `false`: without TLS. In the order of preference. */
   readonly tls: readonly (ConnectionOptions | false)[];
   /** The files that `tls` is read from. */
@@ -49,9 +50,16 @@ function serverLogin(
     user: of("user", "PGUSER"),
     password: of("password", "PGPASSWORD"),
     database: of("dbname", "PGDATABASE"),
+    searchPath: words.get("search_path") || searchPathIn(words.get("options") ?? ""),
     tls: tlsOf(of("sslmode", "PGSSLMODE") ?? "prefer", files),
     tlsFiles: Object.values(files).filter((path) => path !== undefined),
   };
+}
+
+/** @param options such as `-c search_path=app,public`, in which a backslash escapes a space */
+function searchPathIn(options: string): string | undefined {
+  const settings = [...options.matchAll(/(?:^|\s)(?:-c\s*|--)search[_-]path=((?:\\.|[^\s\\])+)/g)];
+  return settings.at(-1)?.[1]?.replace(/\\(.)/g, "$1");
 }
 
 function placesOf(hosts: string, ports: string): Place[] {
@@ -117,10 +125,10 @@ const SIGNS = { full: /^53100 /, rejecting: /^(28\w{3}|42501|42P01|3D000|25006|5
 export class PostgresqlStore implements SharedStore {
   readonly faultOf = classifyBy(SIGNS);
   readonly maxValueBytes = MAX_VALUE_BYTES;
-  readonly #table: string;
   readonly #makePool: (place: number) => Pool;
   readonly #places: number;
   readonly #tlsFiles: FileFingerprints;
+  #table: string;
   #place = 0;
   #pool: Pool;
 
@@ -149,7 +157,7 @@ export class PostgresqlStore implements SharedStore {
       };
       const store = new PostgresqlStore(table, first, pool);
       try {
-        await store.#prepare(options);
+        await store.#prepare(options, first.searchPath);
         return store;
       } catch (error) {
         failure ??= error;
@@ -241,15 +249,46 @@ export class PostgresqlStore implements SharedStore {
     left.end().catch(() => {});
   }
 
-  async #prepare(options: PostgresqlStoreOptions): Promise<void> {
+  async #prepare(options: PostgresqlStoreOptions, searchPath: string | undefined): Promise<void> {
     for (let place = 0; ; place++) {
       try {
+        if (searchPath) this.#table = await this.#tableIn(searchPath, quoted(options.table));
         await this.#makeTable(options);
         return;
       } catch (error) {
         if (place >= this.#places - 1) throw error;
       }
     }
+  }
+
+  /** Qualifies the name instead of setting a session parameter, which connection poolers reject or lose. */
+  async #tableIn(searchPath: string, table: string): Promise<string> {
+    const query =
+      "SELECT unnest(current_schemas(false))::text AS key FROM set_config('search_path', $1, true)";
+    const names = (await this.#rows(query, [searchPath])).map(({ key }) => `${quoted(key)}.${table}`);
+    let existing: string | undefined;
+    for (const name of names) {
+      const hasRecords = await this.#hasRecords(name, [UNDEFINED_TABLE]);
+      if (hasRecords) return name;
+      if (hasRecords === false) existing ??= name;
+    }
+    // Version 0.1.0 ignored search_path, so its data is in the account's default schema.
+    if (await this.#hasRecords(table, [UNDEFINED_TABLE, NO_RIGHTS])) return table;
+    const name = existing ?? names[0];
+    if (name === undefined)
+      throw new Error("connection_url: search_path has no schema that this account may use");
+    return name;
+  }
+
+  /** @returns `undefined` if the query fails with one of `absentCodes` */
+  async #hasRecords(table: string, absentCodes: readonly string[]): Promise<boolean | undefined> {
+    return this.#rows(`SELECT key FROM ${table} WHERE path LIKE '/${ROOT}%' LIMIT 1`, []).then(
+      (rows) => rows.length > 0,
+      (error) => {
+        if (absentCodes.includes(error.code)) return undefined;
+        throw error;
+      },
+    );
   }
 
   async #makeTable({ table: name, isReadOnly }: PostgresqlStoreOptions): Promise<void> {

@@ -38,6 +38,25 @@ runStoreContract({
       await store.close();
     });
 
+    test("search_path selects the schema, unless only the default schema has data", async () => {
+      await server().query('CREATE SCHEMA one; CREATE SCHEMA "Two"; CREATE SCHEMA three');
+      const firstValue = async (query: string, value: number): Promise<number | undefined> => {
+        const store = await storeIn(server(), urlOf(server(), undefined, query), "in_schema");
+        try {
+          await store.create("log/01", new Uint8Array([value]));
+          return (await store.get("log/01"))?.[0];
+        } finally {
+          await store.close();
+        }
+      };
+      await assert.rejects(firstValue("search_path=missing", 9), /search_path has no schema/);
+      assert.equal(await firstValue("search_path=missing,one", 1), 1);
+      assert.equal(await firstValue("options=-c%20search_path%3D%22Two%22", 2), 2);
+      assert.equal(await firstValue("", 3), 3);
+      assert.equal(await firstValue("options=-csearch_path%3Dthree,one", 9), 1);
+      assert.equal(await firstValue("search_path=three", 9), 3);
+    });
+
     test("a wrong password is an error at once, and no message repeats it", async () => {
       const url = urlOf(server(), "postgres:wrong-canary");
       const failure = await storeIn(server(), url).catch((error: Error) => error);
