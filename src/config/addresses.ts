@@ -12,7 +12,7 @@ import { formatHostPort } from "#lib/base/host-port.ts";
 import { type KeyTable, overriddenBy, used } from "#lib/config-reader/key-table.ts";
 import { toResolvedText } from "#lib/config-reader/read-address.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
-import type { ListenerOptions } from "./listener.ts";
+import { clusterListener, type ListenerOptions } from "./listener.ts";
 
 export const ADDRESS_KEYS = {
   api_addr: used("Client redirect URL. Can be a template.", {
@@ -35,14 +35,15 @@ type AddressKey = keyof typeof ADDRESS_KEYS;
 
 const DEFAULT_CLUSTER_PORT = 8201;
 
-export function readAddresses(stanza: Stanza<AddressKey>, listener: ListenerOptions | undefined) {
-  const api = readApiAddr(stanza) ?? deriveApiAddr(stanza, listener);
-  const ports = portsOf(listener);
+export function readAddresses(stanza: Stanza<AddressKey>, listeners: readonly ListenerOptions[]) {
+  const first = listeners.find(({ socket }) => !socket);
+  const api = readApiAddr(stanza) ?? deriveApiAddr(stanza, first);
   /** Members open Raft streams to this address. */
   const clusterAddr = readMember(stanza, "cluster_addr", DEFAULT_CLUSTER_PORT) ?? {
     ...api.address,
-    port: ports.cluster,
+    port: portsOf(first).cluster,
   };
+  const ports = portsOf(clusterListener(listeners, clusterAddr));
   /** Members forward requests and send snapshots to this address. */
   const forwardingAddr = readMember(stanza, "forwarding_addr", DEFAULT_CLUSTER_PORT + 1) ?? {
     host: clusterAddr.host,
@@ -53,7 +54,7 @@ export function readAddresses(stanza: Stanza<AddressKey>, listener: ListenerOpti
   return { apiAddr: api.text, clusterAddr, forwardingAddr, clusteringDisabled };
 }
 
-/** The first listener's cluster ports. Advertised ports keep the same offsets. */
+/** A listener's cluster ports. Advertised ports keep the same offsets. */
 function portsOf(listener: ListenerOptions | undefined): {
   readonly cluster: number;
   readonly forwarding: number;

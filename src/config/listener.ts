@@ -180,14 +180,38 @@ export function readListeners(root: Root, defaults: ListenerDefaults): readonly 
   return listeners;
 }
 
-/** A cluster node binds the first listener's cluster ports, and would share them with another listener. */
-export function rejectClusterPortOverlap(root: Root, listeners: readonly ListenerOptions[]): void {
-  const [first, ...others] = listeners.filter(({ socket }) => !socket);
-  for (const [key, taken] of Object.entries(first ? namedAddresses(first) : {})) {
+/**
+ * The listener whose cluster ports a node binds: the one that peers reach at `clusterAddr`. Vault binds those
+ * of every listener, so its configurations often list a loopback listener first.
+ */
+export function clusterListener(
+  listeners: readonly ListenerOptions[],
+  clusterAddr: HostPort,
+): ListenerOptions | undefined {
+  const tcp = listeners.filter(({ socket }) => !socket);
+  const atPort = tcp.filter(({ clusterAddress }) => clusterAddress.port === clusterAddr.port);
+  const isLocal = isLoopbackHost(clusterAddr.host);
+  return (
+    atPort.find(({ clusterAddress }) => overlap(clusterAddress, clusterAddr)) ??
+    // A DNS name or a NAT address matches no listener's host.
+    atPort.find(({ clusterAddress }) => isLoopbackHost(clusterAddress.host) === isLocal) ??
+    tcp[0]
+  );
+}
+
+/** A node would share its cluster ports with another listener at the same address. */
+export function rejectClusterPortOverlap(
+  root: Root,
+  listeners: readonly ListenerOptions[],
+  clusterAddr: HostPort,
+): void {
+  const bound = clusterListener(listeners, clusterAddr);
+  const others = listeners.filter((listener) => !listener.socket && listener !== bound);
+  for (const [key, taken] of Object.entries(bound ? namedAddresses(bound) : {})) {
     if (!others.some(({ address }) => overlap(address, taken))) continue;
     root.error(
       "listener",
-      `cannot use ${formatHostPort(taken)}, which is the first listener's ${key}: change one of them`,
+      `cannot use ${formatHostPort(taken)}, which is another listener's ${key}: change one of them`,
     );
   }
 }

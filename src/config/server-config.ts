@@ -101,10 +101,7 @@ function readServer(root: Stanza<TopLevelKey>) {
   const seals = readSeals(root);
   const rest = {
     listeners,
-    addresses: readAddresses(
-      root,
-      listeners.find(({ socket }) => !socket),
-    ),
+    addresses: readAddresses(root, listeners),
     leases: readLeases(root),
     telemetry: readTelemetry(root),
     serviceRegistration: readServiceRegistration(root),
@@ -119,7 +116,7 @@ function readServer(root: Stanza<TopLevelKey>) {
   };
   const isAlone = rest.addresses.clusteringDisabled && declared?.sharedStore !== undefined;
   const storage = declared && isAlone ? { ...declared, cluster: undefined } : declared;
-  if (storage?.cluster) rejectClusterPortOverlap(root, listeners);
+  if (storage?.cluster) rejectClusterPortOverlap(root, listeners, rest.addresses.clusterAddr);
   if (storage?.cluster && rest.addresses.clusteringDisabled) {
     root.error(
       "disable_clustering",

@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { nodeSettings } from "#apps/server/main/node-settings.ts";
 import type { ListenerOptions } from "#config/listener.ts";
 import { sanitizedConfig } from "#config/sanitized.ts";
+import { formatHostPort } from "#lib/base/host-port.ts";
 import { accept, decide, lines } from "./decide.ts";
 
 function listener(body: string, more = ""): ListenerOptions {
@@ -199,8 +201,8 @@ test("a second listener cannot take a cluster port of the first", () => {
       ).errors,
     ).join();
   const raft = 'storage "raft" { path = "/data" }';
-  assert.match(errors(raft, 8201), /127.0.0.1:8201, which is the first listener's cluster_address/);
-  assert.match(errors(raft, 8202), /127.0.0.1:8202, which is the first listener's forwarding_address/);
+  assert.match(errors(raft, 8201), /127.0.0.1:8201, which is another listener's cluster_address/);
+  assert.match(errors(raft, 8202), /127.0.0.1:8202, which is another listener's forwarding_address/);
   assert.equal(errors(raft, 8203), "");
   assert.equal(errors('storage "inmem" {}', 8202), "");
 });
@@ -233,4 +235,27 @@ test("a type key replaces or overrides the label of a listener or lockout", () =
   assert.deepEqual([lockouts.ldap?.threshold, lockouts.userpass?.threshold], [2, 5]);
   for (const untyped of [{ address: "127.0.0.1:9200" }, { tcp: ["a"] }, { default: {} }])
     assert.match(lines(decide(json(untyped)).errors).join(), /with a name in quotes|only "tcp" and "unix"/);
+});
+
+test("a node binds the cluster ports of the listener that peers reach at cluster_addr", () => {
+  const file = (clusterAddr: string, addresses: readonly string[]): string =>
+    `storage "raft" { path = "/data" }\ncluster_addr = "https://${clusterAddr}"\n${addresses
+      .map((address) => `listener "tcp" { address = "${address}" ${TLS} }`)
+      .join("\n")}`;
+  for (const [clusterAddr, addresses, expected] of [
+    ["10.0.0.5:8201", ["127.0.0.1:8200", "10.0.0.5:8200"], "10.0.0.5:8201 10.0.0.5:8202"],
+    ["10.0.0.5:8201", ["192.0.2.1:8200", "10.0.0.5:8200"], "10.0.0.5:8201 10.0.0.5:8202"],
+    ["10.0.0.5:8201", ["127.0.0.1:8199", "0.0.0.0:8200"], "0.0.0.0:8201 0.0.0.0:8202"],
+    ["node1.example.com:8201", ["[::1]:8200", "10.0.0.5:8200"], "10.0.0.5:8201 10.0.0.5:8202"],
+    ["localhost:8201", ["127.0.0.1:8200", "10.0.0.5:8200"], "127.0.0.1:8201 127.0.0.1:8202"],
+    // Behind a sidecar, and behind a port mapping.
+    ["10.0.0.5:8201", ["127.0.0.1:8200", "0.0.0.0:9102"], "127.0.0.1:8201 127.0.0.1:8202"],
+    ["10.0.0.5:18201", ["0.0.0.0:8200", "127.0.0.1:8100"], "0.0.0.0:8201 0.0.0.0:8202"],
+  ] as const) {
+    const machine = { processors: 2, memoryBytes: 2 ** 30 };
+    const bound = nodeSettings(accept(file(clusterAddr, addresses)), machine, "/data").addresses;
+    assert.equal([bound.listen, bound.listenForwarding].map(formatHostPort).join(" "), expected);
+  }
+  const clash = decide(file("10.0.0.5:8201", ["10.0.0.5:8202", "10.0.0.5:8200"]));
+  assert.match(lines(clash.errors).join(), /10.0.0.5:8202, which is another listener's forwarding_address/);
 });

@@ -2,6 +2,7 @@
 import { availableParallelism, hostname } from "node:os";
 import type { ClusterAddresses } from "#cluster/membership/network/addresses.ts";
 import { programDirectory } from "#config/installation.ts";
+import { clusterListener } from "#config/listener.ts";
 import type { ServerConfig } from "#config/server-config.ts";
 import { declaredDevice } from "#core/audit/device-settings.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";
@@ -68,11 +69,11 @@ function nodeIdOf({ storage, addresses }: ServerConfig): string | undefined {
 
 function clusterAddresses({ storage, listeners, addresses }: ServerConfig): ClusterAddresses {
   const { apiAddr, clusterAddr, forwardingAddr } = addresses;
-  const first = listeners.find(({ socket }) => !socket);
+  const bound = clusterListener(listeners, clusterAddr);
   return {
     isClustered: storage.cluster !== undefined,
-    listen: first?.clusterAddress ?? clusterAddr,
-    listenForwarding: first?.forwardingAddress ?? forwardingAddr,
+    listen: bound?.clusterAddress ?? clusterAddr,
+    listenForwarding: bound?.forwardingAddress ?? forwardingAddr,
     apiAddr,
     clusterAddr: formatHostPort(clusterAddr),
     forwardingAddr: formatHostPort(forwardingAddr),
