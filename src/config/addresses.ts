@@ -35,7 +35,11 @@ type AddressKey = keyof typeof ADDRESS_KEYS;
 
 const DEFAULT_CLUSTER_PORT = 8201;
 
-export function readAddresses(stanza: Stanza<AddressKey>, listeners: readonly ListenerOptions[]) {
+export function readAddresses(
+  stanza: Stanza<AddressKey>,
+  listeners: readonly ListenerOptions[],
+  isClustered: boolean,
+) {
   const first = listeners.find(({ socket }) => !socket);
   const api = readApiAddr(stanza) ?? deriveApiAddr(stanza, first);
   /** Members open Raft streams to this address. */
@@ -49,9 +53,9 @@ export function readAddresses(stanza: Stanza<AddressKey>, listeners: readonly Li
     host: clusterAddr.host,
     port: clusterAddr.port + ports.forwarding - ports.cluster,
   };
-  rejectClashes(stanza, { api: api.address, cluster: clusterAddr, forwarding: forwardingAddr });
-  const clusteringDisabled = stanza.flag("disable_clustering") ?? false;
-  return { apiAddr: api.text, clusterAddr, forwardingAddr, clusteringDisabled };
+  if (isClustered)
+    rejectClashes(stanza, { api: api.address, cluster: clusterAddr, forwarding: forwardingAddr });
+  return { apiAddr: api.text, clusterAddr, forwardingAddr };
 }
 
 /** A listener's cluster ports. Advertised ports keep the same offsets. */

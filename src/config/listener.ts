@@ -148,6 +148,8 @@ export interface ListenerDefaults {
   readonly maxRequestDurationMs: number;
   /** The value of enable_unauthenticated_access at the top level. */
   readonly openWithoutToken: readonly string[];
+  /** Otherwise, the node opens no cluster ports, so their addresses cannot clash. */
+  readonly isClustered: boolean;
 }
 
 type Root = Stanza<"listener">;
@@ -172,6 +174,7 @@ export function readListeners(root: Root, defaults: ListenerDefaults): readonly 
       type === "unix"
         ? root.child(SOCKET_LISTENER, location, (stanza) => readSocketListener(stanza, defaults))
         : root.child(TCP_LISTENER, location, (stanza) => readListener(stanza, defaults));
+    if (defaults.isClustered && !listener.socket) rejectOwnOverlap(root, block, listener);
     rejectOverlap(root, block, listener, listeners);
     listeners.push(listener);
   }
@@ -302,6 +305,13 @@ function rejectOverlap(
       root.context.problems.error(block.position, "listener.unix.address", "is already used by a listener");
     return;
   }
+  const duplicate = earlier.find((other) => !other.socket && overlap(other.address, listener.address));
+  if (duplicate === undefined) return;
+  const reason = `is already used by the listener at ${formatHostPort(duplicate.address)}`;
+  root.context.problems.error(block.position, "listener.tcp.address", reason);
+}
+
+function rejectOwnOverlap(root: Root, block: HclBlock, listener: ListenerOptions): void {
   const reject = (key: string, reason: string): void =>
     root.context.problems.error(block.position, `listener.tcp.${key}`, reason);
   const [beyond] = Object.entries(namedAddresses(listener)).filter(([, address]) => address.port > 65_535);
@@ -312,9 +322,6 @@ function rejectOverlap(
     reject("forwarding_address", "is already the API address");
   if (overlap(listener.clusterAddress, listener.forwardingAddress))
     reject("forwarding_address", "is cluster_address");
-  const duplicate = earlier.find((other) => !other.socket && overlap(other.address, listener.address));
-  if (duplicate !== undefined)
-    reject("address", `is already used by the listener at ${formatHostPort(duplicate.address)}`);
 }
 
 function namedAddresses(listener: ListenerOptions): Readonly<Record<string, HostPort>> {

@@ -90,18 +90,23 @@ export function decideConfig(inputs: ConfigInputs): ConfigDecision {
 
 function readServer(root: Stanza<TopLevelKey>) {
   const openWithoutToken = readOpenWithoutToken(root);
+  const declared = readStorage(root);
+  const clusteringDisabled = root.flag("disable_clustering") ?? false;
+  const isAlone = clusteringDisabled && declared?.sharedStore !== undefined;
+  const storage = declared && isAlone ? { ...declared, cluster: undefined } : declared;
+  const isClustered = storage?.cluster !== undefined;
   const listeners = readListeners(root, {
+    isClustered,
     maxRequestDurationMs: readMaxRequestDurationMs(root),
     openWithoutToken,
   });
   if (openWithoutToken.length > 0 && listeners.some(({ address }) => !isLoopbackHost(address.host))) {
     root.warn("enable_unauthenticated_access", "allows these operations without a token");
   }
-  const declared = readStorage(root);
   const seals = readSeals(root);
   const rest = {
     listeners,
-    addresses: readAddresses(root, listeners),
+    addresses: { ...readAddresses(root, listeners, isClustered), clusteringDisabled },
     leases: readLeases(root),
     telemetry: readTelemetry(root),
     serviceRegistration: readServiceRegistration(root),
@@ -114,10 +119,8 @@ function readServer(root: Stanza<TopLevelKey>) {
     kmsLibraries: readKmsLibraries(root),
     selfInit: readSelfInit(root, { storage: declared, sealType: seals?.seal.type }),
   };
-  const isAlone = rest.addresses.clusteringDisabled && declared?.sharedStore !== undefined;
-  const storage = declared && isAlone ? { ...declared, cluster: undefined } : declared;
-  if (storage?.cluster) rejectClusterPortOverlap(root, listeners, rest.addresses.clusterAddr);
-  if (storage?.cluster && rest.addresses.clusteringDisabled) {
+  if (isClustered) rejectClusterPortOverlap(root, listeners, rest.addresses.clusterAddr);
+  if (storage?.cluster && clusteringDisabled) {
     root.error(
       "disable_clustering",
       `cannot be true with storage ${storage.type}, which requires the cluster port`,

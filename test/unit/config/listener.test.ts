@@ -259,3 +259,18 @@ test("a node binds the cluster ports of the listener that peers reach at cluster
   const clash = decide(file("10.0.0.5:8201", ["10.0.0.5:8202", "10.0.0.5:8200"]));
   assert.match(lines(clash.errors).join(), /10.0.0.5:8202, which is another listener's forwarding_address/);
 });
+
+test("cluster addresses may clash with the API address if the node opens no cluster port", () => {
+  for (const [own, top] of [
+    ["", 'api_addr = "http://0.0.0.0:8200"\ncluster_addr = "http://0.0.0.0:8200"'],
+    // A container whose port 8200 is published as 8201 or 8202.
+    ["", 'api_addr = "http://localhost:8201"'],
+    ["", 'api_addr = "http://localhost:8202"\ncluster_addr = "http://localhost:8201"'],
+    ['cluster_address = "127.0.0.1:8200"', ""],
+  ]) {
+    const errors = (storage: string): number =>
+      decide(`storage "${storage}" { path = "/data" }\nlistener "tcp" { ${PLAIN} ${own} }\n${top}`).errors
+        .length;
+    assert.deepEqual([errors("file"), errors("raft")], [0, 1], `${own}${top}`);
+  }
+});

@@ -7,6 +7,8 @@ import { describe, test } from "node:test";
 import { decide, lines, MINIMAL } from "./decide.ts";
 
 const FOLDER = join(import.meta.dirname, "testdata");
+/** Cluster addresses are checked only if the node opens cluster ports. */
+const RAFT = 'storage "raft" { path = "/d" }';
 
 /** Puts a case into a whole file: its first line is the third of the file, the fourth in a seal. */
 function wrap(surroundings: string, text: string): string {
@@ -14,7 +16,7 @@ function wrap(surroundings: string, text: string): string {
   switch (kind) {
     case "@listener": {
       const plain = /tls_disable = |tls_cert_file/.test(text) ? "" : "tls_disable = true";
-      return `storage "inmem" {}\nlistener "tcp" {\n${text}\n${plain}\n}\n`;
+      return `${RAFT}\nlistener "tcp" {\n${text}\n${plain}\n}\n`;
     }
     case "@raft":
       return `listener "tcp" { tls_disable = true }\nstorage "raft" { path = "/d"\n${text}\n}\n`;
@@ -23,7 +25,7 @@ function wrap(surroundings: string, text: string): string {
     case "@seal":
       return `${MINIMAL}seal "${name}" {\n${text}\n}\n`;
     case "@top":
-      return MINIMAL + text;
+      return `${RAFT}\nlistener "tcp" { tls_disable = true }\n${text}`;
     default:
       return text;
   }
