@@ -52,9 +52,13 @@ export function isEveryInterface(host: string): boolean {
 /** Whether listeners at both addresses would clash or share connections. */
 export function overlap(a: HostPort, b: HostPort): boolean {
   if (a.port !== b.port) return false;
-  return (
-    a.host.toLowerCase() === b.host.toLowerCase() || isEveryInterface(a.host) || isEveryInterface(b.host)
-  );
+  return a.host.toLowerCase() === b.host.toLowerCase() || covers(a.host, b.host) || covers(b.host, a.host);
+}
+
+function covers(wildcard: string, host: string): boolean {
+  // The unspecified address and IPv4-mapped addresses also accept IPv4 connections.
+  const isOnlyIPv6 = isIPv6(host) && !/^[0:]*(?:ffff:|$)/i.test(host);
+  return isEveryInterface(wildcard) && !(wildcard === "0.0.0.0" && isOnlyIPv6);
 }
 
 function isHost(host: string): boolean {

@@ -274,3 +274,15 @@ test("cluster addresses may clash with the API address if the node opens no clus
     assert.deepEqual([errors("file"), errors("raft")], [0, 1], `${own}${top}`);
   }
 });
+
+test("a listener at every IPv4 address can share its port with one at an IPv6 address", () => {
+  const errors = (first: string, second: string): string => {
+    const other = `listener "tcp" { address = "${second}:8200" ${TLS} }`;
+    return lines(decide(text(`address = "${first}:8200" ${TLS}`, other)).errors).join();
+  };
+  assert.equal(errors("0.0.0.0", "[::1]"), "");
+  assert.equal(errors("[2001:db8::5]", "0.0.0.0"), "");
+  for (const host of ["[::]", "[::0]", "[::ffff:10.0.0.5]", "10.0.0.5", "localhost"])
+    assert.match(errors("0.0.0.0", host), /is already used/, host);
+  assert.match(errors("[::]", "[::1]"), /is already used/);
+});
