@@ -6,7 +6,7 @@ import {
 import { AWS_CREDENTIAL_KEYS, readAwsCredentials } from "#integrations/cloud-config/aws-credentials.ts";
 import type { CloudCredentials } from "#integrations/clouds/login-proof.ts";
 import { blocksOf, type HclBlock } from "#lib/base/hcl/hcl-block.ts";
-import { typedBlocks } from "#lib/base/hcl/typed-blocks.ts";
+import { hasOnlyBlocks, typedBlocks } from "#lib/base/hcl/typed-blocks.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { toFileMode } from "#lib/config-reader/convert-value.ts";
 import { ignored, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
@@ -62,7 +62,7 @@ export const AUTO_AUTH = {
   keys: {
     method: used('Exactly one `method "TYPE"` block.'),
     sink: used('A `sink "file"` block. Repeatable.'),
-    sinks: used("A block of `sink` blocks."),
+    sinks: used("A list of sinks, or a block of `sink` blocks."),
     enable_reauth_on_new_credentials: ignored("credentials are reread at each login"),
   },
 } satisfies StanzaShape;
@@ -128,8 +128,7 @@ function readOwner<Key extends string>(file: Stanza<Key>, key: Key, alias: Key):
 export function readAutoAuth(root: Stanza<"auto_auth">): AutoAuthSettings | undefined {
   return readOne(root, "auto_auth", AUTO_AUTH, (stanza) => {
     const methods = typedBlocks(stanza.blocks("method"));
-    const inSinks = stanza.blocks("sinks").flatMap(({ object }) => object.items);
-    const sinks = typedBlocks([...stanza.blocks("sink"), ...inSinks.flatMap((item) => blocksOf(item, 0))]);
+    const sinks = typedBlocks([...stanza.blocks("sink"), ...stanza.blocks("sinks").flatMap(sinksIn)]);
     const [method] = methods;
     if (methods.length !== 1 || method === undefined) {
       stanza.error("method", methods.length === 0 ? "is missing" : "may be given only once");
@@ -144,6 +143,11 @@ export function readAutoAuth(root: Stanza<"auto_auth">): AutoAuthSettings | unde
       login && { method: login, sinks: sinks.flatMap((sink, index) => readSink(stanza, sink, index) ?? []) }
     );
   });
+}
+
+/** Vault Agent accepts both `sinks = [{ sink = { type = … } }]` and `sinks = [{ type = … }]`. */
+function sinksIn(block: HclBlock): HclBlock[] {
+  return hasOnlyBlocks(block) ? block.object.items.flatMap((item) => blocksOf(item, 0)) : [block];
 }
 
 function readMethod({ labels }: HclBlock) {

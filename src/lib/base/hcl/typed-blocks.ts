@@ -9,8 +9,13 @@ import { blocksOf, type HclBlock } from "./hcl-block.ts";
  */
 export function typedBlocks(blocks: readonly HclBlock[]): HclBlock[] {
   return blocks
-    .flatMap((block) => (block.object.items.every(isBlock) ? block.object.items.flatMap(labeled) : [block]))
+    .flatMap((block) => (hasOnlyBlocks(block) ? block.object.items.flatMap(labeled) : [block]))
     .map((block) => ({ ...block, labels: [(typeIn(block) || (block.labels[0] ?? "")).toLowerCase()] }));
+}
+
+/** Whether the block only groups other blocks, and has no settings of its own. */
+export function hasOnlyBlocks({ object }: HclBlock): boolean {
+  return object.items.every(isBlock);
 }
 
 function isBlock({ value }: HclItem): boolean {

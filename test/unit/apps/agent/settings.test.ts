@@ -293,3 +293,16 @@ test("blocks may be named, typed in any case, and have empty contents beside a s
     ],
   );
 });
+
+test("sinks is a list of sinks or of sink blocks, and anything else is an error", () => {
+  const withSinks = (value: string) => load(LOGIN.replace(SINK, `sinks = ${value}`));
+  const file = (path: string): string => `{ type = "file", config = { path = "${path}" } }`;
+  const { settings, errors, warnings } = withSinks(`[${file("/a")}, { sink = ${file("/b")} }]`);
+  assert.deepEqual([...errors, ...warnings], []);
+  assert.deepEqual(
+    settings?.autoAuth?.sinks.map(({ path }) => path),
+    ["/a", "/b"],
+  );
+  for (const value of ['{ sink = "file" }', '{ sink = ["file"] }', '["file"]'])
+    assert.match(withSinks(value).errors.join(), /auto_auth\.sink/, value);
+});
