@@ -28,8 +28,11 @@ export const COMMENT_OR_EMPTY = /^\s*(?:[#;]|$)/;
 const EXPORT = /^\s*export\s+[\w.-]/;
 /** In an unquoted value, a shell removes these or ends the value there. Dotenv libraries keep them. */
 const SHELL_SYNTAX = /[\s;\\'"]/;
-/** On a line that is skipped, this starts a value whose next lines could be taken for assignments. */
-const OPEN_QUOTE = /^[^=]*=\s*(?:"[^"]*|'[^']*)$/;
+/**
+ * On a line that is skipped, an open quote or GitHub Actions' `NAME<<EOF` starts a value whose next lines
+ * could be taken for assignments.
+ */
+const OPEN_VALUE = /^[^=]*=\s*(?:"[^"]*|'[^']*)$|^[\w.-]+<<\S/;
 const QUOTES = ['"', "'"] as const;
 const BRACKETS = [
   ["{", "}"],
@@ -66,7 +69,7 @@ export function scanEnv(source: string, escapes = false): EnvFile {
       assign(name, value, line);
       end = value.end;
     } else if (!COMMENT_OR_EMPTY.test(content)) {
-      (OPEN_QUOTE.test(content) ? unclear : ignored).push(line);
+      (OPEN_VALUE.test(content) ? unclear : ignored).push(line);
       end = pemAt(text, at)?.end ?? end;
     }
     line += text.slice(at, end).split("\n").length;

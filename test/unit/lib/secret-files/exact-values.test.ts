@@ -290,6 +290,7 @@ const REJECTED: readonly (readonly [string, string, string, string])[] = [
   ...["export A=1 B=2", "export A=1;", "export A=a\\&b", 'export A=a"b"', "A=1; export A"].map(
     (line) => [`the shell code ${line}`, "a.env", line, "needs quotes: line 1"] as const,
   ),
+  ["a GitHub Actions block", "a.env", "A=1\nB<<EOF\nA=2\nEOF", "needs quotes: line 2"],
   ["indented base64", "a.env", "A=x\n  bWFkZS11cC1wYXNzd29yZA== ", "needs quotes: line 2"],
   ["wrapped base64 without padding", "a.env", `A=${"Ab".repeat(32)}\nMade4upX`, "needs quotes: line 1"],
   [
