@@ -34,9 +34,9 @@ export async function keptSeal(options: KeptSealOptions): Promise<KeptSeal> {
   if (!wrapped || !config || !isSameKey) return NO_KEPT_SEAL;
   const archived = sealConfigRecord.decode(archivedConfig);
   const { type } = sealConfigRecord.decode(config.value);
-  if (archived.type === SHAMIR.type) {
+  if (archived.type === SHAMIR.type && type !== SHAMIR.type) {
     // The snapshot has no recovery key, so only a seal migration can move it to auto-unseal.
-    if (type === SHAMIR.type || isForced) return NO_KEPT_SEAL;
+    if (isForced) return NO_KEPT_SEAL;
     throw new VaultError(
       "invalid_request",
       "not restored: the snapshot predates the migration from Shamir, and would turn off auto-unseal: restore it with -force, then repeat the seal migration",

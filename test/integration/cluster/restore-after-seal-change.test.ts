@@ -31,10 +31,9 @@ async function withSnapshot(t: TestContext, first: "shamir" | { hcl: string }) {
     await node.restart();
   };
   const status = async () => (await node.client.get("/v1/sys/seal-status")).json;
-  const migrate = async (config: string, type: string) => {
+  const migrate = async (config: string, type: string, keys = cluster.keys) => {
     await restartWith(config);
-    for (const key of cluster.keys)
-      (await node.client.put("/v1/sys/unseal", { key, migrate: true })).expect(200);
+    for (const key of keys) (await node.client.put("/v1/sys/unseal", { key, migrate: true })).expect(200);
     await serves();
     await until("the migration is complete", async () => {
       const { type: current, migration } = await status();
@@ -71,5 +70,21 @@ test("a Shamir snapshot needs force and another migration after a migration to a
   assert.equal((await restore("-force")).status, 204);
   await migrate(seal("new"), "static");
   await restartWith(seal("new"));
+  await serves();
+});
+
+test("a restore keeps the unseal keys that were rekeyed between two migrations", async (t) => {
+  const { cluster, node, serves, restore, restartWith, migrate } = await withSnapshot(t, "shamir");
+  await migrate(seal("new"), "static");
+  const [root, rekey] = [cluster.root(node), "/v1/sys/rekey-recovery-key"];
+  const { nonce } = (await root.put(`${rekey}/init`, { secret_shares: 1, secret_threshold: 1 })).json;
+  let keys: string[] = [];
+  for (const key of cluster.keys) {
+    if (keys.length === 0) keys = (await root.put(`${rekey}/update`, { key, nonce })).json.keys ?? [];
+  }
+  await migrate(seal("new", 'disabled = "true"'), "shamir", keys);
+  assert.equal((await restore()).status, 204);
+  await restartWith("");
+  (await node.client.put("/v1/sys/unseal", { key: keys[0] })).expect(200);
   await serves();
 });
