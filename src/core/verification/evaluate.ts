@@ -88,6 +88,11 @@ function ofNode(node: string, report: NodeReport, nowMs: number, repair: string)
     const advice = "Until it works, a node that restarts stays sealed. See sys/seal-backend-status.";
     checks.push(found("fail", node, `the seal ${seal} does not work`, advice));
   }
+  if (report.needsSealMigration) {
+    const message = "auto-unseal is configured, but the data has a Shamir seal";
+    const advice = "Complete the seal migration. Until then, a node that restarts stays sealed.";
+    checks.push(found("fail", node, message, advice));
+  }
   for (const [what, endMs] of Object.entries(certificateEnds)) {
     const leftMs = endMs - nowMs;
     if (leftMs > SOON_MS) continue;

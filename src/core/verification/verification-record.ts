@@ -26,6 +26,8 @@ export interface NodeReport {
   readonly snapshotProblems?: Readonly<Record<string, string>> | undefined;
   readonly hasAudit: boolean;
   readonly failingSeals: readonly string[];
+  /** Auto-unseal is configured, but the data has a Shamir seal. Absent in reports of 0.1.0. */
+  readonly needsSealMigration?: boolean;
   /** Certificate expiry times in Unix milliseconds, by purpose. */
   readonly certificateEnds: Readonly<Record<string, number>>;
   /** The earliest `expires_at` in Unix seconds, by KV mount. Absent in reports of 0.1.0. */

@@ -15,6 +15,7 @@ import type { Logger } from "#lib/base/logger.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { sha256Text } from "#lib/crypto/sha256.ts";
 import { type GaugeReading, gauge } from "#lib/metrics/reading.ts";
+import { SHAMIR } from "#seals/shamir-seal.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
 import type { PageSize } from "#storage/level/level-ranges.ts";
 import { isCorruption } from "#storage/level/record-snapshot.ts";
@@ -33,7 +34,7 @@ export interface NodeVerificationOptions {
   readonly data: Pick<RequestThreadData, "record" | "dataDirectory" | "facts">;
   readonly thread: CoreResources;
   readonly peers: Pick<ClusterEndpoint, "freeze" | "consensus">;
-  readonly node: Pick<RemoteNode, "sealCondition">;
+  readonly node: Pick<RemoteNode, "sealCondition" | "sealConfig" | "progress">;
   readonly telemetry: Pick<
     RequestTelemetry,
     "configuration" | "certificateEnds" | "secretExpiries" | "instruments"
@@ -157,6 +158,8 @@ export class NodeVerification {
       ),
       hasAudit: audit.deviceCount > 0,
       failingSeals: backends.flatMap(({ name, failingForMs }) => (failingForMs === undefined ? [] : [name])),
+      needsSealMigration:
+        isReadable && node.sealConfig()?.type === SHAMIR.type && (await node.progress()).isMigrating,
       snapshotProblems: isReadable ? await this.#options.checkSnapshots() : {},
       certificateEnds: isReadable ? await telemetry.certificateEnds() : {},
       secretExpiries: isReadable ? await telemetry.secretExpiries() : {},

@@ -212,3 +212,9 @@ test("site keys that version 0.1.0 cannot decrypt are not reported as damaged", 
   assert.ok(isDamaged({ damaged, version: "0.1.0", isWhole: false }));
   assert.ok(isDamaged({ damaged }));
 });
+
+test("a node whose data has a Shamir seal despite auto-unseal fails", () => {
+  assert.deepEqual(judged({ two: { needsSealMigration: true } }), [
+    "fail two: auto-unseal is configured, but the data has a Shamir seal",
+  ]);
+});
