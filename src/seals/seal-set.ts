@@ -199,7 +199,8 @@ export class SealSet implements Seal {
     const { seal } = member;
     const outcome = await seal.unwrap(copy.blob, purpose);
     if (outcome.kind === "unreachable") return outcome;
-    this.#down.delete(seal);
+    // A seal with a lost key responds, but still cannot wrap.
+    if (outcome.kind === "unwrapped") this.#down.delete(seal);
     if (!this.#isOwn(member, copy)) return outcome;
     if (outcome.kind === "unwrapped") this.#rejected.delete(seal);
     else this.#rejected.set(seal, copy.blob);

@@ -124,3 +124,17 @@ test("when none opens it, every one says why; damaged copies and those of other 
     assert.notEqual((await set.unwrap(flipped, "root-key")).kind, "unwrapped", `bit ${bit}`);
   }
 });
+
+test("a seal whose key is lost does not cause repeated rewraps", async () => {
+  const [lost, other] = [remote("lost"), local("other")];
+  const set = setOf(lost, other);
+  const blob = await wrapped(set, rootKey());
+  lost.peer.isDown = true;
+  lost.seal.unwrap = async () => ({ kind: "wrong-key", reason: "the key is missing" });
+  await set.checkHealth();
+  await set.unwrapByEach(blob, "root-key");
+  assert.equal(set.needsRewrap(blob), false);
+  lost.peer.isDown = false;
+  await set.checkHealth();
+  assert.equal(set.needsRewrap(blob), true);
+});
