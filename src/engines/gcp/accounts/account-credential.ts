@@ -41,8 +41,8 @@ export const accountCredential = defineCredential<GcpMount>({
     const isRestored = spec.id === "";
     if (spec.wish === "have")
       return secretOf(await changed({ mount, google, externalCall, isRestored }, before, spec.wanted));
-    const left = spec.wish === "end" && before.account ? [wholeOf(before.account)] : [];
-    for (const remainder of [...before.remainders, ...left]) await remove(google, remainder, externalCall);
+    await removeEach(google, before.remainders, externalCall);
+    if (spec.wish === "end" && before.account) await remove(google, wholeOf(before.account), externalCall);
     return secretOf({
       ...(spec.wish === "tidy" && before.account && { account: before.account }),
       remainders: [],
@@ -134,6 +134,34 @@ function leftBy(before: Account | undefined, now: Account): Remainder[] {
 
 function wholeOf({ email, bindings, key, isOwn }: Account): Remainder {
   return { email, bindings, keyId: key?.id, isWholeAccount: isOwn };
+}
+
+/** Continues after a rejection, so that one inaccessible resource does not keep other roles and keys. */
+async function removeEach(
+  google: GoogleApi,
+  remainders: readonly Remainder[],
+  externalCall: ExternalCall,
+): Promise<void> {
+  let rejection: RejectedCallError | undefined;
+  for (const part of remainders.flatMap(partsOf)) {
+    try {
+      await remove(google, part, externalCall);
+    } catch (error) {
+      if (!(error instanceof RejectedCallError)) throw error;
+      rejection ??= error;
+    }
+  }
+  if (rejection) throw rejection;
+}
+
+function partsOf(remainder: Remainder): Remainder[] {
+  if (remainder.isWholeAccount) return [remainder];
+  const grants = Object.entries(remainder.bindings).map(([resource, roles]) => ({
+    ...remainder,
+    bindings: { [resource]: roles },
+    keyId: undefined,
+  }));
+  return [...grants, { ...remainder, bindings: {} }];
 }
 
 async function remove(google: GoogleApi, remainder: Remainder, { signal }: ExternalCall): Promise<void> {

@@ -125,3 +125,17 @@ test("an unreadable policy does not keep the service accounts of a roleset alive
   assert.equal((await slowly(core, path, sent)).status, 400);
   assert.deepEqual(made(), []);
 });
+
+test("an unreadable policy does not keep the other roles and old keys of a static account", async (t) => {
+  const { core, faults, untilDone } = await unreliable();
+  t.after(() => stopped(core));
+  const [path, email] = ["gcp/static-account/narrowed", "narrowed@web.iam.gserviceaccount.com"];
+  iam.accounts.add(email);
+  const keysBefore = iam.keys.size;
+  const bindings = `${OTHER_PUBLISHER}\n${PUBLISHER}`;
+  await slowly(core, path, { service_account_email: email, bindings, token_scopes: SCOPE });
+  faults.rejected = ["topics/other", 403];
+  await untilDone(() => core.post(path, { bindings: "" }));
+  await untilDone(() => core.post(`${path}/rotate-key`, {}));
+  await asTimePasses(core, 10, () => iam.keys.size === keysBefore + 1 && !iam.rolesOf(email)[PLACE]);
+});
