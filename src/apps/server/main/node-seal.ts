@@ -35,7 +35,7 @@ export interface NodeSealOptions extends OpenedSeals {
 const START_WAIT_MS = 3000;
 const SHARES: SealBackend = { name: "shamir", failingForMs: undefined, isDisabled: false };
 const NOT_WRAPPED =
-  "none of the remaining seals has wrapped the root key. Add a seal first, and remove others once sys/seal-backend-status reports fully_wrapped";
+  "none of the remaining seals has wrapped the root key. Add a seal first, without renaming the others, and remove them once sys/seal-backend-status reports fully_wrapped";
 
 export class NodeSeal {
   /** `undefined`: Shamir seal. */
