@@ -11,6 +11,12 @@ export function addressWords(address: string): Map<string, string> {
   return /^[a-z]+:\/\//.test(address) ? wordsOfUrl(address) : wordsOfKeywords(address);
 }
 
+/** For a `storage` block. Unlike libpq, Vault's driver accepts an unescaped `@` in the user and password. */
+export function storageAddressWords(address: string): Map<string, string> {
+  const login = /^postgres(?:ql)?:\/\/[^/?]*(?=@)/;
+  return addressWords(address.replace(login, (text) => text.replaceAll("@", "%40")));
+}
+
 function wordsOfUrl(url: string): Map<string, string> {
   const { user, password, hosts = "", database, query } = URL_FORM.exec(url)?.groups ?? rejectForm();
   const words = new Map<string, string>();

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import type { ConnectionOptions } from "node:tls";
 import type { Pool, PoolConfig } from "pg";
-import { addressWords } from "#lib/base/postgresql-address.ts";
+import { storageAddressWords } from "#lib/base/postgresql-address.ts";
 import { trustOnly } from "#lib/base/trust-anchors.ts";
 import { FileFingerprints } from "#lib/client/file-fingerprints.ts";
 import type { SharedStore, StoreRange, StoreRecord } from "#storage/shared-log/shared-store.ts";
@@ -38,7 +38,7 @@ function serverLogin(
   connectionUrl: string,
   environment: Readonly<Record<string, string | undefined>>,
 ): ServerLogin {
-  const words = addressWords(connectionUrl);
+  const words = storageAddressWords(connectionUrl);
   const of = (word: string, variable: string): string | undefined => words.get(word) || environment[variable];
   const files = {
     ca: of("sslrootcert", "PGSSLROOTCERT"),

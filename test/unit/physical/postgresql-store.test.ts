@@ -57,6 +57,12 @@ runStoreContract({
       assert.equal(await firstValue("search_path=three", 9), 3);
     });
 
+    test("the user and password may contain an unescaped @", async () => {
+      await server().query(`CREATE ROLE "vault@db" LOGIN SUPERUSER PASSWORD 'p@ss'`);
+      const url = urlOf(server(), "vault@db:p@ss", "application_name=a@b");
+      await (await storeIn(server(), url, "at_sign")).close();
+    });
+
     test("a wrong password is an error at once, and no message repeats it", async () => {
       const url = urlOf(server(), "postgres:wrong-canary");
       const failure = await storeIn(server(), url).catch((error: Error) => error);

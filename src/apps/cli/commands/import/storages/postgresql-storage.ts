@@ -2,7 +2,7 @@
 // (https://developer.hashicorp.com/vault/docs/configuration/storage/postgresql).
 import type { Client, ClientConfig } from "pg";
 import { cleanPem } from "#lib/base/pem.ts";
-import { addressWords } from "#lib/base/postgresql-address.ts";
+import { storageAddressWords } from "#lib/base/postgresql-address.ts";
 import { trustOnly } from "#lib/base/trust-anchors.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { fileIn, PAGE_ENTRIES, type StorageAccess } from "./storage-settings.ts";
@@ -25,7 +25,7 @@ export async function* postgresqlEntries({
   environment,
 }: StorageAccess): AsyncGenerator<VaultEntry> {
   const url = environment.VAULT_PG_CONNECTION_URL || environment.BAO_PG_CONNECTION_URL;
-  const client = await open(addressWords(url || (settings.get("connection_url") ?? "")));
+  const client = await open(storageAddressWords(url || (settings.get("connection_url") ?? "")));
   try {
     await client.query("BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY");
     // Fails the query if row-level security would hide entries, such as a policy with deny rules.
