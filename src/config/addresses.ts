@@ -45,7 +45,7 @@ export function readAddresses(
   /** Members open Raft streams to this address. */
   const clusterAddr = readMember(stanza, "cluster_addr", DEFAULT_CLUSTER_PORT) ?? {
     ...api.address,
-    port: portsOf(first).cluster,
+    port: portsOf(defaultClusterListener(listeners, api.address)).cluster,
   };
   const ports = portsOf(clusterListener(listeners, clusterAddr));
   /** Members forward requests and send snapshots to this address. */
@@ -56,6 +56,17 @@ export function readAddresses(
   if (isClustered)
     rejectClashes(stanza, { api: api.address, cluster: clusterAddr, forwarding: forwardingAddr });
   return { apiAddr: api.text, clusterAddr, forwardingAddr };
+}
+
+/** The first listener, unless peers cannot reach its cluster address and a later one serves `api`. */
+function defaultClusterListener(
+  listeners: readonly ListenerOptions[],
+  api: HostPort,
+): ListenerOptions | undefined {
+  const tcp = listeners.filter(({ socket }) => !socket);
+  const [first] = tcp;
+  if (!first || !isLoopbackHost(first.clusterAddress.host) || isLoopbackHost(api.host)) return first;
+  return tcp.find(({ address }) => address.port === api.port && !isLoopbackHost(address.host)) ?? first;
 }
 
 /** A listener's cluster ports. Advertised ports keep the same offsets. */

@@ -286,3 +286,20 @@ test("a listener at every IPv4 address can share its port with one at an IPv6 ad
     assert.match(errors("0.0.0.0", host), /is already used/, host);
   assert.match(errors("[::]", "[::1]"), /is already used/);
 });
+
+test("the default cluster_addr skips a loopback listener that does not serve api_addr", () => {
+  for (const [apiAddr, addresses, expected] of [
+    ["10.0.0.5:8200", ["127.0.0.1:8100", "10.0.0.5:8200"], "10.0.0.5:8201 10.0.0.5:8201"],
+    ["node1.example.com:8200", ["127.0.0.1:8100", "0.0.0.0:8200"], "node1.example.com:8201 0.0.0.0:8201"],
+    ["10.0.0.5:8200", ["0.0.0.0:8100", "10.0.0.5:8200"], "10.0.0.5:8101 0.0.0.0:8101"],
+    ["127.0.0.1:8200", ["127.0.0.1:8100", "0.0.0.0:8200"], "127.0.0.1:8101 127.0.0.1:8101"],
+    // Behind a sidecar.
+    ["10.0.0.5:8200", ["127.0.0.1:8200", "0.0.0.0:9102"], "10.0.0.5:8201 127.0.0.1:8201"],
+  ] as const) {
+    const listeners = addresses.map((address) => `listener "tcp" { address = "${address}" ${TLS} }`);
+    const file = `storage "raft" { path = "/data" }\napi_addr = "https://${apiAddr}"\n${listeners.join("\n")}`;
+    const machine = { processors: 2, memoryBytes: 2 ** 30 };
+    const { clusterAddr, listen } = nodeSettings(accept(file), machine, "/data").addresses;
+    assert.equal(`${clusterAddr} ${formatHostPort(listen)}`, expected);
+  }
+});
