@@ -268,24 +268,25 @@ export class PostgresqlStore implements SharedStore {
     const names = (await this.#rows(query, [searchPath])).map(({ key }) => `${quoted(key)}.${table}`);
     let existing: string | undefined;
     for (const name of names) {
-      const hasRecords = await this.#hasRecords(name, [UNDEFINED_TABLE]);
+      const hasRecords = await this.#hasRecords(name);
       if (hasRecords) return name;
       if (hasRecords === false) existing ??= name;
     }
     // Version 0.1.0 ignored search_path, so its data is in the account's default schema.
-    if (await this.#hasRecords(table, [UNDEFINED_TABLE, NO_RIGHTS])) return table;
+    if (await this.#hasRecords(table)) return table;
     const name = existing ?? names[0];
     if (name === undefined)
       throw new Error("connection_url: search_path has no schema that this account may use");
     return name;
   }
 
-  /** @returns `undefined` if the query fails with one of `absentCodes` */
-  async #hasRecords(table: string, absentCodes: readonly string[]): Promise<boolean | undefined> {
+  /** @returns `undefined` if there is no such table, and `false` if this account may not read it */
+  async #hasRecords(table: string): Promise<boolean | undefined> {
     return this.#rows(`SELECT key FROM ${table} WHERE path LIKE '/${ROOT}%' LIMIT 1`, []).then(
       (rows) => rows.length > 0,
       (error) => {
-        if (absentCodes.includes(error.code)) return undefined;
+        if (error.code === UNDEFINED_TABLE) return undefined;
+        if (error.code === NO_RIGHTS) return false;
         throw error;
       },
     );

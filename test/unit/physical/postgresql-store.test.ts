@@ -63,6 +63,22 @@ runStoreContract({
       await (await storeIn(server(), url, "at_sign")).close();
     });
 
+    test("an unreadable table in search_path does not hide data in the default schema", async () => {
+      await server().query(
+        `CREATE ROLE app LOGIN PASSWORD 'pw'; CREATE SCHEMA app AUTHORIZATION app; CREATE SCHEMA other;
+        GRANT USAGE ON SCHEMA other TO app;
+        CREATE TABLE other.unreadable (parent_path TEXT, path TEXT, key TEXT, value BYTEA)`,
+      );
+      const open = (query: string) => storeIn(server(), urlOf(server(), "app:pw", query), "unreadable");
+      await assert.rejects(open("search_path=other,app"), /permission denied/);
+      const before = await open("");
+      await before.create("log/01", new Uint8Array([1]));
+      await before.close();
+      const after = await open("search_path=other");
+      assert.equal((await after.get("log/01"))?.[0], 1);
+      await after.close();
+    });
+
     test("a wrong password is an error at once, and no message repeats it", async () => {
       const url = urlOf(server(), "postgres:wrong-canary");
       const failure = await storeIn(server(), url).catch((error: Error) => error);
