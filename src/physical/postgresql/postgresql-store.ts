@@ -118,6 +118,7 @@ const NO_RIGHTS = "42501";
 const MADE_BY_ANOTHER = ["23505", "42P07"];
 /** The server is a standby. */
 const READ_ONLY = "25006";
+const NO_TLS = /does not support SSL/;
 
 /** By SQLSTATE (appendix A of PostgreSQL's manual): login, permissions, a standby, a missing table. */
 const SIGNS = { full: /^53100 /, rejecting: /^(28\w{3}|42501|42P01|3D000|25006|53300) / };
@@ -160,7 +161,8 @@ export class PostgresqlStore implements SharedStore {
         await store.#prepare(options, first.searchPath);
         return store;
       } catch (error) {
-        failure ??= error;
+        // With sslmode=prefer, a server without TLS is not the reason why the next attempt failed.
+        if (failure === undefined || NO_TLS.test(String(failure))) failure = error;
         await store.close();
         if (!/SSL|no pg_hba.conf entry/.test((error as Error).message)) break;
       }

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
 import { test } from "node:test";
 import { PostgresqlStore } from "#physical/postgresql/postgresql-store.ts";
 import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
@@ -93,4 +95,21 @@ runStoreContract({
         return storeIn(server(), urlOf(server(), undefined, query), "renewed");
       }));
   },
+});
+
+test("a server without TLS does not hide why the login failed", async () => {
+  const fields = Buffer.from("SFATAL\0C28P01\0Mpassword authentication failed\0\0");
+  const rejection = Buffer.concat([Buffer.from([0x45, 0, 0, 0, fields.length + 4]), fields]);
+  const sslRequestBytes = 8;
+  await using plain = createServer((socket) => {
+    socket.on("error", () => {});
+    socket.once("data", (data) => socket.end(data.length === sslRequestBytes ? "N" : rejection));
+  }).listen(0, "127.0.0.1");
+  await once(plain, "listening");
+  const open = (mode: string) => {
+    const connectionUrl = `postgres://u:p@127.0.0.1:${(plain.address() as AddressInfo).port}/d?sslmode=${mode}`;
+    return PostgresqlStore.open({ connectionUrl, table: "t", maxConnections: 1 });
+  };
+  await assert.rejects(open("prefer"), /password authentication failed/);
+  await assert.rejects(open("require"), /does not support SSL/);
 });
