@@ -12,10 +12,27 @@ type Endpoints = Pick<Socket, "remoteAddress" | "remotePort" | "localAddress" | 
 /** Without /proc, all local users are accepted, as the manual states. */
 export async function isOfSameUser(socket: Endpoints): Promise<boolean> {
   const own = process.getuid?.();
-  const tables = await Promise.all(["tcp", "tcp6"].map(readTable));
+  const tables = await readTables();
   if (own === undefined || tables.every((table) => table === "")) return true;
   const user = userOf(tables.join("\n"), socket);
   return user === own || user === ROOT;
+}
+
+type Tables = readonly (string | undefined)[];
+let lastRead: Promise<unknown> = Promise.resolve();
+let nextRead: Promise<Tables> | undefined;
+
+/**
+ * A read makes the kernel scan all sockets, so concurrent callers share one. It starts after their calls,
+ * because an earlier table could show a previous connection with the same ports.
+ */
+function readTables(): Promise<Tables> {
+  nextRead ??= lastRead.then(() => {
+    nextRead = undefined;
+    return Promise.all(["tcp", "tcp6"].map(readTable));
+  });
+  lastRead = nextRead;
+  return nextRead;
 }
 
 /** @returns "" only if there is no such table: another user can cause other errors, such as EMFILE */
@@ -30,6 +47,7 @@ export function userOf(table: string, socket: Endpoints): number | undefined {
   const peer = endpoint(socket.remoteAddress, socket.remotePort);
   const own = endpoint(socket.localAddress, socket.localPort);
   for (const line of table.split("\n")) {
+    if (!line.includes(peer)) continue;
     const [, from, to, , , , , user, , inode] = line.trim().split(/\s+/);
     const isPeer = ["", MAPPED].some((prefix) => from === prefix + peer && to === prefix + own);
     // A closed socket has no inode, and is listed as root's whoever opened it.

@@ -5,6 +5,7 @@ import { syncBuiltinESMExports } from "node:module";
 import type { AddressInfo } from "node:net";
 import { connect, createServer } from "node:net";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { getCACertificates, setDefaultCACertificates } from "node:tls";
 import {
   hostsPastProxy,
@@ -141,6 +142,21 @@ test("rejects a client if the connection table cannot be read", async (t) => {
   read.mock.restore();
   syncBuiltinESMExports();
   assert.equal(isAdmitted, false);
+});
+
+test("concurrent clients share a read of the connection tables that starts after they connect", async (t) => {
+  const pending = Promise.withResolvers<string>();
+  const read = t.mock.method(files, "readFile", () => pending.promise);
+  syncBuiltinESMExports();
+  const first = isOfSameUser(endpoints);
+  await setImmediate();
+  const later = Array.from({ length: 100 }, () => isOfSameUser(endpoints));
+  pending.resolve("header\n");
+  await Promise.all([first, ...later]);
+  const reads = read.mock.callCount();
+  read.mock.restore();
+  syncBuiltinESMExports();
+  assert.equal(reads, 4);
 });
 
 test("admits a client of the same user", async () => {
