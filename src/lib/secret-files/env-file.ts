@@ -29,10 +29,10 @@ const EXPORT = /^\s*export\s+[\w.-]/;
 /** In an unquoted value, a shell removes these or ends the value there. Dotenv libraries keep them. */
 const SHELL_SYNTAX = /[\s;\\'"]/;
 /**
- * On a line that is skipped, an open quote or GitHub Actions' `NAME<<EOF` starts a value whose next lines
- * could be taken for assignments.
+ * On a line that is skipped, an open quote, GitHub Actions' `NAME<<EOF` or a shell's `read NAME <<EOF`
+ * starts a value whose next lines could be taken for assignments.
  */
-const OPEN_VALUE = /^[^=]*=\s*(?:"[^"]*|'[^']*)$|^[\w.-]+<<\S/;
+const OPEN_VALUE = /^[^=]*=\s*(?:"[^"]*|'[^']*)$|^\s*[\w.-]+<<|^\s*read\s[^<]*<</;
 const QUOTES = ['"', "'"] as const;
 const BRACKETS = [
   ["{", "}"],
@@ -143,7 +143,7 @@ function isCutByComment(value: string, comment: string): boolean {
 
 /** Whether an unquoted value has quotes that only some readers know, or is a wrapped key. */
 function isUnclear(value: string, nextLine: string): boolean {
-  if (/^(?:`|\$'|<<-?["']?(?:[A-Z]+|eo[ft])["']?$)/.test(value)) return true;
+  if (/^(?:`|\$'|\$\(\s*cat\s*<<|<<-?["']?(?:[A-Z]+|eo[ft])["']?$)/.test(value)) return true;
   return isWrapped(value.slice(-40), nextLine.trim());
 }
 

@@ -60,5 +60,8 @@ test("a comment after an unquoted value is reported", () => {
 for (const text of [
   "A=-----BEGIN X-----\nab\nB=-----BEGIN X-----\ncd\n-----END X-----",
   "A = <<eot\nb=c\neot",
+  "A=$(cat <<EOF\nb=c\nEOF\n)",
+  "read -r A <<EOF\nb=c\nEOF",
+  " A<< EOF\nb=c\nEOF",
 ])
   test(`${JSON.stringify(text)} needs quotes`, () => assert.deepEqual(scanEnv(text).unclear, [1]));
