@@ -38,7 +38,7 @@ const DEFAULT_CLUSTER_PORT = 8201;
 export function readAddresses(
   stanza: Stanza<AddressKey>,
   listeners: readonly ListenerOptions[],
-  isClustered: boolean,
+  rejectsClusterClashes: boolean,
 ) {
   const first = listeners.find(({ socket }) => !socket);
   const api = readApiAddr(stanza) ?? deriveApiAddr(stanza, first);
@@ -53,7 +53,7 @@ export function readAddresses(
     host: clusterAddr.host,
     port: clusterAddr.port + ports.forwarding - ports.cluster,
   };
-  if (isClustered)
+  if (rejectsClusterClashes)
     rejectClashes(stanza, { api: api.address, cluster: clusterAddr, forwarding: forwardingAddr });
   return { apiAddr: api.text, clusterAddr, forwardingAddr };
 }

@@ -148,8 +148,8 @@ export interface ListenerDefaults {
   readonly maxRequestDurationMs: number;
   /** The value of enable_unauthenticated_access at the top level. */
   readonly openWithoutToken: readonly string[];
-  /** Otherwise, the node opens no cluster ports, so their addresses cannot clash. */
-  readonly isClustered: boolean;
+  /** Whether the API, cluster and forwarding addresses must all differ. */
+  readonly rejectsClusterClashes: boolean;
 }
 
 type Root = Stanza<"listener">;
@@ -174,7 +174,7 @@ export function readListeners(root: Root, defaults: ListenerDefaults): readonly 
       type === "unix"
         ? root.child(SOCKET_LISTENER, location, (stanza) => readSocketListener(stanza, defaults))
         : root.child(TCP_LISTENER, location, (stanza) => readListener(stanza, defaults));
-    if (defaults.isClustered && !listener.socket) rejectOwnOverlap(root, block, listener);
+    if (defaults.rejectsClusterClashes && !listener.socket) rejectOwnOverlap(root, block, listener);
     rejectOverlap(root, block, listener, listeners);
     listeners.push(listener);
   }

@@ -94,9 +94,10 @@ function readServer(root: Stanza<TopLevelKey>) {
   const clusteringDisabled = root.flag("disable_clustering") ?? false;
   const isAlone = clusteringDisabled && declared?.sharedStore !== undefined;
   const storage = declared && isAlone ? { ...declared, cluster: undefined } : declared;
-  const isClustered = storage?.cluster !== undefined;
+  // File storage opens no cluster port, and its Vault configurations often repeat the API address there.
+  const rejectsClusterClashes = storage?.type !== "file";
   const listeners = readListeners(root, {
-    isClustered,
+    rejectsClusterClashes,
     maxRequestDurationMs: readMaxRequestDurationMs(root),
     openWithoutToken,
   });
@@ -106,7 +107,7 @@ function readServer(root: Stanza<TopLevelKey>) {
   const seals = readSeals(root);
   const rest = {
     listeners,
-    addresses: { ...readAddresses(root, listeners, isClustered), clusteringDisabled },
+    addresses: { ...readAddresses(root, listeners, rejectsClusterClashes), clusteringDisabled },
     leases: readLeases(root),
     telemetry: readTelemetry(root),
     serviceRegistration: readServiceRegistration(root),
@@ -119,7 +120,7 @@ function readServer(root: Stanza<TopLevelKey>) {
     kmsLibraries: readKmsLibraries(root),
     selfInit: readSelfInit(root, { storage: declared, sealType: seals?.seal.type }),
   };
-  if (isClustered) rejectClusterPortOverlap(root, listeners, rest.addresses.clusterAddr);
+  if (storage?.cluster) rejectClusterPortOverlap(root, listeners, rest.addresses.clusterAddr);
   if (storage?.cluster && clusteringDisabled) {
     root.error(
       "disable_clustering",

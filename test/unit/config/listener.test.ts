@@ -260,7 +260,7 @@ test("a node binds the cluster ports of the listener that peers reach at cluster
   assert.match(lines(clash.errors).join(), /10.0.0.5:8202, which is another listener's forwarding_address/);
 });
 
-test("cluster addresses may clash with the API address if the node opens no cluster port", () => {
+test("cluster addresses may clash with the API address only with file storage", () => {
   for (const [own, top] of [
     ["", 'api_addr = "http://0.0.0.0:8200"\ncluster_addr = "http://0.0.0.0:8200"'],
     // A container whose port 8200 is published as 8201 or 8202.

@@ -7,7 +7,6 @@ import { describe, test } from "node:test";
 import { decide, lines, MINIMAL } from "./decide.ts";
 
 const FOLDER = join(import.meta.dirname, "testdata");
-/** Cluster addresses are checked only if the node opens cluster ports. */
 const RAFT = 'storage "raft" { path = "/d" }';
 
 /** Puts a case into a whole file: its first line is the third of the file, the fourth in a seal. */
