@@ -1,6 +1,7 @@
 // Monitors auto-unseal seals. Logs when they are unreachable or cannot decrypt the root key, since the node
 // would stay sealed after a restart. Rewraps the root key after a change of keys or seals.
 import type { KeyMemory } from "#core/barrier/key-memory.ts";
+import { sameBytes } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { Seal } from "#seals/seal.ts";
 import type { SealSet } from "#seals/seal-set.ts";
@@ -48,8 +49,9 @@ export class SealWatch {
   #wake: () => void = () => {};
   #isRequested = false;
   #isHealthy = true;
-  /** Versions of the wrapped root key: the last one decrypted, and the last one logged as undecryptable. */
-  #openedVersion = 0;
+  /** The wrapped root key that was last decrypted. A restore keeps its bytes but changes its version. */
+  #opened: Uint8Array | undefined;
+  /** Version of the wrapped root key that was last logged as undecryptable. */
   #foreignVersion = 0;
 
   constructor(options: SealWatchOptions) {
@@ -159,10 +161,10 @@ export class SealWatch {
     const outcome = await seal.unwrapByEach(value, "root-key");
     if (outcome.kind === "unwrapped") {
       outcome.secret.wipe();
-      this.#openedVersion = version;
+      this.#opened = Uint8Array.from(value);
     }
-    // These seals have already decrypted this version, even if the key of one was replaced since then.
-    if (version === this.#openedVersion) return true;
+    // These seals have already decrypted this value, even if the key of one was replaced since then.
+    if (this.#opened && sameBytes(value, this.#opened)) return true;
     // Checked again later, since the migration may be canceled.
     if (isMigrating?.()) return false;
     // An unsealed node has the root key, so a new seal can wrap it without the lost ones.

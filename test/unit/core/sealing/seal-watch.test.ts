@@ -153,6 +153,19 @@ test("the peer was set up anew with another key: the root key is wrapped by that
   assert.equal(await guarded.sealManager().unsealItself(), undefined);
 });
 
+test("a recreated key wraps the root key after a restore rewrote its record", async () => {
+  await using stage = await watched();
+  const { guarded } = stage;
+  await stage.looks(1);
+  guarded.peer.keys[0] = new Uint8Array(32).fill(1);
+  const writes = [{ key: ROOT_KEY_KEY, value: wrapped(guarded) }];
+  const epoch = guarded.node.status.get("sealEpoch");
+  assert.equal(await guarded.commit({ epoch, checks: [], writes }), "committed");
+  await stage.looks(2);
+  guarded.node.seal();
+  assert.equal(await guarded.sealManager().unsealItself(), undefined);
+});
+
 test("the root key is rewrapped with a new key when the KMS denies access to the old one", async () => {
   await using stage = await watched();
   const { guarded } = stage;
