@@ -40,12 +40,12 @@ export function readAddresses(
   listeners: readonly ListenerOptions[],
   rejectsClusterClashes: boolean,
 ) {
-  const first = listeners.find(({ socket }) => !socket);
-  const api = readApiAddr(stanza) ?? deriveApiAddr(stanza, first);
+  const tcp = listeners.filter(({ socket }) => !socket);
+  const api = readApiAddr(stanza) ?? deriveApiAddr(stanza, tcp[0]);
   /** Members open Raft streams to this address. */
   const clusterAddr = readMember(stanza, "cluster_addr", DEFAULT_CLUSTER_PORT) ?? {
     ...api.address,
-    port: portsOf(defaultClusterListener(listeners, api.address)).cluster,
+    port: portsOf(defaultClusterListener(tcp, api.address)).cluster,
   };
   const ports = portsOf(clusterListener(listeners, clusterAddr));
   /** Members forward requests and send snapshots to this address. */
@@ -55,15 +55,12 @@ export function readAddresses(
   };
   if (rejectsClusterClashes)
     rejectClashes(stanza, { api: api.address, cluster: clusterAddr, forwarding: forwardingAddr });
-  return { apiAddr: api.text, clusterAddr, forwardingAddr };
+  const clusteringDisabled = stanza.flag("disable_clustering") ?? false;
+  return { apiAddr: api.text, clusterAddr, forwardingAddr, clusteringDisabled };
 }
 
 /** The first listener, unless peers cannot reach its cluster address and a later one serves `api`. */
-function defaultClusterListener(
-  listeners: readonly ListenerOptions[],
-  api: HostPort,
-): ListenerOptions | undefined {
-  const tcp = listeners.filter(({ socket }) => !socket);
+function defaultClusterListener(tcp: readonly ListenerOptions[], api: HostPort): ListenerOptions | undefined {
   const [first] = tcp;
   if (!first || !isLoopbackHost(first.clusterAddress.host) || isLoopbackHost(api.host)) return first;
   return tcp.find(({ address }) => address.port === api.port && !isLoopbackHost(address.host)) ?? first;

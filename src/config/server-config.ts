@@ -91,11 +91,8 @@ export function decideConfig(inputs: ConfigInputs): ConfigDecision {
 function readServer(root: Stanza<TopLevelKey>) {
   const openWithoutToken = readOpenWithoutToken(root);
   const declared = readStorage(root);
-  const clusteringDisabled = root.flag("disable_clustering") ?? false;
-  const isAlone = clusteringDisabled && declared?.sharedStore !== undefined;
-  const storage = declared && isAlone ? { ...declared, cluster: undefined } : declared;
   // File storage opens no cluster port, and its Vault configurations often repeat the API address there.
-  const rejectsClusterClashes = storage?.type !== "file";
+  const rejectsClusterClashes = declared?.type !== "file";
   const listeners = readListeners(root, {
     rejectsClusterClashes,
     maxRequestDurationMs: readMaxRequestDurationMs(root),
@@ -107,7 +104,7 @@ function readServer(root: Stanza<TopLevelKey>) {
   const seals = readSeals(root);
   const rest = {
     listeners,
-    addresses: { ...readAddresses(root, listeners, rejectsClusterClashes), clusteringDisabled },
+    addresses: readAddresses(root, listeners, rejectsClusterClashes),
     leases: readLeases(root),
     telemetry: readTelemetry(root),
     serviceRegistration: readServiceRegistration(root),
@@ -120,8 +117,10 @@ function readServer(root: Stanza<TopLevelKey>) {
     kmsLibraries: readKmsLibraries(root),
     selfInit: readSelfInit(root, { storage: declared, sealType: seals?.seal.type }),
   };
+  const isAlone = rest.addresses.clusteringDisabled && declared?.sharedStore !== undefined;
+  const storage = declared && isAlone ? { ...declared, cluster: undefined } : declared;
   if (storage?.cluster) rejectClusterPortOverlap(root, listeners, rest.addresses.clusterAddr);
-  if (storage?.cluster && clusteringDisabled) {
+  if (storage?.cluster && rest.addresses.clusteringDisabled) {
     root.error(
       "disable_clustering",
       `cannot be true with storage ${storage.type}, which requires the cluster port`,

@@ -45,6 +45,11 @@ export function isFailing(entry: CredentialEntry): boolean {
   return (entry.refusals ?? 0) > 0 && !isWorking;
 }
 
+/** Whether the leader may be sending the rejected change again. */
+export function isBeingRetried(entry: CredentialEntry | undefined, nowMs: number): boolean {
+  return (entry?.retryingUntilMs ?? 0) > nowMs;
+}
+
 /** Whether an earlier statement for this account may still reach the server. */
 export function mayArriveLate({ isDoubtful, isRestored, refusals: rejections }: CredentialEntry): boolean {
   return isDoubtful === true || (isRestored === true && rejections === undefined);

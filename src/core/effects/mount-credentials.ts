@@ -15,6 +15,7 @@ import {
   credentialKey,
   credentialRecord,
   isAboutToRotate,
+  isBeingRetried,
   isRepetition,
   mayArriveLate,
   shownCredential,
@@ -43,7 +44,7 @@ export class MountCredentials implements Credentials {
 
   find(kind: string, name: string): Credential | undefined {
     const entry = this.entry(kind, name);
-    const isRetrying = entry?.retryingUntilMs !== undefined && entry.retryingUntilMs > this.nowMs;
+    const isRetrying = isBeingRetried(entry, this.nowMs);
     return entry && { ...shownCredential(entry), ...(isRetrying && { isRetrying }) };
   }
 
@@ -158,7 +159,7 @@ export class MountCredentials implements Credentials {
     const isStuck = stored && !isRepetition(stored) && this.isStuck(kind, name, stored);
     const isReplaced = isStuck || (isDeletion && stored?.refusals !== undefined);
     // The running attempt could finish last, and overwrite the password or create a key for a deleted role.
-    if (isReplaced && (stored?.retryingUntilMs ?? 0) > nowMs)
+    if (isReplaced && isBeingRetried(stored, nowMs))
       throw new VaultError("not_executed", "not executed: a rotation is in progress, try again soon");
     const before = stored && (isReplaced || isRepetition(stored)) ? this.withoutRepetition(stored) : stored;
     const dueAtMs = nowMs + ABANDONED_AFTER_MS;
