@@ -80,7 +80,7 @@ export async function isAllowedNow(at: string, needed: readonly Capability[]): P
 }
 
 const NEEDS_SUDO =
-  /^(auth\/token\/accessors|sys\/(audit$|leases\/lookup\/|internal\/ui\/activity|.*snapshot-auto\/config))/;
+  /^(auth\/token\/accessors|sys\/(audit$|leases\/(lookup\/|release)|internal\/ui\/activity|.*snapshot-auto\/config))/;
 const READING: Partial<Record<Call["method"], Capability>> = { LIST: "list", SCAN: "scan" };
 
 /**

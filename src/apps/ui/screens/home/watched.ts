@@ -11,6 +11,7 @@ import { ALL_REQUESTS, waitingRequests } from "../access/access-request.ts";
 import { toleranceText } from "../cluster/cluster.tsx";
 import { isOverdue } from "../cluster/expiring.tsx";
 import { keptCredentials } from "../cluster/expiring-items.ts";
+import { holdReason } from "../cluster/hold.tsx";
 import { AUTO, schedules } from "../cluster/snapshots.tsx";
 import { readCluster } from "../cluster/watch-cluster.ts";
 import { requestText } from "../mounts/broker.tsx";
@@ -28,7 +29,7 @@ export interface Watched {
 
 /** Never rejects: a part that cannot be read is left out. */
 export async function readWatched(): Promise<Watched> {
-  const [isApprover, requests = [], approvals = [], findings = [], count, nodes, snapshot] =
+  const [isApprover, requests = [], approvals = [], findings = [], count, nodes, snapshot, hold] =
     await Promise.all([
       isAllowed(`${ALL_REQUESTS}/`, ["write"]),
       orNothing(waitingRequests()),
@@ -37,12 +38,16 @@ export async function readWatched(): Promise<Watched> {
       orNothing(countOverdueCredentials()),
       orNothing(stateOfNodes()),
       orNothing(newestSnapshot()),
+      orNothing(holdReason()),
     ]);
   const pending = [...requests, ...approvals];
   const more = fill(t.overdue, { count: count ?? 0 });
   const old = count ? [{ name: t.ending, more, to: "cluster/ending/", icon: "certificate" } as const] : [];
+  // The findings include a hold only after the first verification.
+  const isNew = hold && !findings.some((finding) => finding.more?.startsWith(hold));
+  const held = isNew ? [{ name: t.cluster, more: hold, to: "cluster/", icon: "cluster" } as const] : [];
   return {
-    attention: [...findings, ...pending, ...old],
+    attention: [...held, ...findings, ...pending, ...old],
     waiting: isApprover || pending.length > 0 ? pending.length : undefined,
     overdueCredentials: count,
     nodes,
