@@ -26,7 +26,8 @@ export async function* consulEntries(access: StorageAccess): AsyncGenerator<Vaul
   );
   if (scope) throw new Error(`${scope}: only Consul's default namespace and partition can be read`);
   using server = new JsonServer(access, [consulAddress(access)], await consulHeaders(access));
-  const root = `${(settings.get("path") ?? "vault").replace(/^\/|\/$/g, "")}/`;
+  // As in Vault, an empty path is the top of the key space.
+  const root = (settings.get("path") ?? "vault").replace(/\/?$/, "/").replace(/^\//, "");
   if (!access.tokenReadsAll) await requireProvableAccess(server);
   if (await isLocked(server, `${root}core/lock`)) warn(stillRuns("Consul"));
   let keys: string[] = [];

@@ -185,6 +185,20 @@ test("a Consul import uses the token in CONSUL_HTTP_TOKEN_FILE", async (t) => {
   assert.deepEqual(await Array.fromAsync(entries), []);
 });
 
+for (const [path, listed] of [
+  ["", "/v1/kv/"],
+  ["/", "/v1/kv/"],
+  ["/team/vault", "/v1/kv/team/vault/"],
+] as const) {
+  test(`a Consul import with path "${path}" lists ${listed}`, async () => {
+    await using server = await FakeVault.start(() => ({ status: 404, json: {} }));
+    await Array.fromAsync(
+      consulEntries({ ...access({ address: server.address, path }), tokenReadsAll: true }),
+    );
+    assert.equal(server.requests.at(-1)?.url, `${listed}?keys&separator=/`);
+  });
+}
+
 const TOKEN = "/v1/acl/token/self";
 const agent = (Version: string) => ({ "/v1/agent/self": { Config: { Version } } });
 const servers = (acls: string) => ({ "/v1/agent/members": [{ Tags: { role: "consul", acls } }] });
