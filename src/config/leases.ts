@@ -26,13 +26,13 @@ export function readLeases(stanza: Stanza<"default_lease_ttl" | "max_lease_ttl">
 }
 
 export function readMaxRequestDurationMs(stanza: Stanza<"default_max_request_duration">): number {
-  const durationMs = stanza.durationMs("default_max_request_duration", { max: 86_400_000 });
+  const durationMs = stanza.durationMs("default_max_request_duration", { max: 86_400_000, isCapped: true });
   return durationMs === undefined || durationMs === 0 ? DEFAULT_REQUEST_MS : durationMs;
 }
 
 /** As in Vault, 0 selects the default. */
 function seconds<Key extends string>(stanza: Stanza<Key>, key: Key): number | undefined {
-  const durationMs = stanza.durationMs(key, { max: MAX_MS });
+  const durationMs = stanza.durationMs(key, { max: MAX_MS, isCapped: true });
   if (durationMs === undefined || durationMs === 0) return undefined;
   return Math.max(1, Math.floor(durationMs / 1000));
 }

@@ -76,7 +76,7 @@ export function readFileLog(stanza: Stanza<keyof typeof FILE_LOG_KEYS>) {
     /** Written in addition to standard output. A name that ends in a slash is a directory. */
     file: stanza.word("log_file"),
     rotateBytes: rotateBytes === 0 ? undefined : rotateBytes,
-    rotateMs: stanza.durationMs("log_rotate_duration", { min: 60_000 }) ?? 86_400_000,
+    rotateMs: stanza.durationMs("log_rotate_duration", { min: 60_000, isZeroUnset: true }) ?? 86_400_000,
     rotateMaxFiles: maxFiles === 0 ? undefined : Math.max(0, maxFiles),
   };
 }

@@ -25,6 +25,7 @@ import { readNode, readOpenWithoutToken } from "./node.ts";
 import { readPlugins } from "./plugins.ts";
 import { readSeals } from "./seal.ts";
 import { readServiceRegistration } from "./service-registration.ts";
+import { withStorageAddresses } from "./storage/storage-addresses.ts";
 import { readStorage } from "./storage.ts";
 import { readTelemetry } from "./telemetry.ts";
 import { TOP_LEVEL, type TopLevelKey } from "./top-level.ts";
@@ -75,7 +76,7 @@ export function decideConfig(inputs: ConfigInputs): ConfigDecision {
   // After a syntax error, many keys would be reported as missing.
   const isReadable = problems.of("error").length === 0;
   const config = isReadable
-    ? readServer(new Stanza(TOP_LEVEL, { object: tree, path: "", field: "" }, context))
+    ? readServer(new Stanza(TOP_LEVEL, { object: withStorageAddresses(tree), path: "", field: "" }, context))
     : undefined;
   const errors = problems.of("error");
   return {

@@ -5,11 +5,11 @@ import {
   ignored,
   type KeyTable,
   overriddenBy,
-  rejected,
   type StanzaShape,
   used,
 } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
+import { STORAGE_ADDRESS_KEYS } from "#physical/store-keys.ts";
 import { type SharedStoreOptions, STORE_TYPES } from "#physical/store-types.ts";
 import { type RetryJoinOptions, readRetryJoin } from "./storage/retry-join.ts";
 
@@ -29,7 +29,7 @@ function readDiskReserve(stanza: Stanza<"disk_reserve">): number | undefined {
 
 const DEFAULT_ENTRY_BYTES = 1024 * 1024;
 /** The minimum fits a mount table entry; writes above the maximum would stall the log. */
-const ENTRY_SIZE_BOUNDS = { min: 4096, max: 64 * 1024 * 1024 };
+const ENTRY_SIZE_BOUNDS = { min: 4096, max: 64 * 1024 * 1024, isZeroUnset: true, isCapped: true };
 
 function readMaxEntryBytes(stanza: Stanza<"max_entry_size">): number {
   return stanza.byteSize("max_entry_size", ENTRY_SIZE_BOUNDS) ?? DEFAULT_ENTRY_BYTES;
@@ -107,10 +107,7 @@ export const RAFT_STORAGE = {
     raft_wal: ignored(NO_RAFT_WAL),
     raft_log_verifier_enabled: ignored(NO_RAFT_WAL),
     raft_log_verification_interval: ignored(NO_RAFT_WAL),
-    redirect_addr: rejected("use api_addr at the top level"),
-    advertise_addr: rejected("use api_addr at the top level"),
-    cluster_addr: rejected("use cluster_addr at the top level"),
-    disable_clustering: rejected("Raft requires the cluster port"),
+    ...STORAGE_ADDRESS_KEYS,
   },
 } satisfies StanzaShape;
 
@@ -132,7 +129,7 @@ function readRaftStorage(stanza: Stanza<RaftKey>): StorageOptions | undefined {
     nodeId: readNodeId(stanza),
     site: readSite(stanza),
     autopilotUpdateIntervalMs:
-      stanza.durationMs("autopilot_update_interval", { min: 100, max: 3_600_000 }) ?? 2000,
+      stanza.durationMs("autopilot_update_interval", { min: 100, max: 3_600_000, isZeroUnset: true }) ?? 2000,
     nodeCertificateLifetimeMs:
       stanza.durationMs("node_certificate_lifetime", CERTIFICATE_LIFETIMES) ?? 30 * DAY_MS,
     retryJoin: stanza.blocks("retry_join").map((block, index) => readRetryJoin(stanza, block, index)),
@@ -169,10 +166,7 @@ const SINGLE_KEYS = {
   max_entry_size: used("Maximum write size in bytes.", { defaultValue: "1048576" }),
   max_parallel: ignored("writes are queued and committed in groups"),
   max_value_size: ignored("use max_entry_size"),
-  redirect_addr: rejected("use api_addr at the top level"),
-  advertise_addr: rejected("use api_addr at the top level"),
-  cluster_addr: rejected("use cluster_addr at the top level"),
-  disable_clustering: rejected("use disable_clustering at the top level"),
+  ...STORAGE_ADDRESS_KEYS,
 } satisfies KeyTable;
 
 export const FILE_STORAGE = {

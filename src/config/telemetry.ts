@@ -71,15 +71,18 @@ export function readTelemetry(root: Stanza<"telemetry">): TelemetryOptions {
 function readOptions(stanza: Stanza<TelemetryKey>) {
   return {
     /** 0 turns the Prometheus format off. */
-    prometheusRetentionMs: stanza.durationMs("prometheus_retention_time", { max: MAX_MS }) ?? 86_400_000,
+    prometheusRetentionMs:
+      stanza.durationMs("prometheus_retention_time", { max: MAX_MS, isCapped: true }) ?? 86_400_000,
     labelsHost: stanza.flag("enable_hostname_label") ?? false,
     prefix: readPrefix(stanza),
     /** `undefined`: usage gauges are off. */
     usageGaugePeriodMs: readUsageGaugePeriod(stanza),
-    maximumGaugeCardinality: stanza.integer("maximum_gauge_cardinality", { min: 0, max: 100_000 }) ?? 500,
+    maximumGaugeCardinality:
+      stanza.integer("maximum_gauge_cardinality", { min: 0, max: 100_000, isCapped: true }) ?? 500,
     leaseMetricsEpsilonMs:
-      stanza.durationMs("lease_metrics_epsilon", { min: 1000, max: MAX_MS }) ?? 3_600_000,
-    leaseMetricsBuckets: stanza.integer("num_lease_metrics_buckets", { min: 1, max: 10_000 }) ?? 168,
+      stanza.durationMs("lease_metrics_epsilon", { min: 1000, max: MAX_MS, isZeroUnset: true }) ?? 3_600_000,
+    leaseMetricsBuckets:
+      stanza.integer("num_lease_metrics_buckets", { min: 1, max: 10_000, isZeroUnset: true }) ?? 168,
     labelsLeaseNamespaces: stanza.flag("add_lease_metrics_namespace_labels") ?? false,
     /** Whether metrics that match no filter are served. */
     servesByDefault: stanza.flag("filter_default") ?? true,

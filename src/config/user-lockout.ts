@@ -40,7 +40,8 @@ const DEFAULTS: UserLockoutOptions = {
   counterResetMs: 900_000,
   disabled: false,
 };
-const MAX_MS = 366 * 86_400_000;
+/** A century, which operators use for a permanent lockout. */
+const DURATION_BOUNDS = { min: 1000, max: 100 * 366 * 86_400_000, isZeroUnset: true };
 
 type Root = Stanza<"user_lockout">;
 type PartialOptions = { [Name in keyof UserLockoutOptions]?: UserLockoutOptions[Name] | undefined };
@@ -80,9 +81,9 @@ function overlay(all: PartialOptions, own: PartialOptions, disabledHere: boolean
 function readOptions(stanza: Stanza<keyof (typeof USER_LOCKOUT)["keys"]>): PartialOptions {
   stanza.word("type");
   return {
-    threshold: stanza.integer("lockout_threshold", { min: 1, max: 1_000_000 }),
-    durationMs: stanza.durationMs("lockout_duration", { min: 1000, max: MAX_MS }),
-    counterResetMs: stanza.durationMs("lockout_counter_reset", { min: 1000, max: MAX_MS }),
+    threshold: stanza.integer("lockout_threshold", { min: 1, max: 1_000_000, isZeroUnset: true }),
+    durationMs: stanza.durationMs("lockout_duration", DURATION_BOUNDS),
+    counterResetMs: stanza.durationMs("lockout_counter_reset", DURATION_BOUNDS),
     disabled: stanza.flag("disable_lockout"),
   };
 }

@@ -1,5 +1,8 @@
 // Limits for requests to a listener: size, duration, and the structure of JSON before it is parsed.
+import type { HclValue } from "#lib/base/hcl/ast.ts";
+import { toText } from "#lib/base/hcl/convert-hcl.ts";
 import { DEFAULT_JSON_LIMITS, type JsonLimits } from "#lib/base/json/json-limits.ts";
+import { type SettingBounds, toByteSize } from "#lib/config-reader/convert-value.ts";
 import { type KeyTable, used } from "#lib/config-reader/key-table.ts";
 import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 
@@ -8,7 +11,7 @@ export type RequestLimits = SettingsOf<typeof readRequestLimits>;
 export type HttpTimeouts = SettingsOf<typeof readHttpTimeouts>;
 
 export const REQUEST_LIMIT_KEYS = {
-  max_request_size: used("Maximum request body size, up to 1 GiB; 0 uses the default.", {
+  max_request_size: used("Maximum request body size, up to 1 GiB; 0 uses the default, -1 the maximum.", {
     defaultValue: '"32MiB"',
   }),
   max_request_duration: used("Maximum request duration.", {
@@ -46,20 +49,25 @@ const MAX_BODY = 1024 * MIB;
 const MAX_MS = 24 * 3_600_000;
 
 export function readRequestLimits(stanza: Stanza<RequestLimitKey>, defaultDurationMs: number) {
-  const durationMs = stanza.durationMs("max_request_duration", { max: MAX_MS });
+  const durationMs = stanza.durationMs("max_request_duration", upTo(MAX_MS));
   return {
-    maxRequestBytes: orDefault(stanza.byteSize("max_request_size", { max: MAX_BODY }), 32 * MIB),
+    maxRequestBytes: orDefault(stanza.number("max_request_size", upTo(MAX_BODY), toBodySize), 32 * MIB),
     maxRequestDurationMs: orDefault(durationMs, defaultDurationMs),
     json: readJsonLimits(stanza),
   };
 }
 
+/** In Vault, a negative size disables the limit. */
+function toBodySize(value: HclValue): number {
+  return /^-[1-9]\d*$/.test(toText(value)) ? Number.POSITIVE_INFINITY : toByteSize(value);
+}
+
 function readJsonLimits(stanza: Stanza<RequestLimitKey>): Readonly<JsonLimits> {
   const limits = DEFAULT_JSON_LIMITS;
   const count = (key: RequestLimitKey, defaultValue: number, max: number): number =>
-    orDefault(stanza.integer(key, { min: 0, max }), defaultValue);
+    orDefault(stanza.integer(key, { min: 0, ...upTo(max) }), defaultValue);
   const size = (key: RequestLimitKey, defaultValue: number, max: number): number =>
-    orDefault(stanza.byteSize(key, { max }), defaultValue);
+    orDefault(stanza.byteSize(key, upTo(max)), defaultValue);
   return {
     maxMemoryBytes: size("max_request_json_memory", limits.maxMemoryBytes, 4 * MAX_BODY),
     maxStrings: count("max_request_json_strings", limits.maxStrings, 10_000_000),
@@ -73,7 +81,7 @@ function readJsonLimits(stanza: Stanza<RequestLimitKey>): Readonly<JsonLimits> {
 }
 
 export function readHttpTimeouts(stanza: Stanza<RequestLimitKey>) {
-  const time = (key: RequestLimitKey): number | undefined => stanza.durationMs(key, { max: MAX_MS });
+  const time = (key: RequestLimitKey): number | undefined => stanza.durationMs(key, upTo(MAX_MS));
   return {
     /** Between two requests of one connection. */
     idleMs: orDefault(time("http_idle_timeout"), 300_000),
@@ -82,6 +90,10 @@ export function readHttpTimeouts(stanza: Stanza<RequestLimitKey>) {
     /** 0: no limit. */
     writeMs: time("http_write_timeout") ?? 0,
   };
+}
+
+function upTo(max: number): SettingBounds {
+  return { max, isCapped: true };
 }
 
 /** As in Vault, 0 selects the default and never means "no limit". */

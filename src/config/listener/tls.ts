@@ -119,19 +119,28 @@ function hasCertificate(
 }
 
 function readVersions(stanza: Stanza<TlsKey>) {
-  const minVersion = asVersion(stanza.value("tls_min_version", toVersionWord)) ?? "TLSv1.2";
-  const maxVersion = asVersion(stanza.value("tls_max_version", toVersionWord)) ?? "TLSv1.3";
+  const minWord = stanza.value("tls_min_version", toVersionWord);
+  const maxWord = stanza.value("tls_max_version", toVersionWord);
+  if (isLegacyVersion(minWord))
+    stanza.warn("tls_min_version", "is raised to tls12: older versions are insecure");
+  if (isLegacyVersion(maxWord))
+    stanza.error("tls_max_version", "must be tls12 or tls13: older versions are insecure");
+  const minVersion = asVersion(minWord) ?? "TLSv1.2";
+  const maxVersion = asVersion(maxWord) ?? "TLSv1.3";
   if (minVersion > maxVersion) stanza.error("tls_min_version", "is above tls_max_version");
   return { minVersion, maxVersion };
 }
 
 function toVersionWord(value: HclValue): string {
   const word = toText(value).toLowerCase();
-  if (word === "tls10" || word === "tls11")
-    throw unfit(value, "must be tls12 or tls13: older versions are insecure");
   // As in Vault, an empty string selects the default.
-  if (word !== "" && !VERSIONS.has(word)) throw unfit(value, 'must be "tls12" or "tls13"');
+  if (word !== "" && !VERSIONS.has(word) && !isLegacyVersion(word))
+    throw unfit(value, 'must be "tls12" or "tls13"');
   return word;
+}
+
+function isLegacyVersion(word: string | undefined): boolean {
+  return word === "tls10" || word === "tls11";
 }
 
 function asVersion(word: string | undefined): TlsVersion | undefined {

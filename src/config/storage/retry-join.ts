@@ -124,7 +124,7 @@ function readLeader(stanza: Stanza<RetryJoinKey>): RetryJoinOptions["leader"] {
   const given = stanza.secret("auto_join");
   const autoJoin = given?.length === 0 ? undefined : given;
   const scheme = stanza.wordOf("auto_join_scheme", ["http", "https"] as const) ?? "https";
-  const port = stanza.integer("auto_join_port", { min: 1, max: 65_535 }) ?? 8200;
+  const port = stanza.integer("auto_join_port", { min: 1, max: 65_535, isZeroUnset: true }) ?? 8200;
   if (apiAddr !== undefined && autoJoin !== undefined)
     stanza.error("auto_join", "cannot be combined with leader_api_addr");
   if (apiAddr === undefined && autoJoin === undefined)

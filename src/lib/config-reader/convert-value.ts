@@ -9,6 +9,13 @@ export interface Bounds {
   readonly max?: number;
 }
 
+export interface SettingBounds extends Bounds {
+  /** 0 selects the default, as in Vault. */
+  readonly isZeroUnset?: boolean;
+  /** A larger value is lowered to `max` with a warning. Only for settings where less is stricter. */
+  readonly isCapped?: boolean;
+}
+
 /** @throws HclError of kind `value` */
 export function toDurationMs(value: HclValue): number {
   const duration = parseDurationMs(value.kind === "number" ? value.value : toText(value));

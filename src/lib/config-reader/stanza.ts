@@ -2,12 +2,11 @@
 import { assert } from "#lib/base/assert.ts";
 import { formatDurationShort } from "#lib/base/duration.ts";
 import { HclError, type HclObject, type HclPosition, type HclValue } from "#lib/base/hcl/ast.ts";
-import { toFlag, toText } from "#lib/base/hcl/convert-hcl.ts";
+import { toFlag, toInteger, toText } from "#lib/base/hcl/convert-hcl.ts";
 import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { Secret } from "#lib/base/secret.ts";
 import {
-  type Bounds,
-  toBoundedInteger,
+  type SettingBounds,
   toByteSize,
   toDurationMs,
   toWordOf,
@@ -67,20 +66,37 @@ export class Stanza<in Key extends string> {
   }
 
   flag(key: Key): boolean | undefined {
-    return this.#read(key, toFlag);
+    return this.#read(key, (value) => (isEmpty(value) ? undefined : toFlag(value)));
   }
 
-  integer(key: Key, bounds: Bounds = {}): number | undefined {
-    return this.#read(key, (value) => toBoundedInteger(value, bounds));
+  integer(key: Key, bounds: SettingBounds = {}): number | undefined {
+    return this.number(key, bounds, (value) => (isEmpty(value) ? undefined : toInteger(value)));
   }
 
   /** @param bounds in milliseconds */
-  durationMs(key: Key, bounds: Bounds = {}): number | undefined {
-    return this.#read(key, (value) => withinBounds(value, toDurationMs(value), bounds, formatDurationShort));
+  durationMs(key: Key, bounds: SettingBounds = {}): number | undefined {
+    return this.number(key, bounds, toDurationMs, formatDurationShort);
   }
 
-  byteSize(key: Key, bounds: Bounds = {}): number | undefined {
-    return this.#read(key, (value) => withinBounds(value, toByteSize(value), bounds));
+  byteSize(key: Key, bounds: SettingBounds = {}): number | undefined {
+    return this.number(key, bounds, toByteSize);
+  }
+
+  /** @param show formats a bound for messages */
+  number(
+    key: Key,
+    bounds: SettingBounds,
+    convert: (value: HclValue) => number | undefined,
+    show: (bound: number) => string = String,
+  ): number | undefined {
+    const { max = Number.POSITIVE_INFINITY, isCapped, isZeroUnset } = bounds;
+    return this.#read(key, (value) => {
+      const number = convert(value);
+      if (number === undefined || (number === 0 && isZeroUnset)) return undefined;
+      if (!isCapped || number <= max) return withinBounds(value, number, bounds, show);
+      this.warn(key, `is lowered to the maximum of ${show(max)}`);
+      return max;
+    });
   }
 
   words(key: Key): readonly string[] | undefined {
@@ -89,9 +105,7 @@ export class Stanza<in Key extends string> {
 
   /** @returns `undefined` also for an empty string, as in Vault */
   wordOf<Word extends string>(key: Key, words: readonly Word[]): Word | undefined {
-    return this.#read(key, (value) =>
-      value.kind === "string" && value.value === "" ? undefined : toWordOf(value, words),
-    );
+    return this.#read(key, (value) => (isEmpty(value) ? undefined : toWordOf(value, words)));
   }
 
   /** @param convert throws HclError for an unsuitable value */
@@ -171,6 +185,7 @@ export class Stanza<in Key extends string> {
   /** Reports ignored, rejected and unknown keys. Called once, after all keys were read. */
   finish(): void {
     for (const [key, rule] of Object.entries<KeyRule>(this.shape.keys)) {
+      if (rule.isReadElsewhere) continue;
       if (rule.use === "used") assert(this.#readKeys.has(key), `${this.shape.title} ${key} has no effect`);
       else this.#reportUnused(key as Key, rule);
     }
@@ -236,4 +251,9 @@ export class Stanza<in Key extends string> {
     const name = /^[\w.-]{1,64}$/.test(key) ? key : JSON.stringify(key.slice(0, 64));
     return this.location.field === "" ? name : `${this.location.field}.${name}`;
   }
+}
+
+/** Templates often render an unset variable as an empty string, which Vault accepts. */
+function isEmpty(value: HclValue): boolean {
+  return value.kind === "string" && value.value === "";
 }

@@ -1,6 +1,7 @@
 // storage "azure": the log is in a container of Azure Blob Storage. Same keys as in Vault.
 import { AZURE_CREDENTIAL_KEYS, readAzureCredentials } from "#integrations/cloud-config/azure-credentials.ts";
 import { readServiceUrl } from "#integrations/cloud-config/secret-source.ts";
+import { azureCloudName } from "#integrations/clouds/azure/azure-cloud.ts";
 import { decodeBase64, utf8Text } from "#lib/base/bytes.ts";
 import type { Secret } from "#lib/base/secret.ts";
 import { overriddenByForeign, rejected, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
@@ -65,7 +66,7 @@ export function readAzure(stanza: Stanza<AzureKey>) {
   const container = stanza.word("container");
   if (accountName === undefined) stanza.error("accountName", "is required, here or as AZURE_ACCOUNT_NAME");
   if (container === undefined) stanza.error("container", "is required, here or as AZURE_BLOB_CONTAINER");
-  const service = blobService(stanza.wordOf("environment", AZURE_ENVIRONMENTS) ?? "", accountName ?? "");
+  const service = blobService(readEnvironment(stanza), accountName ?? "");
   const options = {
     endpoint: readServiceUrl(stanza, "endpoint") ?? service.endpoint,
     /** In base64; `undefined`: tokens are used. */
@@ -76,6 +77,13 @@ export function readAzure(stanza: Stanza<AzureKey>) {
   };
   if (accountName === undefined || container === undefined) return undefined;
   return { ...options, accountName, container };
+}
+
+function readEnvironment(stanza: Stanza<AzureKey>): string {
+  const name = azureCloudName(stanza.word("environment") ?? "");
+  if (name === "" || Object.hasOwn(CLOUDS, name)) return name;
+  stanza.error("environment", "must be AzurePublicCloud, AzureUSGovernmentCloud or AzureChinaCloud");
+  return "";
 }
 
 function readAccountKey(stanza: Stanza<AzureKey>): Secret | undefined {

@@ -1,6 +1,7 @@
 // seal "azurekeyvault": a key in Azure Key Vault protects the root key.
 import { AZURE_CREDENTIAL_KEYS, readAzureCredentials } from "#integrations/cloud-config/azure-credentials.ts";
 import { readServiceUrl } from "#integrations/cloud-config/secret-source.ts";
+import { azureCloudName } from "#integrations/clouds/azure/azure-cloud.ts";
 import {
   overriddenBy,
   overriddenByForeign,
@@ -64,7 +65,7 @@ export function readAzureKeyVaultSeal(stanza: Stanza<Key>) {
 }
 
 function readCloud(stanza: Stanza<Key>): Cloud {
-  const name = stanza.word("environment")?.toLowerCase() ?? "azurepubliccloud";
+  const name = azureCloudName(stanza.word("environment") ?? "azurepubliccloud");
   if (Object.hasOwn(CLOUDS, name)) return name as Cloud;
   stanza.error("environment", "must be AzurePublicCloud, AzureUSGovernmentCloud or AzureChinaCloud");
   return "azurepubliccloud";

@@ -42,6 +42,7 @@ test("the samples give every key that is used", () => {
   const missing = ALL_STANZAS.flatMap(({ title, keys }) =>
     Object.entries(keys)
       .filter(([, rule]) => rule.use === "used" && !rule.description.startsWith("Block") && !given.has(rule))
+      .filter(([, rule]) => !rule.isReadElsewhere)
       .map(([key]) => `${title} ${key}`),
   );
   assert.deepEqual(missing, [], "give each key in a file of test/unit/config/testdata/every-key");

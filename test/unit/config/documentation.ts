@@ -23,7 +23,7 @@ export function renderTables(): string {
 }
 
 function section({ title, description: says, keys }: StanzaShape): string[] {
-  const used = Object.entries(keys).filter(([, rule]) => rule.use === "used");
+  const used = Object.entries(keys).filter(([, rule]) => rule.use === "used" && !rule.isReadElsewhere);
   return [
     `### ${title === "" ? "Top level" : `\`${title}\``}`,
     "",

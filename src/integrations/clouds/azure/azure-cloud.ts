@@ -30,6 +30,18 @@ const CLOUDS: Readonly<Record<string, AzureCloud>> = {
   },
 };
 
+/** Names of the Azure CLI, which Vault accepts in seal and storage blocks. */
+const ALIASES: ReadonlyMap<string, string> = new Map([
+  ["azurecloud", "azurepubliccloud"],
+  ["azureusgovernment", "azureusgovernmentcloud"],
+]);
+
+/** @returns the lowercase standard name, or the lowercase input if it is unknown */
+export function azureCloudName(environment: string): string {
+  const name = environment.toLowerCase();
+  return ALIASES.get(name) ?? name;
+}
+
 /** @param environment such as `AzurePublicCloud`, the default. @throws VaultError invalid_request */
 export function azureCloud(environment: string): AzureCloud {
   const name = environment.toLowerCase().replace("azuregovernmentcloud", "azureusgovernmentcloud");
