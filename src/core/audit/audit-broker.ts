@@ -156,11 +156,11 @@ export class AuditBroker implements AuditLog {
 
   /** The logs of the enabled devices. @throws VaultError sealed, DamagedRecordError */
   get logs(): readonly WrittenLog[] {
-    return this.#set.desired.flatMap(({ request, stored }) => {
+    return this.#set.desired.flatMap(({ request, isDeclared, stored }) => {
       if (!stored) return [];
-      const { target } = readDeviceSettings(request);
+      const file = this.#options.factory.fileOf(readDeviceSettings(request), isDeclared);
       const values = hashedValuesOf(stored);
-      return [{ file: target.kind === "file" ? target.path : undefined, hash: (text) => values.hash(text) }];
+      return [{ file, hash: (text) => values.hash(text) }];
     });
   }
 

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { ServerProcess } from "#test/server/server-process.ts";
 import { clientOf } from "#test/server/unsealed-server.ts";
+import { until } from "#test/until.ts";
 
 const NEVER_AUDITED = ["sys/health", "sys/seal-status", "sys/leader", "sys/init"];
 
@@ -36,4 +37,20 @@ test("a new cluster audits its first request; keys of the seal are in no log, no
     assert.doesNotMatch(log, new RegExp(`"path":"${path}"`), `${path} is a probe`);
   }
   for (const key of [...keys, ...shares, ...newKeys, ...newShares]) assert.ok(!log.includes(key));
+});
+
+test("an audit block can name /dev/stderr, and a file that cannot be opened is logged at startup", async () => {
+  await using server = await ServerProcess.start({
+    config: `audit "file" "stream" { options { file_path = "/dev/stderr" } }
+      audit "file" "broken" { options { file_path = "." } }`,
+  });
+  using client = clientOf(server);
+  const made = await client.put("/v1/sys/init", { secret_shares: 1, secret_threshold: 1 });
+  const { keys, root_token: token } = made.expect(200).json;
+  (await client.put("/v1/sys/unseal", { key: keys[0] })).expect(200);
+  using root = client.with({ token });
+  (await root.get("/v1/sys/mounts")).expect(200);
+  await until("the entry", () => server.output.includes('"path":"sys/mounts"'));
+  assert.match(server.output, /"broken\/": cannot open \.: it is not a regular file/);
+  assert.doesNotMatch(server.output, /"stream\/": cannot open/);
 });

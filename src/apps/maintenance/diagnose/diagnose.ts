@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, statfsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { inspectStore, storeSettings } from "#apps/server/consensus/open-store.ts";
+import { auditFileProblems } from "#apps/server/main/node-settings.ts";
 import { openSeals } from "#apps/server/main/open-seals.ts";
 import { assertPortsFree } from "#apps/server/main/process.ts";
 import { type LoadedConfig, loadConfigHere } from "#config/load-config.ts";
@@ -88,6 +89,7 @@ export async function diagnose(options: DiagnoseOptions): Promise<Check> {
     checks.push(skip.has("storage") ? skipped("Check Storage") : await storageOf(config));
     checks.push(skip.has("listener") ? skipped("Start Listeners") : await checkListeners(config));
     checks.push(skip.has("autounseal") ? skipped("Check Seals") : await checkSeals(config));
+    if (config.auditDevices.length > 0) checks.push(checkAuditDevices(config));
   }
   return groupOf("Coffer Diagnose", checks);
 }
@@ -127,6 +129,17 @@ async function checkListeners({ listeners, addresses }: ServerConfig): Promise<C
   }
   checks.push({ name: "Determine Redirect Address", status: "ok", message: addresses.apiAddr });
   return groupOf("Start Listeners", checks);
+}
+
+function checkAuditDevices(config: ServerConfig): Check {
+  const name = "Check Audit Devices";
+  try {
+    const message = auditFileProblems(config).join("; ");
+    if (message === "") return { name, status: "ok" };
+    return { name, status: "warn", message, advice: "Requests fail unless another audit device can write." };
+  } catch (error) {
+    return { name, status: "fail", message: (error as Error).message };
+  }
 }
 
 async function portCheck(name: string, places: readonly { host: string; port: number }[]): Promise<Check> {

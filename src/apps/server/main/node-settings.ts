@@ -4,7 +4,8 @@ import type { ClusterAddresses } from "#cluster/membership/network/addresses.ts"
 import { programDirectory } from "#config/installation.ts";
 import { clusterListener } from "#config/listener.ts";
 import type { ServerConfig } from "#config/server-config.ts";
-import { declaredDevice } from "#core/audit/device-settings.ts";
+import { declaredDevice, readDeviceSettings } from "#core/audit/device-settings.ts";
+import { declaredFileProblem } from "#core/audit/devices/declared-file.ts";
 import { formatHostPort } from "#lib/base/host-port.ts";
 import { BUILD_DATE, COFFER_VERSION, VAULT_VERSION } from "#lib/base/version.ts";
 import { threadLogOptions } from "../logging/start-logging.ts";
@@ -122,4 +123,15 @@ export function auditSettings({ auditDevices, node }: Pick<ServerConfig, "auditD
     allowsApiCreation: node.allowsApiAuditCreation,
     allowsPrefix: node.allowsAuditLogPrefix,
   };
+}
+
+/**
+ * The `audit` blocks whose files cannot be opened. They do not prevent a start: another device may work, and
+ * a volume may be mounted later. @throws Error for an invalid block
+ */
+export function auditFileProblems(config: Pick<ServerConfig, "auditDevices" | "node">): string[] {
+  return auditSettings(config).declared.flatMap((device) => {
+    const problem = declaredFileProblem(readDeviceSettings(device).target);
+    return problem === undefined ? [] : [`audit "${device.type}" "${device.path}": ${problem}`];
+  });
 }

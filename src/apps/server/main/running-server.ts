@@ -18,7 +18,7 @@ import { type FirstRecords, seedDevKv } from "./cluster/first-records.ts";
 import type { NodeCluster } from "./cluster/node-cluster.ts";
 import type { NodeJoining } from "./cluster/node-joining.ts";
 import type { NodeSeal } from "./node-seal.ts";
-import { auditSettings } from "./node-settings.ts";
+import { auditFileProblems, auditSettings } from "./node-settings.ts";
 import type { NodeThreads } from "./node-threads.ts";
 import { lowerPriority } from "./process.ts";
 
@@ -84,6 +84,7 @@ export class RunningServer {
         configuration,
         audit: auditSettings(config),
       });
+      for (const problem of auditFileProblems(config)) logger.error(problem);
     }
   }
 

@@ -22,6 +22,7 @@ const scheduler: Scheduler = {
 };
 
 const STDOUT = 1;
+const STDERR = 2;
 
 export function createAuditBroker(
   thread: CoreResources,
@@ -42,6 +43,7 @@ export function createAuditBroker(
     factory: new DeviceFactory({
       files: NODE_AUDIT_FILES,
       stdout,
+      stderr: new DescriptorSink(STDERR, scheduler, data.memory.stderrTurns),
       openSyslog: (target) => openSyslog(target, logger),
       scheduler,
       policy,

@@ -51,5 +51,6 @@ export function createSharedMemory() {
     requestCounters: RequestCounters.memory(),
     /** Which request thread writes audit entries to standard output. */
     stdoutTurns: DescriptorSink.makeTurns(),
+    stderrTurns: DescriptorSink.makeTurns(),
   };
 }

@@ -85,6 +85,7 @@ export type AuditFiles = Pick<
   | "fchmodSync"
   | "mkdirSync"
   | "statSync"
+  | "readlinkSync"
   | "realpathSync"
 >;
 

@@ -228,3 +228,21 @@ test("a standby that lacks a device of the leader forwards reads", async () => {
   audit.lacksLeaderDevices = true;
   assert.equal(await read(), undefined);
 });
+
+test("a declared device follows symbolic links, also after its target is rotated", async () => {
+  using scratch = new ScratchDirectory();
+  fs.symlinkSync("volume/a.log", scratch.file("inner"));
+  fs.symlinkSync(scratch.file("inner"), scratch.file("link"));
+  fs.symlinkSync("loop", scratch.file("loop"));
+  const declared = [declaredFile("a/", scratch.file("link")), declaredFile("b/", scratch.file("loop"))];
+  const { audit, scheduler } = await auditedHarness({ declared });
+  for (const rotated of ["volume/a.log.2", "volume/a.log.1"]) {
+    const waiting = audit.request(aSubject(), {});
+    scheduler.endTurn();
+    assert.equal(await outcomeOf(waiting), "kept");
+    assert.equal(audit.logs[0]?.file, scratch.file("volume/a.log"));
+    fs.renameSync(scratch.file("volume/a.log"), scratch.file(rotated));
+    assert.equal(scratch.entries(rotated).length, 1);
+    audit.reopen();
+  }
+});

@@ -141,6 +141,7 @@ export function brokerOf(
     factory: new DeviceFactory({
       files,
       stdout,
+      stderr: new MemorySink(),
       openSyslog: noSyslog,
       scheduler,
       policy,

@@ -62,3 +62,12 @@ test("without a configuration there is nothing to look at", async () => {
   assert.deepEqual([code, stderr], [3, "Must specify a configuration file using -config.\n"]);
   assert.equal((await runCommand("operator diagnose -skip=nothing -config=x")).code, 1);
 });
+
+test("an audit file that cannot be opened is a warning", async () => {
+  const run = (file: string) => {
+    const config = configFile(8200, `audit "file" "a" { options { file_path = "${file}" } }`);
+    return runCommand(`operator diagnose -skip=listener -config=${config}`);
+  };
+  assert.match((await run(folder)).stdout, /warning \] Check Audit Devices: audit "file" "a\/": cannot open/);
+  assert.match((await run(join(folder, "new/a.log"))).stdout, /success \] Check Audit Devices/);
+});
