@@ -24,7 +24,7 @@ export interface MemberView extends MemberContact {
   readonly hostname: string;
   readonly version: string;
   readonly isSealed: boolean;
-  /** `undefined` until the member reports it. */
+  /** `undefined` until the member reports it. Without cluster ports, it comes from the record. */
   readonly featureLevel: number | undefined;
   readonly isConnected?: boolean;
   /** It has stopped replicating for a DR failover that has not completed. */

@@ -322,10 +322,17 @@ export class MemberTracker {
       hostname: facts?.hostname ?? "",
       version: facts?.version ?? "",
       isSealed: facts?.isSealed ?? false,
-      featureLevel: facts?.featureLevel,
+      featureLevel: facts?.featureLevel ?? this.#recordedLevel(member),
       isConnected: isSelf || this.#connectedAtMs.has(incarnation),
       isFailoverPending: facts?.isFailoverPending === true,
     };
+  }
+
+  /** Without a cluster port no report arrives. Each start writes a new record, so its level is current. */
+  #recordedLevel({ featureLevel, redirectAddr }: Member): number | undefined {
+    const { addresses, isNewAtEachStart } = this.#options;
+    if (!isNewAtEachStart || (addresses.isClustered && redirectAddr === undefined)) return undefined;
+    return featureLevel ?? KNOWS_SITES;
   }
 
   #liveRecordOf(incarnation: number): Member | undefined {

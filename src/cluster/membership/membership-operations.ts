@@ -31,6 +31,8 @@ export interface MembershipOperationsOptions {
   readonly thread: MembershipDependencies;
   readonly cluster: ClusterDependencies;
   readonly verifier: MemberVerifier;
+  /** External storage without a cluster port: every member seems unreachable, and commits need no quorum. */
+  readonly reachesNoMembers: boolean;
   readonly makeJoinSecret: AdmissionOptions["makeJoinSecret"];
 }
 
@@ -233,7 +235,8 @@ export class MembershipOperations {
       if (!member) throw unknownMember(serverId, members);
       transaction.note?.add("server_id", serverId);
       const steps = decide(member, transaction, status);
-      if (steps) requireQuorum(steps, status, members);
+      const removesStandby = steps?.[0]?.action === "remove" && member.incarnation !== status.leader;
+      if (steps && !(removesStandby && this.#options.reachesNoMembers)) requireQuorum(steps, status, members);
       return steps;
     }, origin);
   }

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as delay } from "node:timers/promises";
+import { FEATURE_LEVEL } from "#lib/base/feature-levels.ts";
 import { ClusterNode } from "#test/cluster/cluster-node.ts";
 import { startCluster, type TestCluster } from "#test/cluster/start-cluster.ts";
 import { Postgresql, postgresqlMissing } from "#test/databases/postgresql.ts";
@@ -87,9 +88,41 @@ test("with disable_clustering, a standby redirects to the leader and takes over"
   await redirects(first, second);
 
   await until("two members", async () => (await cluster.servers(second)).length === 2);
-  await cluster.root(second).put("/v1/sys/step-down", {});
+  const root = cluster.root(second);
+  const { servers } = (await root.get("/v1/sys/storage/raft/autopilot/state")).json.data;
+  assert.deepEqual(
+    Object.values<{ feature_level?: number }>(servers).map((server) => server.feature_level),
+    [FEATURE_LEVEL, FEATURE_LEVEL],
+  );
+
+  const listens = (node: ClusterNode) =>
+    node.output.match(/KMIP listener (?:started|closed)/g)?.at(-1) === "KMIP listener started";
+  (await root.put("/v1/sys/mounts/kmip", { type: "kmip" })).expect(204);
+  (await root.put("/v1/kmip/config", { listen_addrs: `127.0.0.1:${await freePort()}` })).expect(204);
+  await until("the leader's KMIP listener", () => listens(second));
+  await root.put("/v1/sys/step-down", {});
   await leads(first);
   await redirects(second, first);
+  await until("KMIP only on the new leader", () => listens(first) && !listens(second));
   await cluster.root(first).put("/v1/sys/seal", {});
   await leads(second);
+});
+
+test("with disable_clustering, remove-peer removes a stopped member", { skip }, async () => {
+  await using database = await Postgresql.start();
+  const sharedStorage = storageIn(database);
+  const config = `${SEAL}\ndisable_clustering = true`;
+  await using cluster = await startCluster({ nodes: 1, sharedStorage, seal: { hcl: config } });
+  const leader = cluster.node(0);
+  const port = Number(new URL(leader.address).port);
+  const start = (host: string) => startNode(cluster, { host, port, config, sharedStorage });
+  await start("127.0.0.2");
+  const stopped = await start("127.0.0.3");
+  await until("three members", async () => (await cluster.servers(leader)).length === 3);
+  await stopped.end("SIGKILL");
+  const root = cluster.root(leader);
+  const { servers } = (await root.get("/v1/sys/storage/raft/autopilot/state")).json.data;
+  const server_id = Object.keys(servers).find((name) => name.includes("127.0.0.3"));
+  (await root.put("/v1/sys/storage/raft/remove-peer", { server_id })).expect(204);
+  await until("two members", async () => (await cluster.servers(leader)).length === 2);
 });

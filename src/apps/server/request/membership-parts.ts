@@ -29,6 +29,7 @@ export function createMembership(
     thread,
     cluster: peers,
     verifier,
+    reachesNoMembers: data.sharesStore && !data.addresses.isClustered,
     makeJoinSecret: () => clusterJoinSecret({ ...thread, sealJoinSecret }),
   });
   return { verifier, membership };

@@ -64,6 +64,8 @@ export class NodeTasks {
       ask: askAsNode,
       isHeld,
       ports: data,
+      members: peers.members,
+      self: data.record.incarnation,
     });
     this.#verification = new NodeVerification({
       data,

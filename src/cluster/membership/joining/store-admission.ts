@@ -6,6 +6,7 @@ import { PeriodicLeaderTask } from "#core/state/leader-task.ts";
 import type { Transaction } from "#core/state/transaction.ts";
 import { ByteReader } from "#lib/base/byte-reader.ts";
 import { ByteWriter } from "#lib/base/byte-writer.ts";
+import { FEATURE_LEVEL } from "#lib/base/feature-levels.ts";
 import { sha256 } from "#lib/crypto/sha256.ts";
 import type { AutopilotOptions } from "../autopilot/autopilot.ts";
 import type { ClusterStatus, MemberProgress } from "../cluster-view.ts";
@@ -75,6 +76,7 @@ export class StoreApplication {
       ...contact,
       nodeId,
       redirectAddr,
+      featureLevel: FEATURE_LEVEL,
       wantsVote: true,
       joinedAtMs: thread.logTimeMs(),
     });

@@ -1,4 +1,6 @@
-// Runs the listeners of the `kmip` mounts. A sealed node has none, so clients move on to the next server.
+// Runs the listeners of the `kmip` mounts. A node that is sealed or cannot forward to the leader has none, so
+// clients move on to the next server.
+import type { ClusterMembers } from "#cluster/membership/cluster-view.ts";
 import { HOLD_KEYS } from "#core/effects/effects-owner.ts";
 import type { Mounts } from "#core/mounts/mounts.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
@@ -34,6 +36,9 @@ export interface KmipListenersOptions {
   /** A restored copy opens no listeners until an operator releases it. */
   isHeld(): boolean;
   readonly ports: NodePorts;
+  readonly members: Pick<ClusterMembers, "member" | "onChange">;
+  /** This node's Raft ID. */
+  readonly self: number;
 }
 
 /** Several changes within this time are handled together. */
@@ -61,6 +66,9 @@ export class KmipListeners {
   #settings: readonly string[] = [];
   #hasChanged = true;
   #wasSealed = true;
+  /** The leader has no cluster port, and KMIP has no redirects. */
+  #cannotForward = false;
+  #resting: AbortController | undefined;
   /** By reason, so that a load balancer's health checks do not hide a rejected certificate. */
   readonly #complainedAtMs = new Map<string, number>();
   /** The last error of each address, which is logged once. */
@@ -79,6 +87,10 @@ export class KmipListeners {
     cache.onChange("settings", (key) => {
       if (key === undefined || this.#settings.some((ours) => key.startsWith(ours))) this.#hasChanged = true;
     });
+    options.members.onChange(() => {
+      this.#noteLeader();
+      if (this.#hasChanged) this.#resting?.abort();
+    });
     this.#watching = this.#watch(this.#closing.signal);
   }
 
@@ -88,7 +100,7 @@ export class KmipListeners {
     await this.#apply(new Map());
   }
 
-  /** Reconciles after each change of settings, mounts or seal. */
+  /** Reconciles after each change of settings, mounts, seal or leader. */
   async #watch(signal: AbortSignal): Promise<void> {
     const { status, cache, pause } = this.#options.thread;
     while (!signal.aborted) {
@@ -97,6 +109,7 @@ export class KmipListeners {
       await pause(isDone ? PAUSE_MS : AGAIN_MS, signal);
       if (!isDone || this.#hasChanged || signal.aborted) continue;
       const resting = new AbortController();
+      this.#resting = resting;
       const stop = () => resting.abort();
       signal.addEventListener("abort", stop);
       await Promise.race([status.changed(seen, resting.signal), cache.changed(resting.signal)]);
@@ -110,12 +123,13 @@ export class KmipListeners {
     const { barrier, cache, logger } = this.#options.thread;
     const { isSealed } = barrier;
     if (!isSealed) cache.refresh();
+    this.#noteLeader();
     if (!this.#hasChanged && isSealed === this.#wasSealed) return true;
     this.#hasChanged = false;
     this.#wasSealed = isSealed;
     try {
-      if (await this.#apply(isSealed || this.#options.isHeld() ? new Map() : await this.#wanted()))
-        return true;
+      const isClosed = isSealed || this.#cannotForward || this.#options.isHeld();
+      if (await this.#apply(isClosed ? new Map() : await this.#wanted())) return true;
     } catch (error) {
       // Sealed in the meantime, or a record of a later version.
       if (!barrier.isSealed)
@@ -123,6 +137,17 @@ export class KmipListeners {
     }
     this.#hasChanged = true;
     return false;
+  }
+
+  /** While no leader is known, the listeners stay as they are. */
+  #noteLeader(): void {
+    const { thread, members, self } = this.#options;
+    const id = thread.status.get("leader");
+    const leader = members.member(id);
+    if (id !== self && leader === undefined) return;
+    const cannotForward = id !== self && leader?.redirectAddr !== undefined;
+    this.#hasChanged ||= cannotForward !== this.#cannotForward;
+    this.#cannotForward = cannotForward;
   }
 
   async #wanted(): Promise<Map<string, MountListener>> {
