@@ -1,5 +1,7 @@
 // The complete configuration of the agent, in Vault's format, from files, environment and flags.
+
 import { FILE_LOG_KEYS, type FileLogOptions, readFileLog } from "#config/log.ts";
+import { withoutSlashes } from "#lib/base/slashes.ts";
 import { ignored, type KeyTable, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import { Stanza } from "#lib/config-reader/stanza.ts";
 import {
@@ -156,6 +158,7 @@ function checkWhole(root: Stanza<AgentKey>, settings: AgentSettings): void {
     root.error("template", "cannot be combined with exec and env_template: run a second agent for files");
   if (runsProgram && settings.exitAfterAuth)
     root.error("exit_after_auth", "cannot be true with exec: the agent exits with its child process");
+  checkNamespaces(root, settings);
   if (autoAuth === undefined) checkWithoutLogin(root, settings);
   if (autoAuth?.method.wrapMs !== undefined) checkWrapped(root, settings, autoAuth);
   const hasWork =
@@ -164,6 +167,23 @@ function checkWhole(root: Stanza<AgentKey>, settings: AgentSettings): void {
   // Errors in templates were already reported.
   if (!hasWork && !root.has("template") && !root.has("env_template"))
     root.error("auto_auth", "has nothing to do: add a sink, a template or a listener");
+}
+
+/**
+ * In Vault Agent, the variable or flag also overrides the namespace of the login. Doing the same would break
+ * agents that log in to one namespace and read from another.
+ */
+function checkNamespaces(root: Stanza<AgentKey>, { vault, autoAuth }: AgentSettings): void {
+  const [ofRequests, ofLogin] = [vault.namespace, autoAuth?.method.namespace];
+  const position = root.context.settings.get("vault.namespace")?.position;
+  if (position?.line !== 0 || ofRequests === undefined || ofLogin === undefined) return;
+  if (withoutSlashes(ofRequests) === withoutSlashes(ofLogin)) return;
+  root.context.problems.warn(
+    position,
+    "vault.namespace",
+    `is "${ofRequests}", but the method block sets "${ofLogin}": logging in to "${ofLogin}" and using ` +
+      `"${ofRequests}" for other requests. Vault Agent would log in to "${ofRequests}"`,
+  );
 }
 
 /** Checks settings that do not work with wrap_ttl in method, since the agent then has no token. */

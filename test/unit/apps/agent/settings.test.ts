@@ -306,3 +306,13 @@ test("sinks is a list of sinks or of sink blocks, and anything else is an error"
   for (const value of ['{ sink = "file" }', '{ sink = ["file"] }', '["file"]'])
     assert.match(withSinks(value).errors.join(), /auto_auth\.sink/, value);
 });
+
+test("VAULT_NAMESPACE that differs from the method's namespace causes a warning", () => {
+  const login = LOGIN.replace("config {", 'namespace = "a" config {');
+  const { settings, warnings } = load(login, { VAULT_NAMESPACE: "a/b" });
+  assert.deepEqual([settings?.vault.namespace, settings?.autoAuth?.method.namespace], ["a/b", "a"]);
+  assert.match(warnings.join(), /VAULT_NAMESPACE.*logging in to "a" and using "a\/b" for other requests/);
+  assert.deepEqual(load(login, { VAULT_NAMESPACE: "a/" }).warnings, []);
+  assert.deepEqual(load(LOGIN, { VAULT_NAMESPACE: "a" }).warnings, []);
+  assert.deepEqual(load(`vault { namespace = "a/b" }\n${login}`).warnings, []);
+});
