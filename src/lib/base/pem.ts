@@ -103,7 +103,23 @@ export function pemBlocks(source: string | Uint8Array): PemBlock[] {
 export function cleanPem(source: string | Uint8Array): string {
   const blocks = pemBlocks(source);
   if (blocks.length === 0) return textOf(source);
-  return blocks.map(({ label, der, headers }) => `${pemOf(label, der, headers)}\n`).join("");
+  return blocks.map((block) => `${normalized(block)}\n`).join("");
+}
+
+/** By the tag of the field after the version: an algorithm, a modulus or a secret scalar. */
+const KEY_LABELS: ReadonlyMap<number | undefined, string> = new Map([
+  [0x30, "PRIVATE KEY"],
+  [0x02, "RSA PRIVATE KEY"],
+  [0x04, "EC PRIVATE KEY"],
+]);
+
+/** Corrects the label of an unencrypted private key: Go detects the format, but OpenSSL trusts the label. */
+function normalized({ label, der, headers }: PemBlock): string {
+  if (headers || !/^(?:RSA |EC )?PRIVATE KEY$/.test(label)) return pemOf(label, der, headers);
+  const [tag, length = 0] = der;
+  const start = 2 + (length < 0x80 ? 0 : length - 0x80);
+  const hasVersion = tag === 0x30 && der[start] === 0x02 && der[start + 1] === 1;
+  return pemOf((hasVersion && KEY_LABELS.get(der[start + 3])) || label, der);
 }
 
 /** The only block with this label, normalized. @throws TypeError for none, several or a damaged one */
@@ -111,7 +127,7 @@ export function onePem(source: string | Uint8Array, kind: RegExp): string {
   const [block, ...others] = readPem(source).filter(({ label }) => kind.test(label));
   if (!block?.der || others.length > 0)
     throw new TypeError("the text does not contain exactly one complete PEM block");
-  return pemOf(block.label, block.der, block.headers);
+  return normalized(block);
 }
 
 /** Why the input is not valid PEM, such as "holds no PEM block". */

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { generateKeyPairSync } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -115,4 +116,22 @@ test("the time for long lines before the content grows with their length alone",
   const [block] = pemBlocks(text);
   assert.ok(performance.now() - startedMs < 10_000);
   assert.match(block?.headers ?? "", /^A: +x\nB: y$/);
+});
+
+test("a private key is read whichever format its label names", () => {
+  const rsa = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
+  const ec = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
+  const forms = [
+    rsa.export({ format: "pem", type: "pkcs1" }),
+    rsa.export({ format: "pem", type: "pkcs8" }),
+    ec.export({ format: "pem", type: "sec1" }),
+    ec.export({ format: "pem", type: "pkcs8" }),
+    generateKeyPairSync("ed25519").privateKey.export({ format: "pem", type: "pkcs8" }),
+  ].map(String);
+  for (const label of ["PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY"]) {
+    const relabeled = (pem: string) => pem.replaceAll(/(?:RSA |EC )?PRIVATE KEY/g, label);
+    for (const pem of forms) assert.equal(cleanPem(relabeled(pem)), pem);
+    const pair = { certificatePem: certificate, keyPem: relabeled(key), passphrase: undefined };
+    assert.equal(typeof inspectCertificatePair(pair), "object");
+  }
 });
