@@ -1,12 +1,12 @@
 // One run of a command: its flags and arguments, the terminal, and requests to the server.
 import type { FlagSet, FlagValues } from "#lib/base/flags/flag.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
+import { setting } from "#lib/client/environment.ts";
 import type { HeldRequestError } from "#lib/client/held-request.ts";
 import type { Json } from "#lib/client/json-text.ts";
 import type { Query } from "#lib/client/server-address.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { CliError } from "./cli-error.ts";
-import { setting } from "./environment.ts";
 import type { SharedFlags } from "./flags/shared-flags.ts";
 import { Progress } from "./output/progress.ts";
 import type { Terminal } from "./terminal.ts";

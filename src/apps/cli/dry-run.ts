@@ -1,8 +1,8 @@
 // -output-curl-string and -output-policy: a request is printed as curl command or needed policy, not sent.
 import { doubleQuotedWord, shellWord } from "#lib/base/shell-word.ts";
+import { setting } from "#lib/client/environment.ts";
 import { originOf } from "#lib/client/server-address.ts";
 import type { Transport, WireRequest, WireResponse } from "#lib/client/transport.ts";
-import { setting } from "./environment.ts";
 import type { SharedFlags } from "./flags/shared-flags.ts";
 import type { Terminal } from "./terminal.ts";
 

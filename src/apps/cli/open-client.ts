@@ -3,11 +3,11 @@ import { parseDurationMs } from "#lib/base/duration.ts";
 import { readBoolean } from "#lib/base/flags/flag.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { HEADERS_FORM, type Header, isReservedHeader, parseHeaders } from "#lib/client/added-headers.ts";
+import { setting, settingName } from "#lib/client/environment.ts";
 import type { RateLimit } from "#lib/client/exchange.ts";
 import { proxyToVault } from "#lib/client/proxy-settings.ts";
 import { type ClientOptions, VaultClient } from "#lib/client/vault-client.ts";
 import { CliError } from "./cli-error.ts";
-import { setting, settingName } from "./environment.ts";
 import type { SharedFlags } from "./flags/shared-flags.ts";
 import type { Terminal } from "./terminal.ts";
 

@@ -1,8 +1,8 @@
 // Input and output of commands. Tests use strings instead of the streams of this process.
 import { homedir } from "node:os";
 import { isatty } from "node:tty";
+import { setting } from "#lib/client/environment.ts";
 import { CliError } from "./cli-error.ts";
-import { setting } from "./environment.ts";
 
 export interface Question {
   readonly text: string;

@@ -2,8 +2,8 @@
 import { chmod, open, readFile, rename, rm, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { decodeText } from "#lib/base/text-file.ts";
+import { setting } from "#lib/client/environment.ts";
 import { CliError } from "./cli-error.ts";
-import { setting } from "./environment.ts";
 import { fileFault } from "./input/text.ts";
 import type { Terminal } from "./terminal.ts";
 

@@ -1,4 +1,5 @@
 // The proxies that the environment names. Their rules are in proxy.ts, which only clients with a proxy load.
+import { setting } from "./environment.ts";
 
 export interface ProxySettings {
   /** Addresses of proxies. Without a scheme, http:// is meant. */
@@ -22,7 +23,6 @@ export function proxyOfEnvironment(environment: Environment): ProxySettings {
 
 /** A proxy that is set specifically for Vault clients takes every request. */
 export function proxyToVault(environment: Environment): ProxySettings {
-  const names = ["BAO_PROXY_ADDR", "VAULT_PROXY_ADDR", "BAO_HTTP_PROXY", "VAULT_HTTP_PROXY"];
-  const own = names.map((name) => environment[name]).find(Boolean);
+  const own = setting(environment, "PROXY_ADDR") ?? setting(environment, "HTTP_PROXY");
   return own === undefined ? proxyOfEnvironment(environment) : { http: own, https: own };
 }

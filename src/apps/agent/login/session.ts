@@ -1,6 +1,7 @@
 // A login at a server: its token, the sinks that receive it, and the secrets that templates read with it.
 import type { Logger } from "#lib/base/logger.ts";
 import { Secret } from "#lib/base/secret.ts";
+import { setting } from "#lib/client/environment.ts";
 import { proxyToVault } from "#lib/client/proxy-settings.ts";
 import { withPresentIdentity } from "#lib/client/tls-settings.ts";
 import { type ClientOptions, VaultClient } from "#lib/client/vault-client.ts";
@@ -47,7 +48,7 @@ export class Session implements Disposable {
     const { vault, autoAuth, templateConfig } = settings;
     this.#options = options;
     this.#settings = settings;
-    const pem = process.env.BAO_CACERT_BYTES || process.env.VAULT_CACERT_BYTES;
+    const pem = setting(process.env, "CACERT_BYTES");
     const connection: ClientOptions = {
       address: vault.address,
       namespace: this.namespace,

@@ -3,13 +3,13 @@ import { parseBoolean } from "#lib/base/boolean-text.ts";
 import { type FlagSet, integerFlag, maybeFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
+import { setting } from "#lib/client/environment.ts";
 import { isJsonObject, type Json } from "#lib/client/json-text.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../call.ts";
 import { CliError } from "../cli-error.ts";
 import { defineCommand } from "../command.ts";
-import { setting } from "../environment.ts";
 import { readDataArguments, readTextArguments } from "../input/data-arguments.ts";
 import { cleanPath } from "../input/paths.ts";
 import {

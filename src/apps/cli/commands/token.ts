@@ -9,10 +9,10 @@ import {
   textFlag,
   textsFlag,
 } from "#lib/base/flags/flag.ts";
+import { setting } from "#lib/client/environment.ts";
 import { definedMembers, type JsonObject } from "#lib/client/json-text.ts";
 import { CliError } from "../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../command.ts";
-import { setting } from "../environment.ts";
 import { cleanPath } from "../input/paths.ts";
 import { printEnvelope, printSuccess, printValue } from "../output/print.ts";
 import { plainText } from "../output/text.ts";

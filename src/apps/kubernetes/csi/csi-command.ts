@@ -11,6 +11,7 @@ import { flagSection } from "#lib/base/flags/describe-flags.ts";
 import { integerFlag, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { parseOnlyFlags } from "#lib/base/flags/parse-flags.ts";
 import { authMountOf } from "#lib/base/slashes.ts";
+import { setting } from "#lib/client/environment.ts";
 import { parseServerAddress } from "#lib/client/server-address.ts";
 import { probeListener } from "#lib/http/probe-listener.ts";
 import { logSettingsOf, ProgramLog } from "#lib/logging/program-log.ts";
@@ -94,21 +95,21 @@ async function serve(values: Values, environment: Environment): Promise<void> {
 }
 
 function serverDefaults(values: Values, environment: Environment): ServerDefaults {
-  const address = values["vault-addr"] ?? (environment.VAULT_ADDR || STANDARD_ADDRESS);
+  const address = values["vault-addr"] ?? setting(environment, "ADDR") ?? STANDARD_ADDRESS;
   parseServerAddress(address);
-  const bytes = environment.VAULT_CACERT_BYTES;
+  const bytes = setting(environment, "CACERT_BYTES");
   return {
     address,
-    namespace: values["vault-namespace"] ?? environment.VAULT_NAMESPACE,
+    namespace: values["vault-namespace"] ?? setting(environment, "NAMESPACE"),
     authMount: authMountOf(values["vault-mount"] ?? "kubernetes"),
     tls: {
-      caFile: values["vault-tls-ca-cert"] ?? (environment.VAULT_CACERT || undefined),
+      caFile: values["vault-tls-ca-cert"] ?? setting(environment, "CACERT"),
       caBytes: bytes ? Buffer.from(bytes) : undefined,
-      caDirectory: values["vault-tls-ca-directory"] ?? (environment.VAULT_CAPATH || undefined),
-      serverName: values["vault-tls-server-name"] ?? (environment.VAULT_TLS_SERVER_NAME || undefined),
-      certificateFile: values["vault-tls-client-cert"] ?? (environment.VAULT_CLIENT_CERT || undefined),
-      keyFile: values["vault-tls-client-key"] ?? (environment.VAULT_CLIENT_KEY || undefined),
-      skipVerify: values["vault-tls-skip-verify"] || parseBoolean(environment.VAULT_SKIP_VERIFY ?? ""),
+      caDirectory: values["vault-tls-ca-directory"] ?? setting(environment, "CAPATH"),
+      serverName: values["vault-tls-server-name"] ?? setting(environment, "TLS_SERVER_NAME"),
+      certificateFile: values["vault-tls-client-cert"] ?? setting(environment, "CLIENT_CERT"),
+      keyFile: values["vault-tls-client-key"] ?? setting(environment, "CLIENT_KEY"),
+      skipVerify: values["vault-tls-skip-verify"] || parseBoolean(setting(environment, "SKIP_VERIFY") ?? ""),
     },
   };
 }

@@ -9,6 +9,7 @@ import { flagSection } from "#lib/base/flags/describe-flags.ts";
 import { namesFlag, textFlag } from "#lib/base/flags/flag.ts";
 import { parseOnlyFlags } from "#lib/base/flags/parse-flags.ts";
 import type { Logger } from "#lib/base/logger.ts";
+import { setting } from "#lib/client/environment.ts";
 import { parseServerAddress } from "#lib/client/server-address.ts";
 import { randomBytes } from "#lib/crypto/secure-random.ts";
 import { probeListener } from "#lib/http/probe-listener.ts";
@@ -112,13 +113,13 @@ function operatorOptions(
     );
   }
   const endpoint = { ...found, connections: new Agent({ keepAlive: true }) };
-  const address = values["vault-addr"] ?? (environment.VAULT_ADDR || DEFAULT_ADDRESS);
+  const address = values["vault-addr"] ?? setting(environment, "ADDR") ?? DEFAULT_ADDRESS;
   parseServerAddress(address);
   const given =
     values.namespace.length > 0
       ? values.namespace
       : [environment.OPERATOR_NAMESPACES || environment.WATCHED_NAMESPACES || ""];
-  const bytes = environment.VAULT_CACERT_BYTES;
+  const bytes = setting(environment, "CACERT_BYTES");
   return {
     cluster: new ClusterClient(endpoint),
     namespaces: given.flatMap((text) => text.split(/[\s,]+/)).filter((name) => name !== ""),
@@ -126,7 +127,7 @@ function operatorOptions(
     defaultServer: {
       address,
       tls: {
-        caFile: values["vault-tls-ca-cert"] ?? (environment.VAULT_CACERT || undefined),
+        caFile: values["vault-tls-ca-cert"] ?? setting(environment, "CACERT"),
         caBytes: bytes ? Buffer.from(bytes) : undefined,
       },
     },

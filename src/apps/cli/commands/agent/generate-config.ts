@@ -1,11 +1,11 @@
 // `agent generate-config`: a first configuration for a program that reads secrets from its environment.
 import { writeFile } from "node:fs/promises";
 import { type FlagSet, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
+import { setting } from "#lib/client/environment.ts";
 import { isJsonObject, textsOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";
-import { setting } from "../../environment.ts";
 import { cleanPath } from "../../input/paths.ts";
 import { openTokenHelper } from "../../token-helper.ts";
 import { findSecret } from "../kv/secret-path.ts";

@@ -21,6 +21,7 @@ import { DEFAULT_MOUNT, PROXY_POLICY, SERVICES_METADATA, usePolicyOf } from "#li
 import { namesFlag, switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { type Logger, SILENT_LOGGER } from "#lib/base/logger.ts";
 import { variableProblem } from "#lib/base/placeholder-variable.ts";
+import { setting } from "#lib/client/environment.ts";
 import { isJsonObject, type JsonObject, objectOf, textOf, textsOf } from "#lib/client/json-text.ts";
 import { proxyOfEnvironment } from "#lib/client/proxy-settings.ts";
 import { systemAuthorities } from "#lib/client/tls-settings.ts";
@@ -28,7 +29,6 @@ import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
-import { setting } from "../../environment.ts";
 import { cleanPath } from "../../input/paths.ts";
 import { readTextFile } from "../../input/text.ts";
 import { DeferredSignals, runProgram } from "../../run-program.ts";

@@ -5,9 +5,9 @@ import { commandFault, remoteDriver, stepDown } from "#apps/chaos/faults/remote-
 import type { Endpoint } from "#apps/chaos/requester.ts";
 import type { Target } from "#apps/chaos/target.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
+import { setting } from "#lib/client/environment.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import { CliError } from "../../cli-error.ts";
-import { setting } from "../../environment.ts";
 import type { ChaosCall, Settings } from "./chaos-settings.ts";
 
 export const DEFAULT_DURATION_MS = 60_000;

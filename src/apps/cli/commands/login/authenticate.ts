@@ -2,10 +2,10 @@
 import type { FlagSet } from "#lib/base/flags/flag.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { type Envelope, readEnvelope } from "#lib/client/envelope.ts";
+import { setting } from "#lib/client/environment.ts";
 import { type JsonObject, textOf, textsOf } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
-import { setting } from "../../environment.ts";
 import { cleanPath } from "../../input/paths.ts";
 import { promptHidden, promptPassword } from "../../input/prompt.ts";
 import { mfaMethodsOf } from "../../mfa.ts";

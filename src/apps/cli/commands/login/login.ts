@@ -1,11 +1,11 @@
 // `login`: gets a token and stores it for subsequent commands.
 import { type FlagSet, switchFlag, textFlag } from "#lib/base/flags/flag.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
+import { setting, settingName } from "#lib/client/environment.ts";
 import type { JsonObject } from "#lib/client/json-text.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { defineCommand } from "../../command.ts";
-import { setting, settingName } from "../../environment.ts";
 import { readDataArguments } from "../../input/data-arguments.ts";
 import { readOneValue, warnOfSecretInArguments } from "../../input/prompt.ts";
 import { fieldValue } from "../../output/envelope-fields.ts";

@@ -13,7 +13,7 @@ import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";
-import { setting } from "../../environment.ts";
+import { setting } from "#lib/client/environment.ts";
 import { fileFault } from "../../input/text.ts";
 import { timeoutMs } from "../../open-client.ts";
 import { printData } from "../../output/print.ts";

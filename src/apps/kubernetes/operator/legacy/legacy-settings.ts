@@ -1,4 +1,5 @@
 // The settings of kubernetes-external-secrets, from the same environment variables.
+import { setting } from "#lib/client/environment.ts";
 import type { KubernetesObject } from "../cluster/objects.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -28,7 +29,7 @@ export function legacySettings(environment: Environment): LegacySettings {
   return {
     mount: environment.DEFAULT_VAULT_MOUNT_POINT ?? "",
     role: environment.DEFAULT_VAULT_ROLE ?? "",
-    namespace: environment.VAULT_NAMESPACE || undefined,
+    namespace: setting(environment, "NAMESPACE"),
     account,
     instance: environment.INSTANCE_ID ?? "",
     roleAnnotation: environment.ROLE_PERMITTED_ANNOTATION || "iam.amazonaws.com/permitted",

@@ -216,7 +216,7 @@ test("accounts survive a restart of the provider, and those of pods that ended m
   const start = async () => {
     const { address, caFile = "" } = server.process;
     const flags = [`-endpoint=${endpoint}`, `-health-addr=127.0.0.1:${await freePort()}`];
-    const env = { VAULT_CACERT: caFile };
+    const env = { BAO_CACERT: caFile, VAULT_CACERT: join(folder, "missing.pem") };
     const one = new PrintingProcess(COFFER, ["csi", ...flags, `-vault-addr=${address}`], { env });
     await one.printed("the provider is listening");
     return one;
