@@ -4,20 +4,19 @@ import { type FileHandle, open, realpath, rename, rm, stat } from "node:fs/promi
 import { dirname } from "node:path";
 import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { encodeHex } from "#lib/base/bytes.ts";
 import { MAX_TIMER_MS } from "#lib/base/duration.ts";
 import { type FlagSet, switchFlag } from "#lib/base/flags/flag.ts";
+import { setting } from "#lib/client/environment.ts";
 import { type JsonObject, parseJson } from "#lib/client/json-text.ts";
 import type { ApiResponse } from "#lib/client/vault-client.ts";
-import { secureRandom } from "#lib/crypto/secure-random.ts";
 import type { Call } from "../../call.ts";
 import { CliError } from "../../cli-error.ts";
 import { type CommandGroup, defineCommand } from "../../command.ts";
-import { setting } from "#lib/client/environment.ts";
 import { fileFault } from "../../input/text.ts";
 import { timeoutMs } from "../../open-client.ts";
 import { printData } from "../../output/print.ts";
 import { megabytes, Progress } from "../../output/progress.ts";
+import { temporaryPath } from "../../temporary-path.ts";
 import { inspect } from "./inspect-snapshot.ts";
 import { checkArchive, findFile } from "./snapshot-file.ts";
 
@@ -52,8 +51,7 @@ async function saveToFile(call: Call<FlagSet>, path: string): Promise<{ index: s
   const stream = await download(call);
   // From here on, Ctrl-C must remove the file before the process exits.
   const signal = call.terminal.interrupted;
-  // Unique, because an overlapping save would keep writing to the file after it is renamed.
-  const temporary = `${path}.${encodeHex(secureRandom.bytes(4))}.part`;
+  const temporary = temporaryPath(path);
   try {
     // Awaited first: a file that is created after an interruption would never be removed.
     const file = (await open(temporary, "wx", 0o600)).createWriteStream({ flush: true });

@@ -9,6 +9,7 @@ import { type CommandGroup, defineCommand } from "../../command.ts";
 import { readFileOr, readTextFile } from "../../input/text.ts";
 import { printSuccess, printValue } from "../../output/print.ts";
 import { escapeControls, plainText } from "../../output/text.ts";
+import { temporaryPath } from "../../temporary-path.ts";
 
 export const list = defineCommand({
   summary: "List the policies",
@@ -119,11 +120,11 @@ const fmt = defineCommand({
 async function replaceFile(path: string, text: string): Promise<void> {
   // Replaces the target of a link, not the link.
   const target = await realpath(path).catch(() => path);
-  const temporary = `${target}.part`;
+  const temporary = temporaryPath(target);
   try {
     const found = await stat(target);
     if (!found.isFile()) throw new Error("it is not a file");
-    await writeFile(temporary, text, { mode: found.mode & 0o777, flush: true });
+    await writeFile(temporary, text, { flag: "wx", mode: found.mode & 0o777, flush: true });
     await rename(temporary, target);
   } catch (error) {
     await rm(temporary, { force: true });

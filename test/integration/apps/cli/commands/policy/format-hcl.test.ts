@@ -110,3 +110,13 @@ test("a link to a policy file stays one, and a pipe is left alone", async (t) =>
   assert.deepEqual([run.code, run.stderr], [1, `Error writing ${pipe}: it is not a file\n`]);
   assert.ok((await lstat(pipe)).isFIFO());
 });
+
+test("an existing FILE.part is left alone", async (t) => {
+  const directory = await mkdtemp(join(tmpdir(), "coffer-fmt-"));
+  t.after(() => rm(directory, { recursive: true }));
+  const path = join(directory, "a.hcl");
+  await writeFile(path, untidy);
+  await writeFile(`${path}.part`, "other");
+  assert.equal((await runCommand(`policy fmt ${path}`)).code, 0);
+  assert.deepEqual([await readFile(path, "utf8"), await readFile(`${path}.part`, "utf8")], [tidy, "other"]);
+});
