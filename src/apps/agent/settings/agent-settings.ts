@@ -1,5 +1,4 @@
 // The complete configuration of the agent, in Vault's format, from files, environment and flags.
-
 import { FILE_LOG_KEYS, type FileLogOptions, readFileLog } from "#config/log.ts";
 import { withoutSlashes } from "#lib/base/slashes.ts";
 import { ignored, type KeyTable, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
