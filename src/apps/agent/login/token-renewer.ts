@@ -225,7 +225,10 @@ export class TokenRenewer {
 
   async #lookUp(token: string): Promise<ActiveToken> {
     const data = (await this.#as(token).read("auth/token/lookup-self"))?.data;
-    return { token, ttlMs: (numberOf(data?.ttl) ?? 0) * 1000, isRenewable: data?.renewable === true };
+    const ttlMs = (numberOf(data?.ttl) ?? 0) * 1000;
+    // In its last second, a token has a TTL of 0, like one that never expires.
+    const leastMs = data?.expire_time ? LEAST_WAIT_MS : 0;
+    return { token, ttlMs: Math.max(ttlMs, leastMs), isRenewable: data?.renewable === true };
   }
 
   #as(token: string): VaultClient {
@@ -291,6 +294,8 @@ export class TokenRenewer {
       try {
         const response = await this.#as(active.token).write("auth/token/renew-self", {});
         const renewed = activeToken(response, "the renewal response contains no token");
+        // The max TTL is less than a second away.
+        if (renewed.ttlMs === 0) return undefined;
         this.#options.logger.info("renewed the token", { token_ttl: formatDurationShort(renewed.ttlMs) });
         const isRenewable = renewed.isRenewable && !isCapped(renewed.ttlMs, active.ttlMs);
         return { ...renewed, token: active.token, isRenewable };

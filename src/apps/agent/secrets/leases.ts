@@ -32,7 +32,7 @@ export async function renewedLease(
   try {
     const renewPath = `${namespaceInPath(path, leaseId)}sys/leases/renew`;
     const renewed = await client.write(renewPath, { lease_id: leaseId, increment: askedSeconds });
-    if (renewed === undefined) return undefined;
+    if (renewed === undefined || renewed.leaseDurationSeconds === 0) return undefined;
     const { leaseDurationSeconds, renewable } = renewed;
     const isRenewable = renewable && !isCapped(leaseDurationSeconds, askedSeconds);
     return { ...response, secret: { ...response.secret, leaseDurationSeconds, isRenewable } };

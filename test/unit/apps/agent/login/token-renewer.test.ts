@@ -152,3 +152,49 @@ test("a denied client makes the agent replace a revoked token", async () => {
   await lab.renewer.checkRevocation();
   await until("the second login", () => lab.seen.logins === 2 || undefined);
 });
+
+/** Runs a renewer on a mock clock. @returns the second of its second login, or `limit` without one */
+async function secondLoginAt(
+  server: { read: () => object; write?: (second: number) => object },
+  limit: number,
+): Promise<number> {
+  let second = 0;
+  let logins = 0;
+  const client = {
+    with: () => client,
+    read: async () => server.read(),
+    write: async () => server.write?.(second),
+  } as unknown as VaultClient;
+  const stop = new AbortController();
+  const clock = mock.method(performance, "now", () => second * 1000);
+  mock.timers.enable({ apis: ["setTimeout"] });
+  syncBuiltinESMExports();
+  try {
+    const stopped = keeperWith(client, () => logins++).run(stop.signal);
+    await new Promise(setImmediate);
+    while (logins < 2 && second < limit) {
+      second++;
+      mock.timers.tick(1000);
+      await new Promise(setImmediate);
+    }
+    stop.abort();
+    await stopped;
+    return second;
+  } finally {
+    clock.mock.restore();
+    mock.timers.reset();
+    syncBuiltinESMExports();
+  }
+}
+
+const RENEWABLE = () => ({ data: { ttl: 3000, renewable: true } });
+
+test("a token in its last second is not mistaken for one that never expires", async () => {
+  const read = () => ({ data: { ttl: 0, expire_time: "2026-01-01T00:00:00Z" } });
+  assert.equal(await secondLoginAt({ read }, 10), 1);
+});
+
+test("a renewal that grants no time is followed by a login", async () => {
+  const write = () => ({ auth: { clientToken: "same", leaseDurationSeconds: 0, renewable: true } });
+  assert.equal(await secondLoginAt({ read: RENEWABLE, write }, 2010), 2000);
+});

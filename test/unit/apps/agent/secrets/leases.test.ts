@@ -14,3 +14,11 @@ for (const status of [409, 412, 429])
     const leased = { path: "db/creds/app", response: secretResponse("{}") };
     await assert.rejects(renewedLease(client, leased, SILENT_LOGGER), { status });
   });
+
+test("a renewal that grants no time gives up the lease", async (t) => {
+  await using vault = await FakeVault.start(() => ({ json: { lease_duration: 0, renewable: true } }));
+  const client = new VaultClient({ address: vault.address, retries: 0 });
+  t.after(() => client.close());
+  const leased = { path: "db/creds/app", response: secretResponse("{}") };
+  assert.equal(await renewedLease(client, leased, SILENT_LOGGER), undefined);
+});
