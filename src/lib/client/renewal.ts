@@ -2,6 +2,11 @@ import { withoutSlashes } from "#lib/base/slashes.ts";
 
 /** A token or lease is renewed after this fraction of its lifetime. */
 export const RENEWAL_FRACTION = 2 / 3;
+/**
+ * Servers respond with 500 both to passing faults and to renewals that can never succeed, such as after a
+ * user's policies changed. After this fraction of the lifetime, one more retry could come too late.
+ */
+export const LAST_RETRY_FRACTION = 0.8;
 /** A renewal that grants less than this fraction of the previous TTL has reached the max TTL. */
 const CAPPED_FRACTION = 0.9;
 

@@ -5,7 +5,7 @@ import { INVALID_TOKEN } from "#lib/base/permission-denied.ts";
 import { Secret } from "#lib/base/secret.ts";
 import type { Envelope } from "#lib/client/envelope.ts";
 import { numberOf } from "#lib/client/json-text.ts";
-import { isCapped, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
+import { isCapped, LAST_RETRY_FRACTION, RENEWAL_FRACTION } from "#lib/client/renewal.ts";
 import { ApiError } from "#lib/client/response.ts";
 import { TransportError } from "#lib/client/transport.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
@@ -289,6 +289,7 @@ export class TokenRenewer {
   async #renew(active: ActiveToken, signal: AbortSignal): Promise<ActiveToken | undefined> {
     if (!active.isRenewable) return undefined;
     const endMs = performance.now() + active.ttlMs * (1 - RENEWAL_FRACTION);
+    const lastRetryMs = endMs - active.ttlMs * (1 - LAST_RETRY_FRACTION);
     const backoff = new Backoff(LEAST_WAIT_MS, active.ttlMs / 10 + LEAST_WAIT_MS);
     while (performance.now() < endMs && !signal.aborted) {
       try {
@@ -302,7 +303,9 @@ export class TokenRenewer {
       } catch (error) {
         if (signal.aborted || isRejection(error)) return undefined;
         this.#options.logger.warn(`could not renew the token: ${(error as Error).message}`);
-        await pause(backoff.next(), signal);
+        const nowMs = performance.now();
+        if (error instanceof ApiError && error.status === 500 && nowMs >= lastRetryMs) return undefined;
+        await pause(Math.max(Math.min(backoff.next(), endMs - nowMs), 0), signal);
       }
     }
     return undefined;

@@ -1,7 +1,7 @@
 // Leases and tokens in responses: which secrets depend on them, their lifetime, and their renewal.
 import type { Logger } from "#lib/base/logger.ts";
 import { isTemporary } from "#lib/base/temporary-status.ts";
-import { isCapped, namespaceInPath } from "#lib/client/renewal.ts";
+import { isCapped, LAST_RETRY_FRACTION, namespaceInPath } from "#lib/client/renewal.ts";
 import { ApiError } from "#lib/client/response.ts";
 import type { VaultClient } from "#lib/client/vault-client.ts";
 import type { VaultResponse, VaultSecret } from "#lib/templates/vault/dependency.ts";
@@ -21,10 +21,17 @@ export function leaseLifeMs({ auth, leaseDurationSeconds }: VaultSecret): number
   return (auth?.leaseDurationSeconds ?? leaseDurationSeconds) * 1000;
 }
 
+interface Leased {
+  readonly path: string;
+  readonly response: VaultResponse;
+  /** Time since the lease was created or last renewed. */
+  readonly ageMs?: number;
+}
+
 /** Renews the lease. @returns undefined if it must be read again. @throws if the server is not available */
 export async function renewedLease(
   client: VaultClient,
-  { path, response }: { readonly path: string; readonly response: VaultResponse },
+  { path, response, ageMs = 0 }: Leased,
   logger: Logger,
 ): Promise<VaultResponse | undefined> {
   if (response.kind === "names" || response.secret === undefined) return undefined;
@@ -38,7 +45,9 @@ export async function renewedLease(
     return { ...response, secret: { ...response.secret, leaseDurationSeconds, isRenewable } };
   } catch (error) {
     // The lease can be renewed until it expires, and new credentials would restart applications.
-    if (!(error instanceof ApiError) || isTemporary(error.status)) throw error;
+    if (!(error instanceof ApiError)) throw error;
+    const isLastTry = error.status === 500 && ageMs >= askedSeconds * 1000 * LAST_RETRY_FRACTION;
+    if (isTemporary(error.status) && !isLastTry) throw error;
     logger.warn(`could not renew a lease, so the secret is read again: ${(error as Error).message}`);
     return undefined;
   }

@@ -266,7 +266,8 @@ export class VaultResponses implements Disposable {
 
   async #nextResponse(entry: Entry, { client, fetcher }: Access): Promise<VaultResponse> {
     if (entry.action === "renew the lease" && entry.response !== undefined) {
-      const leased = { path: entry.dependency.path, response: entry.response };
+      const ageMs = performance.now() - entry.freshAtMs;
+      const leased = { path: entry.dependency.path, response: entry.response, ageMs };
       const renewed = await renewedLease(client, leased, this.#options.logger);
       if (renewed !== undefined) return renewed;
       entry.action = "read again";

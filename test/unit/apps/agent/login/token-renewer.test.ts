@@ -198,3 +198,16 @@ test("a renewal that grants no time is followed by a login", async () => {
   const write = () => ({ auth: { clientToken: "same", leaseDurationSeconds: 0, renewable: true } });
   assert.equal(await secondLoginAt({ read: RENEWABLE, write }, 2010), 2000);
 });
+
+const failingWith = (status: number) => () => {
+  throw new ApiError({ ...REJECTION, status, errors: ["failed"] });
+};
+
+test("a token whose renewals fail with 500 is replaced before it expires", async () => {
+  const second = await secondLoginAt({ read: RENEWABLE, write: failingWith(500) }, 3400);
+  assert.ok(second >= 2400 && second < 2750, `logged in after ${second} of 3000 seconds`);
+});
+
+test("during an outage, renewals are retried until the token expires, and no longer", async () => {
+  assert.equal(await secondLoginAt({ read: RENEWABLE, write: failingWith(503) }, 3400), 3000);
+});

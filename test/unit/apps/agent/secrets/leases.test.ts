@@ -22,3 +22,19 @@ test("a renewal that grants no time gives up the lease", async (t) => {
   const leased = { path: "db/creds/app", response: secretResponse("{}") };
   assert.equal(await renewedLease(client, leased, SILENT_LOGGER), undefined);
 });
+
+test("a lease whose renewals fail with 500 is given up shortly before it expires", async (t) => {
+  let status = 500;
+  await using vault = await FakeVault.start(() => ({ status, json: { errors: ["failed"] } }));
+  const client = new VaultClient({ address: vault.address, retries: 0 });
+  t.after(() => client.close());
+  const plain = secretResponse("{}");
+  assert.ok(plain.kind === "secret" && plain.secret);
+  const response = { ...plain, secret: { ...plain.secret, leaseDurationSeconds: 100 } };
+  const renewAt = (ageMs: number) =>
+    renewedLease(client, { path: "db/creds/app", response, ageMs }, SILENT_LOGGER);
+  await assert.rejects(renewAt(70_000), { status });
+  assert.equal(await renewAt(85_000), undefined);
+  status = 503;
+  await assert.rejects(renewAt(85_000), { status });
+});
