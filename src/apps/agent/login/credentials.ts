@@ -34,7 +34,7 @@ export class CredentialReader {
   /** @throws Error that names the file */
   async read(): Promise<Credentials> {
     const { type, mountPath } = this.#settings;
-    if (type === "token_file") return { kind: "token", token: this.#file("token_file_path") };
+    if (type === "token_file") return { kind: "token", token: this.#file("token_file_path").text };
     let path = `${mountPath}/login`;
     const { credentials, config } = this.#settings;
     if (credentials) {
@@ -58,9 +58,16 @@ export class CredentialReader {
     if (!file) return config.get(key);
     const { defaultPath, removeKey, removeTargetKey, wrappedAtKey } = file;
     if (!config.has(key) && defaultPath === undefined) return undefined;
-    const text = this.#file(key, defaultPath, removeKey, removeTargetKey);
+    const { text, readFrom } = this.#file(key, defaultPath);
     const wrappedAt = wrappedAtKey && config.get(wrappedAtKey);
-    if (!wrappedAt) return text;
+    const value = wrappedAt ? await this.#unwrapOnce(text, wrappedAt) : text;
+    // Not earlier: if the server is unavailable, the next agent needs the wrapping token.
+    if (readFrom !== undefined && removeKey !== undefined && config.get(removeKey) !== "false")
+      this.#remove(readFrom, removeKey, removeTargetKey);
+    return value;
+  }
+
+  async #unwrapOnce(text: string, wrappedAt: string): Promise<string> {
     const name = JSON.stringify([wrappedAt, text]);
     const unwrapped = this.#earlier.get(name) ?? (await this.#unwrap(text, wrappedAt));
     // A wrapping token can be unwrapped only once.
@@ -80,7 +87,8 @@ export class CredentialReader {
     return secretId;
   }
 
-  #file(key: string, defaultPath = "", removeKey?: string, removeTargetKey?: string): string {
+  /** @returns no `readFrom` for an earlier value */
+  #file(key: string, defaultPath = ""): { text: string; readFrom?: string } {
     const { type, config } = this.#settings;
     const path = config.get(key) ?? defaultPath;
     // After a reload, a value must not stand in for another file or go to another auth method.
@@ -88,13 +96,11 @@ export class CredentialReader {
     const text = this.#readNow(path);
     if (text === undefined || text === "") {
       const earlier = this.#earlier.get(name);
-      if (earlier !== undefined) return earlier;
+      if (earlier !== undefined) return { text: earlier };
       throw new Error(`${key}: ${path} ${text === undefined ? "cannot be read" : "is empty"}`);
     }
     this.#earlier.set(name, text);
-    if (removeKey !== undefined && config.get(removeKey) !== "false")
-      this.#remove(path, removeKey, removeTargetKey);
-    return text;
+    return { text, readFrom: path };
   }
 
   #readNow(path: string): string | undefined {

@@ -238,3 +238,23 @@ test("a sink can be encrypted for the one reader whose public key lies in a file
   }
   rmSync(folder, { recursive: true });
 });
+
+test("the file of a wrapped secret ID is deleted only after it was unwrapped", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-login-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const [role, secret] = [join(folder, "role"), join(folder, "secret")];
+  for (const path of [role, secret]) writeFileSync(path, "value");
+  const data = { creation_path: "auth/approle/role/a/secret-id", secret_id: "unwrapped" };
+  const wasThere: boolean[] = [];
+  await using vault = await FakeVault.start(() => {
+    wasThere.push(existsSync(secret));
+    return wasThere.length === 1 ? { status: 503 } : { json: { ...LOGIN, data } };
+  });
+  const config = `role_id_file_path = "${role}" secret_id_file_path = "${secret}"
+    secret_id_response_wrapping_path = "${data.creation_path}"`;
+  assert.equal(
+    await sinkOf(vault, `method "approle" { min_backoff = "10ms" config { ${config} } }`),
+    "hidden",
+  );
+  assert.deepEqual(wasThere, [true, true, true, false]);
+});
