@@ -10,6 +10,7 @@ import type { LoginCount } from "./login/token-renewer.ts";
 import type { AgentState } from "./persist/agent-state.ts";
 import { StateFile } from "./persist/state-file.ts";
 import { HeapLimiter } from "./process/heap-limiter.ts";
+import { serverVariables } from "./process/run-command.ts";
 import { Supervisor } from "./process/supervisor.ts";
 import { LiveTemplate } from "./secrets/live-template.ts";
 import type { AgentSettings } from "./settings/agent-settings.ts";
@@ -205,6 +206,7 @@ export class Agent {
     const shared = (text: TemplateText) => ({
       text,
       responses: session.responses,
+      variables: serverVariables(settings.vault),
       templates: () => this.#templates,
       heap: this.#heap,
       onFailed: (error: Error): void => {

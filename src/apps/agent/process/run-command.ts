@@ -58,7 +58,7 @@ function environmentOf(rules: EnvironmentRules, server: CommandServer): NodeJS.P
 }
 
 /** Without a token, which the command can read from a sink. */
-function serverVariables({ address, tls }: CommandServer): NodeJS.ProcessEnv {
+export function serverVariables({ address, tls }: CommandServer): NodeJS.ProcessEnv {
   return {
     VAULT_ADDR: address,
     VAULT_CACERT: tls.caFile,

@@ -20,6 +20,8 @@ export interface LiveTemplateOptions {
   /** The output file: certificates in it are used until they must be replaced. */
   readonly destination?: string;
   readonly responses: VaultResponses;
+  /** For variables that the agent's environment lacks. */
+  readonly variables?: NodeJS.ProcessEnv;
   /** All templates that share the responses. Default: only this one. */
   readonly templates?: () => readonly LiveTemplate[];
   /** Called for complete output only, and for one rendering at a time. */
@@ -148,7 +150,7 @@ export class LiveTemplate implements Disposable {
         if (response === undefined) missing.push(dependency);
         return response;
       },
-      environmentVariable: (name) => process.env[name],
+      environmentVariable: (name) => process.env[name] ?? this.#options.variables?.[name],
       files: {
         read: (path) => {
           read.add(path);

@@ -387,3 +387,10 @@ test("the child process gets its variable unchanged, and every stop signal", asy
   await agent.stop("SIGINT");
   assert.equal(await ended, 3);
 });
+
+test("templates read the configured address as VAULT_ADDR", async () => {
+  await using place = await Place.open();
+  const template = place.template("a", '{{ env "VAULT_ADDR" }}');
+  assert.equal(await place.agent(`exit_after_auth = true ${template}`).run(), 0);
+  assert.equal(place.read("a"), process.env.VAULT_ADDR ?? place.vault.address);
+});
