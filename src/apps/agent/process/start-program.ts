@@ -1,6 +1,7 @@
 // Starts and signals child processes. As in Vault Agent, a shell gets a separate process group; otherwise a
 // signal would stop only the shell and leave its child running.
 import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
+import { existsSync } from "node:fs";
 
 export interface StartedProgram {
   readonly child: ChildProcess;
@@ -16,6 +17,10 @@ export function startProgram(
   const [invalid] = Object.entries(options.env ?? {}).find(([, value]) => value?.includes("\0")) ?? [];
   if (invalid !== undefined) throw new Error(`the environment variable ${invalid} contains a NUL character`);
   const isShell = /(?:^|\/)sh$/.test(program) && words[0] === "-c";
+  const [, line = ""] = words;
+  // Vault Agent runs a single word without a shell, so it also works in an image that has none.
+  if (isShell && /^\S+$/.test(line) && program.startsWith("/") && !existsSync(program))
+    return startProgram([line], options);
   const child = spawn(program, words, { ...options, detached: isShell });
   return {
     child,
