@@ -1,4 +1,5 @@
 // api_proxy and cache: how the agent forwards client requests, and which responses it caches.
+import { parseBoolean } from "#lib/base/boolean-text.ts";
 import type { HclValue } from "#lib/base/hcl/ast.ts";
 import { toText, unfit } from "#lib/base/hcl/convert-hcl.ts";
 import { ignored, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
@@ -48,12 +49,6 @@ export const CACHE = {
   },
 } satisfies StanzaShape;
 
-const NAMED_TOKEN: Readonly<Record<string, OwnToken>> = {
-  true: "without another",
-  false: "never",
-  force: "always",
-};
-
 export function readForwarding(root: Stanza<"api_proxy" | "cache">): ForwardingSettings {
   const ofCache = readOne(root, "cache", CACHE, (stanza) => ({
     ownToken: tokenIn(stanza),
@@ -75,8 +70,9 @@ export function readForwarding(root: Stanza<"api_proxy" | "cache">): ForwardingS
 function tokenIn(stanza: Stanza<"use_auto_auth_token">): OwnToken | undefined {
   return stanza.value("use_auto_auth_token", (value: HclValue) => {
     const word = value.kind === "boolean" ? String(value.value) : toText(value).toLowerCase();
-    const known = NAMED_TOKEN[word];
-    if (known === undefined) throw unfit(value, 'must be true, false or "force"');
-    return known;
+    if (word === "force") return "always";
+    const isUsed = parseBoolean(word);
+    if (isUsed === undefined) throw unfit(value, 'must be true, false or "force"');
+    return isUsed ? "without another" : "never";
   });
 }

@@ -10,7 +10,9 @@ export function toCommand(value: HclValue): readonly string[] {
     return text.trim() === "" ? [] : ["/bin/sh", "-c", text];
   }
   const words = value.values.map(toText);
-  if (words[0] === undefined || words[0] === "") throw unfit(value, "must begin with a command");
+  // Generated configurations have an empty list where there is no command.
+  if (words[0] === undefined || words.join(" ") === "") return [];
+  if (words[0] === "") throw unfit(value, "must begin with a command");
   // As in Vault, a single string with spaces is run by a shell.
   return words.length === 1 && /\s/.test(words[0]) ? ["/bin/sh", "-c", words[0]] : words;
 }

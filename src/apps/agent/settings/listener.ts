@@ -6,6 +6,7 @@ import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";
 import { typedBlocks } from "#lib/base/hcl/typed-blocks.ts";
 import { toFileMode } from "#lib/config-reader/convert-value.ts";
 import { ignored, type KeyTable, rejected, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
+import { toResolvedText } from "#lib/config-reader/read-address.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
 import type { TlsFiles } from "#lib/http/tls-options.ts";
 import type { SocketPlace } from "#lib/http/unix-socket.ts";
@@ -27,7 +28,7 @@ export const LISTENER = {
   description: "An address on which the agent accepts and forwards requests.",
   keys: {
     type: used("Alternative to the `listener` label."),
-    address: used("`HOST:PORT`, or the path of a Unix socket."),
+    address: used("`HOST:PORT`, which may use go-sockaddr templates, or the path of a Unix socket."),
     role: used('"default", or "metrics_only".', { defaultValue: '"default"' }),
     require_request_header: used(
       "Reject requests without `X-Vault-Request: true`, to prevent server-side request forgery (SSRF).",
@@ -84,7 +85,11 @@ type ListenerStanza = Stanza<keyof (typeof LISTENER)["keys"]>;
 
 function readListener(stanza: ListenerStanza, { labels }: HclBlock): AgentListenerSettings | undefined {
   stanza.word("type");
-  const address = stanza.word("address");
+  const { networkAddresses } = stanza.context;
+  const address =
+    labels[0] === "unix"
+      ? stanza.word("address")
+      : stanza.value("address", (value) => toResolvedText(value, networkAddresses)) || undefined;
   const mode = stanza.value("socket_mode", toFileMode);
   const [user, group] = [stanza.word("socket_user") ?? "", stanza.word("socket_group") ?? ""];
   const quits = [enablesQuit(stanza, "agent_api"), enablesQuit(stanza, "proxy_api")];

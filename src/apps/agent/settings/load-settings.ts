@@ -6,6 +6,7 @@ import {
   readConfigSources,
 } from "#config/files/config-sources.ts";
 import type { FileAccess } from "#config/files/file-access.ts";
+import { nodeNetworkAddresses } from "#config/files/node-network.ts";
 import { type ConfigProblem, ProblemList } from "#lib/config-reader/config-problem.ts";
 import { Environment, type EnvironmentVariables } from "#lib/config-reader/read-context.ts";
 import { unknownKeyAdvisor } from "#lib/config-reader/unknown-key.ts";
@@ -29,6 +30,8 @@ export interface LoadedSettings {
   readonly notes: readonly ConfigProblem[];
   readonly sources: readonly ConfigSource[];
 }
+
+const ADDRESS_TEMPLATE = /\{\{[-\s]*Get[A-Z]/;
 
 export function loadSettings({
   kind = "agent",
@@ -56,7 +59,10 @@ export function loadSettings({
           environment: new Environment(environment),
           flags: flagValues(flags),
           reloading: false,
-          networkAddresses: [],
+          // Only for address templates: sandboxes, such as systemd's RestrictAddressFamilies, may deny the call.
+          networkAddresses: sources.some(({ text }) => ADDRESS_TEMPLATE.test(text))
+            ? nodeNetworkAddresses()
+            : [],
           adviseOnUnknown: unknownKeyAdvisor(AGENT_STANZAS),
         });
   const errors = problems.of("error");

@@ -19,9 +19,12 @@ export const TEMPLATE_CONFIG = {
     exit_on_retry_failure: used("Exit when a template fails after all retries.", {
       defaultValue: "false",
     }),
-    static_secret_render_interval: used("Refresh interval for static (KV) secrets; at least 1 second.", {
-      defaultValue: '"5m"',
-    }),
+    static_secret_render_interval: used(
+      "Refresh interval for static (KV) secrets; at least 1 second, or 0 for the default.",
+      {
+        defaultValue: '"5m"',
+      },
+    ),
     max_connections_per_host: used("Maximum concurrent requests, from 1 to 1,000; 0 uses the default.", {
       defaultValue: "10",
     }),
@@ -46,10 +49,11 @@ export function readTemplateConfig(root: Stanza<"template_config">): TemplateCon
     const threshold = Number(stanza.text("lease_renewal_threshold") ?? DEFAULTS.leaseThreshold);
     if (!(threshold > 0 && threshold <= 1))
       stanza.error("lease_renewal_threshold", "must be greater than 0 and at most 1");
+    const intervalMs = stanza.durationMs("static_secret_render_interval") || DEFAULTS.staticSecretIntervalMs;
+    if (intervalMs < 1000) stanza.error("static_secret_render_interval", "must be at least 1s");
     return {
       exitsOnRetryFailure: stanza.flag("exit_on_retry_failure") ?? DEFAULTS.exitsOnRetryFailure,
-      staticSecretIntervalMs:
-        stanza.durationMs("static_secret_render_interval", { min: 1000 }) ?? DEFAULTS.staticSecretIntervalMs,
+      staticSecretIntervalMs: intervalMs,
       maxRequests: stanza.integer("max_connections_per_host", { min: 0, max: 1000 }) || DEFAULTS.maxRequests,
       leaseThreshold: threshold,
     };

@@ -316,3 +316,27 @@ test("VAULT_NAMESPACE that differs from the method's namespace causes a warning"
   assert.deepEqual(load(LOGIN, { VAULT_NAMESPACE: "a" }).warnings, []);
   assert.deepEqual(load(`vault { namespace = "a/b" }\n${login}`).warnings, []);
 });
+
+test("a listener address may be a go-sockaddr template", () => {
+  const address = JSON.stringify(
+    '{{ GetAllInterfaces | include "network" "127.0.0.1/32" | attr "address" }}:8100',
+  );
+  const { settings, errors } = load(`listener "tcp" { address = ${address} tls_disable = true }`);
+  assert.deepEqual(errors, []);
+  assert.deepEqual(settings?.listeners[0]?.place, { host: "127.0.0.1", port: 8100 });
+});
+
+test("the zero values of generated configurations mean the defaults", () => {
+  const { settings, errors } = load(`${LOGIN}
+    template_config { static_secret_render_interval = 0 }
+    api_proxy { use_auto_auth_token = 0 }
+    template { contents = "x" destination = "/a" exec { command = [] } }
+    template { contents = "x" destination = "/b" command = [""] }`);
+  assert.deepEqual(errors, []);
+  assert.equal(settings?.templateConfig.staticSecretIntervalMs, 300_000);
+  assert.equal(settings?.ownToken, "never");
+  assert.deepEqual(
+    settings?.templates.map(({ command }) => command),
+    [undefined, undefined],
+  );
+});
