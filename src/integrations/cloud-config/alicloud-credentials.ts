@@ -2,6 +2,7 @@
 import type { AliCloudCredentialSettings } from "#integrations/clouds/alicloud/alicloud-settings.ts";
 import { filledByForeign, type KeyTable, overriddenByForeign, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
+import type { SecretLocation } from "#sdk/framework/secret-location.ts";
 import { readSecretSource, readServiceUrl } from "./secret-source.ts";
 
 /** Address of the instance metadata service. */
@@ -41,26 +42,35 @@ export const ALICLOUD_CREDENTIAL_KEYS = {
 
 type Key = keyof typeof ALICLOUD_CREDENTIAL_KEYS;
 
+/** Secrets from keys with other names, for a block that lacks `secret_key` or `security_token`. */
+interface Aliases {
+  readonly secret?: SecretLocation | undefined;
+  readonly securityToken?: SecretLocation | undefined;
+}
+
 /** @param sts default for sts_endpoint @param sessionName default for role_session_name */
 export function readAliCloudCredentials(
   stanza: Stanza<Key>,
   sts: string,
   sessionName: string,
+  aliases: Aliases = {},
 ): AliCloudCredentialSettings {
   const stsEndpoint = readServiceUrl(stanza, "sts_endpoint") ?? sts;
   const isOff = stanza.word("metadata_endpoint")?.toLowerCase() === "off";
   return {
-    keys: readKeys(stanza),
+    keys: readKeys(stanza, aliases),
     oidc: readOidcRole(stanza, sessionName),
     metadataAddress: isOff ? undefined : (readServiceUrl(stanza, "metadata_endpoint") ?? INSTANCE),
     stsEndpoint,
   };
 }
 
-function readKeys(stanza: Stanza<Key>): AliCloudCredentialSettings["keys"] {
+function readKeys(stanza: Stanza<Key>, aliases: Aliases): AliCloudCredentialSettings["keys"] {
   const id = readSecretSource(stanza, "access_key", undefined);
-  const secret = readSecretSource(stanza, "secret_key", undefined);
-  const securityToken = readSecretSource(stanza, "security_token", undefined);
+  const secret = readSecretSource(stanza, "secret_key", undefined) ?? aliases.secret;
+  // The token of a key in the file does not belong to a key from the environment.
+  const otherToken = stanza.isFromOutside("access_key") ? undefined : aliases.securityToken;
+  const securityToken = readSecretSource(stanza, "security_token", undefined) ?? otherToken;
   if (id !== undefined && secret !== undefined) return { id, secret, securityToken };
   if (id !== undefined) stanza.error("secret_key", "is required together with access_key");
   if (secret !== undefined) stanza.error("access_key", "is required together with secret_key");

@@ -4,6 +4,7 @@ import {
   readAliCloudCredentials,
 } from "#integrations/cloud-config/alicloud-credentials.ts";
 import { AWS_CREDENTIAL_KEYS, readAwsCredentials } from "#integrations/cloud-config/aws-credentials.ts";
+import { readSecretSource } from "#integrations/cloud-config/secret-source.ts";
 import type { CloudCredentials } from "#integrations/clouds/login-proof.ts";
 import { blocksOf, type HclBlock } from "#lib/base/hcl/hcl-block.ts";
 import { hasOnlyBlocks, typedBlocks } from "#lib/base/hcl/typed-blocks.ts";
@@ -11,7 +12,7 @@ import { withoutSlashes } from "#lib/base/slashes.ts";
 import { toFileMode } from "#lib/config-reader/convert-value.ts";
 import { ignored, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
-import { AGENT_METHODS, type AgentMethod } from "./method-config.ts";
+import { AGENT_METHODS, type AgentMethod, ALICLOUD_ALIASES } from "./method-config.ts";
 import { readOne } from "./read-one.ts";
 
 export interface AutoAuthSettings {
@@ -203,7 +204,11 @@ function readMethodConfig(
   });
 }
 
-const CLOUD_KEYS = { none: {}, aws: AWS_CREDENTIAL_KEYS, alicloud: ALICLOUD_CREDENTIAL_KEYS };
+const CLOUD_KEYS = {
+  none: {},
+  aws: AWS_CREDENTIAL_KEYS,
+  alicloud: { ...ALICLOUD_CREDENTIAL_KEYS, ...ALICLOUD_ALIASES },
+};
 
 function readCloudCredentials(
   stanza: Stanza<string>,
@@ -215,7 +220,11 @@ function readCloudCredentials(
     return { cloud, ...readAwsCredentials(stanza, SESSION_NAME) };
   }
   const sts = `https://${region === undefined ? "sts" : `sts.${region}`}.aliyuncs.com`;
-  return { cloud, ...readAliCloudCredentials(stanza, sts, SESSION_NAME) };
+  const aliases = {
+    secret: readSecretSource(stanza, "access_secret", undefined),
+    securityToken: readSecretSource(stanza, "access_token", undefined),
+  };
+  return { cloud, ...readAliCloudCredentials(stanza, sts, SESSION_NAME, aliases) };
 }
 
 function readEncryption(sink: Stanza<keyof (typeof FILE_SINK)["keys"]>): EncryptionSettings | undefined {

@@ -40,6 +40,11 @@ const ALICLOUD_KEYS = {
   credential_poll_interval: ignored("credentials are reread at each login"),
 };
 
+export const ALICLOUD_ALIASES = {
+  access_secret: used("Vault's name for `secret_key`.", { secret: true }),
+  access_token: used("Vault's name for `security_token`.", { secret: true }),
+};
+
 const ALICLOUD_SESSION_NAME = used("Session name shown in ActionTrail.", {
   defaultValue: '"coffer-agent"',
   ...filledByForeign("ALIBABA_CLOUD_ROLE_SESSION_NAME"),
@@ -91,7 +96,12 @@ export const AGENT_METHODS: ReadonlyMap<string, AgentMethod> = new Map([
       shape: {
         title: 'auto_auth.method "alicloud" { config }',
         description: "Logs in as an Alibaba Cloud RAM role.",
-        keys: { ...ALICLOUD_KEYS, ...ALICLOUD_CREDENTIAL_KEYS, role_session_name: ALICLOUD_SESSION_NAME },
+        keys: {
+          ...ALICLOUD_KEYS,
+          ...ALICLOUD_CREDENTIAL_KEYS,
+          ...ALICLOUD_ALIASES,
+          role_session_name: ALICLOUD_SESSION_NAME,
+        },
       },
       optional: new Set(["region", ...Object.keys(ALICLOUD_CREDENTIAL_KEYS)]),
       fields: [],

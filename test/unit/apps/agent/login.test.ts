@@ -258,3 +258,18 @@ test("the file of a wrapped secret ID is deleted only after it was unwrapped", a
   );
   assert.deepEqual(wasThere, [true, true, true, false]);
 });
+
+test("method alicloud accepts Vault's names for the secret key and the session token", async () => {
+  await using vault = await FakeVault.start(({ body }) => {
+    const address = Buffer.from(JSON.parse(body).identity_request_url, "base64").toString();
+    return new URL(address).searchParams.get("SecurityToken") === "session"
+      ? { json: LOGIN }
+      : { status: 400 };
+  });
+  const keys = 'access_key = "STS.EXAMPLE" access_secret = "secret" access_token = "session"';
+  const config = `role = "web" metadata_endpoint = "off" ${keys}`;
+  assert.equal(
+    await sinkOf(vault, `method "alicloud" { exit_on_err = true config { ${config} } }`),
+    "hidden",
+  );
+});
