@@ -23,7 +23,7 @@ const SPREAD = 0.05;
 export function refreshPlan(
   response: VaultResponse,
   rules: RefreshRules,
-  { nowMs, random }: { nowMs: number; random: number },
+  { nowMs, random, wasRenewed }: { nowMs: number; random: number; wasRenewed?: boolean },
 ): RefreshPlan {
   const secret = response.kind === "names" ? undefined : response.secret;
   const plain = { action: "read again", afterMs: rules.staticSecretIntervalMs } as const;
@@ -31,6 +31,11 @@ export function refreshPlan(
   const lifeMs = secret.leaseDurationSeconds * 1000;
   if (secret.leaseId !== "" && secret.isRenewable && lifeMs > 0) {
     return { action: "renew the lease", afterMs: lifeMs * RENEWAL_FRACTION };
+  }
+  // The last renewal may grant only a third of the TTL, and applications need time to switch credentials.
+  if (wasRenewed && lifeMs > 0) {
+    const fraction = Math.min(RENEWAL_FRACTION, rules.leaseThreshold);
+    return { action: "read again", afterMs: lifeMs * fraction };
   }
   if (response.kind === "secret" && response.isStatic) return plain;
   const rotationMs = untilRotationMs(secret);

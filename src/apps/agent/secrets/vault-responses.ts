@@ -256,7 +256,7 @@ export class VaultResponses implements Disposable {
       entry.reusedFrom = undefined;
       entry.failures = 0;
       entry.backoff = undefined;
-      this.#plan(entry, performance.now());
+      this.#plan(entry, performance.now(), !isRead);
       if (leasedSecretOf(response) !== undefined) this.#options.onLeased();
       if (isRead) this.onResponse(entry.name);
     } catch (error) {
@@ -275,9 +275,10 @@ export class VaultResponses implements Disposable {
     return await fetcher.fetch(entry.dependency);
   }
 
-  #plan(entry: Entry, freshAtMs: number): void {
+  #plan(entry: Entry, freshAtMs: number, wasRenewed = false): void {
     if (entry.response === undefined) return;
-    const plan = refreshPlan(entry.response, this.#rules, { nowMs: Date.now(), random: Math.random() });
+    const moment = { nowMs: Date.now(), random: Math.random(), wasRenewed };
+    const plan = refreshPlan(entry.response, this.#rules, moment);
     entry.action = plan.action;
     entry.freshAtMs = freshAtMs;
     entry.dueAtMs = freshAtMs + plan.afterMs;

@@ -57,3 +57,11 @@ test("the fields of a KV secret do not change its interval", () => {
   for (const data of ['{"certificate": "…", "expiration": 9000}', '{"rotation_period": "90d", "ttl": "1h"}'])
     assert.equal(refreshPlan({ ...respond(data), isStatic: true }, RULES, NOW).afterMs, 300_000);
 });
+
+test("a lease at its max TTL is replaced after two thirds of its last renewal", () => {
+  const capped = respond("{}", { leaseId: "database/creds/a/1", leaseDurationSeconds: 1200 });
+  assert.deepEqual(refreshPlan(capped, RULES, { ...NOW, wasRenewed: true }), {
+    action: "read again",
+    afterMs: 800_000,
+  });
+});
