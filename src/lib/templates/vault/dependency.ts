@@ -90,7 +90,8 @@ export function cleanPath(path: string, what: "read" | "write" | "list"): string
   const clean = withoutSlashes(trimSpace(path));
   if (clean === "")
     throw new FunctionError(`vault.${what}: invalid format: ${quote(clean)}`, "the path is empty");
-  return fromBytes(clean);
+  // Vault's client merges slashes, which templates produce by joining a listed folder and a name.
+  return fromBytes(clean.replace(/^[^?]*/, (start) => start.replace(/\/{2,}/g, "/")));
 }
 
 /** A path can have a query, such as `?version=2`. `%` and `#` in a path are written as `%25` and `%23`. */

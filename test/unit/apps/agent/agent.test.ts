@@ -394,3 +394,17 @@ test("templates read the configured address as VAULT_ADDR", async () => {
   assert.equal(await place.agent(`exit_after_auth = true ${template}`).run(), 0);
   assert.equal(place.read("a"), process.env.VAULT_ADDR ?? place.vault.address);
 });
+
+test("repeated slashes in a secret's path are merged", async () => {
+  await using place = await Place.open();
+  place.secrets.secrets.set("a", { url: "one" });
+  const template = place.template("a", URL_OF("/data//a"));
+  const agent = place.agent(`exit_after_auth = true ${template}`);
+  const exited = agent.run();
+  await place.holds("a", "one").finally(() => agent.stop("SIGTERM"));
+  await exited;
+  assert.deepEqual(
+    place.vault.requests.filter(({ url }) => url.includes("//")),
+    [],
+  );
+});
