@@ -133,6 +133,7 @@ export class LiveTemplate implements Disposable {
   /** An error may be caused by a missing dependency, and fixed by a change of any secret or file. */
   #evaluate({ isDryRun }: { readonly isDryRun: boolean }): Evaluation {
     const { responses, destination } = this.#options;
+    const variables = new Map(Object.entries(this.#options.variables ?? {}));
     const dependencies = new Set<string>();
     const missing: VaultDependency[] = [];
     const certificateCalls = new Map<string, VaultDependency & { kind: "certificate" }>();
@@ -150,7 +151,7 @@ export class LiveTemplate implements Disposable {
         if (response === undefined) missing.push(dependency);
         return response;
       },
-      environmentVariable: (name) => process.env[name] ?? this.#options.variables?.[name],
+      environmentVariable: (name) => process.env[name] ?? variables.get(name.replace(/^BAO_/, "VAULT_")),
       files: {
         read: (path) => {
           read.add(path);

@@ -388,11 +388,12 @@ test("the child process gets its variable unchanged, and every stop signal", asy
   assert.equal(await ended, 3);
 });
 
-test("templates read the configured address as VAULT_ADDR", async () => {
+test("templates read the configured address as VAULT_ADDR and BAO_ADDR", async () => {
   await using place = await Place.open();
-  const template = place.template("a", '{{ env "VAULT_ADDR" }}');
+  const template = place.template("a", '{{ env "VAULT_ADDR" }} {{ env "BAO_ADDR" }}');
   assert.equal(await place.agent(`exit_after_auth = true ${template}`).run(), 0);
-  assert.equal(place.read("a"), process.env.VAULT_ADDR ?? place.vault.address);
+  const { VAULT_ADDR = place.vault.address, BAO_ADDR = place.vault.address } = process.env;
+  assert.equal(place.read("a"), `${VAULT_ADDR} ${BAO_ADDR}`);
 });
 
 test("repeated slashes in a secret's path are merged", async () => {
