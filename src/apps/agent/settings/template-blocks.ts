@@ -54,7 +54,7 @@ const TEXT_KEYS = {
     defaultValue: "false",
   }),
   error_fatal: used(
-    "If `false`, errors in this template never stop the agent, regardless of `template_config`.",
+    "If `false`, rendering errors in this template never stop the agent, regardless of `template_config`.",
     {
       defaultValue: "true",
     },
