@@ -59,7 +59,7 @@ export function loadSettings({
           environment: new Environment(environment),
           flags: flagValues(flags),
           reloading: false,
-          // Only for address templates: sandboxes, such as systemd's RestrictAddressFamilies, may deny the call.
+          // Only if needed: systemd's RestrictAddressFamilies can make the call fail.
           networkAddresses: sources.some(({ text }) => ADDRESS_TEMPLATE.test(text))
             ? nodeNetworkAddresses()
             : [],
