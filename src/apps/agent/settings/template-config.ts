@@ -49,11 +49,11 @@ export function readTemplateConfig(root: Stanza<"template_config">): TemplateCon
     const threshold = Number(stanza.text("lease_renewal_threshold") ?? DEFAULTS.leaseThreshold);
     if (!(threshold > 0 && threshold <= 1))
       stanza.error("lease_renewal_threshold", "must be greater than 0 and at most 1");
-    const intervalMs = stanza.durationMs("static_secret_render_interval") || DEFAULTS.staticSecretIntervalMs;
-    if (intervalMs < 1000) stanza.error("static_secret_render_interval", "must be at least 1s");
     return {
       exitsOnRetryFailure: stanza.flag("exit_on_retry_failure") ?? DEFAULTS.exitsOnRetryFailure,
-      staticSecretIntervalMs: intervalMs,
+      staticSecretIntervalMs:
+        stanza.durationMs("static_secret_render_interval", { min: 1000, isZeroUnset: true }) ??
+        DEFAULTS.staticSecretIntervalMs,
       maxRequests: stanza.integer("max_connections_per_host", { min: 0, max: 1000 }) || DEFAULTS.maxRequests,
       leaseThreshold: threshold,
     };
