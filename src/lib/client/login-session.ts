@@ -3,7 +3,7 @@ import { utf8Text } from "#lib/base/bytes.ts";
 import { Secret } from "#lib/base/secret.ts";
 import { isTemporary } from "#lib/base/temporary-status.ts";
 import type { AuthInfo, Envelope } from "./envelope.ts";
-import { isCapped, RENEWAL_FRACTION } from "./renewal.ts";
+import { isCapped, LAST_RETRY_FRACTION, RENEWAL_FRACTION } from "./renewal.ts";
 import { ApiError } from "./response.ts";
 import type { VaultClient } from "./vault-client.ts";
 
@@ -108,12 +108,14 @@ export class LoginSession {
   }
 
   /** @returns undefined if a new login is needed */
-  async #renewed({ client, lifeSeconds }: SessionToken): Promise<AuthInfo | undefined> {
+  async #renewed({ client, lifeSeconds, endsAtMs }: SessionToken): Promise<AuthInfo | undefined> {
     try {
       const auth = (await client.post("auth/token/renew-self", {}))?.auth;
       return auth && !isCapped(auth.leaseDurationSeconds, lifeSeconds) ? auth : undefined;
     } catch (error) {
-      if (error instanceof ApiError && !isTemporary(error.status)) return undefined;
+      if (!(error instanceof ApiError)) throw error;
+      const isLate = endsAtMs - Date.now() <= lifeSeconds * 1000 * (1 - LAST_RETRY_FRACTION);
+      if (!isTemporary(error.status) || (error.status === 500 && isLate)) return undefined;
       throw error;
     }
   }

@@ -216,7 +216,9 @@ export class PeerSession {
   }
 
   #grant(token: PeerToken, seconds: number, isRenewable: boolean): void {
-    const life = lifeOf(seconds, isRenewable, this.#nowMs);
+    // In its last second, a token has a TTL of 0, like one that never expires.
+    const leastSeconds = token.life?.endsAtMs === undefined ? 0 : 1;
+    const life = lifeOf(Math.max(seconds, leastSeconds), isRenewable, this.#nowMs);
     const firstGrantMs = token.firstGrantMs || life.grantedMs;
     this.#logged = { reason: "", atMs: 0 };
     const nextMs = nextLook(life, this.#nowMs);

@@ -213,6 +213,15 @@ test("a login's token is renewed until renewing gives less than half, then it is
   await stage.passUntil(() => (stage.session.tokenTtlSeconds ?? 0) > 90);
 });
 
+test("a token in its last second is not mistaken for one that never expires", async () => {
+  await using stage = await Stage.open(appRole(value("s3cret")));
+  stage.peer.accounts.set("unsealer", { secret: "s3cret", token: { ttl: 100, renewable: true } });
+  stage.peer.renewedTtl = 0;
+  await stage.encrypt();
+  await stage.passUntil(() => stage.peer.logins === 2 || stage.session.tokenTtlSeconds === undefined);
+  assert.equal(stage.peer.logins, 2);
+});
+
 test("a login's token that the peer has forgotten is replaced within the call", async () => {
   await using stage = await Stage.open(appRole(value("s3cret")));
   stage.peer.accounts.set("unsealer", { secret: "s3cret", token: { ttl: 100, renewable: true } });
