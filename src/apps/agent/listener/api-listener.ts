@@ -24,6 +24,7 @@ import { readTlsFiles } from "#lib/http/tls-options.ts";
 import { tunnel, UPGRADE_HEADERS } from "#lib/http/tunnel.ts";
 import { giveAccess } from "#lib/http/unix-socket.ts";
 import type { TakeChannel } from "#lib/http/upgrade.ts";
+import { wholeOrStream } from "../cache/bodies.ts";
 import { isTokenHeader, pathOf, tokenOf } from "../cache/cached-request.ts";
 import type { ResponseCache } from "../cache/response-cache.ts";
 import type { OwnToken } from "../settings/forwarding.ts";
@@ -277,9 +278,10 @@ async function relayWithRetries(request: RelayedRequest, rules: RelayOptions): P
   const repeatable = READS.has(request.method);
   const endsAtMs = performance.now() + MAX_MS;
   for (let number = 0; ; number++) {
-    const outcome = await rules.client().relay(request).catch(asFailure);
+    const received = await rules.client().relay(request).catch(asFailure);
+    const { outcome, hasNoLeader } = repeatable ? { outcome: received } : await checkLeader(received);
     const isFailure = outcome instanceof TransportError || outcome.status >= 400;
-    const attempt = { number, limit, repeatable };
+    const attempt = { number, limit, repeatable: repeatable || hasNoLeader === true };
     const waitMs = isFailure ? waitBeforeRetry(attempt, failureOf(outcome), Date.now()) : undefined;
     const isOver = waitMs === undefined || performance.now() + waitMs > endsAtMs;
     if (isOver || !rules.isAwaited()) {
@@ -289,6 +291,26 @@ async function relayWithRetries(request: RelayedRequest, rules: RelayOptions): P
     if (!(outcome instanceof TransportError)) outcome.body.resume();
     await delay(waitMs);
   }
+}
+
+/** During an election, a Vault standby sends this with status 500, without executing the request. */
+const NO_LEADER = '{"errors":["local node not active but active cluster node not found"]}';
+const MAX_ERROR_BYTES = 1024;
+
+/** @returns an outcome whose body can still be read */
+async function checkLeader(
+  outcome: WireResponse | TransportError,
+): Promise<{ outcome: WireResponse | TransportError; hasNoLeader?: boolean }> {
+  if (outcome instanceof TransportError || outcome.status !== 500) return { outcome };
+  const read = await wholeOrStream(
+    Readable.toWeb(outcome.body) as ReadableStream<Uint8Array>,
+    MAX_ERROR_BYTES,
+  );
+  const isWhole = read instanceof Uint8Array;
+  return {
+    outcome: { ...outcome, body: Readable.from(isWhole ? [read] : read, { objectMode: false }) },
+    hasNoLeader: isWhole && new TextDecoder().decode(read).trim() === NO_LEADER,
+  };
 }
 
 function asFailure(error: unknown): TransportError {
