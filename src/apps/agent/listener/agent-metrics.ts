@@ -22,6 +22,11 @@ const HELP = {
 type CounterName = keyof typeof HELP;
 const NAMES = Object.keys(HELP) as CounterName[];
 
+/** Vault Proxy has its own prefix, but only for the auto-auth metrics. */
+function namesOf(key: string, isProxy: boolean): string[] {
+  return [`vault.agent.${key}`, ...(isProxy && key.startsWith("auth") ? [`vault.proxy.${key}`] : [])];
+}
+
 export class AgentMetrics implements Disposable {
   readonly #counters = new Map(NAMES.map((name) => [name, new Counter()]));
   readonly #isLoggedIn: () => boolean;
@@ -54,14 +59,15 @@ export class AgentMetrics implements Disposable {
   respond({ incoming }: Pick<Exchange, "incoming">): HttpResponse {
     if (incoming.method !== "GET" && incoming.method !== "HEAD")
       return { status: 405, contentType: "application/json", body: utf8('{"errors":[]}\n') };
-    const { searchParams } = new URL(incoming.url ?? "", "http://agent");
+    const { pathname, searchParams } = new URL(incoming.url ?? "", "http://agent");
     const format = searchParams.get("format") ?? undefined;
+    const isProxy = pathname.startsWith("/proxy/");
     this.#takeLogins();
     switch (textFormatOf({ format, accept: incoming.headers.accept })) {
       case undefined:
-        return { status: 200, contentType: "application/json", body: utf8(this.#json()) };
+        return { status: 200, contentType: "application/json", body: utf8(this.#json(isProxy)) };
       case "prometheus":
-        return { status: 200, contentType: TEXT_TYPE, body: utf8(this.#text()) };
+        return { status: 200, contentType: TEXT_TYPE, body: utf8(this.#text(isProxy)) };
       default: {
         const reason = `metric response format ${JSON.stringify(format)} unknown`;
         return { status: 400, contentType: "text/plain", body: utf8(reason) };
@@ -87,35 +93,40 @@ export class AgentMetrics implements Disposable {
   }
 
   /** Counters are those of the last whole interval, or of the first one while it lasts. */
-  #json(): string {
+  #json(isProxy: boolean): string {
     const isWhole = this.#hasWholeInterval;
     const { rss, heapUsed } = process.memoryUsage();
     const gauges = [
-      ["agent.authenticated", Number(this.#isLoggedIn())],
-      ["runtime.alloc_bytes", heapUsed],
-      ["runtime.sys_bytes", rss],
+      ...namesOf("authenticated", isProxy).map((name) => [name, Number(this.#isLoggedIn())] as const),
+      ["vault.runtime.alloc_bytes", heapUsed],
+      ["vault.runtime.sys_bytes", rss],
     ] as const;
     const counters = [...this.#counters]
-      .map(([name, counter]) => ({ name, count: isWhole ? counter.lastInterval : counter.sinceInterval }))
+      .flatMap(([key, { lastInterval, sinceInterval }]) =>
+        namesOf(key, isProxy).map((name) => ({ name, count: isWhole ? lastInterval : sinceInterval })),
+      )
       .filter(({ count }) => count > 0);
     return JSON.stringify({
       Timestamp: timestamp(this.#beganMs - (isWhole ? INTERVAL_MS : 0)),
-      Gauges: gauges.map(([name, value]) => ({ Name: `vault.${name}`, Value: value, Labels: {} })),
+      Gauges: gauges.map(([name, value]) => ({ Name: name, Value: value, Labels: {} })),
       Points: [],
       Counters: counters
         .sort((a, b) => (a.name < b.name ? -1 : 1))
-        .map(({ name, count }) => ({ Name: `vault.agent.${name}`, ...counterMembers(count), Labels: {} })),
+        .map(({ name, count }) => ({ Name: name, ...counterMembers(count), Labels: {} })),
       Samples: [],
     });
   }
 
-  #text(): string {
+  #text(isProxy: boolean): string {
     const { rss } = process.memoryUsage();
-    const counters = [...this.#counters].map(
-      ([name, { total }]) => [`vault_agent_${name.replace(".", "_")}`, "counter", HELP[name], total] as const,
+    const named = (key: string): string[] => namesOf(key, isProxy).map((name) => name.replaceAll(".", "_"));
+    const counters = [...this.#counters].flatMap(([key, { total }]) =>
+      named(key).map((name) => [name, "counter", HELP[key], total] as const),
     );
     const lines: readonly (readonly [name: string, type: string, help: string, value: number])[] = [
-      ["vault_agent_authenticated", "gauge", "Whether the agent has a token", Number(this.#isLoggedIn())],
+      ...named("authenticated").map(
+        (name) => [name, "gauge", "Whether the agent is logged in", Number(this.#isLoggedIn())] as const,
+      ),
       ...counters,
       ["process_resident_memory_bytes", "gauge", "Resident memory", rss],
     ];

@@ -83,7 +83,7 @@ export class Listeners {
       : undefined;
     this.#cache = cache;
     cache?.takeOver(earlier);
-    const metrics = new AgentMetrics(() => token() !== undefined, logins);
+    const metrics = new AgentMetrics(() => token() !== undefined && !logins.isFailing, logins);
     this.#metrics = metrics;
     const broker = settings.broker && (await this.#openBroker(settings.broker));
     const listeners = settings.listeners.map(

@@ -18,6 +18,8 @@ import { wrappingHeaders, wrappingText } from "./wrapping.ts";
 export interface LoginCount {
   successes: number;
   failures: number;
+  /** Whether the last login failed without a previous token to fall back on. */
+  isFailing?: boolean;
 }
 
 export interface TokenRenewerOptions {
@@ -86,6 +88,7 @@ export class TokenRenewer {
       while (!signal.aborted) {
         const active = await this.#tryToLogIn(signal);
         if (active === undefined) continue;
+        this.#options.count.isFailing = false;
         if (this.#options.settings.wrapMs === undefined) this.#token = active.token;
         this.#options.onToken(active.token);
         await this.#keep(active, signal);
@@ -156,6 +159,7 @@ export class TokenRenewer {
       count.failures++;
       const left = await this.#fallBack(error as Error);
       if (left !== undefined || signal.aborted) return left;
+      count.isFailing = true;
       if (settings.exitsOnError) throw error;
       const hasResponse = error instanceof ApiError;
       const waitMs = Math.min(this.#backoff.next(), hasResponse ? FOREVER_MS : MAX_UNREACHED_MS);

@@ -245,3 +245,29 @@ test("a write is retried while a Vault standby has no leader, but not after anot
   const failed = await pod.ask("api", { path: "/v1/failing", method: "PUT" });
   assert.deepEqual([failed.status, JSON.parse(failed.text)], [500, { errors: ["try again"] }]);
 });
+
+test("the authenticated gauge is 0 while logins fail", async () => {
+  await using pod = await Pod.open((at) => unix(at, "api") + FORCE);
+  const gaugeIs = (value: number) => async () => {
+    const { text } = await pod.ask("api", { path: "/agent/v1/metrics?format=prometheus" });
+    return text.includes(`\nvault_agent_authenticated ${value}\n`) || undefined;
+  };
+  await until("the first login", gaugeIs(1));
+  await pod.ask("api", { method: "POST", path: "/v1/auth/token/revoke-self" });
+  await pod.ask("api", { path: "/v1/a" });
+  await until("a failed login", gaugeIs(0));
+  writeFileSync(join(pod.folder, "token"), "next-token");
+  await until("the next login", gaugeIs(1));
+});
+
+test("/proxy/v1/metrics also has Vault Proxy's names for the auto-auth metrics", async (t) => {
+  t.mock.timers.enable({ apis: ["setInterval"] });
+  await using pod = await Pod.open((at) => unix(at, "api"));
+  await pod.ask("api", { path: "/v1/a" });
+  const { text } = await pod.ask("api", { path: "/proxy/v1/metrics?format=prometheus" });
+  for (const name of ["proxy_authenticated", "proxy_auth_success", "agent_authenticated"])
+    assert.match(text, new RegExp(`^vault_${name} 1$`, "m"));
+  const json = await pod.ask("api", { path: "/proxy/v1/metrics" });
+  assert.match(json.text, /"vault\.proxy\.authenticated","Value":1.*"vault\.proxy\.auth\.success"/);
+  assert.doesNotMatch((await pod.ask("api", { path: "/agent/v1/metrics" })).text, /vault\.proxy/);
+});
