@@ -13,7 +13,7 @@ import type { AgentState } from "../persist/agent-state.ts";
 import { Limiter } from "../process/backoff.ts";
 import { RefreshSchedule } from "../secrets/refresh-schedule.ts";
 import { jsonObjectOf, wholeOrStream } from "./bodies.ts";
-import { type CachedRequest, cachedRequest, isCacheable } from "./cached-request.ts";
+import { type CachedRequest, cachedRequest, fullPath, isCacheable } from "./cached-request.ts";
 import { type CachedResponse, type Grant, grantOf } from "./cached-response.ts";
 import { CachedResponses, type CacheLimits } from "./cached-responses.ts";
 import { revocationOf } from "./revocation.ts";
@@ -255,8 +255,10 @@ function handleClearRequest(cached: CachedResponses, body: Uint8Array | undefine
   else if (type === "token_accessor") cached.revoke({ kind: "accessor", value });
   else {
     const path = value.replace(/^\/?(v1\/)?/, "");
-    const wanted = withoutSlashes(String(namespace));
-    cached.forgetWhere(({ request }) => request.namespace === wanted && request.path.startsWith(path));
+    const prefix = fullPath(withoutSlashes(String(namespace)), "");
+    cached.forgetWhere(
+      ({ request }) => fullPath(request.namespace, "") === prefix && request.path.startsWith(path),
+    );
   }
 }
 

@@ -169,6 +169,8 @@ test("what is cleared is asked for anew, and a wrong order names its field", asy
   assert.equal((await programs.ask("db/creds/x")).cache, "HIT");
   clear({ type: "request_path", value: "/v1/db/creds" });
   assert.equal((await programs.ask("db/creds/x")).cache, "MISS");
+  clear({ type: "request_path", value: "/v1/db/creds", namespace: "root/" });
+  assert.equal((await programs.ask("db/creds/x")).cache, "MISS");
   clear({ type: "all" });
   assert.equal((await programs.ask("db/creds/x")).cache, "MISS");
   assert.throws(() => clear({ type: "everything" }), /invalid type provided/);
