@@ -1,6 +1,6 @@
 // The socket file of a listener "unix": path, owner and mode.
 import { isAbsolute } from "node:path";
-import { toFileMode } from "#lib/config-reader/convert-value.ts";
+import { toSocketMode } from "#lib/config-reader/convert-value.ts";
 import { type KeyTable, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import type { SettingsOf, Stanza } from "#lib/config-reader/stanza.ts";
 
@@ -29,7 +29,7 @@ export function readSocket(stanza: Stanza<keyof typeof SOCKET_KEYS>) {
   return {
     socketPath,
     /** Undefined: the umask decides. */
-    mode: stanza.value("socket_mode", toFileMode),
+    mode: stanza.number("socket_mode", {}, toSocketMode),
     /** Names or numbers; empty for the server's own. */
     user: stanza.word("socket_user") ?? "",
     group: stanza.word("socket_group") ?? "",

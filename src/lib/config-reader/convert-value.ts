@@ -38,6 +38,16 @@ export function toFileMode(value: HclValue): number {
   return mode;
 }
 
+/**
+ * Vault reads a socket's mode as octal even without quotes or a leading zero. A number that is a valid mode
+ * in decimal, such as 432 in JSON, keeps that meaning. @throws HclError of kind `value`
+ */
+export function toSocketMode(value: HclValue): number | undefined {
+  if (value.kind === "string" && value.value === "") return undefined;
+  const isOctal = value.kind === "number" && value.value > 0o777 && /^[0-7]{3}$/.test(value.text);
+  return isOctal ? Number.parseInt(value.text, 8) : toFileMode(value);
+}
+
 /** Accepts a list or a comma-separated string. @throws HclError of kind `value` */
 export function toWords(value: HclValue): readonly string[] {
   const words = value.kind === "list" ? toTexts(value) : toText(value).split(",");

@@ -45,6 +45,7 @@ export const CACHE = {
     disable_caching_dynamic_secrets: used("Disable caching.", { defaultValue: "false" }),
     persist: used('A `persist "kubernetes"` block.'),
     cache_static_secrets: ignored(NOT_STATIC),
+    static_secret_token_capability_refresh_behavior: ignored(NOT_STATIC),
     static_secret_token_capability_refresh_interval: ignored(NOT_STATIC),
   },
 } satisfies StanzaShape;
@@ -71,7 +72,7 @@ function tokenIn(stanza: Stanza<"use_auto_auth_token">): OwnToken | undefined {
   return stanza.value("use_auto_auth_token", (value: HclValue) => {
     const word = value.kind === "boolean" ? String(value.value) : toText(value).toLowerCase();
     if (word === "force") return "always";
-    const isUsed = parseBoolean(word);
+    const isUsed = word !== "" && parseBoolean(word);
     if (isUsed === undefined) throw unfit(value, 'must be true, false or "force"');
     return isUsed ? "without another" : "never";
   });

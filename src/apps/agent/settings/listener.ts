@@ -4,7 +4,7 @@ import { TLS_ISSUER_KEYS } from "#config/listener/tls-issuer.ts";
 import { type HostPort, parseHostPort } from "#lib/address/host-port.ts";
 import type { HclBlock } from "#lib/base/hcl/hcl-block.ts";
 import { typedBlocks } from "#lib/base/hcl/typed-blocks.ts";
-import { toFileMode } from "#lib/config-reader/convert-value.ts";
+import { toSocketMode } from "#lib/config-reader/convert-value.ts";
 import { ignored, type KeyTable, rejected, type StanzaShape, used } from "#lib/config-reader/key-table.ts";
 import { toResolvedText } from "#lib/config-reader/read-address.ts";
 import type { Stanza } from "#lib/config-reader/stanza.ts";
@@ -90,7 +90,7 @@ function readListener(stanza: ListenerStanza, { labels }: HclBlock): AgentListen
     labels[0] === "unix"
       ? stanza.word("address")
       : stanza.value("address", (value) => toResolvedText(value, networkAddresses)) || undefined;
-  const mode = stanza.value("socket_mode", toFileMode);
+  const mode = stanza.number("socket_mode", {}, toSocketMode);
   const [user, group] = [stanza.word("socket_user") ?? "", stanza.word("socket_group") ?? ""];
   const quits = [enablesQuit(stanza, "agent_api"), enablesQuit(stanza, "proxy_api")];
   const rest = {

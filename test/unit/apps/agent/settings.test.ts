@@ -340,3 +340,17 @@ test("the zero values of generated configurations mean the defaults", () => {
     [undefined, undefined],
   );
 });
+
+test("proxy settings that Vault accepts", () => {
+  const withMode = (mode: string) =>
+    load(`listener "unix" { address = "/s" socket_mode = ${mode} }
+      api_proxy { use_auto_auth_token = "" }
+      cache { static_secret_token_capability_refresh_behavior = "optimistic" }`);
+  const modes = { "660": 0o660, "0660": 0o660, '"660"': 0o660, "432": 0o660, '""': undefined };
+  for (const [text, mode] of Object.entries(modes)) {
+    const { settings, errors, warnings } = withMode(text);
+    assert.deepEqual([errors, warnings, settings?.ownToken], [[], [], "never"]);
+    assert.deepEqual(settings?.listeners[0]?.place, { socketPath: "/s", mode, user: "", group: "" });
+  }
+  assert.match(withMode("680").errors.join(), /socket_mode.*must be a file mode/);
+});
