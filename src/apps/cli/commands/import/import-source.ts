@@ -1,6 +1,6 @@
 // Import sources: a snapshot, a stopped server's data directory, or its storage backend.
 import { createReadStream } from "node:fs";
-import { readdir, readFile, stat } from "node:fs/promises";
+import { glob, readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { concatBytes, decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
 import { withLostSlash } from "#sdk/vault-format/lost-slash.ts";
@@ -35,8 +35,14 @@ export interface ImportSource {
   close?(): void;
 }
 
+interface DirectoryOptions {
+  /** The configured storage type. A migration or `ha_storage` can put both formats in one directory. */
+  readonly type?: string | undefined;
+  readonly warn?: StorageAccess["warn"];
+}
+
 /** @param path of a file or folder; `-` is standard input @throws CliError */
-export async function findSource(path: string): Promise<ImportSource> {
+export async function findSource(path: string, { type, warn }: DirectoryOptions = {}): Promise<ImportSource> {
   if (path === "-") return new PipedInput(() => process.stdin);
   const found = await stat(path).catch((error: Error) => {
     throw new CliError(`Error opening the data: open ${path}: ${fileFault(error)}`, 2, error);
@@ -45,16 +51,32 @@ export async function findSource(path: string): Promise<ImportSource> {
   if (!found.isDirectory())
     return { format: "snapshot", totalBytes: found.size, data: () => createReadStream(path) };
   const names = await readdir(path);
-  if (names.includes(RAFT_DATABASE)) {
+  const hasFiles = names.includes("core");
+  if (names.includes(RAFT_DATABASE) && !(hasFiles && type === "file")) {
+    if (hasFiles && type !== "raft") {
+      const both = `${path} contains both Raft storage and file storage`;
+      const advice = "pass the old server's configuration with -config to select one";
+      if (await hasNewerFiles(path))
+        throw new CliError(`Error opening the data: ${both}, and the file storage is newer: ${advice}`, 2);
+      warn?.(`Warning! ${both}. The import reads the Raft storage: ${advice}.`);
+    }
     // Reading the entries reports a damaged or locked database.
     const index = await lastIndex(path).catch(() => undefined);
     return { ...entries(() => raftEntries(path)), index };
   }
-  if (names.includes("core")) return entries(() => fileEntries(path));
+  if (hasFiles) return entries(() => fileEntries(path));
   throw new CliError(
     `Error opening the data: ${path} is not a Vault data directory: it contains neither ${RAFT_DATABASE} nor core/`,
     2,
   );
+}
+
+/** Whether the file storage changed after the Raft database. A deletion changes only its directory. */
+async function hasNewerFiles(folder: string): Promise<boolean> {
+  const { mtimeMs } = await stat(join(folder, RAFT_DATABASE));
+  for await (const name of glob("{auth,core,logical,sys}/**", { cwd: folder }))
+    if ((await stat(join(folder, name))).mtimeMs > mtimeMs) return true;
+  return false;
 }
 
 const STORAGES: Readonly<Record<string, (access: StorageAccess) => AsyncIterable<VaultEntry>>> = {
@@ -87,7 +109,7 @@ export async function findStorage(
   const { type, settings } = storage;
   if (type === "raft" || type === "file") {
     const path = (type === "raft" && serverVariable(access.environment, "RAFT_PATH")) || settings.get("path");
-    return await findSource(path ?? "");
+    return await findSource(path ?? "", { type });
   }
   const read = Object.hasOwn(STORAGES, type) ? STORAGES[type] : undefined;
   if (read) {
@@ -166,6 +188,8 @@ export async function* withKeepalives(parts: AsyncIterable<Uint8Array>): AsyncGe
 /** `storage "file"`: one file per entry, named `_…`, and one directory per key segment. */
 async function* fileEntries(folder: string, prefix = ""): AsyncGenerator<VaultEntry> {
   for (const item of await readdir(join(folder, prefix), { withFileTypes: true })) {
+    // Only root can read this directory of a dedicated volume.
+    if (prefix === "" && item.name === "lost+found") continue;
     // The old server follows links, such as one to a directory on another disk.
     const target = item.isSymbolicLink() ? await stat(join(folder, prefix, item.name)) : item;
     if (target.isDirectory()) yield* fileEntries(folder, `${prefix}${item.name}/`);

@@ -145,7 +145,11 @@ async function decide(call: ImportCall, id: string, isWanted: boolean): Promise<
 }
 
 async function sourceOf(call: ImportCall, config: OldConfig | undefined): Promise<ImportSource> {
-  if (call.args.length > 0) return await findSource(call.argument(0));
+  const warn = (line: string): void => call.warn(line);
+  if (call.args.length > 0) {
+    const type = config?.storages.length === 1 ? config.storages[0]?.type : undefined;
+    return await findSource(call.argument(0), { type, warn });
+  }
   if (!config)
     throw new CliError(
       "Specify the old server's snapshot, its data directory, or its configuration with -config",
@@ -157,7 +161,7 @@ async function sourceOf(call: ImportCall, config: OldConfig | undefined): Promis
     environment,
     tokenReadsAll,
     minio: minioDirectories.length > 0 ? await scanMinioDirectories(minioDirectories) : undefined,
-    warn: (line) => call.warn(line),
+    warn,
   });
 }
 

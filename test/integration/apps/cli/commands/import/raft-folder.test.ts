@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
-import { findSource } from "#apps/cli/commands/import/import-source.ts";
+import { findSource, findStorage } from "#apps/cli/commands/import/import-source.ts";
 import { raftEntries } from "#apps/cli/commands/import/raft-folder.ts";
 import { foreignTool } from "../../../../../compatibility/foreign-tool.ts";
 
@@ -108,6 +108,32 @@ test("file storage is read through symbolic links", async (t) => {
   symlinkSync(join(folder, "disk"), join(folder, "data/logical"));
   const parts = await Array.fromAsync((await findSource(join(folder, "data"))).data());
   assert.match(Buffer.concat(parts).toString(), /logical\/db/);
+});
+
+test("the configured storage is read if a directory has both formats", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-file-folder-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  for (const name of ["core", "lost+found"]) mkdirSync(join(folder, name));
+  writeFileSync(join(folder, "core/_current"), '{"Value":"YQ=="}');
+  writeFileSync(join(folder, "lost+found/_orphan"), "damaged");
+  writeFileSync(join(folder, "vault.db"), boltFile({ data: [] }));
+  const read = async (source: ReturnType<typeof findSource>) =>
+    Buffer.concat(await Array.fromAsync((await source).data())).toString();
+  const configured = (type: string) => {
+    const storages = [{ file: "vault.hcl", type, settings: new Map([["path", folder]]) }];
+    const config = { storages, seal: undefined, limits: { ttls: {}, lockouts: {} } };
+    return read(findStorage(config, { environment: {}, warn: assert.fail }));
+  };
+  utimesSync(join(folder, "vault.db"), 1, 1);
+  assert.match(await configured("file"), /core\/current/);
+  assert.equal(await configured("raft"), "");
+  await assert.rejects(findSource(folder), /the file storage is newer/);
+
+  const later = new Date(Date.now() + 60_000);
+  utimesSync(join(folder, "vault.db"), later, later);
+  const warnings: string[] = [];
+  assert.equal(await read(findSource(folder, { warn: (line) => warnings.push(line) })), "");
+  assert.match(warnings.join(), /reads the Raft storage/);
 });
 
 const flock = foreignTool("flock", ["--version"]);
