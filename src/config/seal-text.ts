@@ -2,24 +2,42 @@
 import { HclError } from "#lib/base/hcl/ast.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import { ProblemList } from "#lib/config-reader/config-problem.ts";
-import { type EnvironmentVariables, foreignContext } from "#lib/config-reader/read-context.ts";
+import { type EnvironmentVariables, foreignContext, sameSetting } from "#lib/config-reader/read-context.ts";
 import { Stanza } from "#lib/config-reader/stanza.ts";
 import { unknownKeyAdvisor } from "#lib/config-reader/unknown-key.ts";
 import { ALL_STANZAS } from "./all-stanzas.ts";
 import { readSeals } from "./seal.ts";
 import { TOP_LEVEL } from "./top-level.ts";
 
-export function readSealsOfText(text: string, environment: EnvironmentVariables) {
+export function readSealsOfText(text: string, environment: EnvironmentVariables, prefersFile = false) {
   const problems = new ProblemList();
+  const context = { ...foreignContext(problems, environment, unknownKeyAdvisor(ALL_STANZAS)), prefersFile };
+  const { settings } = context;
   try {
     const tree = parseHcl(text, { source: "seal" });
     const object = { ...tree, items: tree.items.filter(({ keys }) => keys[0].name === "seal") };
-    const context = foreignContext(problems, environment, unknownKeyAdvisor(ALL_STANZAS));
     const found = readSeals(new Stanza(TOP_LEVEL, { object, path: "", field: "" }, context));
     const [first] = problems.of("error");
-    return { seals: found?.seals ?? [], problem: first && `${first.field}: ${first.reason}` };
+    return { seals: found?.seals ?? [], settings, problem: first && `${first.field}: ${first.reason}` };
   } catch (error) {
     if (!(error instanceof HclError)) throw error;
-    return { seals: [], problem: error.message };
+    return { seals: [], settings, problem: error.message };
   }
+}
+
+export type SealReading = ReturnType<typeof readSealsOfText>;
+
+/**
+ * The readings of another server's seals, in the order to try. This node's variables usually configure its
+ * own seal, so they override the text only as a fallback.
+ */
+export function readForeignSeals(text: string, environment: EnvironmentVariables): SealReading[] {
+  const asWritten = readSealsOfText(text, environment, true);
+  const overridden = readSealsOfText(text, environment);
+  const { settings } = overridden;
+  // Repeating the same attempt could lock an HSM's PIN.
+  const isSame =
+    asWritten.settings.size === settings.size &&
+    [...asWritten.settings].every(([path, { value }]) => sameSetting(value, settings.get(path)?.value ?? ""));
+  return isSame ? [asWritten] : [asWritten, overridden];
 }

@@ -74,7 +74,7 @@ function numberOf(text: string | undefined): number | undefined {
 function chooseEnabled(root: Root, declared: readonly DeclaredSeal[]): readonly DeclaredSeal[] {
   const enabled = declared.filter((one) => !one.disabled);
   const environmentType = root.context.environment.find("SEAL_TYPE");
-  if (environmentType === undefined) {
+  if (environmentType === undefined || root.context.prefersFile) {
     if (enabled.length > 1) evaluateSeveral(root, enabled);
     return enabled;
   }

@@ -14,6 +14,8 @@ export interface ReadContext {
   readonly flags: ReadonlyMap<string, HclString>;
   /** Whether a running server reads its files again (SIGHUP). */
   readonly reloading: boolean;
+  /** Variables only fill in what the file omits, because they belong to another server than the file. */
+  readonly prefersFile?: boolean;
   readonly networkAddresses: readonly NetworkAddress[];
   /** The message for a key that a stanza does not know. */
   readonly adviseOnUnknown: (key: string, shape: StanzaShape) => string;

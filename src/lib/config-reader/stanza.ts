@@ -228,7 +228,8 @@ export class Stanza<in Key extends string> {
     const fromEnvironment = environment && this.context.environment.findFor(environment);
     const fromFile = this.#reader.value(key);
     if (this.context.reloading && fileWinsOnReload === true) return fromFile ?? fromFlag ?? fromEnvironment;
-    if (environment?.wins === "under the file") return fromFlag ?? fromFile ?? fromEnvironment;
+    if (this.context.prefersFile || environment?.wins === "under the file")
+      return fromFlag ?? fromFile ?? fromEnvironment;
     return fromFlag ?? fromEnvironment ?? fromFile;
   }
 

@@ -1,10 +1,11 @@
 // Decrypts the root key of an auto-unsealed server with the same KMS or key.
 import type { NamedSeal, SealOptions } from "#config/seal.ts";
-import { readSealsOfText } from "#config/seal-text.ts";
+import { readForeignSeals, type SealReading } from "#config/seal-text.ts";
 import { decodeBase64, encodeBase64, utf8Text } from "#lib/base/bytes.ts";
-import { throwInvalid } from "#lib/base/vault-error.ts";
+import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { EnvelopeSeal } from "#seals/envelope-seal.ts";
 import { sealedByOpenBao } from "#seals/pkcs11/sealed-by-token.ts";
+import { SealSettingError } from "#seals/seal.ts";
 import { nodeKeySources, readStaticKey, type StaticKeyText } from "#seals/static-key.ts";
 import { textOf } from "#seals/static-seal.ts";
 import { openWrapped, rootKeyIn, type WrappedKey } from "#vault-import/reader/root-key.ts";
@@ -26,16 +27,30 @@ export async function rootKeyOfSeal(
     throwInvalid(
       `the old server is unsealed by ${type}: its recovery keys cannot decrypt the data; pass its seal block with -seal`,
     );
-  const named = sealIn(text, type);
-  for (const one of wrapped) {
-    const rootKey = await opened(one, named, openSeal);
-    if (rootKey) return rootKey;
+  const readings = readForeignSeals(text, process.env);
+  let failure: VaultError | undefined;
+  for (const reading of readings) {
+    try {
+      const named = sealIn(reading, type);
+      for (const one of wrapped) {
+        const rootKey = await opened(one, named, openSeal).catch(rejectSetting);
+        if (rootKey) return rootKey;
+      }
+    } catch (error) {
+      if (!(error instanceof VaultError)) throw error;
+      if (reading === readings[0]) failure = error;
+    }
   }
+  if (failure) throw failure;
   return undefined;
 }
 
-function sealIn(text: string, type: string): NamedSeal {
-  const { seals, problem } = readSealsOfText(text, process.env);
+function rejectSetting(error: unknown): never {
+  if (!(error instanceof SealSettingError)) throw error;
+  return throwInvalid(`the new cluster's leader cannot use the seal block: ${error.message}`);
+}
+
+function sealIn({ seals, problem }: SealReading, type: string): NamedSeal {
   const found = seals.find(({ options }) => options.type === type);
   if (found) return found;
   // systemd units often keep the seal's token outside its block.

@@ -80,3 +80,35 @@ test("a static seal's previous key opens data from before a rotation", async () 
   const opened = await rootKeyOfSeal(wrapped, { type: "static", text }, () => assert.fail());
   assert.deepEqual(opened && Buffer.from(opened), rootKey);
 });
+
+const staticSeal = (key: string) => `seal "static" {\ncurrent_key_id = "old"\ncurrent_key = "${key}"\n}`;
+
+test("the block takes precedence over this node's variables, which are a fallback", async (t) => {
+  const [right, wrong, rootKey] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2), Buffer.alloc(32, 3)];
+  const empty = new Uint8Array();
+  const ciphertext = seal(right, utf8(JSON.stringify([encodeBase64(rootKey)])), empty);
+  const wrapped = [{ ciphertext, keyId: "old", encryptedKey: empty }];
+  const { env } = process;
+  t.after(() => {
+    process.env = env;
+  });
+  for (const [key, variables] of [
+    [right, { VAULT_STATIC_SEAL_CURRENT_KEY: wrong.toHex() }],
+    [right, { VAULT_SEAL_TYPE: "awskms" }],
+    [wrong, { VAULT_STATIC_SEAL_CURRENT_KEY: right.toHex() }],
+  ] as const) {
+    process.env = { ...env, ...variables };
+    const old = { type: "static", text: staticSeal(key.toHex()) };
+    const opened = await rootKeyOfSeal(wrapped, old, () => assert.fail());
+    assert.deepEqual(opened && Buffer.from(opened), rootKey);
+  }
+});
+
+test("a key file that this node lacks is named", async () => {
+  const wrapped = [{ ciphertext: new Uint8Array(), keyId: "old", encryptedKey: new Uint8Array() }];
+  const old = { type: "static", text: staticSeal("file:///missing/seal.key") };
+  await assert.rejects(
+    rootKeyOfSeal(wrapped, old, () => assert.fail()),
+    { code: "invalid_request", message: /cannot read \/missing\/seal\.key/ },
+  );
+});
