@@ -183,7 +183,7 @@ export class ImportService {
       // First, so that a full disk has room for the other deletions.
       await this.discard(id);
       await undo.distribute?.();
-      throw error;
+      throw rejectionOf(error);
     }
     if (undo.keep) await this.#kept.removeOthers(id);
     // Other plans are based on the previous state.
@@ -280,8 +280,9 @@ export class ImportService {
 }
 
 function rejectionOf(error: unknown): unknown {
-  // Replacing the cluster's state closes the view of the state that the plan is based on.
-  if (error instanceof Error && "code" in error && error.code === "LEVEL_ITERATOR_NOT_OPEN")
+  // Replacing the cluster's state closes the view that the plan is based on, and deletes other plans.
+  const code = error instanceof Error && "code" in error ? error.code : undefined;
+  if (code === "LEVEL_ITERATOR_NOT_OPEN" || code === "ENOENT")
     return new VaultError(
       "invalid_request",
       "not imported: a restore or another import has replaced this cluster's data: import again",

@@ -53,11 +53,12 @@ export class KeptSource {
     );
   }
 
-  /** Call before the commit, whose record refers to them. @returns a function that undoes it */
+  /** Call before the commit, whose record refers to them. @returns a function that deletes them */
   async keep(id: string, source: string): Promise<() => Promise<void>> {
     const folder = this.#folder(id);
     await rename(source, folder);
-    return () => rename(folder, source);
+    // A concurrent import that succeeds deletes the directory.
+    return () => rm(folder, { recursive: true, force: true });
   }
 
   /** After the commit. @param id of the one to keep */

@@ -303,3 +303,14 @@ function identityTokens(): string {
 function hash(text: string): string {
   return encodeHex(hmacSha256(utf8("k"), utf8(text)));
 }
+
+test("of imports that are confirmed at the same time, one succeeds", { skip: archivesMissing }, async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  const { entries } = await OldVault.open();
+  const plans = [await planEntries(server, entries), await planEntries(server, entries)];
+  const responses = await Promise.all(plans.map(({ id }) => server.root.put(`/v1/sys/import/${id}`, {})));
+  const [winner, loser] = responses.sort((one, other) => one.status - other.status);
+  assert.equal(winner?.status, 204);
+  assert.match(String(loser?.json.errors), /import again/);
+  await bringEntries(server, entries, { since: true });
+});

@@ -1,5 +1,5 @@
 // Import sources: a snapshot, a stopped server's data directory, or its storage backend.
-import { createReadStream } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
 import { glob, readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { concatBytes, decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
@@ -109,7 +109,15 @@ export async function findStorage(
   const { type, settings } = storage;
   if (type === "raft" || type === "file") {
     const path = (type === "raft" && serverVariable(access.environment, "RAFT_PATH")) || settings.get("path");
-    return await findSource(path ?? "", { type });
+    const source = await findSource(path ?? "", { type });
+    // Data in the other format is left over from a migration.
+    const marker = type === "raft" ? RAFT_DATABASE : "core";
+    if (source.format === "entries" && !existsSync(join(path ?? "", marker)))
+      throw new CliError(
+        `Error opening the data: ${path} has no ${type} storage (${marker} is missing): check the configuration and the old server's environment variables`,
+        2,
+      );
+    return source;
   }
   const read = Object.hasOwn(STORAGES, type) ? STORAGES[type] : undefined;
   if (read) {

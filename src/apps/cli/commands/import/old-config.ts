@@ -81,8 +81,10 @@ function withLowercaseNames(object: HclObject): HclObject {
 }
 
 function sealIn(object: HclObject): string | undefined {
-  const seals = new HclReader(object)
-    .blocks("seal", 1)
+  const reader = new HclReader(object);
+  // Vault also accepts seals under these legacy names.
+  const seals = ["seal", "hsm", "kms"]
+    .flatMap((name) => reader.blocks(name, 1))
     .map(({ labels: [type = ""], object: block }) => ({ type, settings: textsIn(block) }))
     .filter(({ type, settings }) => type !== "shamir" && settings.get("disabled") !== "true")
     .map(({ type, settings }) => ({ [type]: Object.fromEntries(settings) }));

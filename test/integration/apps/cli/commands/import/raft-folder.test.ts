@@ -136,6 +136,15 @@ test("the configured storage is read if a directory has both formats", async (t)
   assert.match(warnings.join(), /reads the Raft storage/);
 });
 
+test("leftover file storage is not read in place of the configured Raft storage", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "coffer-file-folder-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, "core"));
+  const storages = [{ file: "vault.hcl", type: "raft", settings: new Map([["path", folder]]) }];
+  const config = { storages, seal: undefined, limits: { ttls: {}, lockouts: {} } };
+  await assert.rejects(findStorage(config, { environment: {}, warn: assert.fail }), /has no raft storage/);
+});
+
 const flock = foreignTool("flock", ["--version"]);
 
 test("a server that is still running is not read", { skip: flock.skip }, async () => {

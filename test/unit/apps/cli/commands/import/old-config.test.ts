@@ -105,3 +105,8 @@ test("another block does not hide a stricter user lockout", () => {
 test("a server with unseal keys has no seal to pass on", () => {
   assert.equal(configOf('backend "file" { path = "/data" }').seal, undefined);
 });
+
+test("a kms block is a seal", () => {
+  const { seal = "" } = configOf('kms "transit" { key_name = "unseal" }');
+  assert.deepEqual(JSON.parse(seal), { seal: [{ transit: { key_name: "unseal" } }] });
+});
