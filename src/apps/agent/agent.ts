@@ -1,6 +1,7 @@
 // The running agent: a server session, the templates that use it, and the `exec` child process. If the login
 // settings have not changed, a reload replaces only the templates.
 import { isUtf8 } from "node:buffer";
+import { resolve } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
 import { lacksField, MISSING_FIELD, TemplateFile } from "./files/template-file.ts";
 import { WriteBatches } from "./files/write-batches.ts";
@@ -33,6 +34,8 @@ export class Agent {
   readonly #listeners: Listeners;
   readonly #stateFile: StateFile;
   #isTokenWritten = false;
+  /** Until then, a sink is missing or has an earlier run's token. Unlike `#isTokenWritten`, never reset. */
+  #hasWrittenSinks = false;
   #isExiting = false;
   /** The last queued lifecycle step. Never rejects. */
   #lastStep: Promise<unknown> = Promise.resolve();
@@ -194,6 +197,8 @@ export class Agent {
       previousToken,
       onTokenWritten: () => {
         this.#isTokenWritten = true;
+        this.#hasWrittenSinks = true;
+        for (const template of this.#templates) template.fileWritten();
         this.#exitIfDone();
       },
       onGranted: () => this.#stateFile.changed(),
@@ -203,7 +208,9 @@ export class Agent {
   }
 
   #openTemplates(settings: AgentSettings, session: Session): readonly LiveTemplate[] {
+    const sinks = new Set(settings.autoAuth?.sinks.map(({ path }) => resolve(path)));
     const shared = (text: TemplateText) => ({
+      isPendingFile: (path: string) => !this.#hasWrittenSinks && sinks.has(resolve(path)),
       text,
       responses: session.responses,
       variables: serverVariables(settings.vault),

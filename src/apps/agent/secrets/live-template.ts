@@ -24,6 +24,8 @@ export interface LiveTemplateOptions {
   readonly variables?: NodeJS.ProcessEnv;
   /** All templates that share the responses. Default: only this one. */
   readonly templates?: () => readonly LiveTemplate[];
+  /** Whether the agent has yet to write this file. A template that reads it waits for `fileWritten`. */
+  readonly isPendingFile?: (path: string) => boolean;
   /** Called for complete output only, and for one rendering at a time. */
   readonly onRendered: (output: Uint8Array) => Promise<void>;
   readonly onFailed: (error: Error) => void;
@@ -37,6 +39,7 @@ interface Evaluation {
   readonly certificateCalls: CertificateCalls;
   /** Without the template's own output, which must not trigger another rendering. */
   readonly inputFiles: readonly string[];
+  readonly awaitsFile: boolean;
 }
 
 /** Found in the source, since rendering reaches `writeToFile` only once it has a certificate. */
@@ -66,6 +69,7 @@ export class LiveTemplate implements Disposable {
   #latestMs = 0;
   #last: Promise<void> = Promise.resolve();
   #hasRendered = false;
+  #awaitsFile = false;
   #isClosed = false;
 
   /** @throws Error when the source cannot be read, TemplateError with the line */
@@ -88,7 +92,7 @@ export class LiveTemplate implements Disposable {
 
   /** Names of the dependencies. While some are missing, those of the last complete rendering are included. */
   get dependencies(): ReadonlySet<string> {
-    return this.#missing.size === 0
+    return this.#missing.size === 0 && !this.#awaitsFile
       ? this.#dependencies
       : this.#dependencies.union(this.#completeDependencies);
   }
@@ -99,6 +103,11 @@ export class LiveTemplate implements Disposable {
     this.#missing.delete(name);
     // Even if others are missing: the new value may make them unnecessary.
     this.#schedule();
+  }
+
+  /** Called when the pending files have been written. */
+  fileWritten(): void {
+    if (this.#awaitsFile) this.render();
   }
 
   render(): void {
@@ -113,7 +122,7 @@ export class LiveTemplate implements Disposable {
     }
     this.#missing = new Set(missing.map(nameOfDependency));
     responses.want(missing);
-    if (missing.length === 0) {
+    if (missing.length === 0 && !this.#awaitsFile) {
       this.#completeDependencies = this.#dependencies;
       this.#hasRendered ||= !(output instanceof Error);
       if (output instanceof Error) onFailed(output);
@@ -126,19 +135,21 @@ export class LiveTemplate implements Disposable {
     const evaluation = this.#evaluate({ isDryRun: false });
     this.#dependencies = evaluation.dependencies;
     this.#certificateCalls = evaluation.certificateCalls;
+    this.#awaitsFile = evaluation.awaitsFile;
     this.#readFiles.watch(evaluation.inputFiles);
     return evaluation;
   }
 
   /** An error may be caused by a missing dependency, and fixed by a change of any secret or file. */
   #evaluate({ isDryRun }: { readonly isDryRun: boolean }): Evaluation {
-    const { responses, destination } = this.#options;
+    const { responses, destination, isPendingFile } = this.#options;
     const variables = new Map(Object.entries(this.#options.variables ?? {}));
     const dependencies = new Set<string>();
     const missing: VaultDependency[] = [];
     const certificateCalls = new Map<string, VaultDependency & { kind: "certificate" }>();
     const read = new Set<string>();
     const written = new Set<string>();
+    let awaitsFile = false;
     const ports: TemplatePorts = {
       vaultResponse: (dependency) => {
         const name = nameOfDependency(dependency);
@@ -155,6 +166,8 @@ export class LiveTemplate implements Disposable {
       files: {
         read: (path) => {
           read.add(path);
+          awaitsFile ||= isPendingFile?.(path) ?? false;
+          if (awaitsFile) throw new Error("the file has not been written yet");
           return this.#files.read(path);
         },
         write: (path, ...content) => {
@@ -171,7 +184,8 @@ export class LiveTemplate implements Disposable {
     } catch (error) {
       output = error as Error;
     }
-    return { output, dependencies, missing, certificateCalls, inputFiles: [...read.difference(written)] };
+    const inputFiles = [...read.difference(written)];
+    return { output, dependencies, missing, certificateCalls, inputFiles, awaitsFile };
   }
 
   /** @returns whether the files contain a usable certificate for any of the missing dependencies */

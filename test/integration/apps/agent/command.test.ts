@@ -188,3 +188,27 @@ test("the child process inherits no variable that only the launcher set", async 
   const variables = stdout.match(/^(?!PWD=|SHLVL=|_)\w+=.*/gm)?.sort();
   assert.deepEqual(variables, ["MALLOC_ARENA_MAX=4", `PATH=${env.PATH}`, "URL=x"]);
 });
+
+/** Runs an agent that exits after its first login. Rejects unless the exit code is 0. */
+async function runOnce(flags: readonly string[], environment = {}): Promise<void> {
+  const words = ["agent", "-exit-after-auth", `-address=${vault.address}`, ...flags];
+  await promisify(execFile)(LAUNCHER, words, { env: { ...process.env, ...environment }, timeout: START_MS });
+}
+
+test("a template that reads a sink waits for the login, even if an old token is there", async () => {
+  const [sink, destination] = [join(folder, "sink"), join(folder, "from-sink")];
+  writeFileSync(
+    config,
+    `auto_auth {
+       method "token_file" { config { token_file_path = "${folder}/given" } }
+       sink "file" { config { path = "${sink}" } }
+     }
+     template_config { exit_on_retry_failure = true }
+     template { destination = "${destination}" contents = "TOKEN={{ file \\"${sink}\\" }}" }`,
+  );
+  await runOnce([`-config=${config}`]);
+  assert.equal(readFileSync(destination, "utf8"), "TOKEN=given");
+  writeFileSync(sink, "old");
+  await runOnce([`-config=${config}`]);
+  assert.equal(readFileSync(destination, "utf8"), "TOKEN=given");
+});
