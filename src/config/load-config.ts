@@ -38,8 +38,9 @@ export function loadConfigHere(
 
 export function loadConfig(inputs: LoadConfigInputs): LoadedConfig {
   const problems = new ProblemList();
-  const files = readConfigSources(pathsOf(inputs), inputs.files, problems);
-  const sources = [...(inputs.sources ?? []), ...files];
+  const builtIn = inputs.sources ?? [];
+  const files = readConfigSources(pathsOf(inputs), inputs.files, problems, builtIn.length > 0);
+  const sources = [...builtIn, ...files];
   if (sources.length === 0 && problems.of("error").length === 0) {
     problems.error({ source: "-config", line: 0, column: 0 }, "", "is required: a file or a directory");
   }

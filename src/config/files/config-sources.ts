@@ -17,15 +17,22 @@ const LIMITS = { maxLength: 1024 * 1024, maxDepth: 32, maxItems: 10_000 };
 const MAX_FILE_BYTES = 1024 * 1024;
 const MAX_FILES = 256;
 
+/** @param hasOtherSource whether there is a configuration even if the paths contain no file */
 export function readConfigSources(
   paths: readonly string[],
   files: FileAccess,
   problems: ProblemList,
+  hasOtherSource = false,
 ): readonly ConfigSource[] {
   const reject = (name: string, reason: string): undefined => {
     problems.error({ source: name, line: 0, column: 0 }, "", reason);
   };
-  const names = paths.flatMap((path) => expand(path, files, reject));
+  const found = paths.map((path) => expand(path, files, reject));
+  const names = found.flatMap((group) => group ?? []);
+  // Services and containers often name a directory for optional files.
+  const report = names.length > 0 || hasOtherSource ? "warn" : "error";
+  for (const source of paths.filter((_, at) => found[at]?.length === 0))
+    problems[report]({ source, line: 0, column: 0 }, "", "contains no *.hcl or *.json file");
   if (names.length > MAX_FILES) {
     reject(paths[0] ?? "", `is one of more than ${MAX_FILES} configuration files`);
     return [];
@@ -43,15 +50,15 @@ export function readConfigSources(
 
 type Reject = (name: string, reason: string) => undefined;
 
-function expand(path: string, files: FileAccess, reject: Reject): readonly string[] {
+function expand(path: string, files: FileAccess, reject: Reject): readonly string[] | undefined {
   if (files.facts(path)?.kind !== "directory") return [path];
-  const names = (files.list(path) ?? [])
+  const entries = files.list(path);
+  if (entries === undefined) return reject(path, "cannot be read");
+  return entries
     .filter((name) => /\.(?:hcl|json)$/.test(name) && !name.startsWith("."))
     .sort()
     .map((name) => `${withoutLastSlashes(path)}/${name}`)
     .filter((name) => files.facts(name)?.kind !== "directory");
-  if (names.length === 0) reject(path, "contains no *.hcl or *.json file");
-  return names;
 }
 
 function readText(name: string, files: FileAccess, reject: Reject): string | undefined {

@@ -39,6 +39,23 @@ describe("which files count", () => {
     );
   });
 
+  test("an empty directory beside another source is a warning", () => {
+    const files = { "/d": { kind: "directory" }, "/a.hcl": { content: MINIMAL } } as const;
+    const dev = { paths: ["/d"], sources: [{ name: "-dev", text: MINIMAL }] };
+    for (const inputs of [{ paths: ["/d", "/a.hcl"] }, dev]) {
+      const { config, warnings } = load(files, inputs);
+      assert.ok(config);
+      assert.ok(lines(warnings).includes("/d: contains no *.hcl or *.json file"));
+    }
+  });
+
+  test("an unreadable directory is an error beside another source too", () => {
+    const sources = [{ name: "-dev", text: MINIMAL }];
+    const files = { ...nodeFiles, list: () => undefined };
+    const inputs = { paths: [tmpdir()], sources, environment: {}, networkAddresses: [], nowMs: NOW_MS };
+    assert.deepEqual(lines(loadConfig({ ...inputs, files }).errors), [`${tmpdir()}: cannot be read`]);
+  });
+
   test("a file given twice, by whatever name, is an error", () => {
     const files = {
       "/etc/a.hcl": { content: MINIMAL },
