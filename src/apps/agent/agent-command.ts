@@ -7,6 +7,7 @@ import { flagSection } from "#lib/base/flags/describe-flags.ts";
 import { switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { parseOnlyFlags } from "#lib/base/flags/parse-flags.ts";
 import { formatProblem } from "#lib/config-reader/config-problem.ts";
+import { Environment } from "#lib/config-reader/read-context.ts";
 import { ProgramLog } from "#lib/logging/program-log.ts";
 import { Agent } from "./agent.ts";
 import { FileWatcher } from "./process/file-watcher.ts";
@@ -40,15 +41,21 @@ interface AgentFlags {
 }
 
 /** @throws FlagError */
-function parseAgentFlags(words: readonly string[]): AgentFlags {
+function parseAgentFlags(words: readonly string[], kind: AgentKind): AgentFlags {
   const { values, given, wantsHelp } = parseOnlyFlags(FLAGS, words);
   const { config, ...settings } = values;
   const texts = Object.entries(settings).filter(([name]) => given.has(name));
   return {
-    config,
+    config: config.length > 0 ? config : pathsInEnvironment(kind),
     settings: Object.fromEntries(texts.map(([name, value]) => [name, String(value)])),
     help: wantsHelp,
   };
+}
+
+/** OpenBao's variable. An injected agent's VAULT_CONFIG takes precedence. */
+function pathsInEnvironment(kind: AgentKind): string[] {
+  const path = new Environment(process.env).find(`${kind.toUpperCase()}_CONFIG_PATH`)?.value;
+  return path === undefined || process.env.VAULT_CONFIG ? [] : [path];
 }
 
 const PURPOSES: Readonly<Record<AgentKind, string>> = {
@@ -77,7 +84,7 @@ export async function run(words: readonly string[], kind: AgentKind = "agent"): 
   delete process.env.COFFER_PROGRAM;
   let flags: AgentFlags;
   try {
-    flags = parseAgentFlags(words);
+    flags = parseAgentFlags(words, kind);
   } catch (error) {
     return reject((error as Error).message);
   }

@@ -212,3 +212,10 @@ test("a template that reads a sink waits for the login, even if an old token is 
   await runOnce([`-config=${config}`]);
   assert.equal(readFileSync(destination, "utf8"), "TOKEN=given");
 });
+
+test("BAO_AGENT_CONFIG_PATH applies without -config", async () => {
+  configure(template("by-variable"));
+  await runOnce([], { BAO_AGENT_CONFIG_PATH: config });
+  assert.equal(readFileSync(join(folder, "by-variable"), "utf8"), "hidden-value");
+  await runOnce([`-config=${config}`], { BAO_AGENT_CONFIG_PATH: join(folder, "none") });
+});
