@@ -114,7 +114,7 @@ const TLS_KEYS = [
 ] as const;
 type TlsKey = (typeof TLS_KEYS)[number];
 
-/** One TLS setting in the file disables the clients' variables, as in Vault: two identities never mix. */
+/** One TLS setting in the file disables the clients' variables, so that two identities never mix. */
 function readTransitTls(stanza: Stanza<TlsKey>): TlsSettings {
   const fileDecides = TLS_KEYS.some((key) => stanza.has(key) && !stanza.isFromOutside(key));
   const counts = (key: TlsKey): boolean => !(fileDecides && stanza.isFromOutside(key));
