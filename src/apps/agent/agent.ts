@@ -3,7 +3,7 @@
 import { isUtf8 } from "node:buffer";
 import { resolve } from "node:path";
 import type { Logger } from "#lib/base/logger.ts";
-import { lacksField, MISSING_FIELD, TemplateFile } from "./files/template-file.ts";
+import { CommandError, lacksField, MISSING_FIELD, TemplateFile } from "./files/template-file.ts";
 import { WriteBatches } from "./files/write-batches.ts";
 import { Listeners } from "./listener/listeners.ts";
 import { Session, type SessionOptions } from "./login/session.ts";
@@ -217,7 +217,9 @@ export class Agent {
       templates: () => this.#templates,
       heap: this.#heap,
       onFailed: (error: Error): void => {
-        if (settings.templateConfig.exitsOnRetryFailure && text.isErrorFatal) this.#fail(error);
+        // The application that a command signals is not running yet.
+        const isFatal = text.isErrorFatal && !(settings.isInitContainer && error instanceof CommandError);
+        if (settings.templateConfig.exitsOnRetryFailure && isFatal) this.#fail(error);
         else this.#logger.error(error.message);
       },
     });

@@ -16,6 +16,9 @@ export function lacksField(output: Uint8Array): boolean {
   return Buffer.from(output.buffer, output.byteOffset, output.byteLength).includes(NO_VALUE);
 }
 
+/** The file was written, but its command failed. */
+export class CommandError extends Error {}
+
 export class TemplateFile {
   readonly #settings: TemplateSettings;
   readonly #logger: Logger;
@@ -41,7 +44,9 @@ export class TemplateFile {
     if (!hasChanged || command === undefined) return;
     const run = (): Promise<void> => runCommand(command, this.#server);
     await batch.runCommand(JSON.stringify(command), run).catch((error) => {
-      throw new Error(`${destination}: its command failed: ${(error as Error).message}`, { cause: error });
+      throw new CommandError(`${destination}: its command failed: ${(error as Error).message}`, {
+        cause: error,
+      });
     });
   }
 

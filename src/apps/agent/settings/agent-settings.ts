@@ -44,6 +44,8 @@ export interface AgentSettings extends ForwardingSettings {
   readonly listeners: readonly AgentListenerSettings[];
   readonly broker: BrokerSettings | undefined;
   readonly exitAfterAuth: boolean;
+  /** An injector started this agent before the application. */
+  readonly isInitContainer: boolean;
   readonly pidFile: string | undefined;
   readonly log: FileLogOptions;
 }
@@ -119,6 +121,8 @@ export function readAgent(kind: AgentKind, object: Location["object"], context: 
     broker: readBroker(root),
     ...readForwarding(root),
     exitAfterAuth: root.flag("exit_after_auth") ?? false,
+    isInitContainer:
+      root.flag("exit_after_auth") === true && root.context.environment.find("CONFIG") !== undefined,
     pidFile: root.word("pid_file"),
     log: readFileLog(root),
   };

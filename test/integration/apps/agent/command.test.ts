@@ -219,3 +219,12 @@ test("BAO_AGENT_CONFIG_PATH applies without -config", async () => {
   assert.equal(readFileSync(join(folder, "by-variable"), "utf8"), "hidden-value");
   await runOnce([`-config=${config}`], { BAO_AGENT_CONFIG_PATH: join(folder, "none") });
 });
+
+test("a failed command fails a one-shot agent, but not an injected init container", async () => {
+  const failing = `template { destination = "${folder}/init" contents = "a" command = "exit 3" }`;
+  configure(`template_config { exit_on_retry_failure = true } ${failing}`);
+  await runOnce([], { VAULT_CONFIG: readFileSync(config, "base64") });
+  assert.equal(readFileSync(join(folder, "init"), "utf8"), "a");
+  rmSync(join(folder, "init"));
+  await assert.rejects(runOnce([`-config=${config}`]), { code: 1 });
+});
