@@ -216,6 +216,10 @@ export class SealMigration {
       return outcome.secret;
     }
     outcome.secret.wipe();
+    // The leader may have completed the migration meanwhile. The recovery keys are then the unseal keys.
+    const current = store.get(ROOT_KEY_KEY);
+    if (current && !store.get(RECOVERY_KEY_KEY))
+      return this.#unwrap(current.value, key, { ...config, type: SHAMIR.type });
     throw this.#wrongKeys("recovery key does not match submitted values");
   }
 

@@ -7,6 +7,7 @@ import { ROOT_KEY_KEY, SEAL_CONFIG_KEY, sealConfigRecord } from "#core/sealing/s
 import { SealWatch } from "#core/sealing/seal-watch.ts";
 import { rootKeyForSites, SITE_ROOT_KEYS } from "#core/sealing/site-root-key.ts";
 import { Secret } from "#lib/base/secret.ts";
+import { decodeKeyText } from "#seals/key-text.ts";
 import { LocalSeal } from "#seals/local-seal.ts";
 import { SealSet } from "#seals/seal-set.ts";
 import { STATIC } from "#seals/static-seal.ts";
@@ -93,6 +94,24 @@ test("the last node is given its keys as all others were, with the root key in i
   assert.equal(sealManager.progress.isMigrating, false);
   await stage.enterKeys();
   assert.equal(sealManager.isSealed, false);
+});
+
+test("the keys unseal a node if the migration completes while it waits for the old seal", async (t) => {
+  await using stage = await onItsWayToShares();
+  const { guarded } = stage;
+  guarded.node.status.setRole("follower");
+  await stage.enterKeys();
+  const migration = guarded.migration(undefined, guarded.seal);
+  t.after(() => migration.stop());
+  const unwrap = guarded.seal.unwrap.bind(guarded.seal);
+  t.mock.method(guarded.seal, "unwrap", async (...given: Parameters<typeof unwrap>) => {
+    guarded.node.status.setRole("leader");
+    await guarded.until("the migration", () => typeOf(guarded) === "shamir");
+    return unwrap(...given);
+  });
+  const config = stage.sealManager.config() ?? assert.fail("not initialized");
+  const shares = guarded.recoveryKeys.map(decodeKeyText);
+  assert.equal((await migration.run(shares, config)).length, 32);
 });
 
 test("a node on its way from shares waits for its keys without an error, and is well when they have come", async () => {
