@@ -50,7 +50,9 @@ export class SnapshotReader implements DataSource, AsyncDisposable {
   static async open(options: SnapshotReaderOptions): Promise<SnapshotReader> {
     const { thread, assemble, directory } = options;
     await using opened = new AsyncDisposableStack();
-    const staged = opened.use(await LevelStore.open({ directory, cacheBytes: CACHE_BYTES, mustExist: true }));
+    const staged = opened.use(
+      await LevelStore.open({ directory, cacheBytes: CACHE_BYTES, mustExist: true, isShared: true }),
+    );
     const core = StagedCore.of({ thread, staged, assemble, earlier: undefined, live: keysOf(thread.store) });
     opened.move();
     return new SnapshotReader(options, staged, core);

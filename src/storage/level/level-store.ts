@@ -28,6 +28,7 @@ import {
   upTo,
 } from "./level-ranges.ts";
 import { RecordSnapshot } from "./record-snapshot.ts";
+import { openShared } from "./shared-handles.ts";
 
 /** Explains to an operator why LevelDB cannot open a directory; its own error only says that it failed. */
 function openError(directory: string, error: unknown): Error {
@@ -54,6 +55,8 @@ export interface LevelStoreOptions {
   mustExist: boolean;
   /** Writes fail with ENOSPC once the disk has less free space than this. Default: 0. */
   leavesBytes?: number;
+  /** Required if handles of this directory may close in any order. Otherwise, the first must close last. */
+  isShared?: boolean;
 }
 
 /** About a millisecond of hashing. The thread yields after each page. */
@@ -63,12 +66,38 @@ const WRITE_BUFFER_BYTES = 8 * 1024 * 1024;
 
 const BLOCK_BYTES = 4096;
 
+async function openDatabase(options: LevelStoreOptions): Promise<LevelDatabase> {
+  const database = new Level(options.directory, {
+    keyEncoding: "utf8",
+    valueEncoding: "view",
+    compression: false,
+    multithreading: true,
+    createIfMissing: !options.mustExist,
+    cacheSize: options.cacheBytes,
+    blockSize: options.blockBytes ?? BLOCK_BYTES,
+    writeBufferSize: WRITE_BUFFER_BYTES,
+  }) as LevelDatabase;
+  await database.open().catch((error: unknown) => {
+    throw openError(options.directory, error);
+  });
+  // classic-level cuts a key whose last character does not fit its reused buffer: make that buffer larger
+  // than any key.
+  database.getSync("\u0000".repeat(MAX_KEY_BYTES * 3 + 64));
+  return database;
+}
+
 export class LevelStore implements KvStore, StateStore, AsyncDisposable {
   readonly #database: LevelDatabase;
   readonly #directory: string;
   readonly #leavesBytes: number;
+  readonly #close: () => Promise<void>;
 
-  private constructor(database: LevelDatabase, { directory, leavesBytes = 0 }: LevelStoreOptions) {
+  private constructor(
+    database: LevelDatabase,
+    { directory, leavesBytes = 0 }: LevelStoreOptions,
+    close = () => database.close(),
+  ) {
+    this.#close = close;
     this.#database = database;
     this.#directory = directory;
     this.#leavesBytes = leavesBytes;
@@ -76,23 +105,9 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
 
   /** @throws StateDamageError; Error when another process uses the directory */
   static async open(options: LevelStoreOptions): Promise<LevelStore> {
-    const database = new Level(options.directory, {
-      keyEncoding: "utf8",
-      valueEncoding: "view",
-      compression: false,
-      multithreading: true,
-      createIfMissing: !options.mustExist,
-      cacheSize: options.cacheBytes,
-      blockSize: options.blockBytes ?? BLOCK_BYTES,
-      writeBufferSize: WRITE_BUFFER_BYTES,
-    }) as LevelDatabase;
-    await database.open().catch((error: unknown) => {
-      throw openError(options.directory, error);
-    });
-    // classic-level cuts a key whose last character does not fit its reused buffer: make that buffer larger
-    // than any key.
-    database.getSync("\u0000".repeat(MAX_KEY_BYTES * 3 + 64));
-    return new LevelStore(database, options);
+    if (!options.isShared) return new LevelStore(await openDatabase(options), options);
+    const { handle, close } = await openShared(options.directory, () => openDatabase(options));
+    return new LevelStore(handle, options, close);
   }
 
   get(key: string): StoredValue | undefined {
@@ -150,7 +165,7 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
   }
 
   close(): Promise<void> {
-    return this.#database.close();
+    return this.#close();
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -37,8 +37,8 @@ interface ImportKeys extends GivenChoice {
 }
 
 const MAX_KEYS_BYTES = 64 * 1024;
-/** For stores of an import, so that the memory for millions of entries stays small. */
-export const IMPORT_STORE = { cacheBytes: 8 << 20, blockBytes: 16 << 10 } as const;
+/** Keeps the memory for millions of entries small. Concurrent requests can open the same store. */
+export const IMPORT_STORE = { cacheBytes: 8 << 20, blockBytes: 16 << 10, isShared: true } as const;
 
 export interface ReceivedVault extends AsyncDisposable {
   readonly vault: StoredVault;
