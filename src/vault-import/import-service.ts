@@ -134,11 +134,11 @@ export class ImportService {
       await core.end();
       if (!report.isBlocked) await recordBase({ live, staged, base }, core.dependencies);
     } catch (error) {
-      await this.discard(id);
+      await this.#plans.discard(id);
       if (isNoSpace(error)) throw this.#diskFull(error);
       throw rejectionOf(error);
     }
-    if (report.isBlocked) await this.discard(id);
+    if (report.isBlocked) await this.#plans.discard(id);
     else this.#plans.removeWhenForgotten(thread.logger);
     return { ...report.describe(), ...(!report.isBlocked && { id }) };
   }
@@ -170,6 +170,10 @@ export class ImportService {
    * @param authorizeAgain called just before the commit, which may come minutes later @throws VaultError
    */
   async finish(id: string, request: Caller, authorizeAgain: () => void): Promise<void> {
+    await this.#plans.inTurn(id, () => this.#finish(id, request, authorizeAgain));
+  }
+
+  async #finish(id: string, request: Caller, authorizeAgain: () => void): Promise<void> {
     requireUpgraded(this.#options.outdatedMembers());
     const undo: Undo = {};
     try {
@@ -181,7 +185,7 @@ export class ImportService {
       // If the commit may have succeeded, the next import needs the entries.
       if (!(error instanceof VaultError && error.code === "outcome_unknown")) await undo.keep?.();
       // First, so that a full disk has room for the other deletions.
-      await this.discard(id);
+      await this.#plans.discard(id);
       await undo.distribute?.();
       throw rejectionOf(error);
     }
@@ -223,7 +227,7 @@ export class ImportService {
   }
 
   async discard(id: string): Promise<void> {
-    await this.#plans.discard(id);
+    await this.#plans.inTurn(id, () => this.#plans.discard(id));
   }
 
   /** Once this cluster manages the external systems, no more changes are imported from the old server. */
@@ -282,7 +286,8 @@ export class ImportService {
 function rejectionOf(error: unknown): unknown {
   // Replacing the cluster's state closes the view that the plan is based on, and deletes other plans.
   const code = error instanceof Error && "code" in error ? error.code : undefined;
-  if (code === "LEVEL_ITERATOR_NOT_OPEN" || code === "ENOENT")
+  const isDeleted = code === "LEVEL_IO_ERROR" && String(error).endsWith("No such file or directory");
+  if (code === "LEVEL_ITERATOR_NOT_OPEN" || code === "ENOENT" || isDeleted)
     return new VaultError(
       "invalid_request",
       "not imported: a restore or another import has replaced this cluster's data: import again",

@@ -1,6 +1,7 @@
 // The directories that hold the converted data of uncommitted import plans.
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
+import { locks } from "node:worker_threads";
 import type { Logger } from "#lib/base/logger.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
 
@@ -25,6 +26,11 @@ export class PlanDirectories {
     const name = PLAN + id;
     if (!FOLDER.test(name)) throwInvalid("id: expected the id from the plan");
     return join(this.#dataDirectory, suffix ? `${name}.${suffix}` : name);
+  }
+
+  /** Runs the requests for one plan in turn, on all threads, so that none deletes the files of another. */
+  inTurn<T>(id: string, work: () => Promise<T>): Promise<T> {
+    return locks.request(`plan ${this.path(id)}`, work);
   }
 
   async discard(id: string): Promise<void> {

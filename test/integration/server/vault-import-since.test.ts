@@ -314,3 +314,13 @@ test("of imports that are confirmed at the same time, one succeeds", { skip: arc
   assert.match(String(loser?.json.errors), /import again/);
   await bringEntries(server, entries, { since: true });
 });
+
+test("a plan that is confirmed twice is imported once", { skip: archivesMissing }, async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  const { entries } = await OldVault.open();
+  const { id } = await planEntries(server, entries);
+  const responses = await Promise.all([1, 2].map(() => server.root.put(`/v1/sys/import/${id}`, {})));
+  assert.deepEqual(responses.map(({ status }) => status).sort(), [204, 400]);
+  await Promise.all([1, 2, 3].map(() => planEntries(server, entries, { since: true })));
+  await bringEntries(server, entries, { since: true });
+});
