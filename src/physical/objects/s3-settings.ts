@@ -33,12 +33,22 @@ export const S3_STORAGE = {
 
 type S3Key = keyof (typeof S3_STORAGE)["keys"];
 
+/** Existing clusters keep their log where 0.1.0 put it, which ignored a path in the endpoint. */
 export function readS3(stanza: Stanza<S3Key>) {
+  return readBucket(stanza, (stanza.word("endpoint") ?? "").replace(/^((?:\w+:\/\/)?[^/]*).*/, "$1"));
+}
+
+/** Vault uses a path in the endpoint. */
+export function readVaultS3(stanza: Stanza<S3Key>) {
+  return readBucket(stanza, stanza.word("endpoint") ?? "");
+}
+
+function readBucket(stanza: Stanza<S3Key>, endpoint: string) {
   const bucket = stanza.word("bucket");
   if (bucket === undefined) stanza.error("bucket", "is required, here or as AWS_S3_BUCKET");
   const region = stanza.word("region") ?? DEFAULT_REGION;
   const options = {
-    address: addressOf(stanza, bucket ?? "", region),
+    address: addressOf(stanza, { bucket: bucket ?? "", region, endpoint }),
     path: stanza.word("path") ?? "",
     region,
     credentials: readAwsCredentials(stanza, SESSION_NAME),
@@ -48,12 +58,10 @@ export function readS3(stanza: Stanza<S3Key>) {
   return bucket === undefined ? undefined : options;
 }
 
-function addressOf(stanza: Stanza<S3Key>, bucket: string, region: string): string {
+function addressOf(stanza: Stanza<S3Key>, place: Omit<BucketPlace, "isPlain" | "isPath">): string {
   const isPlain = stanza.flag("disable_ssl") ?? false;
   const isPath = stanza.flag("s3_force_path_style") ?? false;
-  // Existing clusters keep their log where 0.1.0 put it, which ignored a path in the endpoint.
-  const endpoint = (stanza.word("endpoint") ?? "").replace(/^((?:\w+:\/\/)?[^/]*).*/, "$1");
-  const address = bucketAddress({ bucket, region, endpoint, isPlain, isPath });
+  const address = bucketAddress({ ...place, isPlain, isPath });
   if (address === undefined)
     stanza.error("endpoint", "must be a host or a URL such as https://minio.example.com:9000");
   return address ?? "";

@@ -6,7 +6,7 @@ import { xmlText } from "#integrations/clouds/xml-text.ts";
 import { utf8Text } from "#lib/base/bytes.ts";
 import { encodedPath, withoutLastSlashes } from "#lib/base/slashes.ts";
 import { ListingProgress, unescapedXml } from "#physical/objects/listing.ts";
-import { readS3, S3_STORAGE, type S3StoreOptions } from "#physical/objects/s3-settings.ts";
+import { readVaultS3, S3_STORAGE, type S3StoreOptions } from "#physical/objects/s3-settings.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { CloudService } from "./cloud-service.ts";
 import type { MinioDirectories } from "./minio-directories.ts";
@@ -18,11 +18,12 @@ const MINIO_HIDES =
   "Specify the bucket's directory on each MinIO drive with -minio-dir, such as -minio-dir=/mnt/drive1/vault";
 
 export async function* s3Entries(access: StorageAccess): AsyncGenerator<VaultEntry> {
-  const bucket = readSettings(access, S3_STORAGE, readS3);
+  const bucket = readSettings(access, S3_STORAGE, readVaultS3);
   using service = new CloudService<AwsCredentials>(access, (context) =>
     awsCredentialSource(bucket.credentials, () => bucket.region, context),
   );
-  const prefix = bucket.path && `${withoutLastSlashes(posix.normalize(bucket.path))}/`;
+  const path = withoutLastSlashes(posix.normalize(bucket.path));
+  const prefix = path === "." ? "" : `${path}/`;
   const objects = objectsOf(service, bucket, access);
   yield* objectEntries(access.minio ? withNested(objects, access.minio) : objects, prefix);
 }

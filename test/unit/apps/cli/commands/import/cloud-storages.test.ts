@@ -112,17 +112,21 @@ interface FakeStore {
   /** Content by name. */
   readonly objects: Readonly<Record<string, string>>;
   readonly product?: string;
+  /** The path of the endpoint. */
+  readonly base?: string;
 }
 
-async function keysInStore({ list, objects, product = "Other" }: FakeStore): Promise<string[]> {
+async function keysInStore({ list, objects, product = "Other", base = "" }: FakeStore): Promise<string[]> {
   await using server = createServer(({ url = "" }, response) => {
     const { pathname, search, searchParams } = new URL(url, "http://localhost");
-    const body = search ? list(searchParams) : objects[decodeURIComponent(pathname.slice("/vault/".length))];
+    const body = search
+      ? list(searchParams)
+      : objects[decodeURIComponent(pathname.slice(`${base}/vault/`.length))];
     response.writeHead(body === undefined ? 404 : 200, { Server: product }).end(body);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   const bucket = access({
-    endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    endpoint: `http://127.0.0.1:${(server.address() as AddressInfo).port}${base}`,
     region: REGION,
     access_key: "a",
     secret_key: "b",
@@ -131,6 +135,11 @@ async function keysInStore({ list, objects, product = "Other" }: FakeStore): Pro
   });
   return await Array.fromAsync(s3Entries(bucket), ({ key }) => key);
 }
+
+test("an import uses the path of an S3 endpoint", async () => {
+  const store = { list: () => "<Key>a</Key>", objects: { a: "data" }, base: "/storage/s3" };
+  assert.deepEqual(await keysInStore(store), ["a"]);
+});
 
 test("an import keeps the names from a store that ignores encoding-type", async () => {
   const objects = { "c++": "data", "r&d": "data", "100%": "data" };
