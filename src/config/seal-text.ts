@@ -1,5 +1,5 @@
 // Reads only the seals of a configuration, such as that of another server.
-import { HclError } from "#lib/base/hcl/ast.ts";
+import { HclError, type HclItem } from "#lib/base/hcl/ast.ts";
 import { parseHcl } from "#lib/base/hcl/parse-hcl.ts";
 import { ProblemList } from "#lib/config-reader/config-problem.ts";
 import { type EnvironmentVariables, foreignContext, sameSetting } from "#lib/config-reader/read-context.ts";
@@ -9,13 +9,19 @@ import { ALL_STANZAS } from "./all-stanzas.ts";
 import { readSeals } from "./seal.ts";
 import { TOP_LEVEL } from "./top-level.ts";
 
-export function readSealsOfText(text: string, environment: EnvironmentVariables, prefersFile = false) {
+/** @param foreign set if the text belongs to another server */
+export function readSealsOfText(
+  text: string,
+  environment: EnvironmentVariables,
+  foreign?: { readonly prefersFile: boolean },
+) {
   const problems = new ProblemList();
-  const context = { ...foreignContext(problems, environment, unknownKeyAdvisor(ALL_STANZAS)), prefersFile };
+  const context = { ...foreignContext(problems, environment, unknownKeyAdvisor(ALL_STANZAS)), ...foreign };
   const { settings } = context;
   try {
     const tree = parseHcl(text, { source: "seal" });
-    const object = { ...tree, items: tree.items.filter(({ keys }) => keys[0].name === "seal") };
+    const items = foreign ? tree.items.map(withSealName) : tree.items;
+    const object = { ...tree, items: items.filter(({ keys }) => keys[0].name === "seal") };
     const found = readSeals(new Stanza(TOP_LEVEL, { object, path: "", field: "" }, context));
     const [first] = problems.of("error");
     return { seals: found?.seals ?? [], settings, problem: first && `${first.field}: ${first.reason}` };
@@ -25,6 +31,12 @@ export function readSealsOfText(text: string, environment: EnvironmentVariables,
   }
 }
 
+/** Vault also accepts the legacy names of a seal block, and all names in any case. */
+function withSealName({ keys: [first, ...labels], ...item }: HclItem): HclItem {
+  const name = first.name.replace(/^(?:seal|hsm|kms)$/i, "seal");
+  return { ...item, keys: [{ ...first, name }, ...labels] };
+}
+
 export type SealReading = ReturnType<typeof readSealsOfText>;
 
 /**
@@ -32,8 +44,8 @@ export type SealReading = ReturnType<typeof readSealsOfText>;
  * own seal, so they override the text only as a fallback.
  */
 export function readForeignSeals(text: string, environment: EnvironmentVariables): SealReading[] {
-  const asWritten = readSealsOfText(text, environment, true);
-  const overridden = readSealsOfText(text, environment);
+  const asWritten = readSealsOfText(text, environment, { prefersFile: true });
+  const overridden = readSealsOfText(text, environment, { prefersFile: false });
   const { settings } = overridden;
   // Repeating the same attempt could lock an HSM's PIN.
   const isSame =

@@ -112,3 +112,14 @@ test("a key file that this node lacks is named", async () => {
     { code: "invalid_request", message: /cannot read \/missing\/seal\.key/ },
   );
 });
+
+test("a seal block can have any name that Vault accepts", async () => {
+  const [key, rootKey, empty] = [Buffer.alloc(32, 1), Buffer.alloc(32, 3), new Uint8Array()];
+  const ciphertext = seal(key, utf8(JSON.stringify([encodeBase64(rootKey)])), empty);
+  const wrapped = [{ ciphertext, keyId: "old", encryptedKey: empty }];
+  for (const name of ["kms", "hsm", "Seal"]) {
+    const old = { type: "static", text: staticSeal(key.toHex()).replace("seal", name) };
+    const opened = await rootKeyOfSeal(wrapped, old, () => assert.fail());
+    assert.deepEqual(opened && Buffer.from(opened), rootKey, name);
+  }
+});
