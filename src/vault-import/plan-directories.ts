@@ -34,8 +34,9 @@ export class PlanDirectories {
   }
 
   async discard(id: string): Promise<void> {
+    // Another request may still have a store open and add files to it.
     for (const suffix of ["", "source", BASE])
-      await rm(this.path(id, suffix), { recursive: true, force: true });
+      await rm(this.path(id, suffix), { recursive: true, force: true, maxRetries: 5 });
   }
 
   async discardAll(): Promise<void> {
