@@ -1,9 +1,9 @@
 // The directories that hold the converted data of uncommitted import plans.
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { locks } from "node:worker_threads";
 import type { Logger } from "#lib/base/logger.ts";
 import { throwInvalid } from "#lib/base/vault-error.ts";
+import { inTurn } from "#storage/disk/in-turn.ts";
 
 const PLAN = "import-";
 const FOLDER = /^import-[0-9a-f]{16}$/;
@@ -30,7 +30,7 @@ export class PlanDirectories {
 
   /** Runs the requests for one plan in turn, on all threads, so that none deletes the files of another. */
   inTurn<T>(id: string, work: () => Promise<T>): Promise<T> {
-    return locks.request(`plan ${this.path(id)}`, work);
+    return inTurn(`plan ${this.path(id)}`, work);
   }
 
   async discard(id: string): Promise<void> {

@@ -1,6 +1,7 @@
 // Orders the handles of one LevelDB directory across requests and threads. All of them use the block cache of
 // the first, which frees it when it closes, so the process would crash unless the first closes last.
 import { locks } from "node:worker_threads";
+import { inTurn } from "../disk/in-turn.ts";
 
 type Release = () => Promise<void>;
 
@@ -11,9 +12,9 @@ export async function openShared<Handle extends { close(): Promise<void> }>(
   directory: string,
   open: () => Promise<Handle>,
 ): Promise<{ readonly handle: Handle; readonly close: Release }> {
-  const inTurn = <T>(work: () => Promise<T>): Promise<T> => locks.request(`level turn ${directory}`, work);
+  const turn = `level turn ${directory}`;
   const others = `level others ${directory}`;
-  const { handle, isFirst, release } = await inTurn(async () => {
+  const { handle, isFirst, release } = await inTurn(turn, async () => {
     const first = await acquire(`level first ${directory}`, "exclusive");
     const held = first ?? (await acquire(others, "shared"));
     const opened = await open().catch(async (error: unknown) => {
@@ -23,7 +24,7 @@ export async function openShared<Handle extends { close(): Promise<void> }>(
     return { handle: opened, isFirst: first !== undefined, release: held };
   });
   const close = (): Promise<void> =>
-    inTurn(async () => {
+    inTurn(turn, async () => {
       if (!isFirst || (await locks.request(others, { ifAvailable: true }, (lock) => lock !== null)))
         await handle.close().finally(release);
       else setTimeout(() => void close().catch(() => {}), RETRY_MS).unref();
