@@ -64,6 +64,8 @@ export class TokenRenewer {
   #hasHadToken = false;
   /** Undefined for a wrapped login, whose token the agent never sees. */
   #token: string | undefined;
+  /** The result of a login that `#renew` made, until `run` takes it. */
+  #replacement: ActiveToken | undefined;
   #isChecking = false;
 
   constructor(options: TokenRenewerOptions) {
@@ -86,7 +88,8 @@ export class TokenRenewer {
     let replacedAtMs = Number.NEGATIVE_INFINITY;
     try {
       while (!signal.aborted) {
-        const active = await this.#tryToLogIn(signal);
+        const active = this.#replacement ?? (await this.#tryToLogIn(signal));
+        this.#replacement = undefined;
         if (active === undefined) continue;
         this.#options.count.isFailing = false;
         if (this.#options.settings.wrapMs === undefined) this.#token = active.token;
@@ -139,20 +142,41 @@ export class TokenRenewer {
     }, MIN_CHECK_INTERVAL_MS).unref();
   }
 
+  async #obtainToken(signal: AbortSignal): Promise<ActiveToken> {
+    const { settings, logger, count } = this.#options;
+    await this.#openClient();
+    signal.throwIfAborted();
+    const earlier = await this.#takeOver();
+    const active = earlier ?? (await this.#logIn(signal));
+    const life = active.ttlMs === 0 ? "forever" : formatDurationShort(active.ttlMs);
+    if (earlier === undefined) logger.info("logged in", { method: settings.type, token_ttl: life });
+    else logger.info("using the previous agent's token", { token_ttl: life });
+    this.#backoff.reset();
+    this.#hasHadToken = true;
+    if (earlier === undefined) count.successes++;
+    return active;
+  }
+
+  /**
+   * A failure must not stop the renewals: the credentials may be used up, and the server may recover before
+   * the current token expires.
+   */
+  async #tryToReplace(signal: AbortSignal): Promise<boolean> {
+    try {
+      this.#replacement = await this.#obtainToken(signal);
+      return true;
+    } catch (error) {
+      if (signal.aborted) return false;
+      this.#options.count.failures++;
+      this.#options.logger.warn(`login failed; still renewing the token: ${(error as Error).message}`);
+      return false;
+    }
+  }
+
   async #tryToLogIn(signal: AbortSignal): Promise<ActiveToken | undefined> {
     const { settings, logger, count } = this.#options;
     try {
-      await this.#openClient();
-      signal.throwIfAborted();
-      const earlier = await this.#takeOver();
-      const active = earlier ?? (await this.#logIn(signal));
-      const life = active.ttlMs === 0 ? "forever" : formatDurationShort(active.ttlMs);
-      if (earlier === undefined) logger.info("logged in", { method: settings.type, token_ttl: life });
-      else logger.info("using the previous agent's token", { token_ttl: life });
-      this.#backoff.reset();
-      this.#hasHadToken = true;
-      if (earlier === undefined) count.successes++;
-      return active;
+      return await this.#obtainToken(signal);
     } catch (error) {
       // A reload or shutdown closed the connection, which must not trigger exit_on_err.
       if (signal.aborted) return undefined;
@@ -307,9 +331,9 @@ export class TokenRenewer {
       } catch (error) {
         if (signal.aborted || isRejection(error)) return undefined;
         this.#options.logger.warn(`could not renew the token: ${(error as Error).message}`);
-        const nowMs = performance.now();
-        if (error instanceof ApiError && error.status === 500 && nowMs >= lastRetryMs) return undefined;
-        await pause(Math.max(Math.min(backoff.next(), endMs - nowMs), 0), signal);
+        const isLate = performance.now() >= lastRetryMs;
+        if (isLate && isInternalError(error) && (await this.#tryToReplace(signal))) return undefined;
+        await pause(Math.max(Math.min(backoff.next(), endMs - performance.now()), 0), signal);
       }
     }
     return undefined;
@@ -330,6 +354,8 @@ function activeToken(response: Envelope | undefined, failure: string): ActiveTok
 
 const isInvalidToken = (error: unknown): boolean =>
   error instanceof ApiError && error.errors.some((text) => text.includes(INVALID_TOKEN));
+
+const isInternalError = (error: unknown): boolean => error instanceof ApiError && error.status === 500;
 
 const isRejection = (error: unknown): boolean =>
   error instanceof ApiError && (error.status === 403 || error.status === 400);

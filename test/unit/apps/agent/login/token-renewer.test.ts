@@ -211,3 +211,17 @@ test("a token whose renewals fail with 500 is replaced before it expires", async
 test("during an outage, renewals are retried until the token expires, and no longer", async () => {
   assert.equal(await secondLoginAt({ read: RENEWABLE, write: failingWith(503) }, 3400), 3000);
 });
+
+test("a token is still renewed after a late 500 if no login is possible", async () => {
+  let logins = 0;
+  let renewals = 0;
+  // Like a secret ID with one use.
+  const read = () => (++logins === 1 ? RENEWABLE() : failingWith(400)());
+  const write = () => {
+    if (logins === 1) return failingWith(500)();
+    renewals++;
+    return { auth: { clientToken: "same", leaseDurationSeconds: 3000, renewable: true } };
+  };
+  assert.equal(await secondLoginAt({ read, write }, 3400), 3400);
+  assert.deepEqual({ logins, renewals }, { logins: 2, renewals: 1 });
+});
