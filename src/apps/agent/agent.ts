@@ -34,8 +34,8 @@ export class Agent {
   readonly #listeners: Listeners;
   readonly #stateFile: StateFile;
   #isTokenWritten = false;
-  /** Until then, a sink is missing or has an earlier run's token. Unlike `#isTokenWritten`, never reset. */
-  #hasWrittenSinks = false;
+  /** Absolute paths. Any other sink is missing or has an earlier run's token. */
+  readonly #writtenSinks = new Set<string>();
   #isExiting = false;
   /** The last queued lifecycle step. Never rejects. */
   #lastStep: Promise<unknown> = Promise.resolve();
@@ -195,10 +195,12 @@ export class Agent {
       logins: this.#logins,
       credentials: this.#credentials,
       previousToken,
+      onSinkWritten: (path) => {
+        this.#writtenSinks.add(resolve(path));
+        for (const template of this.#templates) template.fileWritten();
+      },
       onTokenWritten: () => {
         this.#isTokenWritten = true;
-        this.#hasWrittenSinks = true;
-        for (const template of this.#templates) template.fileWritten();
         this.#exitIfDone();
       },
       onGranted: () => this.#stateFile.changed(),
@@ -210,7 +212,7 @@ export class Agent {
   #openTemplates(settings: AgentSettings, session: Session): readonly LiveTemplate[] {
     const sinks = new Set(settings.autoAuth?.sinks.map(({ path }) => resolve(path)));
     const shared = (text: TemplateText) => ({
-      isPendingFile: (path: string) => !this.#hasWrittenSinks && sinks.has(resolve(path)),
+      isPendingFile: (path: string) => sinks.has(resolve(path)) && !this.#writtenSinks.has(resolve(path)),
       text,
       responses: session.responses,
       variables: serverVariables(settings.vault),

@@ -21,6 +21,7 @@ export interface SessionOptions {
   readonly credentials: Map<string, string>;
   /** The token from before a reload, in case the first login fails. */
   readonly previousToken: string | undefined;
+  readonly onSinkWritten: (path: string) => void;
   /** Called when all sinks contain the token. */
   readonly onTokenWritten: () => void;
   /** Called after a new token, or a created or renewed lease. */
@@ -179,7 +180,8 @@ export class Session implements Disposable {
   }
 
   async #writeSinks(token: string): Promise<void> {
-    const isWritten = await this.#sinks.write(token, this.#settings.autoAuth?.sinks ?? []);
+    const sinks = this.#settings.autoAuth?.sinks ?? [];
+    const isWritten = await this.#sinks.write(token, sinks, this.#options.onSinkWritten);
     if (isWritten) this.#options.onTokenWritten();
   }
 }

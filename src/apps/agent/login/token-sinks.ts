@@ -33,12 +33,24 @@ export class TokenSinks {
     this.#encryptions = before === undefined ? new Map() : before.#encryptions;
   }
 
-  /** Retries. @returns whether all sinks have it; false if another call or `stop` came first */
-  async write(token: string, sinks: readonly FileSinkSettings[]): Promise<boolean> {
+  /**
+   * Retries.
+   * @param onWritten called for each sink, since another one may wait indefinitely for its reader's key
+   * @returns whether all sinks have the token; false if another call or `stop` came first
+   */
+  async write(
+    token: string,
+    sinks: readonly FileSinkSettings[],
+    onWritten?: (path: string) => void,
+  ): Promise<boolean> {
     this.#stop.abort();
     this.#stop = new AbortController();
     const { signal } = this.#stop;
-    await Promise.all(sinks.map((sink) => this.#keepTrying(token, sink, signal)));
+    const writeOne = async (sink: FileSinkSettings): Promise<void> => {
+      await this.#keepTrying(token, sink, signal);
+      if (!signal.aborted) onWritten?.(sink.path);
+    };
+    await Promise.all(sinks.map(writeOne));
     return !signal.aborted;
   }
 

@@ -105,7 +105,7 @@ export class LiveTemplate implements Disposable {
     this.#schedule();
   }
 
-  /** Called when the pending files have been written. */
+  /** Called when a pending file has been written. */
   fileWritten(): void {
     if (this.#awaitsFile) this.render();
   }

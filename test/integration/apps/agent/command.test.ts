@@ -228,3 +228,25 @@ test("a failed command fails a one-shot agent, but not an injected init containe
   rmSync(join(folder, "init"));
   await assert.rejects(runOnce([`-config=${config}`]), { code: 1 });
 });
+
+test("a template that reads a sink does not wait for another sink", async () => {
+  const [sink, readerKey] = [join(folder, "plain-sink"), join(folder, "reader-key")];
+  const key = JSON.stringify({ curve25519_public_key: Buffer.alloc(32, 9).toString("base64") });
+  writeFileSync(`${readerKey}.next`, key);
+  // The encrypted sink needs the key of the application that the template starts.
+  writeFileSync(
+    config,
+    `auto_auth {
+       method "token_file" { config { token_file_path = "${folder}/given" } }
+       sink "file" { config { path = "${sink}" } }
+       sink "file" { dh_type = "curve25519" dh_path = "${readerKey}" config { path = "${sink}.enc" } }
+     }
+     template {
+       destination = "${sink}.env"
+       contents = "TOKEN={{ file \\"${sink}\\" }}"
+       command = "mv ${readerKey}.next ${readerKey}"
+     }`,
+  );
+  await runOnce([`-config=${config}`]);
+  assert.equal(readFileSync(`${sink}.env`, "utf8"), "TOKEN=given");
+});
