@@ -10,14 +10,17 @@ const TOP_LEVEL_KEYS = [
   ["disable_clustering", "disable_clustering"],
 ] as const;
 
-/** Copies these keys to the top level, where an existing key takes precedence, as in Vault. */
+/** Copies these keys to the top level, where a key that is not empty takes precedence, as in Vault. */
 export function withStorageAddresses(tree: HclObject): HclObject {
   const storage = storageIn(tree);
   const copies = TOP_LEVEL_KEYS.flatMap(([key, name]): HclItem[] => {
     const value = storage?.value(key);
     return value ? [{ keys: [{ name, position: value.position }], value, assigned: true }] : [];
   });
-  return { ...tree, items: [...copies, ...tree.items] };
+  const copied = new Set(copies.map(({ keys }) => keys[0].name));
+  const isReplaced = ({ keys, value }: HclItem): boolean =>
+    copied.has(keys[0].name) && value.kind === "string" && value.value === "";
+  return { ...tree, items: [...copies, ...tree.items.filter((item) => !isReplaced(item))] };
 }
 
 function storageIn(tree: HclObject): HclReader | undefined {

@@ -144,7 +144,8 @@ const MECHANISMS: Readonly<Record<string, WrapMechanism>> = {
   RSA_PKCS_OAEP: "rsa-oaep",
 };
 
-function toMechanism(value: HclValue): WrapMechanism {
+function toMechanism(value: HclValue): WrapMechanism | undefined {
+  if (toText(value) === "") return undefined;
   const name = mechanismName(value);
   const mechanism = Object.hasOwn(MECHANISMS, name) ? MECHANISMS[name] : undefined;
   if (mechanism) return mechanism;
@@ -153,7 +154,7 @@ function toMechanism(value: HclValue): WrapMechanism {
 
 function toHmacMechanism(value: HclValue): string {
   const name = mechanismName(value);
-  if (name === "SHA256_HMAC" || name === String(0x251)) return name;
+  if (toText(value) === "" || name === "SHA256_HMAC" || name === String(0x251)) return name;
   throw unfit(value, "must be CKM_SHA256_HMAC (0x0251)");
 }
 

@@ -61,6 +61,11 @@ test("a top-level address overrides the storage block's", () => {
   assert.equal(accept(`api_addr = "http://b:8200"\n${CONSUL}${LISTENER}`).addresses.apiAddr, "http://b:8200");
 });
 
+test("an empty top-level address does not override the storage block's", () => {
+  const { addresses } = accept(`api_addr = ""\ncluster_addr = ""\n${CONSUL}${LISTENER}`);
+  assert.deepEqual(addresses, accept(CONSUL + LISTENER).addresses);
+});
+
 test("the Azure seal accepts the Azure CLI's name of a cloud", () => {
   const seal = (name: string) =>
     accept(`${MINIMAL}seal "azurekeyvault" { vault_name = "v" key_name = "k" environment = "${name}" }`).seal;

@@ -83,3 +83,7 @@ test("what cannot be used is named", () => {
     assert.match(read(keys).problem ?? "", reason);
   }
 });
+
+test("empty mechanisms select the defaults", () => {
+  assert.deepEqual(read({ ...LEAST, mechanism: "", hmac_mechanism: "" }), read(LEAST));
+});
