@@ -64,7 +64,7 @@ export class Pod implements AsyncDisposable {
   }
 
   static async open(more: (folder: string) => string, ofLogin = ""): Promise<Pod> {
-    const pod = new Pod(await FakeVault.start(answerer(), { upgrade: greet }), more, ofLogin);
+    const pod = new Pod(await FakeVault.start(responder(), { upgrade: greet }), more, ofLogin);
     await until(
       "it has a token",
       () => pod.vault.requests.some(({ url }) => url.includes("lookup")) || undefined,
@@ -108,7 +108,7 @@ export class Pod implements AsyncDisposable {
 
 /** The server's end of a WebSocket. */
 function greet(incoming: IncomingMessage, channel: Duplex, head: Buffer): void {
-  if (incoming.url?.includes("refused")) {
+  if (incoming.url?.includes("denied")) {
     channel.end("HTTP/1.1 403 Forbidden\r\nContent-Length: 2\r\n\r\n{}");
     return;
   }
@@ -119,7 +119,7 @@ function greet(incoming: IncomingMessage, channel: Duplex, head: Buffer): void {
 }
 
 /** Each path with `failing`, `sealed` or `election` fails once. */
-function answerer() {
+function responder() {
   const asked = new Set<string>();
   let revokedToken = "none";
   return (request: FakeRequest) => {
@@ -151,7 +151,7 @@ function respond({ url, method, headers, body }: FakeRequest, revokedToken: stri
   if (url.includes("renew-self")) return { json: { auth: { client_token: "a-token", lease_duration: 60 } } };
   if (url.includes("cookies")) return { headers: COOKIES, json: {} };
   if (url.includes("creds")) return { json: { lease_id: "db/1", lease_duration: 3600, renewable: true } };
-  const status = url.includes("refused") ? 403 : 200;
+  const status = url.includes("denied") ? 403 : 200;
   const namespace = headers["x-vault-namespace"];
   return { status, json: { url, method, token: headers["x-vault-token"], body, namespace } };
 }

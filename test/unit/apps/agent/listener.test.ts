@@ -12,7 +12,7 @@ test("a WebSocket with events goes through, with the agent's token", async () =>
   );
   const path = "/v1/sys/events/subscribe/kv*";
   assert.deepEqual(await pod.follow("api", path), { heard: ["own-token"], end: 1012 });
-  assert.deepEqual(await pod.follow("api", `${path}?refused`), { heard: [], end: 403 });
+  assert.deepEqual(await pod.follow("api", `${path}?denied`), { heard: [], end: 403 });
 });
 
 test("a request goes to the server as it is, with the agent's token if it has none", async () => {
@@ -25,10 +25,10 @@ test("a request goes to the server as it is, with the agent's token if it has no
   const unset = await pod.ask("api", { path, headers: { "X-Vault-Token": "" } });
   assert.equal(JSON.parse(unset.text).token, "own-token");
   const headers = { "X-Vault-Token": "theirs" };
-  const theirs = await pod.ask("api", { path: "/v1/refused", method: "PUT", headers, body: '{"a":1}' });
+  const theirs = await pod.ask("api", { path: "/v1/denied", method: "PUT", headers, body: '{"a":1}' });
   assert.equal(theirs.status, 403);
   assert.deepEqual(JSON.parse(theirs.text), {
-    url: "/v1/refused",
+    url: "/v1/denied",
     method: "PUT",
     token: "theirs",
     body: '{"a":1}',
@@ -45,7 +45,7 @@ test("metrics come in Vault's JSON, unless Prometheus' format is asked for", asy
   t.mock.timers.enable({ apis: ["setInterval"] });
   await using pod = await Pod.open((folder) => unix(folder, "api"));
   const path = "/agent/v1/metrics";
-  await pod.ask("api", { path: "/v1/refused" });
+  await pod.ask("api", { path: "/v1/denied" });
   const json = await pod.ask("api", { path });
   assert.equal(json.headers["content-type"], "application/json");
   const { Timestamp, Gauges, Points, Counters, Samples } = JSON.parse(json.text);

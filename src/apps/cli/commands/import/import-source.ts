@@ -1,13 +1,13 @@
 // Import sources: a snapshot, a stopped server's data directory, or its storage backend.
 import { createReadStream, existsSync } from "node:fs";
-import { glob, readdir, readFile, stat } from "node:fs/promises";
+import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { concatBytes, decodeBase64, EMPTY_BYTES } from "#lib/base/bytes.ts";
-import { withLostSlash } from "#sdk/vault-format/lost-slash.ts";
+import { concatBytes } from "#lib/base/bytes.ts";
 import type { VaultEntry } from "#vault-import/reader/snapshot-entries.ts";
 import { encodeEntry } from "#vault-import/reader/write-entry.ts";
 import { CliError } from "../../cli-error.ts";
 import { fileFault } from "../../input/text.ts";
+import { fileEntries, hasNewerFiles } from "./file-folder.ts";
 import type { OldConfig } from "./old-config.ts";
 import { PipedInput } from "./piped-input.ts";
 import { lastIndex, RAFT_DATABASE, raftEntries } from "./raft-folder.ts";
@@ -56,7 +56,7 @@ export async function findSource(path: string, { type, warn }: DirectoryOptions 
     if (hasFiles && type !== "raft") {
       const both = `${path} contains both Raft storage and file storage`;
       const advice = "pass the old server's configuration with -config to select one";
-      if (await hasNewerFiles(path))
+      if (await hasNewerFiles(path, join(path, RAFT_DATABASE)))
         throw new CliError(`Error opening the data: ${both}, and the file storage is newer: ${advice}`, 2);
       warn?.(`Warning! ${both}. The import reads the Raft storage: ${advice}.`);
     }
@@ -69,14 +69,6 @@ export async function findSource(path: string, { type, warn }: DirectoryOptions 
     `Error opening the data: ${path} is not a Vault data directory: it contains neither ${RAFT_DATABASE} nor core/`,
     2,
   );
-}
-
-/** Whether the file storage changed after the Raft database. A deletion changes only its directory. */
-async function hasNewerFiles(folder: string): Promise<boolean> {
-  const { mtimeMs } = await stat(join(folder, RAFT_DATABASE));
-  for await (const name of glob("{auth,core,logical,sys}/**", { cwd: folder }))
-    if ((await stat(join(folder, name))).mtimeMs > mtimeMs) return true;
-  return false;
 }
 
 const STORAGES: Readonly<Record<string, (access: StorageAccess) => AsyncIterable<VaultEntry>>> = {
@@ -190,32 +182,5 @@ export async function* withKeepalives(parts: AsyncIterable<Uint8Array>): AsyncGe
     }
   } finally {
     await iterator.return?.();
-  }
-}
-
-/** `storage "file"`: one file per entry, named `_…`, and one directory per key segment. */
-async function* fileEntries(folder: string, prefix = ""): AsyncGenerator<VaultEntry> {
-  for (const item of await readdir(join(folder, prefix), { withFileTypes: true })) {
-    // Only root can read this directory of a dedicated volume.
-    if (prefix === "" && item.name === "lost+found") continue;
-    // The old server follows links, such as one to a directory on another disk.
-    const target = item.isSymbolicLink() ? await stat(join(folder, prefix, item.name)) : item;
-    if (target.isDirectory()) yield* fileEntries(folder, `${prefix}${item.name}/`);
-    else if (item.name.startsWith("_")) {
-      const value = await valueIn(join(folder, prefix, item.name));
-      yield { key: withLostSlash(prefix + item.name.slice(1)), value: decodeBase64(value) ?? EMPTY_BYTES };
-    }
-  }
-}
-
-async function valueIn(path: string): Promise<string> {
-  const text = await readFile(path, "utf8");
-  try {
-    const { Value: value } = JSON.parse(text);
-    // Go writes an empty value as null.
-    if (value !== null && typeof value !== "string") throw new TypeError("Value is not a string");
-    return value ?? "";
-  } catch (cause) {
-    throw new Error(`${path} is empty or damaged`, { cause });
   }
 }
