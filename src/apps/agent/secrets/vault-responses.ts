@@ -270,9 +270,11 @@ export class VaultResponses implements Disposable {
       const leased = { path: entry.dependency.path, response: entry.response, ageMs };
       const renewed = await renewedLease(client, leased, this.#options.logger);
       if (renewed !== undefined) return renewed;
-      entry.action = "read again";
     }
-    return await fetcher.fetch(entry.dependency);
+    const response = await fetcher.fetch(entry.dependency);
+    // Not earlier: if the read fails too, the server may recover in time to renew the lease.
+    entry.action = "read again";
+    return response;
   }
 
   #plan(entry: Entry, freshAtMs: number, wasRenewed = false): void {

@@ -115,3 +115,36 @@ test("while the server is away few requests look for it, and then all secrets ar
   reader.secrets.isAway = false;
   await until("all answers again", () => reader.received === 201 || undefined, TIMEOUT_MS);
 });
+
+test("a lease is still renewed after a late 500 if no new secret can be read", async (t) => {
+  const outcomes: string[] = [];
+  let reads = 0;
+  await using vault = await FakeVault.start(({ url }) => {
+    if (url.includes("/sys/internal/")) return { status: 403, json: { errors: ["permission denied"] } };
+    const isRenewal = url.endsWith("/renew");
+    // The outage starts after the first read, and stops after the second.
+    const isDown = reads === 1;
+    if (!isRenewal) reads++;
+    if (isDown) return { status: 500, json: { errors: ["failed"] } };
+    outcomes.push(isRenewal ? "renewed" : "created");
+    return {
+      status: 200,
+      json: { lease_id: "db/creds/app/1", lease_duration: 1, renewable: true, data: {} },
+    };
+  });
+  const client = new VaultClient({ address: vault.address, retries: 0 });
+  t.after(() => client.close());
+  const ignore = () => undefined;
+  using responses = new VaultResponses({
+    client,
+    rules: RULES,
+    retries: 1,
+    logger: recordingLogger(),
+    onLeased: ignore,
+    onDenied: ignore,
+    onGivenUp: ignore,
+  });
+  responses.useToken("first");
+  responses.want([dependency("db/creds/app")]);
+  assert.equal(await until("a request after the outage", () => outcomes[1]), "renewed");
+});
