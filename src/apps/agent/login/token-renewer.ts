@@ -66,6 +66,7 @@ export class TokenRenewer {
   #token: string | undefined;
   /** The result of a login that `#renew` made, until `run` takes it. */
   #replacement: ActiveToken | undefined;
+  #nextEarlyLoginMs = 0;
   #isChecking = false;
 
   constructor(options: TokenRenewerOptions) {
@@ -162,11 +163,14 @@ export class TokenRenewer {
    * the current token expires.
    */
   async #tryToReplace(signal: AbortSignal): Promise<boolean> {
+    if (performance.now() < this.#nextEarlyLoginMs) return false;
     try {
       this.#replacement = await this.#obtainToken(signal);
       return true;
     } catch (error) {
       if (signal.aborted) return false;
+      // Frequent failed logins can lock the user out.
+      this.#nextEarlyLoginMs = performance.now() + this.#options.settings.minBackoffMs;
       this.#options.count.failures++;
       this.#options.logger.warn(`login failed; still renewing the token: ${(error as Error).message}`);
       return false;

@@ -8,15 +8,15 @@ import { testFile } from "#test/fakes/fake-vault.ts";
 import { recordingLogger } from "#test/recording-logger.ts";
 import { until } from "#test/until.ts";
 
-function keeperWith(client: VaultClient, onToken: (token: string) => void): TokenRenewer {
+function keeperWith(client: VaultClient, onToken: (token: string) => void, backoffMs = 1000): TokenRenewer {
   return new TokenRenewer({
     client,
     settings: {
       type: "token_file",
       mountPath: "",
       namespace: undefined,
-      minBackoffMs: 1000,
-      maxBackoffMs: 1000,
+      minBackoffMs: backoffMs,
+      maxBackoffMs: backoffMs,
       exitsOnError: true,
       wrapMs: undefined,
       config: new Map([["token_file_path", testFile("test-ca.pem")]]),
@@ -157,6 +157,7 @@ test("a denied client makes the agent replace a revoked token", async () => {
 async function secondLoginAt(
   server: { read: () => object; write?: (second: number) => object },
   limit: number,
+  backoffMs?: number,
 ): Promise<number> {
   let second = 0;
   let logins = 0;
@@ -170,7 +171,7 @@ async function secondLoginAt(
   mock.timers.enable({ apis: ["setTimeout"] });
   syncBuiltinESMExports();
   try {
-    const stopped = keeperWith(client, () => logins++).run(stop.signal);
+    const stopped = keeperWith(client, () => logins++, backoffMs).run(stop.signal);
     await new Promise(setImmediate);
     while (logins < 2 && second < limit) {
       second++;
@@ -224,4 +225,11 @@ test("a token is still renewed after a late 500 if no login is possible", async 
   };
   assert.equal(await secondLoginAt({ read, write }, 3400), 3400);
   assert.deepEqual({ logins, renewals }, { logins: 2, renewals: 1 });
+});
+
+test("early logins are at least min_backoff apart", async () => {
+  let logins = 0;
+  const read = () => (++logins === 1 ? RENEWABLE() : failingWith(400)());
+  await secondLoginAt({ read, write: failingWith(500) }, 2999, 600_000);
+  assert.equal(logins, 2);
 });
