@@ -34,7 +34,7 @@ export class Agent {
   readonly #listeners: Listeners;
   readonly #stateFile: StateFile;
   #isTokenWritten = false;
-  /** Absolute paths. Any other sink is missing or has an earlier run's token. */
+  /** Absolute paths. Any other sink is missing, or is from an earlier run or configuration. */
   readonly #writtenSinks = new Set<string>();
   #isExiting = false;
   /** The last queued lifecycle step. Never rejects. */
@@ -136,6 +136,7 @@ export class Agent {
     if (this.#isExiting) throw new Error(EXITING);
     // No await follows, so that callbacks never see a mix of the old and new configuration.
     unused.move();
+    this.#forgetChangedSinks(settings);
     this.#settings = settings;
     this.#session = session;
     this.#templates = templates;
@@ -149,6 +150,11 @@ export class Agent {
       before[Symbol.dispose]();
       session.begin();
     }
+  }
+
+  #forgetChangedSinks(settings: AgentSettings): void {
+    for (const path of this.#writtenSinks)
+      if (sinkPart(settings, path) !== sinkPart(this.#settings, path)) this.#writtenSinks.delete(path);
   }
 
   /** Only the first call has an effect. @param code default: that of the child process, or 0 */
@@ -294,6 +300,10 @@ export class Agent {
 
 function methodPart({ autoAuth }: AgentSettings): string {
   return JSON.stringify([autoAuth?.method, [...(autoAuth?.method.config ?? [])]]);
+}
+
+function sinkPart({ autoAuth }: AgentSettings, absolutePath: string): string {
+  return JSON.stringify(autoAuth?.sinks.filter(({ path }) => resolve(path) === absolutePath) ?? []);
 }
 
 async function closeAll(templates: readonly LiveTemplate[]): Promise<void> {
