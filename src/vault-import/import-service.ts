@@ -1,5 +1,6 @@
 // Imports Vault data in two steps: `prepare` converts it alongside the live data and returns a plan, and
 // `finish` commits it atomically on all nodes. A failure before that leaves the cluster unchanged.
+import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { ArchiveStaging } from "#backup/archive-staging.ts";
 import { StagedCore } from "#backup/staging/staged-core.ts";
@@ -98,22 +99,17 @@ export class ImportService {
     requireUpgraded(this.#options.outdatedMembers());
     await this.#plans.removeForgotten();
     const received = await readImportRequest(request.rawBody ?? nothing());
-    const { thread, assemble } = this.#options;
+    const { thread, assemble, openSeal } = this.#options;
     const { since } = received.keys;
     const before = since ? this.#kept.find(thread.cache) : this.#kept.findIfKept(thread.cache);
     const id = received.keys.id ?? encodeHex(secureRandom.bytes(8));
-    await mkdir(this.#plans.path(id), { mode: 0o700 }).catch(() =>
-      throwInvalid("id: an import with this id already exists"),
-    );
+    await this.#reserve(id);
     const report = new ImportReport();
     using progress = this.#progressOf(id, request);
     try {
-      const place = {
-        directory: this.#plans.path(id, "source"),
-        before,
-        openSeal: this.#options.openSeal,
-        progress,
-      };
+      // In turn, so that any request that could open the plan's stores sees the progress file first.
+      await this.#plans.inTurn(id, async () => progress.begin("receiving", 0));
+      const place = { directory: this.#plans.path(id, "source"), before, openSeal, progress };
       await using source = await receiveVault(received, place);
       await using staged = await this.#open(id);
       await using base = await this.#open(id, false, BASE);
@@ -143,6 +139,23 @@ export class ImportService {
     return { ...report.describe(), ...(!report.isBlocked && { id }) };
   }
 
+  /** @throws VaultError if a plan or the last import has this ID */
+  async #reserve(id: string): Promise<void> {
+    const directory = this.#plans.path(id);
+    const reject = (): never => throwInvalid("id: an import with this id already exists");
+    if (this.#kept.has(id)) reject();
+    await mkdir(directory, { mode: 0o700 }).catch(reject);
+  }
+
+  /** Until `prepare` returns, the stores may hold tokens without the policies that restrict them. */
+  #withCompletePlan<T>(id: string, work: () => Promise<T>): Promise<T> {
+    return this.#plans.inTurn(id, async () => {
+      if (existsSync(this.#plans.path(id, "progress")))
+        throwInvalid("the plan is not complete: wait for the response to sys/import");
+      return await work();
+    });
+  }
+
   /** `undefined`: the first import of this server. @throws VaultError if there is nothing to compare with */
   #earlierImport(vault: StoredVault): EarlierImport | undefined {
     const { cache } = this.#options.thread;
@@ -159,10 +172,12 @@ export class ImportService {
   /** What was created or changed after the plan, and `finish` would overwrite. @throws VaultError */
   async changesSincePlan(id: string): Promise<readonly string[]> {
     const { thread } = this.#options;
-    await using staged = await this.#open(id, true);
-    if (!this.#mounts) return [];
-    await using base = await this.#open(id, true, BASE);
-    return await changesSincePlan({ thread, mounts: this.#mounts, staged, base });
+    return await this.#withCompletePlan(id, async () => {
+      await using staged = await this.#open(id, true);
+      if (!this.#mounts) return [];
+      await using base = await this.#open(id, true, BASE);
+      return await changesSincePlan({ thread, mounts: this.#mounts, staged, base });
+    });
   }
 
   /**
@@ -170,7 +185,7 @@ export class ImportService {
    * @param authorizeAgain called just before the commit, which may come minutes later @throws VaultError
    */
   async finish(id: string, request: Caller, authorizeAgain: () => void): Promise<void> {
-    await this.#plans.inTurn(id, () => this.#finish(id, request, authorizeAgain));
+    await this.#withCompletePlan(id, () => this.#finish(id, request, authorizeAgain));
   }
 
   async #finish(id: string, request: Caller, authorizeAgain: () => void): Promise<void> {

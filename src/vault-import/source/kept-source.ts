@@ -53,6 +53,10 @@ export class KeptSource {
     );
   }
 
+  has(id: string): boolean {
+    return existsSync(this.#folder(id));
+  }
+
   /** Call before the commit, whose record refers to them. @returns a function that deletes them */
   async keep(id: string, source: string): Promise<() => Promise<void>> {
     const folder = this.#folder(id);

@@ -79,7 +79,6 @@ export async function receiveVault(
     beforeDirectory === undefined
       ? undefined
       : opened.use(await LevelStore.open({ directory: beforeDirectory, ...IMPORT_STORE, mustExist: true }));
-  progress.begin("receiving", 0);
   const meta = await storeEntries(store, { data, format: keys.format, progress });
   const index = indexOf(meta, keys);
   progress.begin("converting", progress.done);

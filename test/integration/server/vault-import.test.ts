@@ -327,3 +327,29 @@ test("a client that leaves in the middle leaves nothing behind", { skip: archive
   await until("everything is deleted", () => folders().length === 0 || undefined);
   (await server.root.put(`/v1/sys/import/${id}`, {})).expect(400);
 });
+
+test("an incomplete plan cannot be applied, and its ID cannot be reused", {
+  skip: archivesMissing,
+}, async () => {
+  await using server = await UnsealedServer.start({ tls: false });
+  const { root } = server;
+  const id = "0123456789abcdef";
+  const path = `/v1/sys/import/${id}`;
+  const body = bodyOf("vault-2.0.1", { shares: writtenTo("vault-2.0.1").init.keys_base64, id });
+  const planned = Promise.withResolvers<number | undefined>();
+  const upload = request(
+    `${server.process.address}/v1/sys/import`,
+    { method: "POST", headers: { "X-Vault-Token": server.rootToken } },
+    (response) => planned.resolve(response.resume().statusCode),
+  );
+  upload.on("error", planned.reject);
+  upload.write(body.subarray(0, 1000));
+  await until("the import has begun", async () => (await root.get(path)).status === 200 || undefined);
+  assert.match((await root.put(path, {})).expect(400).text, /the plan is not complete/);
+  assert.match((await root.get(`${path}/changes`)).expect(400).text, /the plan is not complete/);
+  upload.end(body.subarray(1000));
+  assert.equal(await planned.promise, 200);
+  (await root.put(path, {})).expect(204);
+  const repeated = await root.send({ method: "POST", path: "/v1/sys/import", body });
+  assert.match(repeated.expect(400).text, /an import with this id already exists/);
+});
