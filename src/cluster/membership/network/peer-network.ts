@@ -142,7 +142,8 @@ export class PeerNetwork implements Transport {
   }
 
   send(peer: number, batch: PeerBatch): void {
-    this.#transport.send(peer, batch);
+    // A replaced node already greets with the new lineage, while its Raft node runs until a restore finishes.
+    if (!this.#table.isSuperseded) this.#transport.send(peer, batch);
   }
 
   /** Sets the members from entry `index` on, and closes the connections of all others. */

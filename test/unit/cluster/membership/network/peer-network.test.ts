@@ -233,3 +233,15 @@ test("a large append does not delay a heartbeat much, and arrives whole", async 
   const received = second.events.received.find(({ message }) => message.kind === "append")?.message;
   assert.deepEqual(received, append);
 });
+
+test("a node sends no Raft messages while its data belongs to a replaced lineage", async (t) => {
+  const [first, second] = (await nodes(t, 2)) as [PeerNode, PeerNode];
+  know(1, [first, second]);
+  await connected([first, second]);
+  await arrives(first, second, 5);
+  first.network.setSuperseded(true);
+  first.says(second, 6);
+  first.network.setSuperseded(false);
+  await arrives(first, second, 7);
+  assert.equal(second.heard(first, 6), false);
+});
