@@ -10,6 +10,7 @@ import type { WriteOrigin } from "#core/state/write-note.ts";
 import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import { freeBytesAt } from "#storage/disk/free-bytes.ts";
+import { inTurn } from "#storage/disk/in-turn.ts";
 import { ArchiveError } from "#storage/storage-errors.ts";
 import { buildCopy } from "./build-copy.ts";
 import { copyDirectory, LIFE_MS, LOADED_KEY, type LoadedSnapshot, loadedRecord } from "./loaded-record.ts";
@@ -62,16 +63,18 @@ export class LoadedSnapshots {
       const freeBytes = await freeBytesAt(dataDirectory);
       const takenMs = await buildCopy(archive, { directory: unfinished, freeBytes, barrier: thread.barrier });
       const loaded = { ...planned, takenMs };
-      // Another thread may have loaded a snapshot meanwhile.
-      this.#requireReplaceable(source);
-      // Write the record first: copies that it does not name are deleted.
-      await thread.transactor.run((transaction) => {
-        // The restore may have discarded the keys of the copy, whose records a recovery writes as stored.
-        if (oldestVersion(thread.store) !== generation)
-          throwInvalid("not loaded: the cluster's data was replaced during the load, so load it again");
-        transaction.write(loadedRecord, LOADED_KEY, loaded);
-      }, origin);
-      await rename(unfinished, copyDirectory(dataDirectory, loaded));
+      await this.#inTurn(async () => {
+        // Another thread may have loaded a snapshot meanwhile.
+        this.#requireReplaceable(source);
+        // Write the record first: copies that it does not name are deleted.
+        await thread.transactor.run((transaction) => {
+          // A restore may have discarded the keys of the copy, whose records a recovery writes as stored.
+          if (oldestVersion(thread.store) !== generation)
+            throwInvalid("not loaded: the cluster's data was replaced during the load, so load it again");
+          transaction.write(loadedRecord, LOADED_KEY, loaded);
+        }, origin);
+        await rename(unfinished, copyDirectory(dataDirectory, loaded));
+      });
       return loaded;
     } catch (error) {
       await rm(unfinished, { recursive: true, force: true });
@@ -81,6 +84,11 @@ export class LoadedSnapshots {
     } finally {
       this.#isLoading = false;
     }
+  }
+
+  /** Keeps other threads from acting on the record and the copies while only one of them has changed. */
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    return inTurn(`loaded snapshot ${this.#options.dataDirectory}`, work);
   }
 
   #requireReplaceable(source: LoadedSnapshot["source"]): void {
@@ -139,13 +147,16 @@ export class LoadedSnapshots {
   async sweep(): Promise<void> {
     const { thread, dataDirectory, index } = this.#options;
     if (thread.barrier.isSealed) return;
-    const { present } = this;
-    if (this.#opened && this.#opened.id !== present?.id) this.forget();
+    if (this.#opened && this.#opened.id !== this.present?.id) this.forget();
     if (index !== 0 || this.#isLoading) return;
-    for (const name of await readdir(dataDirectory)) {
-      const isOld = /^loaded-[1-9]/.test(name) && !(present && name.endsWith(present.id));
-      if (isOld) await rm(join(dataDirectory, name), { recursive: true, force: true });
-    }
+    await this.#inTurn(async () => {
+      if (thread.barrier.isSealed) return;
+      const { present } = this;
+      for (const name of await readdir(dataDirectory)) {
+        const isOld = /^loaded-[1-9]/.test(name) && !(present && name.endsWith(present.id));
+        if (isOld) await rm(join(dataDirectory, name), { recursive: true, force: true });
+      }
+    });
   }
 
   /** Drops all decrypted records. */

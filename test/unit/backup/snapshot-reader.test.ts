@@ -4,6 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { setTimeout } from "node:timers/promises";
 import { buildCopy } from "#backup/loaded/build-copy.ts";
 import { copyDirectory } from "#backup/loaded/loaded-record.ts";
 import { LoadedSnapshots } from "#backup/loaded/loaded-snapshots.ts";
@@ -58,6 +59,37 @@ test("a snapshot that the cluster cannot record any more leaves no copy on the d
   );
   await assert.rejects(loaded.load(inChunks(archive)), /another node leads/);
   assert.deepEqual(readdirSync(data), []);
+});
+
+test("only one of several simultaneous loads on different threads succeeds", async (t) => {
+  const { thread, clock, store } = await aCore();
+  const data = join(folder, "threads");
+  mkdirSync(data);
+  const archive = archiveOf(
+    filesAround(contentOf([storedRecord(KEY, thread.barrier.encrypt(KEY, utf8("v")))])),
+  );
+  const run: typeof thread.transactor.run = async (work) => {
+    await setTimeout(100);
+    return thread.transactor.run(work);
+  };
+  const loads = [0, 1, 2].map((index) => {
+    const loaded = new LoadedSnapshots({
+      thread: { ...thread, clock, store, transactor: { run } } as unknown as CoreResources,
+      assemble: () => assert.fail("nothing is read"),
+      requireFreePorts: () => assert.fail("nothing is recovered"),
+      live: () => assert.fail("nothing is recovered"),
+      outdatedMembers: () => [],
+      dataDirectory: data,
+      record: { nodeId: "one" },
+      index,
+    });
+    t.after(() => loaded.close());
+    return loaded.load(inChunks(archive));
+  });
+  const rejected = (await Promise.allSettled(loads)).filter((one) => one.status === "rejected");
+  assert.equal(rejected.length, 2);
+  for (const { reason } of rejected) assert.match(String(reason), /already loaded/);
+  assert.equal(readdirSync(data).length, 1);
 });
 
 test("a restart keeps a loaded snapshot whose life goes on, and deletes others and unfinished ones", () => {
