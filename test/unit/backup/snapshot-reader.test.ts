@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
-import { setTimeout } from "node:timers/promises";
+import { locks } from "node:worker_threads";
 import { buildCopy } from "#backup/loaded/build-copy.ts";
 import { copyDirectory } from "#backup/loaded/loaded-record.ts";
 import { LoadedSnapshots } from "#backup/loaded/loaded-snapshots.ts";
@@ -16,6 +16,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { removeOtherStates } from "#storage/disk/state-directory.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { archiveOf, contentOf, filesAround, inChunks, storedRecord } from "#test/snapshot-archive.ts";
+import { until } from "#test/until.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "coffer-copies-"));
 after(() => rmSync(folder, { recursive: true }));
@@ -68,8 +69,16 @@ test("only one of several simultaneous loads on different threads succeeds", asy
   const archive = archiveOf(
     filesAround(contentOf([storedRecord(KEY, thread.barrier.encrypt(KEY, utf8("v")))])),
   );
+  let committing = 0;
+  // Delays the first commit until every other load is committing too, or waits for its turn.
+  let allArrived: Promise<unknown> | undefined;
   const run: typeof thread.transactor.run = async (work) => {
-    await setTimeout(100);
+    committing++;
+    allArrived ??= until("all loads have arrived", async () => {
+      const { pending } = await locks.query();
+      return committing + pending.length >= 3 || undefined;
+    });
+    await allArrived;
     return thread.transactor.run(work);
   };
   const loads = [0, 1, 2].map((index) => {
