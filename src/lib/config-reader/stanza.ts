@@ -108,8 +108,8 @@ export class Stanza<in Key extends string> {
     return this.#read(key, (value) => (isEmpty(value) ? undefined : toWordOf(value, words)));
   }
 
-  /** @param convert throws HclError for an unsuitable value */
-  value<T extends SettingValue>(key: Key, convert: (value: HclValue) => T): T | undefined {
+  /** @param convert throws HclError for an unsuitable value, and returns `undefined` for an unset one */
+  value<T extends SettingValue>(key: Key, convert: (value: HclValue) => T | undefined): T | undefined {
     return this.#read(key, convert);
   }
 
