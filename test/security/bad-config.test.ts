@@ -99,8 +99,8 @@ describe("bad configurations", () => {
     [
       "C8",
       "a negative size",
-      () => INMEM + plain().replace("tls_disable", "max_request_size = -1\n  tls_disable"),
-      /^\/a\.hcl:4: listener\.tcp\.max_request_size: .*/,
+      () => INMEM + plain().replace("tls_disable", "max_request_json_memory = -1\n  tls_disable"),
+      /^\/a\.hcl:4: listener\.tcp\.max_request_json_memory: .*/,
     ],
     [
       "C8",
