@@ -6,8 +6,8 @@ import { ServiceManager } from "#integrations/systemd/service-manager.ts";
 import { flagSection } from "#lib/base/flags/describe-flags.ts";
 import { switchFlag, textFlag, textsFlag } from "#lib/base/flags/flag.ts";
 import { parseOnlyFlags } from "#lib/base/flags/parse-flags.ts";
+import { setting } from "#lib/client/environment.ts";
 import { formatProblem } from "#lib/config-reader/config-problem.ts";
-import { Environment } from "#lib/config-reader/read-context.ts";
 import { ProgramLog } from "#lib/logging/program-log.ts";
 import { Agent } from "./agent.ts";
 import { FileWatcher } from "./process/file-watcher.ts";
@@ -54,7 +54,7 @@ function parseAgentFlags(words: readonly string[], kind: AgentKind): AgentFlags 
 
 /** OpenBao's variable. An injected agent's VAULT_CONFIG takes precedence. */
 function pathsInEnvironment(kind: AgentKind): string[] {
-  const path = new Environment(process.env).find(`${kind.toUpperCase()}_CONFIG_PATH`)?.value;
+  const path = setting(process.env, `${kind.toUpperCase()}_CONFIG_PATH`);
   return path === undefined || process.env.VAULT_CONFIG ? [] : [path];
 }
 

@@ -1,6 +1,7 @@
 // Older Vault configurations set the node's addresses in the storage block.
 import { HclError, type HclItem, type HclObject } from "#lib/base/hcl/ast.ts";
 import { HclReader } from "#lib/base/hcl/hcl-block.ts";
+import { isEmpty } from "#lib/config-reader/convert-value.ts";
 
 /** The top-level key for each storage key. A later one takes precedence. */
 const TOP_LEVEL_KEYS = [
@@ -18,8 +19,7 @@ export function withStorageAddresses(tree: HclObject): HclObject {
     return value ? [{ keys: [{ name, position: value.position }], value, assigned: true }] : [];
   });
   const copied = new Set(copies.map(({ keys }) => keys[0].name));
-  const isReplaced = ({ keys, value }: HclItem): boolean =>
-    copied.has(keys[0].name) && value.kind === "string" && value.value === "";
+  const isReplaced = ({ keys, value }: HclItem): boolean => copied.has(keys[0].name) && isEmpty(value);
   return { ...tree, items: [...copies, ...tree.items.filter((item) => !isReplaced(item))] };
 }
 

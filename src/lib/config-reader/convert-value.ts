@@ -16,6 +16,11 @@ export interface SettingBounds extends Bounds {
   readonly isCapped?: boolean;
 }
 
+/** Templates often render an unset variable as an empty string, which Vault accepts. */
+export function isEmpty(value: HclValue): boolean {
+  return value.kind === "string" && value.value === "";
+}
+
 /** @throws HclError of kind `value` */
 export function toDurationMs(value: HclValue): number {
   const duration = parseDurationMs(value.kind === "number" ? value.value : toText(value));
@@ -43,7 +48,7 @@ export function toFileMode(value: HclValue): number {
  * in decimal, such as 432 in JSON, keeps that meaning. @throws HclError of kind `value`
  */
 export function toSocketMode(value: HclValue): number | undefined {
-  if (value.kind === "string" && value.value === "") return undefined;
+  if (isEmpty(value)) return undefined;
   const isOctal = value.kind === "number" && value.value > 0o777 && /^[0-7]{3}$/.test(value.text);
   return isOctal ? Number.parseInt(value.text, 8) : toFileMode(value);
 }

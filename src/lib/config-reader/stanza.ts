@@ -6,6 +6,7 @@ import { toFlag, toInteger, toText } from "#lib/base/hcl/convert-hcl.ts";
 import { type HclBlock, HclReader } from "#lib/base/hcl/hcl-block.ts";
 import { Secret } from "#lib/base/secret.ts";
 import {
+  isEmpty,
   type SettingBounds,
   toByteSize,
   toDurationMs,
@@ -252,9 +253,4 @@ export class Stanza<in Key extends string> {
     const name = /^[\w.-]{1,64}$/.test(key) ? key : JSON.stringify(key.slice(0, 64));
     return this.location.field === "" ? name : `${this.location.field}.${name}`;
   }
-}
-
-/** Templates often render an unset variable as an empty string, which Vault accepts. */
-function isEmpty(value: HclValue): boolean {
-  return value.kind === "string" && value.value === "";
 }
