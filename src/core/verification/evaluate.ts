@@ -200,8 +200,11 @@ function ofCluster({ irrevocableLeases, holdReason, snapshots }: ClusterFacts): 
       "See why: vault read sys/leases type=irrevocable. Then retry: vault write -f sys/leases/tidy";
     checks.push(found("warn", "leases", message, advice));
   }
+  // The reason includes the command that releases the hold.
   if (holdReason !== undefined)
-    checks.push(found("warn", "leases", holdReason, "vault write -f sys/leases/release"));
+    checks.push(
+      found("warn", "leases", holdReason, "Stop the original cluster before you release the hold."),
+    );
   return checks;
 }
 

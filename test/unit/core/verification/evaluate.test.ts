@@ -43,6 +43,12 @@ test("nodes that are well need nothing", () => {
   assert.deepEqual(judged({}), []);
 });
 
+test("the advice for a hold does not repeat the command in its reason", () => {
+  const held = { ...facts, holdReason: 'on hold: run "vault write -f sys/leases/release"' };
+  const [finding] = evaluate({ id: "1", startedAtMs: NOW_MS, reports: {} }, held);
+  assert.equal(`${finding?.message} ${finding?.advice}`.match(/leases\/release/g)?.length, 1);
+});
+
 test("a mount with a secret that expires within 30 days is one warning, whichever nodes report it", () => {
   const inDays = (days: number): number => (NOW_MS + days * DAY_MS) / 1000;
   const secretExpiries = {
