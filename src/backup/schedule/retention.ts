@@ -11,6 +11,8 @@ export interface Run extends Pick<ScheduleStatus, "failedUploadsMs"> {
   readonly newest: string;
   /** Aborts at the deadline, and when this node loses leadership. */
   readonly signal: AbortSignal;
+  /** False once the schedule is changed or deleted, or the data restored: the run's limits no longer apply. */
+  isCurrent(): boolean;
 }
 
 /** One locked object must not block the rest, but an account that may not delete is denied every time. */
@@ -27,7 +29,7 @@ export async function applyRetention(run: Run): Promise<string[]> {
   }
   const failures: string[] = [];
   for (const name of outdated(run, schedule, names)) {
-    if (signal.aborted || failures.length === MAX_FAILED_DELETIONS) break;
+    if (signal.aborted || !run.isCurrent() || failures.length === MAX_FAILED_DELETIONS) break;
     await storage.remove(name).catch((error: unknown) => {
       failures.push(`cannot delete the old snapshot ${name}: ${messageOf(error)}`);
     });
@@ -62,6 +64,7 @@ export async function* freeSpace(run: Run): AsyncGenerator<number, void> {
   for (const name of replaced) {
     signal.throwIfAborted();
     const bytes = await storage.sizeOf([name]);
+    if (!run.isCurrent()) return;
     await storage.remove(name);
     yield bytes;
   }

@@ -197,7 +197,7 @@ function withKeptSecrets(fields: WriteCall["fields"], before: Schedule | undefin
 /** Schedules that already share a location, as 0.1.0 allowed, can still be updated. */
 async function requireOwnLocation(
   call: WriteCall,
-  { name, schedule }: Omit<NamedSchedule, "status">,
+  { name, schedule }: Pick<NamedSchedule, "name" | "schedule">,
   stored: readonly NamedSchedule[],
 ): Promise<void> {
   const location = await locationOf(schedule);

@@ -117,6 +117,8 @@ export interface NamedSchedule {
   readonly name: string;
   readonly schedule: Schedule;
   readonly status: ScheduleStatus;
+  /** Of the stored schedule. Every write changes it, also one with the same settings. */
+  readonly version: number;
 }
 
 const DAY_SECONDS = 86_400;
@@ -150,8 +152,9 @@ export function statusKey(name: string): string {
 export async function storedSchedules(transaction: Transaction): Promise<NamedSchedule[]> {
   const names = await transaction.children(SCHEDULES, { limit: MAX_SCHEDULES });
   return names.flatMap((name) => {
+    const version = transaction.peekVersion(scheduleKey(name));
     const schedule = transaction.peek(scheduleRecord, scheduleKey(name));
     const status = transaction.peek(statusRecord, statusKey(name)) ?? NO_STATUS;
-    return schedule ? [{ name, schedule, status }] : [];
+    return schedule ? [{ name, schedule, status, version }] : [];
   });
 }

@@ -30,7 +30,7 @@ import {
   statusRecord,
   storedSchedules,
 } from "./schedule-record.ts";
-import type { SnapshotStorage } from "./snapshot-storage.ts";
+import { damageOf, type SnapshotStorage } from "./snapshot-storage.ts";
 import { type TakeOptions, takeSnapshot } from "./take-snapshot.ts";
 
 export interface ScheduleMeter {
@@ -68,6 +68,7 @@ const HOUR_MS = 3_600_000;
 /** A run may last one interval, within these limits. Meanwhile the other schedules wait. */
 const RUN_LIMITS_MS = { least: HOUR_MS, most: 6 * HOUR_MS };
 const CHECK_MS = 15_000;
+const CHECK_BYTES_PER_MS = 1000;
 const CLEANUP_MS = 2000;
 const LOAD_TIMED_OUT = "the snapshot was stored, but loading it timed out";
 
@@ -139,36 +140,49 @@ export class SnapshotSchedules {
   }
 
   /**
-   * Checks that the newest snapshot of each schedule exists and is not truncated. The leader checks buckets;
+   * Checks that the newest snapshot of each schedule exists and is intact. The leader checks buckets;
    * a local directory is checked by the node that wrote to it, or by the leader if that node has left.
+   * @param closing aborts the checks, whose results are then meaningless
    * @returns problems by schedule
    */
-  async checkNewest(isLeader: boolean, isMember: (node: string) => boolean): Promise<Record<string, string>> {
-    const { nodeId, thread } = this.#options;
-    const stored = await storedSchedules(new Transaction({ ...thread, nowMs: thread.logTimeMs() }));
-    const ours = stored
+  async checkNewest(
+    isLeader: boolean,
+    isMember: (node: string) => boolean,
+    closing: AbortSignal = new AbortController().signal,
+  ): Promise<Record<string, string>> {
+    const ours = (await storedSchedules(this.#reading()))
       .filter((one) => !this.#beginsSeries(one))
       .filter(({ schedule, status: { kept } }) => {
         if (kept.url === "" || schedule.storage_type !== "local") return kept.url !== "" && isLeader;
-        return kept.node !== undefined && (isMember(kept.node) ? kept.node === nodeId : isLeader);
+        return (
+          kept.node !== undefined && (isMember(kept.node) ? kept.node === this.#options.nodeId : isLeader)
+        );
       });
-    const found = await Promise.all(ours.map(async (one) => [one.name, await this.#problemOf(one)] as const));
-    return Object.fromEntries(found.filter(([, problem]) => problem !== ""));
+    const check = async (one: NamedSchedule): Promise<[string, string][]> => {
+      const problem = await this.#problemOf(one, closing);
+      // Meanwhile, a run may have replaced the snapshot with one that it verified.
+      const isNewest =
+        this.#reading().peek(statusRecord, statusKey(one.name))?.kept.url === one.status.kept.url;
+      return problem !== "" && isNewest ? [[one.name, problem]] : [];
+    };
+    return Object.fromEntries((await Promise.all(ours.map(check))).flat());
   }
 
-  async #problemOf({ schedule, status: { kept } }: NamedSchedule): Promise<string> {
+  async #problemOf({ schedule, status: { kept } }: NamedSchedule, closing: AbortSignal): Promise<string> {
     const file = kept.url.slice(kept.url.lastIndexOf("/") + 1);
     const check = async (storage: SnapshotStorage): Promise<string> => {
       // After a change of location, the run that the change started reports its own result.
       if (storage.urlOf(file) !== kept.url) return "";
       if (!(await storage.has(file))) return `the newest snapshot is missing: ${kept.url}`;
-      const isTruncated = await storage.isTruncated(file, kept.bytes);
-      return isTruncated ? `the newest snapshot is truncated: ${kept.url}` : "";
+      const damage = await damageOf(storage.open(file));
+      return damage && `the newest snapshot is truncated or damaged: ${kept.url}: ${damage}`;
     };
+    // The duration of the run allows for a link that is slower than expected.
+    const limitMs = CHECK_MS + Math.ceil(kept.bytes / CHECK_BYTES_PER_MS) + (kept.endedMs - kept.startedMs);
     try {
-      return await this.#withStorage(schedule, this.#timeout(CHECK_MS), check);
+      return await this.#withStorage(schedule, AbortSignal.any([closing, this.#timeout(limitMs)]), check);
     } catch (error) {
-      return `cannot check that ${kept.url} exists: ${messageOf(error)}`;
+      return `cannot check ${kept.url}: ${messageOf(error)}`;
     }
   }
 
@@ -205,7 +219,7 @@ export class SnapshotSchedules {
       logger.error("a scheduled snapshot failed; will retry", { name, error: next.error });
     } else if (next.kept.warning !== "")
       logger.warn("a scheduled snapshot succeeded with a warning", { name, warning: next.kept.warning });
-    await this.#write(one, { ...next, dueMs: dueAfter(schedule, next, thread.logTimeMs()) });
+    await this.#writeResult(one, next);
   }
 
   async #take(
@@ -225,6 +239,7 @@ export class SnapshotSchedules {
       signal,
       failedUploadsMs,
       newest: snapshotName(series, startedMs),
+      isCurrent: () => this.#hasSameSettings(one) && this.#seriesOf(one).tag === series.tag,
     };
     const url = storage.urlOf(run.newest);
     // Recorded as failed first, since this node may stop mid-run. A local file appears only once verified.
@@ -237,7 +252,7 @@ export class SnapshotSchedules {
     progress.status = { ...progress.status, ...started };
     await this.#write(one, { ...one.status, ...started });
     const taken = await takeSnapshot({ ...this.#options, ...run });
-    const kept = { ...taken, allBytes: 0, startedMs, endedMs: thread.logTimeMs(), url, node };
+    const kept = { ...one.status.kept, ...taken, startedMs, endedMs: thread.logTimeMs(), url, node };
     progress.status = { ...progress.status, kept, failedUploadsMs };
     meter.saved(name, thread.monotonicMs() - begunMs);
     logger.info("took a scheduled snapshot", { name, url, bytes: taken.bytes });
@@ -246,9 +261,25 @@ export class SnapshotSchedules {
     // The timeout closes the storage, so the loading error would blame the storage or the file.
     if (progress.isLoading) signal.throwIfAborted();
     progress.isLoading = false;
-    const warning = [taken.warning, ...(await this.#retain(one, run))].filter(Boolean).join("; ");
+    progress.status = { ...progress.status, loadingError };
+    signal.throwIfAborted();
+    // Before retention: if this node stops, the status must not name a snapshot that it has deleted.
+    await this.#writeResult(one, progress.status);
+    const warning = [taken.warning, ...(await this.#retain(name, run))].filter(Boolean).join("; ");
     const allBytes = await usedBytes(run);
-    progress.status = { ...progress.status, loadingError, kept: { ...kept, warning, allBytes } };
+    progress.status = { ...progress.status, kept: { ...kept, warning, allBytes } };
+  }
+
+  #hasSameSettings({ name, schedule }: NamedSchedule): boolean {
+    return (
+      JSON.stringify(this.#reading().peek(scheduleRecord, scheduleKey(name))) === JSON.stringify(schedule)
+    );
+  }
+
+  /** Reads this node's state, also on a standby. */
+  #reading(): Transaction {
+    const { thread } = this.#options;
+    return new Transaction({ ...thread, nowMs: thread.logTimeMs() });
   }
 
   #seriesOf({ name, schedule }: NamedSchedule): Series {
@@ -326,30 +357,27 @@ export class SnapshotSchedules {
   }
 
   /** @returns warnings */
-  async #retain(one: NamedSchedule, run: Run): Promise<string[]> {
+  async #retain(name: string, run: Run): Promise<string[]> {
     const { thread, meter } = this.#options;
     const begunMs = thread.monotonicMs();
-    // An operator may have raised `retain`, or deleted the schedule, during the run.
-    if (!(await thread.transactor.run((transaction) => isUnchanged(transaction, one))).result) return [];
-    // After a restore during the run, the new snapshot may hold the restored data.
-    if (this.#seriesOf(one).tag !== run.series.tag) return [];
     const warnings = await applyRetention(run);
-    meter.rotated(one.name, thread.monotonicMs() - begunMs);
+    meter.rotated(name, thread.monotonicMs() - begunMs);
     return warnings;
   }
 
-  /** Skips a schedule that was deleted meanwhile; one that was changed stays due. */
+  #writeResult(one: NamedSchedule, status: ScheduleStatus): Promise<void> {
+    const dueMs = dueAfter(one.schedule, status, this.#options.thread.logTimeMs());
+    return this.#write(one, { ...status, dueMs });
+  }
+
+  /** Skips a schedule that was deleted meanwhile; one that was rewritten stays due. */
   async #write(one: NamedSchedule, status: ScheduleStatus): Promise<void> {
     await this.#options.thread.transactor.run((transaction) => {
       if (!transaction.has(scheduleKey(one.name))) return;
-      const dueMs = isUnchanged(transaction, one) ? status.dueMs : 0;
+      const dueMs = transaction.peekVersion(scheduleKey(one.name)) === one.version ? status.dueMs : 0;
       transaction.write(statusRecord, statusKey(one.name), { ...status, dueMs });
     });
   }
-}
-
-function isUnchanged(transaction: Transaction, { name, schedule }: NamedSchedule): boolean {
-  return JSON.stringify(transaction.read(scheduleRecord, scheduleKey(name))) === JSON.stringify(schedule);
 }
 
 /**

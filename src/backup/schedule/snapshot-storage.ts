@@ -9,6 +9,7 @@ import type { ObjectCalls } from "#physical/objects/object-store.ts";
 import { requireOwnMeta } from "#storage/snapshot/archive-format.ts";
 import { ContentReader } from "#storage/snapshot/content-reader.ts";
 import { readArchive } from "#storage/snapshot/read-archive.ts";
+import { ArchiveError } from "#storage/storage-errors.ts";
 import type { Schedule } from "./schedule-record.ts";
 
 export interface SnapshotStorage {
@@ -21,8 +22,6 @@ export interface SnapshotStorage {
   open(name: string): AsyncIterable<Uint8Array>;
   names(): Promise<readonly string[]>;
   has(name: string): Promise<boolean>;
-  /** Does not read the whole snapshot. @param bytes its size when it was stored */
-  isTruncated(name: string, bytes: number): Promise<boolean>;
   remove(name: string): Promise<void>;
   close(): void;
 }
@@ -65,10 +64,6 @@ export class SnapshotFolder implements SnapshotStorage {
     return (await this.names()).includes(name);
   }
 
-  async isTruncated(name: string, bytes: number): Promise<boolean> {
-    return (await this.sizeOf([name])) < bytes;
-  }
-
   remove(name: string): Promise<void> {
     return rm(join(this.workFolder, name), { force: true });
   }
@@ -85,6 +80,8 @@ export class SnapshotFolder implements SnapshotStorage {
 }
 
 const FORBIDDEN = 403;
+/** Azure's status for an archived blob. */
+const CONFLICT = 409;
 /** Snapshots of other owners may share the prefix, and must not hide a schedule's own. */
 const MAX_LISTED = 100_000;
 
@@ -121,12 +118,13 @@ export class SnapshotBucket implements SnapshotStorage {
     const { size } = await stat(file);
     const sent = { length: size, open: (range?: object) => createReadStream(file, range) };
     await this.#calls.write(this.#folder + name, sent, "anything");
-    const stored = await this.#calls.open(this.#folder + name).catch((error: unknown) => {
-      if (error instanceof ServiceRejection && error.status === FORBIDDEN)
-        return `the stored snapshot was not read back: ${error.message}`;
-      throw error;
-    });
-    if (typeof stored === "string") return stored;
+    const stored = await this.#calls.open(this.#folder + name).catch(denialOrThrow);
+    if (stored instanceof ServiceRejection) {
+      // Otherwise retention could delete the last snapshot. It deletes nothing if listing is denied too.
+      if ((await this.has(name).catch(denialOrThrow)) === false)
+        throw new Error(`${this.urlOf(name)} is missing after the upload`);
+      return `the stored snapshot was not read back: ${stored.message}`;
+    }
     if ((await sumOf(stored)) === (await sumOf(createReadStream(file)))) return "";
     await this.remove(name);
     throw new Error(`${this.urlOf(name)} differs from the uploaded snapshot`);
@@ -150,24 +148,29 @@ export class SnapshotBucket implements SnapshotStorage {
     return (await this.#calls.list({ folder, after: "" }, 1)).includes(name.slice(-1));
   }
 
-  /** Detects only an empty object, because the listing has no sizes. */
-  async isTruncated(name: string): Promise<boolean> {
-    try {
-      for await (const part of this.open(name)) if (part.length > 0) return false;
-      return true;
-    } catch (error) {
-      // The account may be write-only, or the object archived.
-      if (error instanceof ServiceRejection) return false;
-      throw error;
-    }
-  }
-
   remove(name: string): Promise<void> {
     return this.#calls.delete(this.#folder + name);
   }
 
   close(): void {
     this.#calls.close();
+  }
+}
+
+function denialOrThrow(error: unknown): ServiceRejection {
+  if (error instanceof ServiceRejection && error.status === FORBIDDEN) return error;
+  throw error;
+}
+
+/** @returns "" if it is intact, or if the account is write-only or the object archived @throws Error */
+export async function damageOf(archive: AsyncIterable<Uint8Array>): Promise<string> {
+  try {
+    await requireIntact(archive);
+    return "";
+  } catch (error) {
+    if (error instanceof ArchiveError) return error.message;
+    if (error instanceof ServiceRejection && [FORBIDDEN, CONFLICT].includes(error.status)) return "";
+    throw error;
   }
 }
 

@@ -17,6 +17,7 @@ const MIB = 1024 * 1024;
 const RESERVED_BYTES = 128 * MIB;
 /** Bytes written between two checks of the free space. */
 const CHECK_BYTES = 32 * MIB;
+/** At startup, disk/state-directory.ts deletes such files in the data directory. */
 const UNFINISHED = ".part";
 
 /** @throws Error with the reason; no partial file is left */

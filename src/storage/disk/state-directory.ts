@@ -43,14 +43,17 @@ const UNFINISHED_IMPORT = /^import-[0-9a-f]{16}(\.[a-z-]+)?$/;
 /** Copies of loaded snapshots, named by expiry time; 0: incomplete (loaded-record.ts). */
 const LOADED = /^loaded-(\d+)-/;
 
+/** A scheduled snapshot on its way to a bucket (take-snapshot.ts). */
+const UNFINISHED_SNAPSHOT = /-\d{19}\.snap\.part$/;
+
 function isEndedCopy(name: string): boolean {
   return Number(LOADED.exec(name)?.[1] ?? Infinity) <= Date.now();
 }
 
-/** Deletes replaced states, and what an interrupted installation or import left behind. */
+/** Deletes replaced states, and what an interrupted installation, import or snapshot left behind. */
 export function removeOtherStates(dataDirectory: string): void {
   for (const name of readdirSync(dataDirectory).filter(
-    (one) => UNFINISHED_IMPORT.test(one) || isEndedCopy(one),
+    (one) => UNFINISHED_IMPORT.test(one) || UNFINISHED_SNAPSHOT.test(one) || isEndedCopy(one),
   ))
     rmSync(join(dataDirectory, name), { recursive: true, force: true });
   const inUse = nameInUse(dataDirectory);

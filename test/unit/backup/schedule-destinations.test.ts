@@ -92,11 +92,15 @@ test("a directory that later becomes a link into the data directory is not writt
 async function aBucket(t: TestContext, page?: (token: string | null) => string) {
   const objects = new Map<string, Buffer>();
   const targets: string[] = [];
+  /** Each runs before its kind of request, and may return the status of the response. */
+  const faults: Partial<Record<string, () => Promise<number | undefined> | number>> = {};
   const server = createServer(async (request, response) => {
     targets.push(request.url ?? "");
     const { pathname, searchParams: query } = new URL(request.url ?? "", "http://bucket");
     const key = pathname.slice("/b/".length);
     const body = await buffer(request);
+    const status = await faults[key === "" ? "LIST" : (request.method ?? "")]?.();
+    if (status !== undefined) return void response.writeHead(status).end();
     if (request.method === "DELETE") return void response.writeHead(403).end();
     if (request.method === "PUT") objects.set(key, body);
     if (key !== "") return void response.end(request.method === "GET" ? objects.get(key) : "");
@@ -112,7 +116,7 @@ async function aBucket(t: TestContext, page?: (token: string | null) => string) 
     const bucket = await openStorage(schedule, folder, serverCloudAccess(cloudContext()));
     return bucket.names().finally(() => bucket.close());
   };
-  return { address, objects, targets, storage, names };
+  return { address, objects, faults, targets, storage, names };
 }
 
 const more = (token: string) =>
@@ -153,4 +157,61 @@ test("a denied deletion is a warning and keeps the interval; a lost object is re
   assert.match((await schedules.checkNewest(true, () => true)).offsite ?? "", /is truncated/);
   objects.clear();
   assert.match((await schedules.checkNewest(true, () => true)).offsite ?? "", /is missing/);
+});
+
+async function afterFirstUpload(t: TestContext) {
+  const bucket = await aBucket(t);
+  const core = await scheduling();
+  await core.post(`${CONFIG}/offsite`, { interval: "1h", ...bucket.storage });
+  const { look, schedules } = leading(core);
+  const run = async () => {
+    core.clock.advanceSeconds(HOUR);
+    await look();
+    return (await core.get(`${STATUS}/offsite`)).data;
+  };
+  await run();
+  const check = async (closing?: AbortSignal) =>
+    (await schedules.checkNewest(true, () => true, closing)).offsite ?? "";
+  return { ...bucket, run, check };
+}
+
+test("with a write-only account, a lost upload fails the run before retention", async (t) => {
+  const { faults, run } = await afterFirstUpload(t);
+  Object.assign(faults, { PUT: () => 200, GET: () => 403 });
+  assert.match((await run()).last_snapshot_error, /is missing after the upload/);
+});
+
+test("a write-only account passes the run and the check", async (t) => {
+  const { faults, run, check } = await afterFirstUpload(t);
+  faults.GET = () => 403;
+  assert.deepEqual([(await run()).last_snapshot_error, await check()], ["", ""]);
+});
+
+test("a partly stored object is reported", async (t) => {
+  const { objects, check } = await afterFirstUpload(t);
+  for (const [name, content] of objects) objects.set(name, content.subarray(0, -100));
+  assert.match(await check(), /is truncated or damaged/);
+});
+
+test("an object that the bucket fails to serve is reported", async (t) => {
+  const { faults, check } = await afterFirstUpload(t);
+  faults.GET = () => 500;
+  assert.match(await check(), /cannot check .* 500/);
+});
+
+test("a snapshot that a run replaces during the check is not reported as missing", async (t) => {
+  const { objects, faults, run, check } = await afterFirstUpload(t);
+  faults.LIST = async () => {
+    delete faults.LIST;
+    objects.clear();
+    await run();
+  };
+  assert.equal(await check(), "");
+});
+
+test("a node that stops aborts its check", async (t) => {
+  const { faults, check } = await afterFirstUpload(t);
+  const closing = new AbortController();
+  faults.GET = async () => void closing.abort();
+  assert.match(await check(closing.signal), /cannot check/);
 });

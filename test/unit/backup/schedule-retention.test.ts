@@ -1,11 +1,12 @@
 // Retention deletes only snapshots that this schedule of this cluster wrote, and never the newest good one.
 import assert from "node:assert/strict";
-import { mkdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { seriesOf, snapshotName } from "#backup/schedule/plan.ts";
 import type { AuditOutcome, AuditSubject } from "#core/model/audit-log.ts";
 import { CLUSTER_KEY } from "#core/state/cluster-record.ts";
+import { removeOtherStates } from "#storage/disk/state-directory.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { ACCOUNT, FakeBlobs } from "#test/object-stores/fake-blobs.ts";
 import { inChunks } from "#test/snapshot-archive.ts";
@@ -126,6 +127,53 @@ test("settings that change during a run stop its retention and start another run
   assert.ok(Date.parse((await statusOf(core)).next_snapshot_start) <= core.clock.logTimeMs());
 });
 
+test("rewriting the same settings during a run starts another run", async () => {
+  const core = await daily("rewritten", {}, 0);
+  async function* content() {
+    await core.post(`${CONFIG}/daily`, inFolder("rewritten"));
+    yield archive;
+  }
+  await runs(core, 1, { content });
+  assert.ok(Date.parse((await statusOf(core)).next_snapshot_start) <= core.clock.logTimeMs());
+});
+
+const OVERLAPS: Record<string, (core: TestCore, directory: string) => Promise<unknown>> = {
+  "its schedule is changed": (core, directory) =>
+    core.post(`${CONFIG}/daily`, inFolder(directory, { retain: 9 })),
+  "its schedule is deleted": (core) => core.delete(`${CONFIG}/daily`),
+  "a restore": (core) =>
+    core.thread.transactor.run((transaction) => transaction.put(CLUSTER_KEY, new Uint8Array(1))),
+};
+
+for (const [event, overlap] of Object.entries(OVERLAPS))
+  test(`a run deletes nothing to free space after ${event}`, async () => {
+    const core = await daily(event, { retain: 2, local_max_space: 2 * archive.length }, 2);
+    const before = filesIn(event);
+    async function* content() {
+      await overlap(core, event);
+      yield archive;
+    }
+    await runs(core, 1, { content });
+    assert.deepEqual(filesIn(event), before);
+  });
+
+test("the status names an existing snapshot if the leader stops right after retention", async () => {
+  const core = await daily("deposed", { retain: 1 }, 1);
+  const deposed = new AbortController();
+  const meter = { saved() {}, failed() {}, show() {}, rotated: () => deposed.abort() };
+  core.clock.advanceSeconds(HOUR);
+  await leading(core, { meter }).look(deposed.signal);
+  assert.ok(existsSync(new URL((await statusOf(core)).last_snapshot_url)));
+});
+
+test("a node's start deletes the snapshot that it was uploading when it was killed", () => {
+  const name = snapshotName(seriesIn("production", "daily"), 1e12);
+  mkdirSync(join(folder, "killed"));
+  for (const file of [name, `${name}.part`]) writeFileSync(join(folder, "killed", file), archive);
+  removeOtherStates(join(folder, "killed"));
+  assert.deepEqual(filesIn("killed"), [name]);
+});
+
 test("a run that hangs fails at its deadline, and the next schedule still runs", async () => {
   const core = await daily("hanging", {}, 0);
   await core.post(`${CONFIG}/later`, inFolder("later"));
@@ -164,6 +212,12 @@ test("a truncated newest snapshot is reported", async () => {
   const { schedules } = leading(await daily("cut", {}, 1), { nodeId: "one" });
   truncateSync(join(folder, "cut", filesIn("cut")[0] ?? ""), 10);
   assert.match((await schedules.checkNewest(true, () => true)).daily ?? "", /snapshot is truncated/);
+});
+
+test("a damaged newest snapshot of the right size is reported", async () => {
+  const { schedules } = leading(await daily("rotten", {}, 1));
+  writeFileSync(join(folder, "rotten", filesIn("rotten")[0] ?? ""), new Uint8Array(archive.length));
+  assert.match((await schedules.checkNewest(true, () => true)).daily ?? "", /is truncated or damaged/);
 });
 
 test("each run has one audit entry, also a failed one", async () => {

@@ -77,8 +77,8 @@ export class NodeTasks {
       telemetry,
       audit,
       writeAsNode,
-      checkSnapshots: async () =>
-        isHeld() ? {} : schedules.checkNewest(thread.status.isOpenLeader, isMember),
+      checkSnapshots: async (closing) =>
+        isHeld() ? {} : schedules.checkNewest(thread.status.isOpenLeader, isMember, closing),
     });
   }
 

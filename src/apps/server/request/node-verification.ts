@@ -44,7 +44,7 @@ export interface NodeVerificationOptions {
   readonly parts: Pick<ServerServices, "effectServices">;
   readonly audit: { readonly deviceCount: number };
   readonly writeAsNode: WriteAsNode;
-  readonly checkSnapshots: () => Promise<NodeReport["snapshotProblems"]>;
+  readonly checkSnapshots: (closing: AbortSignal) => Promise<NodeReport["snapshotProblems"]>;
 }
 
 type CheckedState = ReturnType<StateCheck["conclude"]> &
@@ -168,6 +168,9 @@ export class NodeVerification {
     const { backends } = await node.sealCondition();
     // These checks read records too.
     const isReadable = state.records > 0;
+    const { signal } = this.#closing;
+    const snapshotProblems = isReadable ? await this.#options.checkSnapshots(signal) : {};
+    if (signal.aborted) return undefined;
     return {
       ...state,
       stateHashes: hashesOf(mark ? [...marks, mark] : marks),
@@ -183,7 +186,7 @@ export class NodeVerification {
       failingSeals: backends.flatMap(({ name, failingForMs }) => (failingForMs === undefined ? [] : [name])),
       needsSealMigration:
         isReadable && node.sealConfig()?.type === SHAMIR.type && (await node.progress()).isMigrating,
-      snapshotProblems: isReadable ? await this.#options.checkSnapshots() : {},
+      snapshotProblems,
       certificateEnds: isReadable ? await telemetry.certificateEnds() : {},
       secretExpiries: isReadable ? await telemetry.secretExpiries() : {},
     };
