@@ -202,8 +202,13 @@ async function requireOwnLocation(
 ): Promise<void> {
   const location = await locationOf(schedule);
   const sharing: string[] = [];
+  // Resolving a directory hangs if its file system does, so only possible matches are resolved.
+  const similar = stored.filter(
+    ({ schedule: { storage_type, file_prefix } }) =>
+      storage_type === schedule.storage_type && file_prefix === schedule.file_prefix,
+  );
   // A stored schedule with invalid settings writes nowhere.
-  for (const one of stored)
+  for (const one of similar)
     if ((await locationOf(one.schedule).catch(() => "")) === location) sharing.push(one.name);
   const [other] = sharing;
   if (other !== undefined && !sharing.includes(name))

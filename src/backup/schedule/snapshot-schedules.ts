@@ -12,8 +12,7 @@ import { VaultError } from "#lib/base/vault-error.ts";
 import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { LoadedSnapshots } from "../loaded/loaded-snapshots.ts";
-import { requireOutsideData } from "./destination.ts";
-import { openStorage, type ServerCloudAccess } from "./open-storage.ts";
+import type { ServerCloudAccess } from "./open-storage.ts";
 import { dueAfter, type Series, seriesOf, snapshotName } from "./plan.ts";
 import { applyRetention, messageOf, type Run, usedBytes } from "./retention.ts";
 import {
@@ -22,7 +21,6 @@ import {
   firstSchedule,
   MAX_RETAINED,
   type NamedSchedule,
-  type Schedule,
   type ScheduleStatus,
   scheduleKey,
   scheduleRecord,
@@ -31,6 +29,7 @@ import {
   storedSchedules,
 } from "./schedule-record.ts";
 import { damageOf, type SnapshotStorage } from "./snapshot-storage.ts";
+import { StorageAccess } from "./storage-access.ts";
 import { type TakeOptions, takeSnapshot } from "./take-snapshot.ts";
 
 export interface ScheduleMeter {
@@ -69,7 +68,6 @@ const HOUR_MS = 3_600_000;
 const RUN_LIMITS_MS = { least: HOUR_MS, most: 6 * HOUR_MS };
 const CHECK_MS = 15_000;
 const CHECK_BYTES_PER_MS = 1000;
-const CLEANUP_MS = 2000;
 const LOAD_TIMED_OUT = "the snapshot was stored, but loading it timed out";
 
 interface RunProgress {
@@ -82,9 +80,11 @@ export class SnapshotSchedules {
   /** Separate, so that alerts also fire while runs hang or are on hold. */
   readonly metricsTask: PeriodicLeaderTask;
   readonly #options: SchedulesOptions;
+  readonly #access: StorageAccess;
 
   constructor(options: SchedulesOptions) {
     this.#options = options;
+    this.#access = new StorageAccess({ ...options, timeout: (ms) => this.#timeout(ms) });
     this.task = new PeriodicLeaderTask({
       ...options,
       ...options.thread,
@@ -158,14 +158,21 @@ export class SnapshotSchedules {
           kept.node !== undefined && (isMember(kept.node) ? kept.node === this.#options.nodeId : isLeader)
         );
       });
-    const check = async (one: NamedSchedule): Promise<[string, string][]> => {
+    const problems = new Map<string, string>();
+    const check = async (one: NamedSchedule): Promise<void> => {
       const problem = await this.#problemOf(one, closing);
       // Meanwhile, a run may have replaced the snapshot with one that it verified.
-      const isNewest =
-        this.#reading().peek(statusRecord, statusKey(one.name))?.kept.url === one.status.kept.url;
-      return problem !== "" && isNewest ? [[one.name, problem]] : [];
+      const { kept } = this.#reading().peek(statusRecord, statusKey(one.name)) ?? {};
+      if (problem !== "" && kept?.url === one.status.kept.url) problems.set(one.name, problem);
     };
-    return Object.fromEntries((await Promise.all(ours.map(check))).flat());
+    // Directories take turns, because one that hangs blocks a thread for each concurrent check.
+    const groups = Map.groupBy(ours, (one) => one.schedule.storage_type === "local" || one.name);
+    await Promise.all(
+      [...groups.values()].map(async (group) => {
+        for (const one of group) await check(one);
+      }),
+    );
+    return Object.fromEntries(problems);
   }
 
   async #problemOf({ schedule, status: { kept } }: NamedSchedule, closing: AbortSignal): Promise<string> {
@@ -180,7 +187,7 @@ export class SnapshotSchedules {
     // The duration of the run allows for a link that is slower than expected.
     const limitMs = CHECK_MS + Math.ceil(kept.bytes / CHECK_BYTES_PER_MS) + (kept.endedMs - kept.startedMs);
     try {
-      return await this.#withStorage(schedule, AbortSignal.any([closing, this.#timeout(limitMs)]), check);
+      return await this.#access.use(schedule, AbortSignal.any([closing, this.#timeout(limitMs)]), check);
     } catch (error) {
       return `cannot check ${kept.url}: ${messageOf(error)}`;
     }
@@ -199,7 +206,7 @@ export class SnapshotSchedules {
       status: { ...status, startedMs: thread.logTimeMs(), url: "", error: "", failures: 0 },
     };
     try {
-      await this.#withStorage(schedule, signal, (storage) => this.#take(one, { storage, signal }, progress));
+      await this.#access.use(schedule, signal, (storage) => this.#take(one, { storage, signal }, progress));
     } catch (error) {
       const failure = progress.isLoading ? LOAD_TIMED_OUT : messageOf(error);
       const reason = leading.aborted ? "this node stopped taking snapshots" : failure;
@@ -289,45 +296,6 @@ export class SnapshotSchedules {
       name,
       schedule,
     );
-  }
-
-  /** Rejects at the signal even if `work` hangs, as it can on a network file system. */
-  async #withStorage<T>(
-    schedule: Schedule,
-    signal: AbortSignal,
-    work: (storage: SnapshotStorage) => Promise<T>,
-  ): Promise<T> {
-    const { dataDirectory, snapshotFolder, cloud } = this.#options;
-    const aborted = Promise.withResolvers<never>();
-    let storage: SnapshotStorage | undefined;
-    const working = Promise.try(async () => {
-      // The operator's configuration may name any directory.
-      if (schedule.storage_type === "local" && schedule.path_prefix !== snapshotFolder)
-        await requireOutsideData(schedule.path_prefix, dataDirectory);
-      storage = await openStorage(schedule, dataDirectory, cloud);
-      try {
-        signal.throwIfAborted();
-        return await work(storage);
-      } finally {
-        storage.close();
-      }
-    });
-    const abort = (): void => {
-      storage?.close();
-      // Allow the work time to remove its partial file.
-      this.#timeout(CLEANUP_MS).addEventListener("abort", () => aborted.reject(signal.reason));
-    };
-    aborted.promise.catch(() => undefined);
-    signal.addEventListener("abort", abort, { once: true });
-    try {
-      return await Promise.race([working, aborted.promise]);
-    } catch (error) {
-      throw signal.aborted
-        ? new Error("timed out waiting for the snapshot storage", { cause: error })
-        : error;
-    } finally {
-      signal.removeEventListener("abort", abort);
-    }
   }
 
   #timeout(ms: number): AbortSignal {

@@ -72,10 +72,10 @@ export class SnapshotFolder implements SnapshotStorage {
 
   /** Total size in bytes. */
   async sizeOf(names: readonly string[]): Promise<number> {
-    const sizes = await Promise.all(
-      names.map(async (name) => (await stat(join(this.workFolder, name))).size),
-    );
-    return sizes.reduce((sum, size) => sum + size, 0);
+    let bytes = 0;
+    // One at a time, so that a file system that hangs blocks only one thread.
+    for (const name of names) bytes += (await stat(join(this.workFolder, name))).size;
+    return bytes;
   }
 }
 

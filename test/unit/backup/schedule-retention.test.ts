@@ -197,6 +197,27 @@ test("a run that hangs fails at its deadline, and the next schedule still runs",
   stalled.resolve(archive);
 });
 
+test("a directory is not used again while a run that timed out hangs in it", async () => {
+  const core = await daily("stuck", {}, 0);
+  const limit = new AbortController();
+  const stalled = Promise.withResolvers<number>();
+  const { look } = leading(core, {
+    freeBytes() {
+      limit.abort();
+      return stalled.promise;
+    },
+    timeout: () => (limit.signal.aborted ? AbortSignal.timeout(1) : limit.signal),
+  });
+  await look();
+  core.clock.advanceSeconds(HOUR);
+  await look();
+  stalled.resolve(1e10);
+  assert.match(
+    (await statusOf(core)).last_snapshot_error,
+    /an earlier operation in .*stuck has not finished/,
+  );
+});
+
 test("the node that wrote the newest snapshot reports when it is missing", async () => {
   const core = await daily("lost", {}, 1);
   const check = (nodeId: string, members: readonly string[]) =>
