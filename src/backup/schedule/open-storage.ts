@@ -15,6 +15,7 @@ import type { ObjectCalls } from "#physical/objects/object-store.ts";
 import type { OwnCloudIdentity } from "#sdk/logical/own-cloud-identity.ts";
 import type { ScheduledSnapshots } from "../loaded/loaded-paths.ts";
 import { type BucketDestination, bucketOf } from "./destination.ts";
+import { withDirectoryDeadline } from "./directory-deadline.ts";
 import { timeInName } from "./plan.ts";
 import { messageOf } from "./retention.ts";
 import {
@@ -64,13 +65,13 @@ export function scheduledSnapshots(workFolder: string, cloud: ServerCloudAccess)
   const openSchedule = async ({ transaction }: SystemReadCall, name: string) => {
     const schedule = transaction.read(scheduleRecord, scheduleKey(name));
     if (!schedule) throwInvalid(`schedule ${name} not found`);
-    return { prefix: schedule.file_prefix, storage: await openStorage(schedule, workFolder, cloud) };
+    const storage = await withDirectoryDeadline(schedule, () => openStorage(schedule, workFolder, cloud));
+    return { schedule, prefix: schedule.file_prefix, storage };
   };
   return {
     async list(call, name) {
-      const { prefix, storage } = await openSchedule(call, name);
-      const files = await storage
-        .names()
+      const { schedule, prefix, storage } = await openSchedule(call, name);
+      const files = await withDirectoryDeadline(schedule, () => storage.names())
         .catch((error: unknown) => throwInvalid(`cannot list the snapshots of ${name}: ${messageOf(error)}`))
         .finally(() => storage.close());
       const found = files.flatMap((file) => {

@@ -14,6 +14,7 @@ import type { Response } from "#sdk/logical/response.ts";
 import { clusterKey } from "#storage/key-areas.ts";
 import type { LoadedSnapshots } from "../loaded/loaded-snapshots.ts";
 import { bucketOf, locationOf, requireOutsideData } from "./destination.ts";
+import { withDirectoryDeadline } from "./directory-deadline.ts";
 import {
   COMMON_FIELDS,
   FILE_PREFIX,
@@ -169,7 +170,8 @@ async function save(call: WriteCall, dataDirectory: string): Promise<undefined> 
   if (fields.autoload_enabled && loading !== undefined && loading !== name)
     throwInvalid(`autoload_enabled: already enabled for ${otherSchedule(call, loading)}`);
   const schedule = scheduleOf(withKeptSecrets(fields, transaction.read(scheduleRecord, scheduleKey(name))));
-  if (schedule.storage_type === "local") await requireOutsideData(schedule.path_prefix, dataDirectory);
+  if (schedule.storage_type === "local")
+    await withDirectoryDeadline(schedule, () => requireOutsideData(schedule.path_prefix, dataDirectory));
   else bucketOf(schedule);
   await requireOwnLocation(call, { name, schedule }, stored);
   transaction.write(scheduleRecord, scheduleKey(name), schedule);
@@ -200,16 +202,17 @@ async function requireOwnLocation(
   { name, schedule }: Pick<NamedSchedule, "name" | "schedule">,
   stored: readonly NamedSchedule[],
 ): Promise<void> {
-  const location = await locationOf(schedule);
+  const locate = (one: Schedule): Promise<string> => withDirectoryDeadline(one, () => locationOf(one));
+  const location = await locate(schedule);
   const sharing: string[] = [];
   // Resolving a directory hangs if its file system does, so only possible matches are resolved.
   const similar = stored.filter(
     ({ schedule: { storage_type, file_prefix } }) =>
       storage_type === schedule.storage_type && file_prefix === schedule.file_prefix,
   );
-  // A stored schedule with invalid settings writes nowhere.
+  // A stored schedule with invalid settings or a hanging directory writes nowhere.
   for (const one of similar)
-    if ((await locationOf(one.schedule).catch(() => "")) === location) sharing.push(one.name);
+    if ((await locate(one.schedule).catch(() => "")) === location) sharing.push(one.name);
   const [other] = sharing;
   if (other !== undefined && !sharing.includes(name))
     throwInvalid(`file_prefix: ${otherSchedule(call, other)} already uses this prefix in the same location`);

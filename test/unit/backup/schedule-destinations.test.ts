@@ -93,14 +93,14 @@ async function aBucket(t: TestContext, page?: (token: string | null) => string) 
   const objects = new Map<string, Buffer>();
   const targets: string[] = [];
   /** Each runs before its kind of request, and may return the status of the response. */
-  const faults: Partial<Record<string, () => Promise<number | undefined> | number>> = {};
+  const faults: Partial<Record<string, () => unknown>> = {};
   const server = createServer(async (request, response) => {
     targets.push(request.url ?? "");
     const { pathname, searchParams: query } = new URL(request.url ?? "", "http://bucket");
     const key = pathname.slice("/b/".length);
     const body = await buffer(request);
     const status = await faults[key === "" ? "LIST" : (request.method ?? "")]?.();
-    if (status !== undefined) return void response.writeHead(status).end();
+    if (typeof status === "number") return void response.writeHead(status).end();
     if (request.method === "DELETE") return void response.writeHead(403).end();
     if (request.method === "PUT") objects.set(key, body);
     if (key !== "") return void response.end(request.method === "GET" ? objects.get(key) : "");
@@ -212,6 +212,6 @@ test("a snapshot that a run replaces during the check is not reported as missing
 test("a node that stops aborts its check", async (t) => {
   const { faults, check } = await afterFirstUpload(t);
   const closing = new AbortController();
-  faults.GET = async () => void closing.abort();
+  faults.GET = () => closing.abort();
   assert.match(await check(closing.signal), /cannot check/);
 });
