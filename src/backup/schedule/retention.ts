@@ -11,7 +11,7 @@ export interface Run extends Pick<ScheduleStatus, "failedUploadsMs"> {
   readonly newest: string;
   /** Aborts at the deadline, and when this node loses leadership. */
   readonly signal: AbortSignal;
-  /** False once the schedule is changed or deleted, or the data restored: the run's limits no longer apply. */
+  /** False after a restore, or once the schedule is changed or deleted: its limits no longer apply. */
   isCurrent(): boolean;
 }
 

@@ -177,8 +177,15 @@ export async function damageOf(archive: AsyncIterable<Uint8Array>): Promise<stri
 /** @throws ArchiveError */
 export async function requireIntact(archive: AsyncIterable<Uint8Array>): Promise<void> {
   const content = new ContentReader();
-  await readArchive(archive, { meta: requireOwnMeta, state: (part) => void content.take(part) });
-  content.end();
+  const parts = archive[Symbol.asyncIterator]();
+  try {
+    const visitor = { meta: requireOwnMeta, state: (part: Uint8Array) => void content.take(part) };
+    await readArchive({ [Symbol.asyncIterator]: () => parts }, visitor);
+    content.end();
+  } finally {
+    // `readArchive` leaves a damaged archive open. Not awaited, because a pending read may be stalled.
+    parts.return?.().catch(() => undefined);
+  }
 }
 
 async function sumOf(content: AsyncIterable<Uint8Array>): Promise<string> {

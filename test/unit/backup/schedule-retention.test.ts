@@ -4,12 +4,13 @@ import { existsSync, mkdirSync, rmSync, truncateSync, writeFileSync } from "node
 import { join } from "node:path";
 import { test } from "node:test";
 import { seriesOf, snapshotName } from "#backup/schedule/plan.ts";
+import { damageOf } from "#backup/schedule/snapshot-storage.ts";
 import type { AuditOutcome, AuditSubject } from "#core/model/audit-log.ts";
 import { CLUSTER_KEY } from "#core/state/cluster-record.ts";
 import { removeOtherStates } from "#storage/disk/state-directory.ts";
 import type { TestCore } from "#test/core-harness/test-core.ts";
 import { ACCOUNT, FakeBlobs } from "#test/object-stores/fake-blobs.ts";
-import { inChunks } from "#test/snapshot-archive.ts";
+import { archiveOf, filesAround, inChunks } from "#test/snapshot-archive.ts";
 import {
   archive,
   CONFIG,
@@ -18,6 +19,7 @@ import {
   STATUS,
   scheduleFixture,
 } from "#test/snapshot-schedules.ts";
+import { until } from "#test/until.ts";
 
 const { folder, scheduling, leading, inFolder, filesIn } = scheduleFixture();
 const statusOf = async (core: TestCore) => (await core.get(`${STATUS}/daily`)).data;
@@ -239,6 +241,19 @@ test("a damaged newest snapshot of the right size is reported", async () => {
   const { schedules } = leading(await daily("rotten", {}, 1));
   writeFileSync(join(folder, "rotten", filesIn("rotten")[0] ?? ""), new Uint8Array(archive.length));
   assert.match((await schedules.checkNewest(true, () => true)).daily ?? "", /is truncated or damaged/);
+});
+
+test("the check of a damaged snapshot closes it", async () => {
+  let isClosed = false;
+  async function* endless() {
+    try {
+      for (;;) yield archiveOf(filesAround(new Uint8Array(1_000_000).fill(1)));
+    } finally {
+      isClosed = true;
+    }
+  }
+  assert.notEqual(await damageOf(endless()), "");
+  await until("it is closed", async () => isClosed);
 });
 
 test("each run has one audit entry, also a failed one", async () => {
