@@ -1,8 +1,10 @@
 // Starts the worker threads of the server: the file of their code, their memory limits, and V8's settings.
+
 import { flushCompileCache } from "node:module";
 import { extname } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { type MessagePort, type ResourceLimits, Worker } from "node:worker_threads";
+import { shareTurns } from "#storage/disk/in-turn.ts";
 
 /**
  * V8 fills the whole young generation (three semi-spaces) before it collects. With 4 MiB semi-spaces a
@@ -48,6 +50,7 @@ export class SpawnedThread {
   readonly ready: Promise<void>;
 
   constructor({ kind, workerData, transferList, ended }: SpawnedThreadOptions) {
+    shareTurns();
     const worker = new Worker(threadFile(kind), {
       workerData,
       transferList: [...transferList],
