@@ -55,8 +55,11 @@ export interface LevelStoreOptions {
   mustExist: boolean;
   /** Writes fail with ENOSPC once the disk has less free space than this. Default: 0. */
   leavesBytes?: number;
-  /** Required if handles of this directory may close in any order. Otherwise, the first must close last. */
-  isShared?: boolean;
+  /**
+   * Only for the state of a running node, whose consensus thread opens it first and closes it last. Any other
+   * order would crash the process (shared-handles.ts). Default: handles may close in any order.
+   */
+  isNodeState?: true;
 }
 
 /** About a millisecond of hashing. The thread yields after each page. */
@@ -105,7 +108,7 @@ export class LevelStore implements KvStore, StateStore, AsyncDisposable {
 
   /** @throws StateDamageError; Error when another process uses the directory */
   static async open(options: LevelStoreOptions): Promise<LevelStore> {
-    if (!options.isShared) return new LevelStore(await openDatabase(options), options);
+    if (options.isNodeState) return new LevelStore(await openDatabase(options), options);
     const { handle, close } = await openShared(options.directory, () => openDatabase(options));
     return new LevelStore(handle, options, close);
   }

@@ -44,7 +44,7 @@ export async function openChecked(disk: Disk, options: LevelStoreOptions): Promi
   const damage = mark.isSet ? findTableDamage(disk, directory) : undefined;
   if (damage !== undefined) throw new StateDamageError(damage);
   if (disk.exists(directory)) mark.set();
-  return LevelStore.open(options);
+  return LevelStore.open({ ...options, isNodeState: true });
 }
 
 /**

@@ -109,7 +109,12 @@ export class StateHolder {
   async adopt(directory: string): Promise<StateMachine> {
     const { dataDirectory, notifyThreads } = this.#options;
     const before = { store: this.#store, directory: stateDirectory(dataDirectory) };
-    const store = await LevelStore.open({ directory, cacheBytes: CACHE_BYTES, mustExist: true });
+    const store = await LevelStore.open({
+      directory,
+      cacheBytes: CACHE_BYTES,
+      mustExist: true,
+      isNodeState: true,
+    });
     const machine = await StateMachine.open(store);
     adoptStateDirectory(dataDirectory, directory);
     this.tables?.close();

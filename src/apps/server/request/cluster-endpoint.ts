@@ -108,7 +108,12 @@ export class ClusterEndpoint {
 
   async #replaceState(directory: string): Promise<void> {
     const { data, store } = this.#options;
-    const next = await LevelStore.open({ directory, cacheBytes: data.cacheBytes, mustExist: true });
+    const next = await LevelStore.open({
+      directory,
+      cacheBytes: data.cacheBytes,
+      mustExist: true,
+      isNodeState: true,
+    });
     await store.replace(next).close();
   }
 

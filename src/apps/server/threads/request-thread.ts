@@ -38,6 +38,7 @@ const store = new ReplaceableStore(
     directory: stateDirectory(data.dataDirectory),
     cacheBytes: data.cacheBytes,
     mustExist: true,
+    isNodeState: true,
   }),
 );
 const status = new NodeStatus(memory.status);

@@ -7,10 +7,10 @@ import { setTimeout } from "node:timers/promises";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { openShared } from "#storage/level/shared-handles.ts";
 
-test("a shared store stays readable after its first handle has closed", async (t) => {
+test("a store stays readable after its first handle has closed", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "coffer-shared-handles-"));
   t.after(() => rmSync(directory, { recursive: true }));
-  const options = { directory, cacheBytes: 1 << 20, mustExist: false, isShared: true };
+  const options = { directory, cacheBytes: 1 << 20, mustExist: false };
   const first = await LevelStore.open(options);
   await first.write([{ key: "a", value: Uint8Array.of(1) }]);
   await first.flush();

@@ -35,7 +35,9 @@ export interface NodeClusterOptions {
 /** To be called once the consensus thread has opened the state. */
 export async function openStateStore(dataDirectory: string): Promise<ReplaceableStore<LevelStore>> {
   const directory = stateDirectory(dataDirectory);
-  return new ReplaceableStore(await LevelStore.open({ directory, cacheBytes: CACHE_BYTES, mustExist: true }));
+  return new ReplaceableStore(
+    await LevelStore.open({ directory, cacheBytes: CACHE_BYTES, mustExist: true, isNodeState: true }),
+  );
 }
 
 export class NodeCluster {
@@ -84,7 +86,12 @@ export class NodeCluster {
   }
 
   async #replaceState(directory: string): Promise<void> {
-    const next = await LevelStore.open({ directory, cacheBytes: CACHE_BYTES, mustExist: true });
+    const next = await LevelStore.open({
+      directory,
+      cacheBytes: CACHE_BYTES,
+      mustExist: true,
+      isNodeState: true,
+    });
     const before = this.store.replace(next);
     this.membership.settled();
     this.#isForeign = await this.#options.sealIfForeign();
