@@ -73,7 +73,8 @@ export function loadedPaths({ loaded, clusterId, scheduled }: LoadedPathOptions)
           return found && show(found);
         }),
         delete: systemReads(async ({ fields, transaction }) => {
-          if (find(fields.snapshot_id)) await loaded.unload(transaction.note?.origin);
+          const found = find(fields.snapshot_id);
+          if (found) await loaded.unload(found.id, transaction.note?.origin);
         }),
       },
     }),

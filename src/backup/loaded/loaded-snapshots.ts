@@ -16,11 +16,9 @@ import { buildCopy } from "./build-copy.ts";
 import { copyDirectory, LIFE_MS, LOADED_KEY, type LoadedSnapshot, loadedRecord } from "./loaded-record.ts";
 import { SnapshotReader, type SnapshotReaderOptions } from "./snapshot-reader.ts";
 
-export interface LoadedSnapshotsOptions extends Omit<SnapshotReaderOptions, "id" | "directory"> {
+export interface LoadedSnapshotsOptions extends Omit<SnapshotReaderOptions, "id" | "directory" | "explain"> {
   /** Names of the members that would forward a recovery as a plain write. */
   readonly outdatedMembers: () => readonly string[];
-  readonly dataDirectory: string;
-  readonly record: { readonly nodeId: string };
   /** The thread's index. The first thread deletes unused copies. */
   readonly index: number;
 }
@@ -87,7 +85,7 @@ export class LoadedSnapshots {
   }
 
   /** Keeps other threads from acting on the record and the copies while only one of them has changed. */
-  #inTurn(work: () => Promise<void>): Promise<void> {
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
     return inTurn(`loaded snapshot ${this.#options.dataDirectory}`, work);
   }
 
@@ -123,23 +121,49 @@ export class LoadedSnapshots {
 
   /** @throws VaultError */
   async open(id: string, at: NamespaceRef): Promise<SnapshotReader> {
-    const { present } = this;
-    if (present?.id !== id) throw new VaultError("invalid_request", `there is no loaded snapshot ${id}`);
-    const problem = this.problemOf(present);
-    if (problem !== "") throw new VaultError("invalid_request", problem);
+    this.#usable(id);
     if (this.#opened?.id !== id) {
       this.forget();
-      const directory = copyDirectory(this.#options.dataDirectory, present);
-      this.#opened = { id, copy: SnapshotReader.open({ ...this.#options, id, directory }) };
-      this.#opened.copy.catch(() => this.forget());
+      const opened = { id, copy: this.#inTurn(() => this.#openCopy(id)) };
+      this.#opened = opened;
+      opened.copy.catch(() => {
+        if (this.#opened === opened) this.forget();
+      });
     }
     const copy = await this.#opened.copy;
     copy.requireNamespace(at);
     return copy;
   }
 
-  async unload(origin?: WriteOrigin): Promise<void> {
-    await this.#options.thread.transactor.run((transaction) => transaction.delete(LOADED_KEY), origin);
+  /** Call in turn, so that no other thread deletes the files meanwhile. */
+  #openCopy(id: string): Promise<SnapshotReader> {
+    const { thread, dataDirectory } = this.#options;
+    const { epoch } = thread.barrier;
+    const directory = copyDirectory(dataDirectory, this.#usable(id));
+    const explain = (cause: unknown): unknown => {
+      if (thread.barrier.isSealed || thread.barrier.epoch !== epoch)
+        return new VaultError("sealed", "Vault is sealed", { cause });
+      if (this.present?.id === id) return cause;
+      const reason = "the snapshot was unloaded during the request: load it again";
+      return new VaultError("invalid_request", reason, { cause });
+    };
+    return SnapshotReader.open({ ...this.#options, id, directory, explain });
+  }
+
+  /** @throws VaultError unless this snapshot is loaded on this node */
+  #usable(id: string): LoadedSnapshot {
+    const { present } = this;
+    if (present?.id !== id) throwInvalid(`there is no loaded snapshot ${id}`);
+    const problem = this.problemOf(present);
+    if (problem !== "") throwInvalid(problem);
+    return present;
+  }
+
+  /** Does nothing if another snapshot has replaced this one. */
+  async unload(id: string, origin?: WriteOrigin): Promise<void> {
+    await this.#options.thread.transactor.run((transaction) => {
+      if (transaction.read(loadedRecord, LOADED_KEY)?.id === id) transaction.delete(LOADED_KEY);
+    }, origin);
     await this.sweep();
   }
 

@@ -10,8 +10,11 @@ import { recoverUpgrade } from "#core/mounts/mount-upgrade.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import { recoverQuotas } from "#core/quotas/mount-quotas.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
+import { namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
 import { STEP_BYTES, type Transaction } from "#core/state/transaction.ts";
 import { loginKey } from "#core/tokens/token-records.ts";
+import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import { type Check, MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { Write } from "#storage/kv-store.ts";
@@ -24,6 +27,8 @@ export interface RestoreMountOptions {
   readonly identity: Identity;
   readonly removal: MountRemoval;
   readonly by: MountRecovery;
+  /** @throws VaultError if the disks are too full for a client's write */
+  readonly requireRoom: () => void;
   readonly snapshot: Pick<LevelStore, "rawPages">;
   /** Reads the snapshot's decrypted records. */
   readonly reader: Transaction;
@@ -38,26 +43,26 @@ export async function restoreMount(
   namespace: string,
   { entry, engine }: Pick<OpenMount, "entry" | "engine">,
 ): Promise<string[]> {
-  const { thread, removal, identity, snapshot, reader, by } = options;
+  const { thread, removal, identity, reader, by, requireRoom } = options;
   const { transactor } = thread;
   const warnings = await warningsOf(reader, namespace, entry);
-  const { result: key, version = 0 } = await transactor.run((transaction) =>
-    removal.beginReturn(transaction, namespace, entry),
-  );
+  const requireTarget = (transaction: Transaction): void => {
+    requireRoom();
+    requireOpenNamespace(transaction, namespace, entry);
+  };
+  const { result: key, version = 0 } = await transactor.run((transaction) => {
+    requireTarget(transaction);
+    return removal.beginReturn(transaction, namespace, entry);
+  });
   try {
-    for (const area of ["logical", "settings"] as const)
-      for await (const page of snapshot.rawPages(storageKey(area, namespace, `${entry.uuid}/`)))
-        await write(
-          thread,
-          page.map(([name, stored]) => ({ key: name, value: decodeStored(stored).value })),
-          [{ key, version }],
-        );
+    await copyRecords(options, namespace, entry, [{ key, version }]);
     const mount = { namespace, uuid: entry.uuid, accessor: entry.accessor, engine };
     const separated = new Set<string>();
     const aliases = entry.kind === "auth" ? recoverAliases(identity, reader, mount, separated) : [];
     for (const steps of [recoverCredentials(reader, mount), aliases])
       for await (const step of steps)
         await transactor.run((transaction) => {
+          requireTarget(transaction);
           removal.requireReturning(transaction, entry);
           transaction.extraBytes = MAX_EXTRA_BYTES;
           step(transaction);
@@ -72,6 +77,7 @@ export async function restoreMount(
     const { result: renamed } = await transactor.run(
       async (transaction) => {
         by.authorizeAgain();
+        requireOpenNamespace(transaction, namespace, entry);
         await removal.finishRecovery(transaction, namespace, entry);
         recoverUpgrade(reader, transaction, entry);
         // Any secret may have changed, and its readers may not receive the mount's event.
@@ -95,6 +101,15 @@ export async function restoreMount(
   }
 }
 
+/** The deletion of a namespace does not see a mount that is still being recovered. @throws VaultError */
+function requireOpenNamespace(transaction: Transaction, namespace: string, entry: MountEntry): void {
+  if (namespace === ROOT_NAMESPACE) return;
+  const { namespacePath = "" } = entry;
+  const live = transaction.read(namespaceRecord, namespaceKey(namespacePath));
+  if (live?.id !== namespace || live.isClosing)
+    throwInvalid(`not recovered: the namespace ${namespacePath} was deleted`);
+}
+
 async function warningsOf(
   reader: Transaction,
   namespace: string,
@@ -115,6 +130,20 @@ async function warningsOf(
       "static and root credentials are those of the snapshot: rotate static roles whose passwords may have leaked, and reset a root credential that was rotated since in the external system",
     );
   return warnings;
+}
+
+async function copyRecords(
+  { thread, snapshot, requireRoom }: RestoreMountOptions,
+  namespace: string,
+  { uuid }: MountEntry,
+  checks: readonly Check[],
+): Promise<void> {
+  for (const area of ["logical", "settings"] as const)
+    for await (const page of snapshot.rawPages(storageKey(area, namespace, `${uuid}/`))) {
+      requireRoom();
+      const writes = page.map(([key, stored]) => ({ key, value: decodeStored(stored).value }));
+      await write(thread, writes, checks);
+    }
 }
 
 async function write(

@@ -5,17 +5,19 @@ import type { NamespaceRef } from "#core/model/services.ts";
 import { isUpgrading } from "#core/mounts/mount-upgrade.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
 import type { CoreServices } from "#core/pipeline/core-services.ts";
+import { requireSpace, spaceForWrites } from "#core/pipeline/space-for-writes.ts";
 import type { MountEntry } from "#core/state/mount-entry.ts";
 import { namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
 import type { StateCache } from "#core/state/state-cache.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import { ROOT_NAMESPACE } from "#lib/base/namespace.ts";
-import { throwInvalid, VaultError } from "#lib/base/vault-error.ts";
+import { throwInvalid } from "#lib/base/vault-error.ts";
 import type { Credentials } from "#sdk/logical/effects/credentials.ts";
 import type { KvReader } from "#storage/kv-store.ts";
 import { LevelStore } from "#storage/level/level-store.ts";
 import { StagedCore } from "../staging/staged-core.ts";
 import { isLiveKey } from "./build-copy.ts";
+import { type GuardedCopy, guardedCopy } from "./guarded-copy.ts";
 import { restoreMount } from "./restore-mount.ts";
 
 export interface SnapshotReaderOptions {
@@ -24,6 +26,10 @@ export interface SnapshotReaderOptions {
   readonly assemble: (thread: CoreResources) => CoreServices;
   readonly id: string;
   readonly directory: string;
+  readonly dataDirectory: string;
+  readonly record: { readonly nodeId: string };
+  /** Called with each error of the copy. @returns the error to throw */
+  readonly explain: (error: unknown) => unknown;
   /** Rejects a mount of the snapshot whose listeners need a port that is in use. @throws VaultError */
   readonly requireFreePorts: (snapshot: CoreResources, entry: MountEntry) => Promise<void>;
   readonly live: () => Pick<CoreServices, "removal" | "mounts" | "identity">;
@@ -36,26 +42,27 @@ export class SnapshotReader implements DataSource, AsyncDisposable {
   readonly cache: StateCache;
   readonly #options: SnapshotReaderOptions;
   readonly #store: LevelStore;
+  readonly #copy: GuardedCopy;
   readonly #core: StagedCore;
-  #isClosed = false;
 
-  private constructor(options: SnapshotReaderOptions, store: LevelStore, core: StagedCore) {
+  private constructor(options: SnapshotReaderOptions, store: LevelStore) {
+    const { thread, assemble, explain } = options;
+    const staged = guardedCopy(store, explain);
+    this.#core = StagedCore.of({ thread, staged, assemble, earlier: undefined, live: keysOf(thread.store) });
     this.id = options.id;
-    this.cache = core.thread.cache;
+    this.cache = this.#core.thread.cache;
     this.#options = options;
     this.#store = store;
-    this.#core = core;
+    this.#copy = staged;
   }
 
   static async open(options: SnapshotReaderOptions): Promise<SnapshotReader> {
-    const { thread, assemble, directory } = options;
+    const { directory } = options;
     await using opened = new AsyncDisposableStack();
-    const staged = opened.use(
-      await LevelStore.open({ directory, cacheBytes: CACHE_BYTES, mustExist: true, isShared: true }),
-    );
-    const core = StagedCore.of({ thread, staged, assemble, earlier: undefined, live: keysOf(thread.store) });
+    const store = opened.use(await LevelStore.open({ directory, cacheBytes: CACHE_BYTES, mustExist: true }));
+    const reader = new SnapshotReader(options, store);
     opened.move();
-    return new SnapshotReader(options, staged, core);
+    return reader;
   }
 
   /** @throws VaultError */
@@ -104,25 +111,16 @@ export class SnapshotReader implements DataSource, AsyncDisposable {
     const { removal, identity } = live();
     const { mount } =
       this.findRoute(namespace, entry.path) ?? throwInvalid(`the snapshot has no ${entry.path}`);
-    const { epoch } = thread.barrier;
-    try {
-      if (entry.type === "kmip") await requireFreePorts(this.#core.thread, entry);
-      return await restoreMount(
-        { thread, removal, identity, by, snapshot: this.#store, reader: this.transaction() },
-        namespace,
-        mount,
-      );
-    } catch (error) {
-      // Sealing and unloading close the store while the recovery reads it.
-      if (!this.#isClosed || error instanceof VaultError) throw error;
-      if (thread.barrier.isSealed || thread.barrier.epoch !== epoch)
-        throw new VaultError("sealed", "Vault is sealed", { cause: error });
-      throwInvalid("not recovered: the snapshot was unloaded during the recovery, so load it again");
-    }
+    if (entry.type === "kmip") await requireFreePorts(this.#core.thread, entry);
+    const requireRoom = (): void => requireSpace(spaceForWrites(thread.status, this.#options), false);
+    return await restoreMount(
+      { thread, removal, identity, by, requireRoom, snapshot: this.#copy, reader: this.transaction() },
+      namespace,
+      mount,
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#isClosed = true;
     this.#core.thread.cache.clear();
     await this.#store[Symbol.asyncDispose]();
   }

@@ -12,16 +12,15 @@ import { randomUuid } from "#lib/crypto/random-text.ts";
 import type { Operation } from "#sdk/logical/operation.ts";
 import type { Request } from "#sdk/logical/request.ts";
 import type { KvReader } from "#storage/kv-store.ts";
-import type { LevelStore } from "#storage/level/level-store.ts";
 import { CHANGE_RING_BYTES, ChangeRingWriter } from "#storage/shared/change-ring.ts";
 import type { DryRun } from "./dry-run.ts";
-import { StagedStore } from "./staged-store.ts";
+import { type StagedRecords, StagedStore } from "./staged-store.ts";
 import { WithoutEarlierImport } from "./without-earlier-import.ts";
 
 export interface StagedCoreOptions {
   readonly thread: CoreResources;
   /** Receives the import's writes. */
-  readonly staged: LevelStore;
+  readonly staged: StagedRecords;
   /** Assembles a core from the given resources. */
   readonly assemble: (thread: CoreResources) => CoreServices;
   /** The record versions that earlier imports of the same server wrote. */

@@ -38,9 +38,11 @@ const TURN_MS = 10;
 
 type Batch = Map<string, Uint8Array | undefined>;
 
+export type StagedRecords = KvReader & Pick<LevelStore, "getRaw" | "write">;
+
 export interface StagedStoreOptions {
   /** Receives the import's writes. An empty record deletes one in `live`. */
-  readonly staged: LevelStore;
+  readonly staged: StagedRecords;
   readonly live: KvReader;
   /** Invalidates the import's caches. */
   readonly changes: ChangeRingWriter;

@@ -7,6 +7,7 @@ import { MAX_EXTRA_BYTES } from "#storage/consensus.ts";
 import { storageKey } from "#storage/key-areas.ts";
 import type { MountDependents, MountLeases } from "../model/lease.ts";
 import type { JobService } from "../model/services.ts";
+import { CLUSTER_KEY } from "../state/cluster-record.ts";
 import { type JobEntry, type JobKind, JobPostponed, jobKey, jobRecord } from "../state/job-record.ts";
 import { type MountEntry, mountKey, mountRecord } from "../state/mount-entry.ts";
 import { MOUNT_REMOVAL, mountRemovalId, mountRemovalKey } from "../state/mount-removal-job.ts";
@@ -122,12 +123,14 @@ export class MountRemoval implements JobKind<Removal> {
   /** @throws VaultError when the recovered records are being deleted, after an interruption */
   requireReturning(transaction: Transaction, entry: MountEntry): void {
     const key = mountRemovalKey(entry.uuid);
-    if (!this.#isReturning(transaction.read(jobRecord, key)?.state ?? {}))
-      throw new VaultError("not_executed", "interrupted by a leader change or by sealing: try again");
+    if (!this.#isReturning(transaction, transaction.read(jobRecord, key)?.state ?? {}))
+      throw new VaultError("not_executed", "interrupted by a leader change, a restore or sealing: try again");
   }
 
-  #isReturning({ returningIn, sealEpoch }: Partial<Removal>): boolean {
+  #isReturning(transaction: Transaction, { uuid = "", returningIn, sealEpoch }: Partial<Removal>): boolean {
     if (returningIn === undefined) return false;
+    // A restore gives all records one version. No request continues a recovery that is part of a snapshot.
+    if (transaction.peekVersion(mountRemovalKey(uuid)) === transaction.peekVersion(CLUSTER_KEY)) return false;
     return returningIn === this.#options.leaderTerm() && sealEpoch === this.#options.sealEpoch();
   }
 
@@ -152,7 +155,7 @@ export class MountRemoval implements JobKind<Removal> {
 
   async step({ state }: JobEntry<Removal>, transaction: Transaction): Promise<Removal | undefined> {
     const { namespace, uuid, accessor, returningIn } = state;
-    if (this.#isReturning(state)) throw new JobPostponed("the mount is coming back");
+    if (this.#isReturning(transaction, state)) throw new JobPostponed("the mount is coming back");
     if (returningIn !== undefined) return withoutReturn(state);
     if (state.leasesAfter !== undefined) return this.#close(transaction, state, state.leasesAfter);
     if (!(await this.endDependents(transaction, state))) return state;

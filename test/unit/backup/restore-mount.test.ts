@@ -7,6 +7,7 @@ import { recoverCredentials } from "#core/effects/restored-passwords.ts";
 import type { Identity } from "#core/identity/identity.ts";
 import { eventOfRequest } from "#core/state/event-record.ts";
 import { jobKey, recordJob } from "#core/state/job-record.ts";
+import { namespaceKey, namespaceRecord } from "#core/state/namespace-record.ts";
 import { Transaction } from "#core/state/transaction.ts";
 import { permissionDenied } from "#lib/base/permission-denied.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
@@ -20,6 +21,7 @@ async function recovered(
   { core, server }: AccountsCore,
   flags: Pick<CredentialKind<unknown>, "isOwnLogin" | "isLeased"> = {},
   authorizeAgain = (): void => {},
+  requireRoom = (): void => {},
 ): Promise<string> {
   const { thread, node, clock, consensus } = core;
   server.accounts.set("robot", "first");
@@ -36,6 +38,7 @@ async function recovered(
   const options = {
     thread: { ...time, barrier, transactor, consensus, nextId: () => node.nextId() },
     removal,
+    requireRoom,
     // Secrets engines have no aliases.
     identity: {} as Identity,
     snapshot,
@@ -69,6 +72,16 @@ test("a mount stays disabled if the caller loses access during its recovery", as
   await assert.rejects(recovered({ core, server, restart }, {}, authorizeAgain), /permission denied/);
   await core.until(() => core.store.allKeys("job/").length === 0, "the copied data is deleted");
   assert.equal((await core.get("app/static/robot")).status, 404);
+  await core.node.turns.during(core.stopLeaderTasks());
+});
+
+test("a recovery stops when the disk fills up", async () => {
+  const accounts = await accountsCore();
+  const { core } = accounts;
+  const requireRoom = (): void => {
+    if (core.store.allKeys("job/").length > 0) throw new VaultError("disk_full", "the disk is full");
+  };
+  await assert.rejects(recovered(accounts, {}, undefined, requireRoom), { code: "disk_full" });
   await core.node.turns.during(core.stopLeaderTasks());
 });
 
@@ -120,6 +133,7 @@ test("an upgrade that was running in the snapshot continues", async () => {
   const options = {
     thread: { ...time, barrier, transactor, consensus, nextId: () => node.nextId() },
     removal,
+    requireRoom: () => {},
     identity: {} as Identity,
     snapshot,
     by: { accessor: undefined, authorizeAgain: () => {}, event },
@@ -149,3 +163,31 @@ for (const pending of [{ next: "known", repeatAtMs: 1 }, { next: "borrowed" }])
     );
     assert.deepEqual(result, entry);
   });
+
+test("a mount is not recovered into a namespace that is deleted meanwhile", async () => {
+  const { core } = await accountsCore();
+  const { thread, node, clock, consensus, store } = core;
+  const { barrier, transactor, removal } = thread;
+  const mount = thread.router.find("root", "app/")?.mount ?? assert.fail("no mount");
+  const team = { id: "team", uuid: "team", path: "team/", customMetadata: {} };
+  const entry = { ...mount.entry, namespace: team.id, namespacePath: team.path };
+  const key = namespaceKey(team.path);
+  await node.turns.during(transactor.run((now) => now.write(namespaceRecord, key, team)));
+  async function* rawPages(prefix: string) {
+    await transactor.run((now) => now.write(namespaceRecord, key, { ...team, isClosing: true }));
+    yield* store.rawPages(prefix);
+  }
+  const time = { pause: clock.pause, monotonicMs: () => clock.monotonicMs() };
+  const event = eventOfRequest({ path: "sys/mounts/app" }, entry, { type: "mount/enable" });
+  const options = {
+    thread: { ...time, barrier, transactor, consensus, nextId: () => node.nextId() },
+    removal,
+    requireRoom: () => {},
+    identity: {} as Identity,
+    snapshot: { rawPages },
+    by: { accessor: undefined, authorizeAgain: () => {}, event },
+    reader: new Transaction({ store, barrier, nowMs: clock.logTimeMs() }),
+  };
+  const recovery = restoreMount(options, team.id, { entry, engine: mount.engine });
+  await assert.rejects(node.turns.during(recovery), /the namespace team\/ was deleted/);
+});

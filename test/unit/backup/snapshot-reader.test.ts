@@ -3,17 +3,20 @@ import assert from "node:assert/strict";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, test } from "node:test";
+import { after, type TestContext, test } from "node:test";
 import { locks } from "node:worker_threads";
 import { buildCopy } from "#backup/loaded/build-copy.ts";
 import { copyDirectory } from "#backup/loaded/loaded-record.ts";
 import { LoadedSnapshots } from "#backup/loaded/loaded-snapshots.ts";
+import { KEY_MEMORY_BYTES } from "#core/barrier/key-memory.ts";
 import { KEYRING_KEY, Keyring } from "#core/barrier/keyring.ts";
 import { sealRecord } from "#core/barrier/sealed-record.ts";
 import type { CoreResources } from "#core/pipeline/core-resources.ts";
+import type { CoreServices } from "#core/pipeline/core-services.ts";
 import { utf8 } from "#lib/base/bytes.ts";
 import { VaultError } from "#lib/base/vault-error.ts";
 import { removeOtherStates } from "#storage/disk/state-directory.ts";
+import { NODE_STATUS_BYTES } from "#storage/shared/node-status.ts";
 import { aCore } from "#test/core-harness/a-core.ts";
 import { archiveOf, contentOf, filesAround, inChunks, storedRecord } from "#test/snapshot-archive.ts";
 import { until } from "#test/until.ts";
@@ -99,6 +102,55 @@ test("only one of several simultaneous loads on different threads succeeds", asy
   assert.equal(rejected.length, 2);
   for (const { reason } of rejected) assert.match(String(reason), /already loaded/);
   assert.equal(readdirSync(data).length, 1);
+});
+
+async function aLoadedSnapshot(t: TestContext) {
+  const { thread, clock, store, node } = await aCore();
+  const memory = {
+    status: new SharedArrayBuffer(NODE_STATUS_BYTES),
+    keys: new SharedArrayBuffer(KEY_MEMORY_BYTES),
+  };
+  const loaded = new LoadedSnapshots({
+    thread: { ...thread, clock, store, memory, status: node.status } as unknown as CoreResources,
+    assemble: () => ({}) as CoreServices,
+    requireFreePorts: () => assert.fail("nothing is recovered"),
+    live: () => assert.fail("nothing is recovered"),
+    outdatedMembers: () => [],
+    dataDirectory: mkdtempSync(join(folder, "loaded-")),
+    record: { nodeId: "one" },
+    index: 0,
+  });
+  t.after(() => loaded.close());
+  const archive = archiveOf(
+    filesAround(contentOf([storedRecord(KEY, thread.barrier.encrypt(KEY, utf8("v")))])),
+  );
+  const load = async () => (await loaded.load(inChunks(archive))).id;
+  return { loaded, node, load, id: await load() };
+}
+
+test("a late request to unload a snapshot leaves its successor loaded", async (t) => {
+  const { loaded, load, id } = await aLoadedSnapshot(t);
+  await loaded.unload(id);
+  const next = await load();
+  await loaded.unload(id);
+  assert.equal(loaded.present?.id, next);
+});
+
+test("a read of a snapshot that was unloaded meanwhile is an invalid request", async (t) => {
+  const { loaded, id } = await aLoadedSnapshot(t);
+  const reading = (await loaded.open(id, { namespace: "root" })).transaction();
+  await loaded.unload(id);
+  assert.throws(() => reading.get(KEY), { code: "invalid_request" });
+  await assert.rejects(reading.keys("logical/", 1), { code: "invalid_request" });
+});
+
+test("a read of a snapshot reports that the node was sealed meanwhile", async (t) => {
+  const { loaded, node, id } = await aLoadedSnapshot(t);
+  const reader = await loaded.open(id, { namespace: "root" });
+  const reading = reader.transaction();
+  node.status.set("sealEpoch", node.status.get("sealEpoch") + 2);
+  await reader[Symbol.asyncDispose]();
+  await assert.rejects(reading.keys("logical/", 1), { code: "sealed" });
 });
 
 test("a restart keeps a loaded snapshot whose life goes on, and deletes others and unfinished ones", () => {

@@ -71,3 +71,14 @@ test("what a killed leader has brought back half is deleted by the next one, and
   assert.equal(mounts.at("root", "kv/")?.uuid, entry.uuid);
   await next.stopLeaderTasks();
 });
+
+test("a partial recovery in a restored snapshot is deleted, although the term is the same", async () => {
+  const first = await kv();
+  const entry = await removed(first);
+  await beginReturn(first, entry);
+  await first.node.turns.during(first.stopLeaderTasks());
+  const next = await first.succeeded({ ...first.node.disk, store: first.store.restored() });
+  next.startLeaderTasks();
+  await next.until(() => data(next, entry) === 0, "the partial data is deleted");
+  await next.node.turns.during(next.stopLeaderTasks());
+});
